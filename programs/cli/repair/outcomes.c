@@ -49,7 +49,8 @@ static void step_print(struct bytes step, struct bytes workflow_id)
     if (bytes_equal(cause, BYTES_LITERAL("unfinished")))
         puts("    the clean-up failed or timed out; finish it by hand, then settle");
     else if (bytes_equal(cause, BYTES_LITERAL("dropped")))
-        puts("    the function ended without awaiting this operation, and possibly later ones");
+        puts("    the function was cancelled or returned without this work, and possibly more;\n"
+             "    do it by hand if it is still needed, then settle");
     else if (cause.size > 0)
         puts("    settling does not reverse this effect; do that in the service, or keep it");
     late_report_print("    ", step);

@@ -453,6 +453,9 @@ components:
         losers:
           {type: array, items: {type: integer}, nullable: true,
            description: 'The completed operations that a return lists.'}
+        unread:
+          {type: string, nullable: true,
+           description: 'The name of the work whose error the function has not read.'}
     CheckpointRequest:
       type: object
       additionalProperties: false

@@ -111,7 +111,7 @@ static void results_arrive_before_the_cancel(void **state)
     assert_string_equal(offered("w"), "result 1,result 2,cancel");
 
     turn("w", RESULT(1) RESULT(2) CANCELLED CANCEL(3) RETURN(1), "");
-    assert_json(ending(), "['cancelled']");
+    assert_json(ending(), "['cancelled','dropped']");
 }
 
 static void nothing_starts_until_the_function_has_answered(void **state)
@@ -130,7 +130,7 @@ static void nothing_starts_until_the_function_has_answered(void **state)
     assert_string_equal(running("w"), "work");
     assert_int_equal(assigned("w", 1).handout.attempt, 2);
     carry("w", 1, RESULT(1) RETURN(1));
-    assert_json(ending(), "['cancelled']");
+    assert_json(ending(), "['cancelled','dropped']");
 }
 
 static void a_spared_step_outlasts_a_pause(void **state)
@@ -155,6 +155,59 @@ static void a_cancel_precedes_the_inputs_on_which_a_turn_has_failed(void **state
     control("w", CONTROL_CANCEL);
     assert_string_equal(offered("w"), "cancel");
     turn("w", CANCELLED CANCEL(1) RETURN(1), "");
+    assert_json(ending(), "['cancelled']");
+}
+
+static void a_cancel_lists_a_queued_operation_that_may_be_a_clean_up(void **state)
+{
+    static const struct {
+        const char *events, *types;
+    } cases[] = {
+        {WORK(2, "") CANCELLED CANCEL(2), "['work']"},
+        {WORK(2, UNDOABLE) WORK(3, "") WORK(4, "") CANCELLED CANCEL(4) CANCEL(3) CANCEL(2),
+         "['work']"},
+        {COMMAND("'signal', 'id': 2, 'workflowId': 'w', 'type': 'unlock'") CANCELLED CANCEL(2),
+         "['unlock']"},
+        {WORK(2, UNDOABLE) CANCELLED CANCEL(2), "[]"},
+        {WORK(2, "") WORK(3, UNDOABLE) CANCEL(2) CANCELLED CANCEL(3), "[]"},
+        {WORK(2, "") WORK(3, UNDOABLE) CANCELLED STOP(4, 2) CANCEL(3), "[]"},
+    };
+    (void)state;
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        const char *id = text("case-%zu", i);
+        driver_start("fn", id, "1");
+        turn(id, START WORK(1, ""), RULES_2);
+        complete(id, 1);
+        control(id, CONTROL_CANCEL);
+        turn(id, text(RESULT(1) "%s" RETURN(1), cases[i].events), "");
+        assert_json(driver_show(id, "[(.unknownSteps // [])[].type]"), cases[i].types);
+    }
+}
+
+static void a_spared_step_stays_queued_between_cancelled_ones(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ""), RULES_2);
+    complete("w", 1);
+    control("w", CONTROL_CANCEL);
+    turn("w",
+         RESULT(1) WORK(2, UNDOABLE) WORK(3, "") WORK(4, UNDOABLE) CANCELLED CANCEL(2) CANCEL(4),
+         "");
+    assert_string_equal(running("w"), "work");
+    carry("w", 3, RESULT(3) RETURN(1));
+    assert_json(ending(), "['cancelled']");
+}
+
+static void a_cancel_lists_neither_the_first_step_nor_one_with_an_incident(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, "") WORK(2, ""), RULES_2);
+    fail_step("w", 1, outage);
+    fail_step("w", 2, defect);
+    turn("w", "", ", 'uncaught': 2");
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED CANCEL(1) CANCEL(2) RETURN(1), "");
     assert_json(ending(), "['cancelled']");
 }
 
@@ -280,6 +333,20 @@ static void a_return_lists_a_step_between_its_attempts(void **state)
     assert_json(ending(), "['completed','dropped']");
 }
 
+static void a_continuation_lists_an_unread_error(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ""), RULES_2);
+    const struct msg_target first = {.run = assigned("w", 1).handout.run};
+    carry("w", 1, RESULT(1) COMMAND("'continue', 'unread': 'mail'"));
+    assert_json(driver_ask(REQUEST_SHOW, &schema_target, &first, "[.unknownSteps[].cause]"),
+                "['dropped']");
+
+    const char *events = START COMMAND("'return', 'unread': 'mail'");
+    report(assigned("w", 0), (struct msg_report){.turn = next_turn("w", events, "")});
+    assert_incident("w", "needs rules 2");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -290,6 +357,9 @@ int main(void)
         FUNCTION_TEST(nothing_starts_until_the_function_has_answered),
         FUNCTION_TEST(a_spared_step_outlasts_a_pause),
         FUNCTION_TEST(a_cancel_precedes_the_inputs_on_which_a_turn_has_failed),
+        FUNCTION_TEST(a_cancel_lists_a_queued_operation_that_may_be_a_clean_up),
+        FUNCTION_TEST(a_spared_step_stays_queued_between_cancelled_ones),
+        FUNCTION_TEST(a_cancel_lists_neither_the_first_step_nor_one_with_an_incident),
         FUNCTION_TEST(a_clean_up_without_a_worker_is_listed),
         FUNCTION_TEST(a_clean_up_with_a_defect_is_listed),
         FUNCTION_TEST(a_clean_up_that_fails_is_listed),
@@ -300,6 +370,7 @@ int main(void)
         FUNCTION_TEST(a_stop_waits_for_a_draining_step_but_not_for_a_queued_one),
         FUNCTION_TEST(a_return_lists_a_step_that_it_drops),
         FUNCTION_TEST(a_return_lists_a_step_between_its_attempts),
+        FUNCTION_TEST(a_continuation_lists_an_unread_error),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

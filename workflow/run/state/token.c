@@ -149,6 +149,10 @@ void wf_frame_adopt(const struct run *run, struct task_frame *frame,
 const struct task_frame *wf_frame_shared(const struct run *run, const struct token *token,
                                          uint32_t depth)
 {
+    /* Callers ask for each token, and a function has up to a thousand lanes of one token each. */
+    if (depth > 1 && run_code(&run->row) != NULL)
+        return NULL;
+
     for (const struct token *other = run->tokens; other != token; other = other->next)
         if (wf_frames_shared(other, token) > depth)
             return &other->frames[depth];

@@ -54,6 +54,7 @@ enum member {
     MEMBER_MESSAGE,
     MEMBER_ERROR,
     MEMBER_LOSERS,
+    MEMBER_UNREAD,
     MEMBER_OPERATION,
     MEMBER_COUNT,
 };
@@ -86,6 +87,7 @@ static const struct {
     [MEMBER_MESSAGE] = {BYTES_INITIAL("message"), VALUE_STRING},
     [MEMBER_ERROR] = {BYTES_INITIAL("error"), VALUE_MAP},
     [MEMBER_LOSERS] = {BYTES_INITIAL("losers"), VALUE_ARRAY},
+    [MEMBER_UNREAD] = {BYTES_INITIAL("unread"), VALUE_STRING},
     [MEMBER_OPERATION] = {BYTES_INITIAL("operation"), VALUE_INTEGER},
 };
 
@@ -116,9 +118,9 @@ static const struct command_rule {
     [COMMAND_ATTRIBUTES] = {"attributes", 0, HAS(VALUES), HAS(SOURCE)},
     [COMMAND_REPLY] = {"reply", 0, HAS(SIGNAL), HAS(SOURCE) | HAS(VALUE)},
     [COMMAND_REJECT] = {"reject", 0, HAS(SIGNAL) | HAS(MESSAGE), HAS(SOURCE)},
-    [COMMAND_RETURN] = {"return", 0, 0, HAS(SOURCE) | HAS(VALUE) | HAS(LOSERS)},
+    [COMMAND_RETURN] = {"return", 0, 0, HAS(SOURCE) | HAS(VALUE) | HAS(LOSERS) | HAS(UNREAD)},
     [COMMAND_FAIL] = {"fail", 0, 0, HAS(SOURCE) | HAS(ERROR)},
-    [COMMAND_CONTINUE] = {"continue", 0, 0, HAS(SOURCE) | HAS(VALUE)},
+    [COMMAND_CONTINUE] = {"continue", 0, 0, HAS(SOURCE) | HAS(VALUE) | HAS(UNREAD)},
 };
 
 struct members {
@@ -513,12 +515,13 @@ static enum pawl_error own_read(struct decide *decide, const struct run *run,
             (members->given & HAS(ERROR)) != 0 ? members->of[MEMBER_ERROR] : value_empty_map;
         return PAWL_OK;
     case COMMAND_RETURN:
+    case COMMAND_CONTINUE:
         command->losers = members->of[MEMBER_LOSERS];
+        command->unread = utf8_cut(text_of(members, MEMBER_UNREAD), NAME_BYTES_MAX);
         return PAWL_OK;
     case COMMAND_COMPENSATE:
     case COMMAND_CANCEL:
     case COMMAND_COMMIT:
-    case COMMAND_CONTINUE:
         break;
     }
     return PAWL_OK;

@@ -4,6 +4,8 @@
 
 #include "workflow/run/eval/run.h"
 
+enum { TURN_COMMANDS_MAX = 512 };
+
 enum code_command_kind {
     /* These start an operation. */
     COMMAND_STEP,
@@ -35,6 +37,7 @@ struct code_command {
     struct bytes value;  /* its arguments, attributes, reply, message, output, error or input */
     uint64_t signal[2];  /* that it answers */
     struct bytes losers; /* of a return: an array of IDs, or empty */
+    struct bytes unread; /* of a return or continue: the name of work that failed unnoticed */
 };
 
 /* Rejects the turn as invalid: the report is decided again without it. Returns PAWL_E_INVALID. */

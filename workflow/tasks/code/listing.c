@@ -1,5 +1,7 @@
 #include "workflow/tasks/code/listing.h"
 
+#include <assert.h>
+
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
@@ -96,7 +98,7 @@ enum pawl_error code_losers_list(struct decide *decide, struct run *run, struct 
 
 /* No step has the key, which only names the entry for a settlement. */
 static enum pawl_error omission_list(struct decide *decide, struct run *run, struct bytes name,
-                                     struct bytes type, enum listing_cause cause)
+                                     struct bytes type, const char *key, enum listing_cause cause)
 {
     char id[37];
     if (!wf_effects_are_kept(decide, run))
@@ -107,7 +109,7 @@ static enum pawl_error omission_list(struct decide *decide, struct run *run, str
         .task = wf_text(decide, "%.*s/%.*s",
                         TEXT_OF(run->definition->tasks[CODE_FUNCTION]->pointer), TEXT_OF(name)),
         .type = type,
-        .key = wf_text(decide, "%s/%s", id, cause == LISTED_DROPPED ? "dropped" : "clean-up"),
+        .key = wf_text(decide, "%s/%s", id, key),
         .cause = (uint8_t)cause};
     if (entry.task.data == NULL || entry.key.data == NULL)
         return PAWL_E_NO_MEMORY;
@@ -117,7 +119,27 @@ static enum pawl_error omission_list(struct decide *decide, struct run *run, str
 enum pawl_error code_clean_up_list(struct decide *decide, struct run *run)
 {
     return omission_list(decide, run, BYTES_LITERAL("clean-up"),
-                         code_spec_of(run->definition)->type, LISTED_UNFINISHED);
+                         code_spec_of(run->definition)->type, "clean-up", LISTED_UNFINISHED);
+}
+
+enum pawl_error code_unread_list(struct decide *decide, struct run *run, struct bytes name)
+{
+    if (name.size == 0)
+        return PAWL_OK;
+    if (!run_has_rules_2(&run->row))
+        return code_turn_reject(decide, "'unread' needs rules 2");
+    return omission_list(decide, run, name, code_spec_of(run->definition)->type, "unread",
+                         LISTED_DROPPED);
+}
+
+/* All dropped operations share one key, so the run lists the first. */
+static enum pawl_error operation_list(struct decide *decide, struct run *run,
+                                      const struct code_operation *dropped)
+{
+    const struct bytes type = dropped->task > CODE_STEP
+                                  ? run->definition->tasks[dropped->task]->call_type
+                                  : dropped->type;
+    return omission_list(decide, run, dropped->name, type, "dropped", LISTED_DROPPED);
 }
 
 /* The end of the run accounts for a running step, unless it takes the assignment back. */
@@ -144,12 +166,74 @@ enum pawl_error code_dropped_list(struct decide *decide, struct run *run)
             first.operation = operations[i];
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds && first.operation.id == 0; i++)
         TRY(code_queue_take(decide, run, kinds[i], &first));
-    if (first.operation.id == 0)
+    return first.operation.id != 0 ? operation_list(decide, run, &first.operation) : PAWL_OK;
+}
+
+/* ---- the cancel of the run ---- */
+
+/* No runtime can see that an operation is in a `finally` block. But the first operation has nothing
+ * to clean up, and the cancel would reverse a child or a step with a compensation anyway. */
+static bool may_be_clean_up(const struct run *run, const struct code_operation *operation)
+{
+    if (operation->id == 1)
+        return false;
+    if (operation->task > CODE_STEP)
+        return run->definition->tasks[operation->task]->compensation == NULL;
+    return operation->task == CODE_SIGNAL ||
+           (operation->task == CODE_STEP && operation->compensation.size == 0);
+}
+
+/* An incident has already told the operator that the step has not happened. */
+static bool is_lost_unnoticed(const struct decide *decide, const struct run *run,
+                              const struct code_operation *operation)
+{
+    if (operation->state == OPERATION_FAILED)
+        return !run_code(&run->row)->is_cancel_first;
+    return is_dropped(decide, run, operation) &&
+           !token_row_has_incident(&code_lane_find(run, operation->id)->row);
+}
+
+enum pawl_error code_cancelled_list(struct decide *decide, struct run *run, uint32_t id,
+                                    struct queued_cancels *queued)
+{
+    const struct code_row *code = run_code(&run->row);
+    const bool is_answer = code->is_holding && code->cancelled_us == 0;
+    if (!is_answer)
         return PAWL_OK;
 
-    const struct code_operation *dropped = &first.operation;
-    const struct bytes type = dropped->task > CODE_STEP
-                                  ? run->definition->tasks[dropped->task]->call_type
-                                  : dropped->type;
-    return omission_list(decide, run, dropped->name, type, LISTED_DROPPED);
+    const struct code_operation *operation = operation_find(code, id);
+    if (operation == NULL) {
+        assert(queued->count < TURN_COMMANDS_MAX);
+        queued->ids[queued->count++] = id;
+        queued->id_max = id > queued->id_max ? id : queued->id_max;
+        return PAWL_OK;
+    }
+
+    if (!may_be_clean_up(run, operation) || !is_lost_unnoticed(decide, run, operation))
+        return PAWL_OK;
+    return operation_list(decide, run, operation);
+}
+
+static bool is_among(const struct queued_cancels *queued, uint32_t id)
+{
+    for (uint32_t i = 0; i < queued->count; i++)
+        if (queued->ids[i] == id)
+            return true;
+    return false;
+}
+
+enum pawl_error code_queued_cancels_list(struct decide *decide, struct run *run,
+                                         const struct queued_cancels *queued)
+{
+    static const enum queue_kind kinds[] = {QUEUE_OF_STEPS, QUEUE_OF_SIGNALS};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        struct code_queue cursor = code_queue_cursor(run, kinds[i]);
+        while (cursor.count > 0 && cursor.first_id <= queued->id_max) {
+            struct code_command command;
+            TRY(code_queue_read(decide, run, kinds[i], &cursor, &command));
+            if (may_be_clean_up(run, &command.operation) && is_among(queued, command.operation.id))
+                TRY(operation_list(decide, run, &command.operation));
+        }
+    }
+    return PAWL_OK;
 }

@@ -157,6 +157,19 @@ static enum pawl_error event_next(struct decide *decide, const struct run *run,
     }
 }
 
+static enum pawl_error command_next(struct decide *decide, const struct run *run,
+                                    enum queue_kind kind, struct code_queue *queue,
+                                    struct code_command *command_out)
+{
+    struct bytes event;
+    assert(queue->count > 0);
+
+    do {
+        TRY(event_next(decide, run, queue, &event));
+    } while (kind_of_event(run, event) != kind);
+    return code_command_read(decide, run, event, command_out);
+}
+
 static enum pawl_error inline_input_make(struct decide *decide,
                                          const struct code_operation *operation, uint32_t turn,
                                          struct bytes *input_out)
@@ -185,12 +198,7 @@ enum pawl_error code_queue_take(struct decide *decide, struct run *run, enum que
     operation->id = 0;
 
     while (operation->id == 0 && queue != NULL && queue->count > 0) {
-        struct bytes event;
-        TRY(event_next(decide, run, queue, &event));
-        if (kind_of_event(run, event) != kind)
-            continue;
-
-        TRY(code_command_read(decide, run, event, command_out));
+        TRY(command_next(decide, run, kind, queue, command_out));
         const uint32_t id = operation->id;
         if (is_queued_cancelled(queue, id))
             operation->id = 0;
@@ -200,5 +208,29 @@ enum pawl_error code_queue_take(struct decide *decide, struct run *run, enum que
     }
 
     empty_queues_drop(run);
+    return PAWL_OK;
+}
+
+/* ---- looking ahead ---- */
+
+struct code_queue code_queue_cursor(const struct run *run, enum queue_kind kind)
+{
+    const struct code_queue *queue = queue_of(run, kind);
+    return queue != NULL ? *queue : (struct code_queue){.count = 0};
+}
+
+enum pawl_error code_queue_read(struct decide *decide, struct run *run, enum queue_kind kind,
+                                struct code_queue *cursor, struct code_command *command_out)
+{
+    struct code_queue *queue = queue_of(run, kind);
+    TRY(command_next(decide, run, kind, cursor, command_out));
+
+    const uint32_t id = command_out->operation.id;
+    const bool is_removed = cursor->count == queue->count && is_queued_cancelled(queue, id);
+    queue_pass(cursor, id);
+    if (is_removed) {
+        *queue = *cursor;
+        empty_queues_drop(run);
+    }
     return PAWL_OK;
 }

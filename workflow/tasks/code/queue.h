@@ -29,4 +29,12 @@ MUST_USE enum pawl_error code_queue_cancel(struct decide *decide, struct run *ru
 MUST_USE enum pawl_error code_queue_take(struct decide *decide, struct run *run,
                                          enum queue_kind kind, struct code_command *command_out);
 
+/* Returns a cursor at the start of the queue. Its `count` is the number of unread commands. */
+struct code_queue code_queue_cursor(const struct run *run, enum queue_kind kind);
+/* Reads the next command, even a cancelled one. The queue loses it only if it is cancelled and
+ * first, so that a later cursor need not pass it again. */
+MUST_USE enum pawl_error code_queue_read(struct decide *decide, struct run *run,
+                                         enum queue_kind kind, struct code_queue *cursor,
+                                         struct code_command *command_out);
+
 #endif

@@ -23,7 +23,6 @@
 #include "workflow/tasks/code/tasks.h"
 
 enum {
-    TURN_COMMANDS_MAX = 512,
     TURN_ROW_BYTES_MAX = 3 << 20, /* with the values of its inputs */
     SIGNAL_TYPES_MAX = 64,
     STATE_BYTES_MAX = 16 << 10,
@@ -190,7 +189,7 @@ static enum pawl_error ending_ask(struct decide *decide, struct run *run, enum c
 }
 
 static enum pawl_error command_apply(struct decide *decide, struct run *run, struct bytes event,
-                                     size_t offset)
+                                     size_t offset, struct queued_cancels *queued)
 {
     const struct task *function = run->definition->tasks[CODE_FUNCTION];
     struct code_command command;
@@ -209,6 +208,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
     case COMMAND_STOP:
         return code_operation_add(decide, run, &command, offset);
     case COMMAND_CANCEL:
+        TRY(code_cancelled_list(decide, run, command.operation.id, queued));
         return code_operation_cancel(decide, run, command.operation.id);
     case COMMAND_COMMIT:
         return wf_undos_commit(decide, run, run->tokens, function);
@@ -220,10 +220,12 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
         return wf_reply_refuse(decide, run, function->pointer, command.signal, command.value);
     case COMMAND_RETURN:
         TRY(code_losers_list(decide, run, command.losers));
+        TRY(code_unread_list(decide, run, command.unread));
         return ending_ask(decide, run, ENDING_RETURN, command.value);
     case COMMAND_FAIL:
         return ending_ask(decide, run, ENDING_FAIL, command.value);
     case COMMAND_CONTINUE:
+        TRY(code_unread_list(decide, run, command.unread));
         return ending_ask(decide, run, ENDING_CONTINUE, command.value);
     }
     return PAWL_E_INTERNAL;
@@ -233,7 +235,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
 
 /* Appends the events to the turn's row, which starts at `begin` in decide->scratch. */
 static enum pawl_error events_apply(struct decide *decide, struct run *run, const struct turn *turn,
-                                    size_t begin)
+                                    size_t begin, struct queued_cancels *queued)
 {
     const struct code_row *code = run_code(&run->row);
     struct node_elements events = node_elements_of(turn->events);
@@ -259,7 +261,7 @@ static enum pawl_error events_apply(struct decide *decide, struct run *run, cons
         if (++command_count > TURN_COMMANDS_MAX)
             return code_turn_reject(decide, "a turn can have at most %d commands",
                                     TURN_COMMANDS_MAX);
-        TRY(command_apply(decide, run, event, offset));
+        TRY(command_apply(decide, run, event, offset, queued));
         pack_value(decide->scratch, event);
     }
     return PAWL_OK;
@@ -400,13 +402,15 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
     TRY(wf_journal(decide, run, &event));
 
     const size_t begin = decide->scratch->size;
+    struct queued_cancels queued = {.count = 0};
     head_pack(code, &turn, decide->scratch);
-    TRY(events_apply(decide, run, &turn, begin));
+    TRY(events_apply(decide, run, &turn, begin, &queued));
     TRY(wf_scratch_take(decide, begin, &row));
     run->row.stored_bytes += row.size;
     TRY(changes_put_new(&decide->changes, TABLE_TAKEN,
                         key_code_turn(decide->arena, run->id, code->turn_count), row));
 
+    TRY(code_queued_cancels_list(decide, run, &queued));
     return rest_apply(decide, run, &turn);
 }
 
