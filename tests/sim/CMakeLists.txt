@@ -21,7 +21,7 @@ add_executable(sim
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
   actors/gatherings.c check/engine/gathered.c
   actors/documents.c check/engine/documents.c actors/shared_forks.c
-  functions/programs.c functions/starts.c
+  functions/programs.c functions/starts.c functions/wide.c
   actors/families.c actors/values.c ../workflow/support/shapes.c
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client support_ledger)

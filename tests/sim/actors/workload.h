@@ -52,6 +52,8 @@ struct workload {
     size_t deploy_count;
     uint64_t twice_count, conflict_count, control_count;
     struct arena arena; /* of generated definitions */
+
+    const struct wide_books *wide_books; /* functions/wide.c: a list in `arena`, newest first */
 };
 
 void workload_draw(struct workload *workload, const struct random *root, const struct plan *plan);

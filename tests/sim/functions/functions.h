@@ -9,6 +9,7 @@
 /* Prefixes of workflow IDs. The runs of other IDs are children. */
 #define SIM_SAGA   "function-"
 #define SIM_ENTITY "signalled-function-"
+#define SIM_WIDE   "wide-function"
 
 struct sim;
 
@@ -23,5 +24,8 @@ static inline bool functions_is_turn(const struct msg_handout *handout)
 /* Adds the turn that the report of this assignment carries, if there is one. */
 void functions_script(struct sim *sim, const struct msg_handout *handout,
                       struct step_script *script);
+/* Answers a turn step of the workflow SIM_WIDE. */
+void functions_wide_script(struct sim *sim, const struct msg_handout *handout,
+                           struct step_script *script);
 
 #endif

@@ -55,6 +55,23 @@ static void commands_add(struct workload *workload, struct random *random, struc
     }
 }
 
+/* Its books follow one run, so the operator does not fork it. */
+static void wide_add(struct workload *workload, struct random *random, struct intent intent)
+{
+    intent.kind = REQUEST_START;
+    (void)snprintf(intent.workflow_id, sizeof intent.workflow_id, SIM_WIDE);
+    intent_chain(workload, random, &intent);
+
+    intent.kind = REQUEST_CONTROL;
+    intent.act = CONTROL_PAUSE;
+    intent.at_us += random_below(random, 4 * PAUSE_US_MAX);
+    intent_chain(workload, random, &intent);
+
+    intent.act = random_chance(random, 400000) ? CONTROL_CANCEL : CONTROL_RESUME;
+    intent.at_us += random_below(random, PAUSE_US_MAX);
+    intent_chain(workload, random, &intent);
+}
+
 void workload_add_functions(struct workload *workload, const struct random *root,
                             const struct plan *plan)
 {
@@ -80,4 +97,8 @@ void workload_add_functions(struct workload *workload, const struct random *root
         if (is_saga)
             commands_add(workload, &random, intent);
     }
+
+    deploy.at_us = random_between(&random, plan->start_from_us, plan->start_until_us);
+    if (random_chance(&random, 250000))
+        wide_add(workload, &random, deploy);
 }
