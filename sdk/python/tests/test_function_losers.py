@@ -41,6 +41,7 @@ async def ignore(_tasks):
 async def time_out(tasks):
     with contextlib.suppress(TimeoutError):
         await asyncio.wait_for(tasks[-1], 1)
+    await tasks[0]
 
 
 async def cancel(tasks):
@@ -71,7 +72,7 @@ def count_listed(flow):
     (asyncio.wait, ignore, 0),
     (gather, ignore, 0),
     (ignore, await_each, 0),
-    (ignore, ignore, 0),
+    (ignore, ignore, 4),
 ])
 def test_only_the_work_of_a_forgotten_loser_is_listed(before, after, listed):
     async def fast():

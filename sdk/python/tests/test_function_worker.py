@@ -42,6 +42,25 @@ def reads(monkeypatch):
     return runs
 
 
+def test_an_oversized_state_fails_only_its_reader(client):
+    resize = pawl.update("resize", int)
+
+    @pawl.function("chat", "1.0.0")
+    async def chat(ctx, _):
+        ctx.on(resize, lambda size: ctx.expose(lambda: "x" * size))
+        await go()
+
+    with pawl.Worker(workflows=[chat]):
+        handle = client.start(chat, None)
+        handle.update(resize, 20_000)
+        with pytest.raises(pawl.PawlError, match="has 20002 bytes") as caught:
+            handle.state()
+        assert caught.value.code == "LIMIT"
+
+        handle.update(resize, 2)
+        assert handle.state() == "xx"
+
+
 def test_the_report_of_a_step_carries_the_next_turn(client, reads, monkeypatch):
     monkeypatch.setattr("pawl._function.host._CARRY_SECONDS_MAX", 60)
     value = {"z": 3.0, "a": [2**63 - 1, 1e-7, 0.1, 1 / 3, "é\u2028😀", "${ . }", None], "m": 1e15}

@@ -70,7 +70,7 @@ test('an entity returns from a version whose worker has gone', async () => {
       const before = total;
       ctx.on(add, (amount) => (total += amount));
       await ctx.until(() => total !== before);
-      return ctx.continueWith(total);
+      return ctx.continueWith(total, { unwind: true });
     });
   await serve(space, { workflows: [release('1.0.0')] });
   await (await serve(space, { workflows: [release('1.1.0')] })).stop();

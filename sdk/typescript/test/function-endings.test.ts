@@ -19,6 +19,7 @@ const [STEP_MS, DAY] = [1000, 86_400_000];
 const work = step<string>('work');
 const go = signal('go');
 const nap = workflow('nap', '1.0.0', (ctx) => ctx.sleep(DAY).then(() => ctx.workflowId));
+const UNWIND = expect.stringContaining('pass { unwind: true }');
 let warnings: string[];
 
 beforeEach(() => {
@@ -172,7 +173,7 @@ describe('a continuation', () => {
       }
       return input;
     });
-    expect([await run.result(), done, warnings]).toEqual(['next', ['charge'], []]);
+    expect([await run.result(), done, warnings]).toEqual(['next', ['charge'], [UNWIND]]);
   });
 
   test('ends the run if its result is ignored', async () => {
@@ -182,11 +183,11 @@ describe('a continuation', () => {
       await ctx.sleep(DAY);
       return work('late');
     });
-    expect([await run.result(), done, warnings]).toEqual(['next', [], []]);
+    expect([await run.result(), done, warnings]).toEqual(['next', [], [UNWIND]]);
   });
 
   test.each([
-    [undefined, [expect.stringContaining('pass { unwind: true }')]],
+    [undefined, [UNWIND]],
     [{ unwind: false }, []],
   ])('skips finally with the options %j', async (options, expected) => {
     const { run, done } = await start(async (ctx, input) => {

@@ -55,6 +55,24 @@ test('the report of a step carries the next turn, and middleware sees inline ste
   await expect(space.client.start(chain, { input: new Date() as never })).rejects.toThrow('a Date');
 });
 
+test('an oversized state fails only its reader', async () => {
+  const space = await testNamespace();
+  const resize = update<number, void>('resize');
+  const chat = workflow('chat', '1.0.0', async (ctx) => {
+    ctx.on(resize, (size) => ctx.expose(() => 'x'.repeat(size)));
+    await ctx.until(() => false);
+  });
+  await serve(space, { workflows: [chat] });
+
+  const handle = await space.client.start(chat, { input: null });
+  await handle.update(resize, 20_000);
+  const message = expect.stringContaining('has 20002 bytes');
+  await expect(handle.state()).rejects.toMatchObject({ code: 'LIMIT', message });
+
+  await handle.update(resize, 2);
+  expect(await handle.state()).toBe('xx');
+});
+
 test('concurrent callers of an entity get one reply each, across continuations', async () => {
   const space = await testNamespace();
   const add = update<number, number>('add');

@@ -515,7 +515,7 @@ describe('mistakes', () => {
     ['a changed argument', async () => [await echo(++count), await echo(0)], 'history has echo('],
     ['a native timer', () => nativeSleep(1), 'awaits something that is not recorded'],
     ['a missing await', async () => void echo(1), /functions.test.ts:\d+: echo is not awaited/],
-    ['a lost error', async (ctx) => void (refuse(), await ctx.sleep(1)), 'nothing awaits'],
+    ['a lost error that blocks', (ctx) => (refuse(), ctx.until(() => false)), 'nothing awaits'],
     [
       'a Date as a result',
       (ctx) => ctx.step('d', () => ({ at: new Date() })),

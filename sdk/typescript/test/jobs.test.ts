@@ -187,7 +187,7 @@ test('a counter answers each call, across its continuations', async () => {
       return (total += amount);
     });
     await ctx.until(() => calls >= 2);
-    return ctx.continueWith(total);
+    return ctx.continueWith(total, { unwind: true });
   });
 
   const box = sandbox({ workflows: [counter] });
@@ -254,7 +254,7 @@ test('workflows take turns at a lock, which each releases with a signal of its o
       removeHandler();
       holder = undefined;
     }
-    return ctx.continueWith(queue);
+    return ctx.continueWith(queue, { unwind: true });
   });
   const user = workflow('user', '1.0.0', async (ctx, isForgetful: boolean) => {
     await ctx.signal('printer', wanted, ctx.workflowId);
@@ -304,7 +304,7 @@ test('concurrent updates share out machines one at a time, across continuations'
 
     await ctx.until(() => pool.isOpen);
     await ctx.until(() => !pool.isOpen || changes > 0);
-    return pool.isOpen ? ctx.continueWith(() => pool) : pool.leases;
+    return pool.isOpen ? ctx.continueWith(() => pool, { unwind: true }) : pool.leases;
   });
 
   const box: Sandbox = sandbox({

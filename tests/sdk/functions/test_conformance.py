@@ -51,12 +51,20 @@ def test_an_unread_error_is_reported(play, failure, ending, language):
     program = [op('start', failure, name='x'), sleep(MINUTE), *ending]
     run = play(language, Scenario(program, None), Fault.EVICTION)
 
-    # The SDKs differed in release 0.5.0, whose programs must keep working.
-    if language == 'python':
-        assert run.outcome.status == 'completed'
-        assert len([each for each in run.warnings if 'unread error' in each]) == 1
-    else:
-        assert run.outcome.status == 'paused'
+    assert run.outcome.status == 'completed'
+    assert len([each for each in run.warnings if 'unread error' in each]) == 1
+    if not ending:  # After a continuation, the outcome is that of the next run.
+        assert run.outcome.listed == ['work' if failure['op'] == 'step' else 'branch']
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_an_unshielded_clean_up_finishes_or_is_listed(play, language):
+    scenario = dataclasses.replace(SMALL['unshielded-clean-up'], client=())
+    outcomes = [play(language, scenario, cancel_at=point).outcome
+                for point in range(play(language, scenario).points)]
+    owing = [each for each in outcomes
+             if 'create' in each.effects and 'flaky delete' not in each.effects]
+    assert owing and all(each.listed for each in owing)
 
 
 def check_cancelled(scenario, outcome):

@@ -168,13 +168,12 @@ export class Conclusion {
     if (ending.kind === 'throw') return { command: 'fail', error: failure };
     if (this.#cleanUpError) return { command: 'fail', error: this.#cleanUpError };
 
-    this.#checkErrors();
+    if (this.isCancelled || this.#execution.rules === 1) this.#checkErrors();
     return this.isCancelled ? { command: 'return', value: null } : this.#completion(ending);
   }
 
-  /** A suspended function does not reveal its open blocks, so its source is the only hint. */
+  /** A suspended function does not reveal its open blocks, so the caller has to choose. */
   #warnOfFinally(): void {
-    if (!/\bfinally\s*[{(]/.test(String(this.#execution.workflow['~function'].body))) return;
     this.#execution.warnOnce(
       'the continuation',
       'ctx.continueWith does not wait for a finally block around it; pass { unwind: true } to ' +
@@ -239,10 +238,11 @@ export class Conclusion {
     const { ids = [], warning } = this.#execution.effects?.losers() ?? {};
     const losers = ending.kind === 'return' && ids.length > 0 ? ids : undefined;
     this.#execution.warn(warning);
+    const unread = this.#reportUnread();
 
     try {
       const subject = `the ${ending.kind === 'return' ? 'output' : 'next input'}`;
-      return { command: ending.kind, value: checked(subject, ending.value()), losers };
+      return { command: ending.kind, value: checked(subject, ending.value()), losers, unread };
     } catch (error) {
       throw this.#execution.describe(error);
     }
@@ -285,6 +285,18 @@ export class Conclusion {
     this.#execution.warn(
       `the end of the function drops ${listOf(dropped)}; await or cancel every branch`,
     );
+  }
+
+  /** Warns of each error that nothing has read, and names the first for the cluster to list. */
+  #reportUnread(): string | undefined {
+    const errors = this.#overlooked.filter(({ isLost }) => isLost()).map(({ error }) => error);
+    for (const error of new Set(errors)) {
+      const { message } = this.#execution.describe(error, 'await its promise before the end');
+      this.#execution.warn(`the function ends with an unread error: ${message}`);
+    }
+
+    if (errors.length === 0 || this.#execution.rules === 1) return undefined;
+    return errors[0] instanceof StepFailedError ? errors[0].step : 'branch';
   }
 
   #checkErrors(): void {

@@ -195,8 +195,9 @@ export class Context {
    * Ends the run once its handlers have finished, and starts the next with the same ID and the
    * waiting signals. A function is called at that point, and returns the input.
    *
-   * The result never settles. With `unwind: true`, it rejects with a `ContinuedError`, and the run
-   * waits for the function's `finally` blocks.
+   * With `unwind: true`, the result rejects with a `ContinuedError`, and the run waits for the
+   * function's `finally` blocks. With `false`, it never settles. Omitting the option acts as
+   * `false`, with a warning.
    */
   readonly continueWith = continueWith;
   readonly #execution: Execution;

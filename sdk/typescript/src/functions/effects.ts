@@ -40,7 +40,8 @@ export class Effects {
   /** The IDs of the compensations that have not finished. */
   readonly #unfinished = new Set<number>();
   #compensator: Scope | undefined;
-  #hasOlderWaitResumed = false;
+  /** The scopes whose waits from before the last compensation have ended since. */
+  readonly #resumed = new Set<Scope>();
 
   noteWork(id: number, command: Command, scope: Scope, promise: Promise<unknown>): void {
     const { name = command.command, source } = command;
@@ -50,21 +51,22 @@ export class Effects {
     if (!this.#compensator) return;
 
     // A message that has arrived since the compensation started is a new request.
-    const hasOutlived = scope.hasOutlived(this.#compensator, this.epoch);
+    const outlived = scope.outlived(this.#compensator, this.epoch);
+    const hasOutlived = outlived.length > 0;
     if (scope.isHandler && !hasOutlived && scope.handler !== this.#compensator.handler) return;
 
     // A function and its handlers cannot await each other, so their scopes prove nothing.
     const areBranches = !scope.isHandler && !this.#compensator.isHandler;
-    const isLateScope = areBranches && hasOutlived && this.#hasOlderWaitResumed;
+    const isLateScope = areBranches && outlived.some((each) => this.#resumed.has(each));
     if (this.#unfinished.size > 0 || isLateScope) this.#firstLate ??= work;
-    else if (hasOutlived || this.#hasOlderWaitResumed) this.#firstSuspect ??= work;
+    else if (hasOutlived || this.#resumed.size > 0) this.#firstSuspect ??= work;
   }
 
   noteCompensation(id: number, scope: Scope): void {
     this.epoch++;
     this.#unfinished.add(id);
     this.#compensator = scope;
-    this.#hasOlderWaitResumed = false;
+    this.#resumed.clear();
     this.#recent = [];
     this.#firstLate = this.#firstSuspect = undefined;
   }
@@ -75,8 +77,10 @@ export class Effects {
   }
 
   /** Notes that a wait that started in `epoch` has ended, other than by a cancellation. */
-  noteResumed(epoch: number): void {
-    this.#hasOlderWaitResumed ||= epoch < this.epoch;
+  noteResumed(scope: Scope, epoch: number): void {
+    if (!this.#compensator || epoch === this.epoch) return;
+    this.#resumed.add(scope);
+    for (const each of scope.outlived(this.#compensator, this.epoch)) this.#resumed.add(each);
   }
 
   noteResult(id: number): void {

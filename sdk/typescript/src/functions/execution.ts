@@ -486,7 +486,7 @@ export class Execution {
 
       const { epoch } = this;
       wait.onEnd.push(() => {
-        if (!wait.isCancelled) this.effects?.noteResumed(epoch);
+        if (!wait.isCancelled) this.effects?.noteResumed(scope, epoch);
       });
     }
     return wait.promise;

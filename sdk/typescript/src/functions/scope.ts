@@ -74,10 +74,11 @@ export class Scope implements Observer {
     return this.#parent?.isAbandoned ?? false;
   }
 
-  /** Whether the scope, or one around it, started before `epoch` and does not enclose `other`. */
-  hasOutlived(other: Scope, epoch: number): boolean {
-    if (!this.#parent || this.#encloses(other)) return false;
-    return this.#epoch < epoch || this.#parent.hasOutlived(other, epoch);
+  /** Returns the scopes from here outwards that started before `epoch`, and exclude `other`. */
+  outlived(other: Scope, epoch: number): Scope[] {
+    if (!this.#parent || this.#encloses(other)) return [];
+    const outer = this.#parent.outlived(other, epoch);
+    return this.#epoch < epoch ? [this, ...outer] : outer;
   }
 
   noteUnhandled(error: unknown, isLost: () => boolean): void {

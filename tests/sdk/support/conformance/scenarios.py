@@ -109,6 +109,9 @@ RULES = {
     'shielded-clean-up': Scenario(
         [step('create'), guarded(sleep(MINUTE), then=[op('shield', step('flaky delete'))])],
         Outcome(['create', 'flaky delete']), owes={'create': 'flaky delete'}),
+    'unshielded-clean-up': Scenario(
+        [guarded(step('create'), sleep(MINUTE - SECOND // 2), then=[step('flaky delete')])],
+        Outcome(['create'], 'cancelled', listed=['work']), CANCEL),
     'shielded-transfer': Scenario(
         [op('timeout', op('shield', step('debit'), sleep(MINUTE), step('credit')), step('never'),
             ms=30 * SECOND)],
@@ -139,6 +142,21 @@ RULES = {
         [op('start', sleep(MINUTE), hold('late'), name='x'), op('compensate'),
          op('await', name='x')],
         Outcome(['hold late'], 'paused')),
+    'late-work-during-the-compensation': Scenario(
+        [hold('a'), op('start', op('compensate'), name='x'), sleep(1), hold('b'),
+         op('await', name='x')],
+        Outcome(['hold a', 'undo hold a', 'hold b'], 'paused')),
+    'late-work-of-the-function': Scenario(
+        [op('start', sleep(SECOND), op('compensate'), name='x'), sleep(MINUTE), hold('a')],
+        Outcome(['hold a']), warns=True),
+    'late-work-of-a-handler': Scenario(
+        [op('on', sleep(2 * MINUTE), hold('a'), type='go'), sleep(2 * MINUTE), op('compensate')],
+        Outcome(['hold a'], replies=[1]), [(MINUTE, 'update', 'go', 1)], warns=True),
+    'unread-branch': Scenario(
+        [op('start', hold('a'), name='x'), sleep(MINUTE)], Outcome(['hold a'], listed=['hold a'])),
+    'branch-left-running': Scenario(
+        [op('start', hold('a'), sleep(HOUR), name='x'), sleep(MINUTE)],
+        Outcome(['hold a'], listed=['hold a'])),
     'inline-steps-with-inputs': Scenario(
         [op('all', step('pay #', inline=True), count=3)], Outcome(numbered('pay', 3))),
     'inline-steps-without-inputs': Scenario(

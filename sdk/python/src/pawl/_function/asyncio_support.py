@@ -1,7 +1,12 @@
 """Everything that depends on how asyncio is implemented.
 
-asyncio does not tell a loop that a task is shielded, and hashes the future of `gather` by address.
-`as_completed` starts coroutines in the order of their addresses.
+asyncio has no interface for these three needs. Each has a test that uses the real asyncio.
+
+- It does not tell a loop that a task is shielded, so a cancel would end shielded work.
+- The loop never sees the future of `gather`. Its tasks would miss a shield around it, and its hash
+  would give the sets of `wait` another order in each replay.
+- `as_completed` starts coroutines in the order of their addresses. Unless the call is rejected, the
+  run has effects, and then fails its first replay.
 """
 
 import asyncio

@@ -83,8 +83,8 @@ class Checks:
 
     def warn_of_committed(self, work: Work) -> None:
         self.warn(f"keeps the effect of {work.name} ({work.source}, operation {work.id}), which "
-                  "has lost a race: ctx.commit() has discarded its compensation; await the "
-                  "loser's result, or race children and cancel the loser")
+                  "is abandoned: ctx.commit() has discarded its compensation; await the "
+                  "task's result, or race children and cancel the loser")
 
     def warn(self, message: str) -> None:
         """Log what concerns this run. A warning about the code appears only once."""

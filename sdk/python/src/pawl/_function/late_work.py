@@ -6,10 +6,12 @@ generation on to the code that it resumes, so a branch that was already waiting 
 A task that has compensated is never behind that compensation, whatever resumes it. The function is
 no branch of its handlers, so it also follows their compensations that finish while it waits.
 
-If newer code wakes an older task, as through a queue or a lock, the order cannot tell whether the
-work of that task is wanted. Such work is doubtful.
+Work of an older generation is late if the compensation is still open, or if an older task starts
+it. The function and its handlers cannot await each other, so their work is only doubtful. So is the
+work of an older task that newer code wakes, as through a queue or a lock.
 """
 
+import asyncio
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from typing import Any, ParamSpec, TypeVar
@@ -35,6 +37,7 @@ class LateWork:
         self._last_finished = 0
         self._last_outside_handlers = 0
         self._first: Operation[Any] | None = None
+        self._open: list[asyncio.Future[Any]] = []
         self._older: set[Branch] = set()
         self.doubtful: Operation[Any] | None = None
 
@@ -82,6 +85,9 @@ class LateWork:
         if not _is_in_handler.get():
             self._last_outside_handlers = self._compensations
 
+    def note_open(self, compensation: "asyncio.Future[Any]") -> None:
+        self._open = [each for each in self._open if not each.done()] + [compensation]
+
     def note_compensated(self) -> None:
         """Note that the compensation of the current task has finished."""
         self._last_finished = max(self._last_finished, _task_generation.get())
@@ -92,9 +98,14 @@ class LateWork:
     def note_operation(self, operation: Operation[Any]) -> None:
         if not (self._compensations and is_reversible(operation)):
             return
-        if self._current() < self._compensations:
+
+        is_behind = self._current() < self._compensations
+        is_in_older_task = not self._older.isdisjoint(current_lineage())
+        has_handler = _is_in_handler.get() or self._last_outside_handlers < self._compensations
+        is_open = not all(each.done() for each in self._open)
+        if is_behind and (is_open or (is_in_older_task and not has_handler)):
             self._first = self._first or operation
-        elif not self._older.isdisjoint(current_lineage()):
+        elif is_behind or is_in_older_task:
             self.doubtful = self.doubtful or operation
 
     def check_return(self) -> None:

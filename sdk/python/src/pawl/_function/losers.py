@@ -1,4 +1,4 @@
-"""The completed work of the tasks that a function has cancelled or left unread."""
+"""The completed work of the tasks that a function has cancelled, left running or left unread."""
 
 from dataclasses import dataclass
 
@@ -45,5 +45,4 @@ class Losers:
         return {"losers": ids} if ids else {}
 
     def _lost(self) -> list[Work]:
-        return [work for work in self._work
-                if any(branch.is_cancelled or branch.is_unread for branch in work.branches)]
+        return [work for work in self._work if any(branch.is_abandoned for branch in work.branches)]

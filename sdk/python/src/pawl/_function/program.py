@@ -361,6 +361,13 @@ class Program:
             else:
                 raise described
 
+    def _unread_members(self) -> Json:
+        """Name the first unread error, for the cluster to list."""
+        if self.rules is Rules.FIRST or not self.loop.unread_errors:
+            return {}
+        error = leaves(next(iter(self.loop.unread_errors.values())))[0]
+        return {"unread": error.step if isinstance(error, StepFailed) else "branch"}
+
     def _send_end(self, error: BaseException | None) -> None:
         assert self._root
         function = self._function
@@ -370,14 +377,15 @@ class Program:
         elif isinstance(error, _Continuation):
             input = error.input() if callable(error.input) else error.input
             value = self._sent(input, function._input_type, f"the next input of {function.name}")
-            self.operations.send({"command": "continue", "value": value}, input)
+            command = {"command": "continue", "value": value}
+            self.operations.send(command | self._unread_members(), input)
         elif error:
             self.operations.send({"command": "fail", "error": problem_of(leaves(error)[0])})
         else:
             output = self._root.result()
             value = self._sent(output, function._output_type, f"the output of {function.name}")
             command = {"command": "return", "value": value, **self._losers.members()}
-            self.operations.send(command, output)
+            self.operations.send(command | self._unread_members(), output)
 
     def _check_failure(self, group: BaseException) -> None:
         """Raise an error unless the function means to fail its run."""
@@ -426,6 +434,8 @@ class Program:
             complete = functools.partial(self._complete, operation, future)
             finish = complete if is_compensation else self._late_work.bind(complete)
             id = self.operations.start(command, Open(finish, operation))
+            if is_compensation:
+                self._late_work.note_open(future)
             timeout_ms = deadline and deadline - self.loop.now_ms
             result = await self._await_operation(id, operation, future, timeout_ms)
             if is_compensation:

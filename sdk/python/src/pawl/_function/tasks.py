@@ -22,10 +22,21 @@ class Branch:
     """The task is one operation that nothing has awaited, or its last waiter has left it."""
     is_cancelled: bool = False
     """The function has cancelled the task in the middle of its work, and it has ended that way."""
+    is_forgotten: bool = True
+    """Nothing has ever awaited the task, and no cancellation has ended it."""
     is_shielded: bool = False
     is_finished: bool = False
     waits: int = 0
     """The open operations and timers of the task, and of the tasks that it has started."""
+
+    @property
+    def is_abandoned(self) -> bool:
+        """Whether the function has cancelled the task, or has left it running or unread."""
+        is_left = self.is_forgotten if self.is_finished else self.waits > 0
+        return self.is_cancelled or self.is_unread or is_left
+
+    def note_awaited(self) -> None:
+        self.is_unread = self.is_forgotten = False
 
     def lineage(self) -> list["Branch"]:
         """Return this branch, and those of the running or cancelled tasks that have led to it."""
@@ -116,13 +127,14 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
         self.branch.is_finished = True
         if self.cancelled():
             self.branch.is_cancelled = self._is_interrupted
+            self.branch.is_forgotten = False
             return None
         return super().exception()
 
     def add_done_callback(self, callback: Callable[[Any], object], /, **options: Any) -> None:
         super().add_done_callback(callback, **options)
         self.waiters += 1
-        self.branch.is_unread = False
+        self.branch.note_awaited()
 
     def remove_done_callback(self, callback: Callable[[Any], object], /) -> int:
         count = super().remove_done_callback(callback)
@@ -144,7 +156,7 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
         return super().__await__()
 
     def _note_read(self) -> None:
-        self.branch.is_unread = False
+        self.branch.note_awaited()
         if not self._is_error_owed or asyncio.current_task(self._own_loop):
             self.is_error_read = True
             self._own_loop.unread_errors.pop(self.number, None)
