@@ -15,10 +15,14 @@ static enum pawl_task_state record(struct pawl_task *task, void *user)
 
 static enum pawl_task_state charge(struct pawl_task *task, void *user)
 {
+    /* A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
+     * made from the order's ID, and it charges once. */
+    char key[256]; /* a workflow ID has at most 128 bytes */
+    snprintf(key, sizeof key, "charge-%s", pawl_task_workflow_id(task));
+
     double amount;
-    /* A step can arrive twice. Pass its idempotency key to the bank, which then charges once. */
     if (pawl_task_get_double(task, &amount, "amount") == PAWL_OK)
-        pawl_put_string(pawl_task_output(task), "paymentId", pawl_task_idempotency_key(task));
+        pawl_put_string(pawl_task_output(task), "paymentId", key);
     return record(task, user);
 }
 

@@ -20,9 +20,11 @@ func record(_ context.Context, step pawl.Step[any]) (any, error) {
 }
 
 func charge(_ context.Context, step pawl.Step[payment]) (map[string]string, error) {
-	// A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+	// A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
+	// made from the order's ID, and it charges once.
+	key := "charge-" + step.WorkflowID
 	log.Printf("%s: charge %v", step.WorkflowID, step.Input.Amount)
-	return map[string]string{"paymentId": step.IdempotencyKey}, nil
+	return map[string]string{"paymentId": key}, nil
 }
 
 func ship(_ context.Context, step pawl.Step[parcel]) (map[string]string, error) {

@@ -28,9 +28,11 @@ def refund(step: pawl.Step[Any]) -> None:
 
 @pawl.step("charge", compensate=refund)
 def charge(step: pawl.Step[float]) -> str:
-    # A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+    # A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
+    # made from the order's ID, and it charges once.
+    key = f"charge-{step.workflow_id}"
     record(step)
-    return step.idempotency_key
+    return key
 
 
 @pawl.step("ship")

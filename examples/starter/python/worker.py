@@ -17,9 +17,11 @@ def record(step: Step[Any]) -> None:
 
 @worker.step("charge")
 def charge(step: Step[Any]) -> dict[str, str]:
-    # A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+    # A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
+    # made from the order's ID, and it charges once.
+    key = f"charge-{step.workflow_id}"
     record(step)
-    return {"paymentId": step.idempotency_key}
+    return {"paymentId": key}
 
 
 @worker.step("ship")

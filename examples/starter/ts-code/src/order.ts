@@ -18,9 +18,11 @@ const reserve = step<string, void>('reserve', record, { compensate: release });
 const charge = step(
   'charge',
   (payment: Step<number>) => {
-    // A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+    // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
+    // made from the order's ID, and it charges once.
+    const key = `charge-${payment.workflowId}`;
     record(payment);
-    return payment.idempotencyKey;
+    return key;
   },
   { compensate: refund },
 );

@@ -6,9 +6,11 @@ function record(step: Step<unknown>): void {
 }
 
 function charge(step: Step<{ amount: number }>): { paymentId: string } {
-  // A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+  // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
+  // made from the order's ID, and it charges once.
+  const key = `charge-${step.workflowId}`;
   record(step);
-  return { paymentId: step.idempotencyKey };
+  return { paymentId: key };
 }
 
 export function ship(step: Step<{ address: string | null }>): { shippedTo: string } {

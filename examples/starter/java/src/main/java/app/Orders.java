@@ -25,9 +25,11 @@ public final class Orders {
   }
 
   static Payment charge(Charge charge, Step step) {
-    // A step can arrive twice. Pass its idempotency key to the bank, which then charges once.
+    // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
+    // made from the order's ID, and it charges once.
+    String key = "charge-" + step.workflowId();
     log(charge, step);
-    return new Payment(step.idempotencyKey());
+    return new Payment(key);
   }
 
   static Shipment ship(Parcel parcel, Step step) {
