@@ -218,6 +218,39 @@ static void a_compensation_waits_until_an_earlier_error_is_consumed(void **state
     assert_string_equal(running("w"), "undo");
 }
 
+static void a_compensation_leaves_a_later_step_that_will_be_retried(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE), "");
+    carry("w", 1,
+          RESULT(1) COMMAND("'compensate', 'id': 2")
+              WORK(3, UNDOABLE ", 'compensateUnknown': true, 'retry': {'delayMs': 1000}"));
+    struct msg_fault lost = outage;
+    lost.effect = EFFECT_UNKNOWN;
+    fail_step("w", 3, lost);
+    assert_string_equal(running("w"), "undo");
+
+    driver_complete();
+    assert_string_equal(offered("w"), "result 2");
+    assert_json(driver_show("w", "[.compensations[].input.input]"), "[3]");
+}
+
+static void a_compensation_leaves_a_later_step_whose_error_is_pending(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE), "");
+    carry("w", 1,
+          RESULT(1) COMMAND("'compensate', 'id': 2")
+              WORK(3, UNDOABLE ", 'compensateUnknown': true"));
+    struct world_handout undo = driven.handouts[driven.handout_count - 1];
+    if (undo.handout.operation == 3)
+        undo = driven.handouts[driven.handout_count - 2];
+    fail_step("w", 3, (struct msg_fault){.is_final = true, .effect = EFFECT_UNKNOWN});
+
+    assert_string_equal(report(undo, (struct msg_report){.output = json("null")}), "");
+    assert_string_equal(running("w"), "fn:1.0.0");
+}
+
 static void a_commit_discards_compensations(void **state)
 {
     (void)state;
@@ -513,6 +546,8 @@ int main(void)
         FUNCTION_TEST(a_cancelled_result_is_listed_until_it_is_compensated),
         FUNCTION_TEST(a_return_lists_unconsumed_results_that_have_a_compensation),
         FUNCTION_TEST(a_compensation_waits_until_an_earlier_error_is_consumed),
+        FUNCTION_TEST(a_compensation_leaves_a_later_step_that_will_be_retried),
+        FUNCTION_TEST(a_compensation_leaves_a_later_step_whose_error_is_pending),
         FUNCTION_TEST(a_commit_discards_compensations),
         FUNCTION_TEST(a_cancel_drains_then_cleans_up_then_compensates),
         FUNCTION_TEST(nothing_holds_up_a_cancel_for_long),

@@ -114,18 +114,6 @@ static bool is_undone_by_other(const struct run *run, const struct token *token,
     return false;
 }
 
-/* Returns the lane whose incident asks whether to run this compensation, or NULL. */
-static struct token *asking_lane(const struct run *run, const struct pending_undo *pending)
-{
-    if (!run->definition->is_code || !pending->is_unknown)
-        return NULL;
-    for (struct token *lane = run->tokens; lane != NULL; lane = lane->next)
-        if (lane->row.undoing.undo == pending->number && lane->row.step == 0 &&
-            branch_place(&lane->row) == BRANCH_STOPPED)
-            return lane;
-    return NULL;
-}
-
 static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, struct token *token,
                                        const struct undo_row *fresh)
 {
@@ -134,14 +122,9 @@ static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, s
         return PAWL_OK;
     for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > mark;) {
         const struct pending_undo pending = run->undos[i];
-        if (pending.task != fresh->task || !bytes_equal(pending.visit, fresh->visit))
+        if (run->definition->is_code && is_undone_by_other(run, token, pending.number))
             continue;
-
-        /* That lane has sent nothing, so it takes the compensation that the caller adds next. */
-        struct token *asking = asking_lane(run, &pending);
-        if (asking != NULL)
-            asking->row.undoing.undo = run->row.undo_last + 1;
-        if (!run->definition->is_code || !is_undone_by_other(run, token, pending.number))
+        if (pending.task == fresh->task && bytes_equal(pending.visit, fresh->visit))
             return undo_supersede(decide, run, &run->undos[i], fresh);
     }
     return PAWL_OK;

@@ -97,6 +97,28 @@ static bool is_begun(const struct run *run, const struct pending_undo *pending)
     return token != NULL;
 }
 
+/* A function can start a step while one of its lanes compensates. Until the function has the step's
+ * outcome, a retry can repeat the step under the same key, so that lane leaves it alone. */
+static bool can_be_retried(const struct run *run, const struct token *token,
+                           const struct pending_undo *pending)
+{
+    if (!run->definition->is_code || wf_item_depth(run, token) == 0)
+        return false;
+
+    const struct list *list = &run_code(&run->row)->operations;
+    const struct code_operation *operations = list->elements;
+    for (size_t i = 0; i < list->count; i++) {
+        if (operations[i].state != OPERATION_OPEN && operations[i].state != OPERATION_FAILED)
+            continue;
+
+        struct task_frame frames[] = {token->frames[0], {.round = operations[i].id}};
+        struct item_buffer buffer;
+        if (bytes_equal(pending->item, wf_item_path(&(struct token){.frames = frames}, 1, &buffer)))
+            return true;
+    }
+    return false;
+}
+
 /* The undo that comes next; NULL: none is left. Those that need an operator come last. */
 static const struct pending_undo *undo_choose(const struct run *run, const struct token *token)
 {
@@ -105,7 +127,8 @@ static const struct pending_undo *undo_choose(const struct run *run, const struc
         const struct pending_undo *each =
             &run->undos[WF_MUTANT(UNDO_FORWARD) ? i : run->undo_count - 1 - i];
         if ((each->is_unknown && unknown != NULL) ||
-            !wf_undo_is_inside(run, token, &token->row.undoing, each) || is_begun(run, each))
+            !wf_undo_is_inside(run, token, &token->row.undoing, each) || is_begun(run, each) ||
+            can_be_retried(run, token, each))
             continue;
         if (!each->is_unknown)
             return each;
