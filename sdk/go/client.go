@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log"
 	"net/http"
 	"regexp"
 	"strconv"
@@ -64,6 +65,10 @@ func (c *Client) Start(ctx context.Context, r api.StartRequest, opts ...CallOpti
 	started, err := do[api.StartedWorkflow](ctx, c, request, opts...)
 	if err != nil {
 		return nil, err
+	}
+	if started.Status == api.WorkflowStatusFaulted {
+		log.Printf("pawl: workflow %q: it failed immediately; its handle has the error",
+			started.WorkflowID)
 	}
 	return &Workflow{
 		ID: started.WorkflowID, Run: started.Run, client: c,

@@ -35,6 +35,7 @@ def test_starts_values_middleware_and_failures(sdk):
         assert 'sku' in started['error']['detail']
     first = client.start('strict', 'open', {'sku': 1})
     assert (first['status'], first['existing'], first['error']) == ('running', False, None)
+    wait_until('two warnings', lambda: client.log().count('it failed immediately') == 2)
     again = client.call('start', definition='strict', workflowId='open', inputJson='{"sku":1}',
                         onConflict='use-existing')
     assert again == first | {'existing': True}

@@ -45,7 +45,7 @@ const SEARCH = { operation: 'search', method: 'GET', isAnswer: isSearchPage };
 export interface BaseClientOptions extends BaseConnectionOptions {
   /** The time for one call, including its retries. Default: 30,000. */
   timeoutMs?: number;
-  /** Receives a warning when a wait outlasts `timeoutMs` without a gateway. Default: `console`. */
+  /** Receives warnings, such as that of a run that fails as it starts. Default: `console`. */
   logger?: Logger;
 }
 
@@ -116,6 +116,10 @@ export class BaseClient {
     options: StartOptions = {},
   ): Promise<WorkflowHandle<Output>> {
     const started = await this.#start(definition, options, 0);
+    if (started.status === 'faulted') {
+      const subject = `workflow ${JSON.stringify(started.workflowId)}`;
+      this.#warnings.addAlways(subject, 'it failed immediately; its handle has the error');
+    }
     return new WorkflowHandle(
       this.#caller,
       started.workflowId,

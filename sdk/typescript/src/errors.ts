@@ -102,6 +102,27 @@ export interface StepErrorOptions {
   cause?: unknown;
 }
 
+/** The standard types whose default status is not retried. */
+const REJECTIONS = new Map([
+  ['configuration', 400],
+  ['validation', 400],
+  ['expression', 400],
+  ['authentication', 401],
+  ['authorization', 403],
+]);
+const warnedStatuses = new Set<number>();
+
+function warnIfNotRetried({ type, status }: StepError): void {
+  const code = status ?? REJECTIONS.get(type.replace(/^.*\/errors\//, '')) ?? 500;
+  if (code >= 500 || code === 408 || code === 429 || warnedStatuses.has(code)) return;
+
+  warnedStatuses.add(code);
+  console.warn(
+    `pawl: StepError: retryable: true only permits a retry, and by default the status ${code} ` +
+      'gets none; pass temporary: true to request one',
+  );
+}
+
 /** Thrown by a handler to fail its step with an error that a `catch` can match. */
 export class StepError extends Error {
   override name = 'StepError';
@@ -125,6 +146,7 @@ export class StepError extends Error {
     if (![undefined, 'none', 'unknown', 'done'].includes(this.effect)) {
       throw new TypeError(`effect must be "none", "unknown" or "done", but is "${this.effect}"`);
     }
+    if (options.retryable === true && !this.temporary) warnIfNotRetried(this);
   }
 }
 

@@ -33,6 +33,7 @@ from pawl._declared.operations import milliseconds
 from pawl._errors import FeedGap, PawlError, StepError
 from pawl._files import FileReference, download_request, upload_request
 from pawl._gateways import Gateways, Request, Settings, segment
+from pawl._logs import log
 from pawl._middleware import Call, Middleware, around, check
 from pawl._problems import problem
 from pawl._responses import Form, having
@@ -214,6 +215,8 @@ class Client:
         )
         workflow = Workflow(self, answer["workflowId"], answer["run"], answer["existing"])
         workflow.status, workflow.error = answer["status"], answer.get("error")
+        if workflow.status == "faulted":
+            log.warning("workflow %r: it failed immediately; its handle has the error", workflow.id)
         workflow._output_type = types_of(definition)[1]
         if getattr(definition, "_can_continue", False):  # Signals must reach its later runs.
             workflow._path = f"workflows/{segment(workflow.id)}"

@@ -1,5 +1,7 @@
 """The exceptions of the package."""
 
+import functools
+import logging
 from typing import Any, Literal, get_args
 
 Effect = Literal["none", "unknown", "done"]
@@ -70,11 +72,32 @@ class FeedGap(PawlError):
     """
 
 
+class _DefaultTrue:
+    """A default of true that differs from an explicit one. Signatures show it as True."""
+
+    def __repr__(self) -> str:
+        return "True"
+
+
+_UNSTATED: Any = _DefaultTrue()
+# The standard types whose default status is not retried.
+_REJECTIONS = {"configuration": 400, "validation": 400, "expression": 400, "authentication": 401,
+               "authorization": 403}
+
+
+@functools.cache  # warns once for each status
+def _warn_not_retried(status: int) -> None:
+    logging.getLogger("pawl").warning(
+        "StepError: retryable=True only permits a retry, and by default the status %d gets none; "
+        "pass temporary=True to request one", status)
+
+
 class StepError(Exception):
     """Raise this in a handler to fail the step with an error that a `catch` can match.
 
     `type` is a URI or the name of a standard type, such as `communication`. No retry policy
-    applies if `retryable` is false. `retry_after` is the minimum delay of a retry, in seconds.
+    applies if `retryable` is false; true is the default, and requests no retry. `retry_after` is
+    the minimum delay of a retry, in seconds.
 
     `effect` states whether this attempt did its work; a step that is `"done"` is not retried. By
     default, the cluster infers it from the type and the status. `temporary` states that another
@@ -91,7 +114,7 @@ class StepError(Exception):
         type: str = "runtime",
         status: int | None = None,
         title: str | None = None,
-        retryable: bool = True,
+        retryable: bool = _UNSTATED,
         retry_after: float | None = None,
         effect: Effect | None = None,
         temporary: bool = False,
@@ -105,8 +128,13 @@ class StepError(Exception):
         self.type = type
         self.status = status
         self.title = title
-        self.retryable = retryable
+        self.retryable = retryable is _UNSTATED or retryable
         self.retry_after = retry_after
+
+        if retryable is True and not temporary:
+            code = status or _REJECTIONS.get(str(type).rpartition("/errors/")[2])
+            if isinstance(code, int) and code < 500 and code not in (408, 429):
+                _warn_not_retried(code)
 
 
 class StepCancelled(BaseException):

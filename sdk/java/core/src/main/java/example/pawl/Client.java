@@ -74,6 +74,13 @@ public final class Client implements AutoCloseable {
       Definition<I, O> definition, I input, StartOptions options) {
     Api.StartedWorkflow started =
         caller.call(startRequest("start", definition, input, options), Api.StartedWorkflow.class);
+    if ("faulted".equals(started.status())) {
+      System.getLogger("example.pawl")
+          .log(
+              System.Logger.Level.WARNING,
+              "workflow \"{0}\": it failed immediately; its handle has the error",
+              started.workflowId());
+    }
     return new Workflow<>(
         caller, started.workflowId(), started.run(), definition.outputType(), started, false);
   }
