@@ -9,7 +9,7 @@
 #include "programs/cli/manual.h"
 #include "programs/cli/table.h"
 #include "programs/common/shell/environment.h"
-#include "programs/common/shell/print.h"
+#include "programs/common/shell/session.h"
 #include "runtime/init_process.h"
 
 static enum exit_code usage_fail(const struct arguments *arguments, const char *text)
@@ -44,6 +44,7 @@ static enum exit_code run(int count, char **texts, char **given)
                 arguments.overridden);
     arguments.given = given;
     const enum exit_code code = arguments.command->run(&arguments);
+    warnings_flush(code);
     if ((fflush(stdout) == 0 && ferror(stdout) == 0) || code != EXIT_OK)
         return code;
     (void)diag_fail(&diag, PAWL_E_IO, "cannot write the output: %s; the operation is done",

@@ -455,7 +455,8 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
     case HELP_DATA:
         say(teller, "; correct its data with set");
         if (wait->operation == 0) /* a function cannot be migrated */
-            say(teller, " or its definition with migrate (set cannot change a loop's item)");
+            say(teller, " or its definition with migrate%s",
+                wait->items.count > 0 ? " (set cannot change a loop's item)" : "");
         say(teller, ", then retry%s",
             can_move ? ", or continue at another task by a move with a new input" : "");
         break;

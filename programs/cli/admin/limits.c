@@ -170,6 +170,28 @@ static enum pawl_error document_read(const struct arguments *arguments, struct b
     return error;
 }
 
+static enum pawl_error replace(struct session *session, const struct pawl_limit *limit)
+{
+    struct buffer before = {0};
+    struct bytes old;
+    const enum pawl_error read_error =
+        pawl_limits(session->pawl, limit->type, NULL, &session->answer, NULL);
+    if (read_error == PAWL_OK) {
+        struct node_elements limits = elements_at(session_value(session), "limits");
+        if (node_element_next(&limits, &old))
+            pack_value(&before, value_map_part(old, BYTES_LITERAL("limits")));
+    }
+    session_answer_take(session, NULL);
+
+    const enum pawl_error error =
+        pawl_limit(session->pawl, limit, &session->answer, &session->diag);
+    if (error == PAWL_OK)
+        settings_removed_warn(read_error, buffer_bytes(&before),
+                              value_map_part(session_value(session), BYTES_LITERAL("limits")));
+    buffer_done(&before);
+    return error;
+}
+
 static enum exit_code ask(const struct arguments *arguments, enum pawl_limit_act act)
 {
     struct session session;
@@ -188,7 +210,9 @@ static enum exit_code ask(const struct arguments *arguments, enum pawl_limit_act
         limit.key = arguments->words[1];
     limit.limits_json = (const char *)json.data;
     if (error == PAWL_OK)
-        error = pawl_limit(session.pawl, &limit, &session.answer, &session.diag);
+        error = act == PAWL_LIMIT_SET
+                    ? replace(&session, &limit)
+                    : pawl_limit(session.pawl, &limit, &session.answer, &session.diag);
     code = error == PAWL_E_NOT_FOUND ? session_missed(&session)
                                      : session_answered(&session, error, state_print);
     buffer_done(&json);

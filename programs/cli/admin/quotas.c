@@ -5,7 +5,9 @@
 #include "programs/cli/admin/credential.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/settings.h"
+#include "proto/base/limits.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 
 enum { TEXT_BYTES = 64 };
@@ -192,6 +194,67 @@ static enum exit_code counted_show(struct session *session)
     return session_answered(session, error, quotas_print);
 }
 
+/* Unlike size_write, this does not round. */
+static void size_pack(struct buffer *out, const char *key, ull bytes, ull default_bytes)
+{
+    static const char *const units[] = {"B", "KiB", "MiB", "GiB"};
+    if (bytes == 0 || bytes == default_bytes)
+        return;
+
+    size_t unit = 0;
+    for (; bytes % 1024 == 0 && unit + 1 < sizeof units / sizeof units[0]; unit++)
+        bytes /= 1024;
+
+    char text[TEXT_BYTES];
+    snprintf(text, sizeof text, "%llu%s", bytes, units[unit]);
+    pack_pair_string(out, key, bytes_string(text));
+}
+
+/* Appends the settings that would set this quota again. */
+static void settings_pack(struct bytes quota, struct buffer *out)
+{
+    const struct counted settings = counted_map(out);
+    const ull starts = number_at(quota, "startsMax"), dedup_ms = number_at(quota, "dedupMs");
+    char text[TEXT_BYTES];
+    if (number_at(quota, "openMax") > 0)
+        pack_pair_unsigned(out, "open", number_at(quota, "openMax"));
+
+    snprintf(text, sizeof text, "%llu/%.15gs", starts, (double)number_at(quota, "startsMs") / 1000);
+    if (starts > 0)
+        pack_pair_string(out, "starts", bytes_string(text));
+    if (number_at(quota, "burst") != starts)
+        pack_pair_unsigned(out, "burst", number_at(quota, "burst"));
+
+    size_pack(out, "stored", number_at(quota, "storedBytesMax"), 0);
+    size_pack(out, "payload", number_at(quota, "payloadBytesMax"), 0);
+    size_pack(out, "events", number_at(quota, "eventBytesMax"), EVENTS_KEPT_BYTES_MAX);
+
+    snprintf(text, sizeof text, "%.15gs", (double)dedup_ms / 1000);
+    if ((dedup_ms != 0 && dedup_ms != EVENT_ID_KEPT_MS) ||
+        value_map_is_true(quota, BYTES_LITERAL("isDedupSet")))
+        pack_pair_string(out, "dedup", bytes_string(text));
+    counted_close(settings);
+}
+
+static enum pawl_error replace(struct session *session, struct bytes settings, const char *json)
+{
+    struct buffer before = {0};
+    struct bytes old;
+    const enum pawl_error read_error = own_ask(session);
+    if (read_error == PAWL_OK) {
+        struct node_elements quotas = quotas_of(session_value(session));
+        if (node_element_next(&quotas, &old))
+            settings_pack(old, &before);
+    }
+    session_answer_take(session, NULL);
+
+    const enum pawl_error error = change(session, json);
+    if (error == PAWL_OK)
+        settings_removed_warn(read_error, buffer_bytes(&before), settings);
+    buffer_done(&before);
+    return error;
+}
+
 static enum exit_code own_set(struct session *session)
 {
     const struct arguments *arguments = session->arguments;
@@ -201,7 +264,8 @@ static enum exit_code own_set(struct session *session)
     if (error == PAWL_OK) {
         json_write(buffer_bytes(&value), JSON_COMPACT, &json);
         buffer_append(&json, "", 1);
-        error = json.is_failed ? PAWL_E_NO_MEMORY : change(session, (const char *)json.data);
+        error = json.is_failed ? PAWL_E_NO_MEMORY
+                               : replace(session, buffer_bytes(&value), (const char *)json.data);
     }
     buffer_done(&json);
     buffer_done(&value);

@@ -143,15 +143,26 @@ static void migrate_unrepeatable_print(struct bytes answer)
     result_print(answer, false, WHY_HINT);
 }
 
-static void warning_print(struct bytes answer)
+static void warning_write(FILE *file, struct bytes answer)
 {
     const struct bytes message = value_map_string(value_map_part(answer, BYTES_LITERAL("warning")),
                                                   BYTES_LITERAL("message"));
     if (message.size == 0)
         return;
-    fputs("warning: ", stdout);
-    text_print(stdout, message);
-    putchar('\n');
+    fputs("warning: ", file);
+    text_print(file, message);
+    fputc('\n', file);
+}
+
+static void warning_print(struct bytes answer)
+{
+    warning_write(stdout, answer);
+}
+
+static void retry_print(struct bytes answer)
+{
+    told(answer);
+    warning_write(stderr, answer);
 }
 
 static void settle_print(struct bytes answer)
@@ -261,6 +272,8 @@ static printer *printer_of(struct session *session, const struct pawl_control *c
         return next_repair_find(session) == NEXT_ASK_WHY ? migrate_unrepeatable_print : told;
     if (control->act == PAWL_ACT_SETTLE)
         return settle_print;
+    if (control->act == PAWL_ACT_RETRY)
+        return retry_print;
     return control->act == PAWL_ACT_CANCEL ? cancel_print : told;
 }
 

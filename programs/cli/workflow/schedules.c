@@ -6,6 +6,7 @@
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/session.h"
+#include "programs/common/shell/settings.h"
 #include "proto/text/json.h"
 #include "proto/value/counted.h"
 #include "workflow/time/timestamp.h"
@@ -130,6 +131,56 @@ enum exit_code schedule_ls(const struct arguments *arguments)
     return session_list(arguments, pawl_schedule_list, schedules_print);
 }
 
+/* Appends a map of the options that a schedule has in addition to its timing. */
+static void options_pack(struct bytes schedule, struct buffer *out)
+{
+    const struct bytes settings = value_map_part(schedule, BYTES_LITERAL("settings"));
+    const struct counted options = counted_map(out);
+    pack_optional_value(out, "--time-zone", value_map_part(settings, BYTES_LITERAL("timeZone")));
+    pack_optional_value(out, "--overlap", value_map_part(settings, BYTES_LITERAL("overlap")));
+
+    int64_t ms;
+    if (value_integer(value_map_part(settings, BYTES_LITERAL("catchUpMs")), &ms)) {
+        char text[32];
+        snprintf(text, sizeof text, "%.15gs", (double)ms / 1000);
+        pack_pair_string(out, "--catch-up", bytes_string(text));
+    }
+
+    struct bytes input;
+    if (value_map_get(settings, BYTES_LITERAL("input"), &input)) {
+        struct buffer json = {0};
+        json_write(input, JSON_COMPACT, &json);
+        pack_pair_string(out, "--input", buffer_bytes(&json));
+        buffer_done(&json);
+    }
+    counted_close(options);
+}
+
+static enum pawl_error replace(struct session *session, const struct pawl_schedule *schedule)
+{
+    const struct pawl_list list = {.size = sizeof list, .definition = schedule->definition};
+    struct buffer before = {0}, after = {0};
+    struct bytes old;
+    const enum pawl_error read_error =
+        pawl_schedule_list(session->pawl, &list, &session->answer, NULL);
+    if (read_error == PAWL_OK)
+        EACH_ELEMENT (old, value_map_part(session_value(session), BYTES_LITERAL("schedules")))
+            if (bytes_equal(value_map_string(old, BYTES_LITERAL("namespace")),
+                            bytes_string(pawl_namespace(session->pawl))))
+                options_pack(old, &before);
+    session_answer_take(session, NULL);
+
+    const enum pawl_error error =
+        pawl_schedule(session->pawl, schedule, &session->answer, &session->diag);
+    if (error == PAWL_OK) {
+        options_pack(session_value(session), &after);
+        settings_removed_warn(read_error, buffer_bytes(&before), buffer_bytes(&after));
+    }
+    buffer_done(&after);
+    buffer_done(&before);
+    return error;
+}
+
 static enum exit_code ask(const struct arguments *arguments, struct pawl_schedule schedule)
 {
     struct session session;
@@ -140,7 +191,9 @@ static enum exit_code ask(const struct arguments *arguments, struct pawl_schedul
     schedule.definition = arguments->words[0];
     schedule.request_id = arguments->values[OPTION_REQUEST];
     const enum pawl_error error =
-        pawl_schedule(session.pawl, &schedule, &session.answer, &session.diag);
+        schedule.act == PAWL_SCHEDULE_SET
+            ? replace(&session, &schedule)
+            : pawl_schedule(session.pawl, &schedule, &session.answer, &session.diag);
     code = session_answered(&session, error,
                             schedule.act == PAWL_SCHEDULE_BACKFILL_DRY_RUN ? dry_run_print
                             : schedule.act == PAWL_SCHEDULE_DELETE         ? deleted_print

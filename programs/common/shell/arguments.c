@@ -420,12 +420,29 @@ static const struct command *command_by_verb(const struct command *table, const 
     return count == 1 ? found : NULL;
 }
 
+/* Returns PAWL_E_INVALID if the word is a verb, with the commands that have it. */
+static enum pawl_error bare_verb_reject(const struct command *table, const char *word,
+                                        struct pawl_diag *diag)
+{
+    char names[sizeof diag->text] = "";
+    size_t size = 0;
+    for (const struct command *at = table; at->noun != NULL && size < sizeof names; at++)
+        if (at->verb != NULL && strcmp(at->verb, word) == 0)
+            size += (size_t)snprintf(names + size, sizeof names - size, "%s\"%s %s\"",
+                                     size > 0 ? " or " : "", at->noun, word);
+    if (size == 0)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID, "unknown command \"%s\"; did you mean %s?", word, names);
+}
+
 static enum pawl_error noun_unknown(const struct command *table, const struct arguments *arguments,
                                     struct pawl_diag *diag)
 {
     const char *word = arguments->words[0];
     const char *next = arguments->word_count > 1 ? arguments->words[1] : "";
     const struct command *command = command_by_verb(table, word, next);
+    if (command == NULL)
+        TRY(bare_verb_reject(table, word, diag));
     struct nearest nearest = nearest_begin(synonym_of(word));
     for (const struct command *at = table; at->noun != NULL; at++)
         nearest_offer(&nearest, at->noun);

@@ -70,6 +70,85 @@ static void probe_start(const struct session *session)
     (void)ignored;
 }
 
+static struct {
+    FILE *stream;
+    char *text;
+    size_t size;
+} held;
+
+FILE *warning_stream(const struct arguments *arguments)
+{
+    if (held.stream == NULL && wants_json(arguments))
+        held.stream = open_memstream(&held.text, &held.size);
+    return held.stream != NULL ? held.stream : stderr;
+}
+
+void warnings_flush(enum exit_code code)
+{
+    if (held.stream == NULL)
+        return;
+
+    if (fclose(held.stream) == 0 && code == EXIT_OK)
+        fputs(held.text, stderr);
+    free(held.text);
+    held.stream = NULL;
+}
+
+/* Returns whether PAWL_TOKEN is known to be a credential of the cluster. A token is a private key,
+ * which never leaves this process, so it is safe to try at any cluster. */
+static bool accepts_token(const struct access *access, const char *nodes)
+{
+    enum { ASK_MS = 3000 };
+    const char *token = getenv("PAWL_TOKEN");
+    uint8_t key[KEY_BYTES];
+    if (access->socket[0] != '\0' || !key_parse(bytes_string(token), key))
+        return false;
+    if (memcmp(key, access->line.secret, KEY_BYTES) == 0)
+        return true;
+
+    char connection[CONNECTION_LINE_BYTES];
+    connection_line_show(&access->line, connection);
+    const struct pawl_options options = {
+        .size = sizeof options,
+        .connection = connection,
+        .secret = token,
+        .nodes = nodes == NULL && access->members[0] != '\0' ? access->members : nodes,
+        .name = "pawl",
+        .timeout_ms = ASK_MS};
+    struct pawl *pawl = NULL;
+    const bool is_accepted =
+        pawl_open(&options, &pawl, NULL) == PAWL_OK && pawl_whoami(pawl, NULL, NULL) == PAWL_OK;
+    pawl_close(pawl);
+    return is_accepted;
+}
+
+/* The SDKs in this shell follow PAWL_URL, so the user may expect the same of a command. */
+static void other_cluster_warn(const struct arguments *arguments)
+{
+    static bool is_checked; /* a command can open several sessions */
+    if (bytes_string(getenv("PAWL_URL")).size == 0 || is_checked || log_is_json())
+        return;
+    is_checked = true;
+
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    struct access access;
+    if (session_options(arguments, path, &options, NULL) != PAWL_OK || options.connection != NULL ||
+        access_find(NULL, &access, NULL) != PAWL_OK || accepts_token(&access, options.nodes))
+        return;
+
+    FILE *out = warning_stream(arguments);
+    fputs("warning: PAWL_URL may name another cluster; this command ignores it, and uses ", out);
+    if (bytes_string(getenv("PAWL_CONNECTION")).size > 0)
+        fputs("PAWL_CONNECTION", out);
+    else if (access.context[0] != '\0')
+        fprintf(out, "the context %s", access.context);
+    else
+        fputs("the local node", out);
+    fprintf(out, " (%s)\n", access.socket[0] != '\0' ? access.socket : access.line.nodes);
+    fputs("hint: select the cluster with -c or --connection, or unset PAWL_URL\n", out);
+}
+
 enum exit_code session_open(struct session *session, const struct arguments *arguments)
 {
     *session = (struct session){.arguments = arguments,
@@ -78,6 +157,7 @@ enum exit_code session_open(struct session *session, const struct arguments *arg
     enum pawl_error error =
         handle_open(arguments, session->timeout_ms, &session->pawl, &session->diag);
     if (error == PAWL_OK) {
+        other_cluster_warn(arguments);
         probe_start(session);
         return EXIT_OK;
     }

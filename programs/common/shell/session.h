@@ -45,6 +45,12 @@ bool session_waits(const struct session *session, enum pawl_error error);
 /* The value of the answer. */
 struct bytes session_value(const struct session *session);
 
+/* Returns the stream for a warning that an error may follow. With -o json, programs parse all of
+ * standard error after a failure, so the stream holds the text until warnings_flush. */
+FILE *warning_stream(const struct arguments *arguments);
+/* Prints the held warnings if the command has succeeded, and frees them. */
+void warnings_flush(enum exit_code code);
+
 /* Before what cannot be yet is asked again. */
 void pause_ms(uint32_t ms);
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "programs/common/shell/print.h"
 #include "proto/text/json.h"
 
 /* ---- words become a map ---- */
@@ -113,14 +114,17 @@ static void word_write(struct bytes word, struct buffer *out)
     buffer_append(out, "'", !is_plain);
 }
 
-/* What is behind `name` in the buffer: each value as a word. */
-static void words_write(struct bytes value, struct buffer *name, struct buffer *out)
+/* What is behind `name` in the buffer: each value as a word, unless `except` has its name. */
+static void words_write(struct bytes value, struct bytes except, struct buffer *name,
+                        struct buffer *out)
 {
     struct value_cursor cursor = value_cursor_of(value);
     const size_t before = name->size;
     struct value_head head, key;
     struct bytes part, text;
     if (value_kind_of(value) != VALUE_MAP || value_next(&cursor, &head) != PAWL_OK) {
+        if (except.size > 0)
+            return;
         buffer_append(name, "=", 1);
         if (value_string(value, &text))
             buffer_append(name, text.data, text.size);
@@ -137,7 +141,7 @@ static void words_write(struct bytes value, struct buffer *name, struct buffer *
         buffer_append(name, "\"", has_dot);
         buffer_append(name, key.bytes.data, key.bytes.size);
         buffer_append(name, "\"", has_dot);
-        words_write(part, name, out);
+        words_write(part, value_map_part(except, key.bytes), name, out);
         name->size = before;
     }
 }
@@ -145,6 +149,28 @@ static void words_write(struct bytes value, struct buffer *name, struct buffer *
 void settings_write(struct bytes map, struct buffer *out)
 {
     struct buffer name = {0};
-    words_write(map, &name, out);
+    words_write(map, bytes_of(NULL, 0), &name, out);
+    buffer_done(&name);
+}
+
+void settings_removed_warn(enum pawl_error read_error, struct bytes before, struct bytes after)
+{
+    if (read_error != PAWL_OK && read_error != PAWL_E_NOT_FOUND) {
+        fprintf(stderr,
+                "warning: this replaced any earlier settings, which could not be read (%s)\n",
+                pawl_error_name(read_error));
+        return;
+    }
+
+    struct buffer name = {0}, words = {0};
+    if (before.size > 0 && value_kind_of(before) == VALUE_MAP)
+        words_write(before, after, &name, &words);
+    if (words.size > 0) {
+        fputs("warning: this replaced all earlier settings, and so removed ", stderr);
+        text_print(stderr, buffer_bytes(&words));
+        fputc('\n', stderr);
+        hint_print("to keep them, repeat the command with these settings added");
+    }
+    buffer_done(&words);
     buffer_done(&name);
 }

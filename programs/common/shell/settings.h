@@ -11,5 +11,8 @@ MUST_USE enum pawl_error settings_read(const char *const *words, size_t count, s
                                        struct pawl_diag *diag);
 /* The words that would build a map, as a shell takes them, a space between two. */
 void settings_write(struct bytes map, struct buffer *out);
+/* For a command that has replaced the map `before` by `after`: warns of the settings that are gone,
+ * with their values. `read_error` is the result of reading `before`, which may be empty. */
+void settings_removed_warn(enum pawl_error read_error, struct bytes before, struct bytes after);
 
 #endif

@@ -49,6 +49,7 @@ LOCAL = [
     (['wf', 'list'], 2, 'did you mean "ls"'),
     (['wf', 'cancel', 'b1', '--dryrun'], 2, 'did you mean "--dry-run"'),
     (['workflow', 'list'], 2, 'did you mean "wf ls"'),
+    (['status'], 2, 'did you mean "cluster status" or "node status"'),
     (['start', 'wf'], 2, 'did you mean "wf start"'),
     (['wf', 'start', 'order', GOOD], 2, r'unexpected argument .* \[-i JSON\]'),
     (['wf', 'migrate', 'b1', '2.0.0'], 2, 'ID --to VERSION'),

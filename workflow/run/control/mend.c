@@ -155,16 +155,27 @@ static enum pawl_error undo_retry(struct decide *decide, struct run *run, struct
 }
 
 /* An operator accepts that an unrepeatable step is sent again with `repeat`, or by naming it. */
-static enum pawl_error consent_check(struct decide *decide, const struct run *run,
+static enum pawl_error consent_check(struct decide *decide, struct run *run,
                                      const struct token *token, bool is_selected)
 {
     const struct msg_control *control = &decide->command->control;
     const struct bytes name = task_of(run, token)->name;
     if (!token->may_have_run && !wf_outcome_is_unrepeatable(&token->row.awaited))
         return PAWL_OK;
-    if (run->reliving != NULL || accepts_repeated_step(decide) ||
-        (is_selected && control->task.size > 0))
+    if (run->reliving != NULL || accepts_repeated_step(decide))
         return PAWL_OK;
+
+    if (is_selected && control->task.size > 0) {
+        if (decide->context->level >= LEVEL_EFFECT_FACTS) {
+            run->warning.reason = "repeats-step";
+            run->warning.message =
+                wf_text(decide,
+                        "'%.*s' may already have taken effect, and a retry that names its task "
+                        "runs it again; check for a second effect",
+                        (int)name.size, (const char *)name.data);
+        }
+        return PAWL_OK;
+    }
 
     if (decide->context->level < LEVEL_EFFECTS)
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
