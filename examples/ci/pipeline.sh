@@ -12,16 +12,14 @@ esac || {
 }
 mkdir -p "$reports"
 
-set -- # the definitions
-for file in "$folder"/*.yaml; do
-    case $file in *.test.yaml) ;; *) set -- "$@" "$file" ;; esac
-done
-pawl def lint --strict "$@"
-pawl def test --junit "$reports/scenarios.xml" "$folder"/*.test.yaml
+# Lint selects the files, also in subfolders, and prints "FILE: NAME@VERSION ..." for each.
+pawl def lint --pedantic "$folder" >"$reports/definitions.txt"
+pawl def test --junit "$reports/scenarios.xml" "$folder"
 [ "$stage" != check ] || exit 0
 
-for file; do
-    name=$(pawl def lint "$file" | sed 's/.*: \(.*\)@.*/\1/')
+while IFS= read -r line; do
+    file=${line%: *} name=${line##*: }
+    name=${name%%@*}
     echo "== $namespace/$name"
     status=0
     deployed=$(pawl def show "$name" -n "$namespace" -o json) || status=$?
@@ -33,7 +31,7 @@ for file; do
     3) echo 'a new definition' ;;
     *) printf '%s\n' "$deployed" >&2 && exit "$status" ;;
     esac
-done
+done <"$reports/definitions.txt"
 [ "$stage" != plan ] || exit 0
 
-pawl def deploy -n "$namespace" "$@"
+pawl def deploy --pedantic -n "$namespace" "$folder"

@@ -46,11 +46,12 @@ use:
             if: .approved != true
             set: { error: A person declined this voucher. }
             then: exit
-        - issue: # Lint warns that compensations add up, but the budget bounds them.
+        - issue:
             call: vouchers.issue
             with: { order: '${ .order }', amount: '${ .amount }' }
             metadata:
               pawl: { compensate: { call: vouchers.void, with: { voucher: '${ $output }' } } }
+              lint: { accept: { accumulating-compensations: The budget bounds the vouchers. } }
 do:
   - start:
       set:

@@ -6,6 +6,7 @@ do:
       listen:
         to: { any: [with: { type: cancel }, with: { type: shipped }, with: { type: paid }] }
         read: envelope
+      metadata: { pawl: { signalsOnly: true } }
       timeout: { after: P30D }
       output: { as: '.[0].type' }
       export: { as: '{ shipped: ($context.shipped or . == "shipped") }' }

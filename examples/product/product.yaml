@@ -39,13 +39,20 @@ do:
                               - askNorth:
                                   call: api.north
                                   with: { method: get, path: '/${ .sku | @uri }' }
-                            catch: { do: [{ leave: { wait: PT1M } }] }
+                            catch: &leave
+                              do:
+                                - leave:
+                                    wait: PT1M
+                                    metadata:
+                                      lint:
+                                        accept:
+                                          wait-exceeds-timeout: A failed branch must never win.
                         - south:
                             try:
                               - askSouth:
                                   call: api.south
                                   with: { method: get, path: '/${ .sku | @uri }' }
-                            catch: { do: [{ leave: { wait: PT1M } }] }
+                            catch: *leave
               catch:
                 do:
                   - unknown: { set: { count: null } }

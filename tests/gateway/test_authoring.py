@@ -90,8 +90,8 @@ input:
 
 def check_data_flow(gateway):
     result = ask(gateway, 'lint', {'source': EXPENSE})
-    [finding] = result['findings']
-    assert result['valid']
+    unsafe, finding = result['findings']
+    assert result['valid'] and unsafe['reason'] == 'missing-safe-defaults'
     assert finding['severity'] == 'warning'
     assert (finding['code'], finding['line']) == ('replaced-data', 8)
 

@@ -310,6 +310,10 @@ def test_authoring_requests_and_statistics_queries(test):
     rejected = wait_until('a rejection', lambda: answered(jobs))[0]
     check_rejected(read_response(rejected), 'authoring requests', 503)
     jobs.remove(rejected)
+    posted = {'body': source, 'headers': {'Content-Type': 'application/yaml'}}
+    assert gateway.post(f'{SHOP}/definitions?pedantic=true', **posted).status == 503
+    unlinted = gateway.post(f'{SHOP}/definitions', **posted)
+    assert (unlinted.status, unlinted.json['findings'][0]['reason']) == (201, 'not-linted')
     lint = author('lint', other)
     wait_until('the other request', lambda: used(gateway, 'authoring_requests') == 69)
     for job in jobs[:8]:

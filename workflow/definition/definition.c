@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "proto/value/code_step.h"
+#include "workflow/definition/analysis/acceptance.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/read/bundle.h"
 #include "workflow/definition/read/compile.h"
@@ -47,10 +48,11 @@ static enum pawl_error definition_compile(struct bytes value, const struct readi
         .fetched = bytes_of(definition->value.data + reading->begin, reading->end - reading->begin),
     };
     TRY(compile_document(compile));
-    if (definition->is_code || code_is_generated(value))
+    if (reading->findings == NULL || reading->findings->error_count > 0)
         return PAWL_OK;
-    return reading->check != NULL && reading->findings->error_count == 0 ? reading->check(compile)
-                                                                         : PAWL_OK;
+    if (reading->check != NULL && !definition_is_generated(definition))
+        TRY(reading->check(compile));
+    return acceptances_apply(compile);
 }
 
 static enum pawl_error definition_make(struct bytes value, const struct reading *reading,
@@ -161,6 +163,11 @@ enum pawl_error definition_load(struct bytes value, const struct task_kind *cons
     TRY(value_check(value, &limits, diag));
     const struct reading reading = {.kinds = kinds, .diag = diag};
     return definition_make(value, &reading, definition_out);
+}
+
+bool definition_is_generated(const struct definition *definition)
+{
+    return definition->is_code || code_is_generated(definition->value);
 }
 
 struct bytes definition_namespace(const struct definition *definition)

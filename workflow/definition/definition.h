@@ -57,6 +57,8 @@ MUST_USE enum pawl_error definition_load(struct bytes value, const struct task_k
                                          struct pawl_diag *diag);
 void definition_free(struct definition *definition);
 
+/* Returns whether an SDK wrote the definition for a workflow in code. Lint only compiles those. */
+bool definition_is_generated(const struct definition *definition);
 struct bytes definition_name(const struct definition *definition);
 struct bytes definition_version(const struct definition *definition);
 /* For tests: its namespace, and the whole document as a value, which is what is stored, hashed and

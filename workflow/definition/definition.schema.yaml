@@ -32,6 +32,9 @@ if:
 then: { $ref: '#/$defs/literalChildren' }
 
 $defs:
+  lint:
+    properties:
+      accept: { description: 'The warnings that are intended here, each with an explanation.' }
   literalChildren:
     properties:
       run: { properties: { workflow: { properties: { name: { pattern: '^[^$]*$' } } } } }
@@ -108,6 +111,7 @@ $defs:
       metadata:
         type: object
         properties:
+          lint: { $ref: '#/$defs/lint' }
           pawl:
             type: object
             additionalProperties: false
@@ -369,7 +373,7 @@ $defs:
       export: { $ref: '#/$defs/export' }
       timeout: { $ref: '#/$defs/timeout' }
       then: { $ref: '#/$defs/flow' }
-      metadata: { type: object }
+      metadata: { type: object, properties: { lint: { $ref: '#/$defs/lint' } } }
       do: { description: Tasks one after the other., $ref: '#/$defs/taskList' }
       call:
         description: >-

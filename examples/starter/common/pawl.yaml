@@ -2,3 +2,4 @@
 namespaces:
   default:
     definitions: [workflows]
+    pedantic: true # rejects a file with a lint warning, as `pawl def deploy --pedantic` does

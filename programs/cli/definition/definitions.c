@@ -10,44 +10,24 @@
 #include "programs/common/shell/text_file.h"
 #include "programs/common/vocabulary/hints.h"
 #include "proto/base/limits.h"
+#include "proto/reasons/reasons.h"
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/tasks/kinds.h"
 
-static void place_print(const char *path, const struct pawl_diag *diag, const char *kind)
-{
-    if (diag->line > 0)
-        fprintf(stderr, "%s:%d:%d: %s: %s\n", path, diag->line, diag->column, kind, diag->text);
-    else
-        fprintf(stderr, "%s: %s: %s\n", path, kind, diag->text);
-}
-
-static int place_of(struct bytes warning, const char *key)
-{
-    struct bytes value;
-    int64_t number = 0;
-    if (value_map_get(warning, bytes_string(key), &value))
-        (void)value_integer(value, &number);
-    return (int)number;
-}
-
+/* Prints what only the cluster knows. Lint has shown or accepted the warnings with a position. */
 static void warnings_print(const char *path, struct bytes answer)
 {
-    struct bytes warnings, warning;
-    struct value_cursor cursor;
-    struct value_head head;
-    if (!value_map_get(answer, BYTES_LITERAL("warnings"), &warnings))
-        return;
-    cursor = value_cursor_of(warnings);
-    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
-        return;
-    for (uint32_t i = 0; i < head.count && value_take(&cursor, &warning) == PAWL_OK; i++) {
-        struct bytes text = value_map_string(warning, BYTES_LITERAL("text"));
-        struct pawl_diag diag = {.line = place_of(warning, "line"),
-                                 .column = place_of(warning, "column")};
-        (void)diag_fail(&diag, PAWL_OK, "%.*s", (int)text.size, (const char *)text.data);
-        place_print(path, &diag, "warning");
+    struct node_elements warnings =
+        node_elements_of(value_map_part(answer, BYTES_LITERAL("warnings")));
+    for (struct bytes warning; node_element_next(&warnings, &warning);) {
+        const struct bytes text = value_map_string(warning, BYTES_LITERAL("text"));
+        int64_t line = 0;
+        if (value_integer(value_map_part(warning, BYTES_LITERAL("line")), &line) && line > 0)
+            continue;
+
+        fprintf(stderr, "%s: warning: %.*s\n", path, (int)text.size, (const char *)text.data);
         hint_print(hint_for_warning(warning));
     }
 }
@@ -107,58 +87,71 @@ static enum pawl_error namespace_check(const struct arguments *arguments, const 
                      path_name(path), (int)actual.size, (const char *)actual.data, wanted);
 }
 
-/* The cluster does not compute this finding, and its mistake can pay twice. */
-static void repeated_requests_print(const char *path, const struct findings *findings)
+static enum exit_code file_fail(struct session *session, const char *path, enum pawl_error error,
+                                struct reason reason)
 {
-    for (size_t i = 0; i < findings->count; i++) {
-        const struct finding *finding = &findings->finding[i];
-        if (finding->code != NULL && strcmp(finding->code, "repeated-request") == 0)
-            finding_print(path_name(path), finding);
-    }
+    diag_locate(path_name(path), &session->diag);
+    return error_print_reason(session->arguments, error, reason, session->diag.text, NULL);
 }
 
-/* Functions that stand elsewhere come into the text; false: one cannot, or is wrong, and that was
- * told. What else is wrong the cluster says. */
-static bool source_complete(const struct arguments *arguments, const char *path,
-                            struct buffer *source, enum pawl_error *error_out,
-                            struct pawl_diag *diag)
+/* Shows lint's findings, and embeds remote functions in `source`. Returns EXIT_OK if the text is to
+ * be sent to the cluster. */
+static enum exit_code document_prepare(struct session *session, const char *path,
+                                       const struct document *document, struct buffer *source)
+{
+    const struct findings *findings = &document->findings;
+    const bool is_pedantic = session->arguments->values[OPTION_PEDANTIC] != NULL;
+    if (document->definition == NULL) {
+        /* The cluster reports other errors itself, and accepts a version that it already has. */
+        if (!is_pedantic && !document->is_completed && findings->wanted_count == 0 &&
+            !findings->has_lint_only_error)
+            return EXIT_OK;
+        findings_print(path, findings);
+        return EXIT_FAILED;
+    }
+
+    enum pawl_error error = document_write(document, source);
+    if (error == PAWL_OK)
+        error = namespace_check(session->arguments, path, document->definition, &session->diag);
+    if (error != PAWL_OK)
+        return file_fail(session, path, error, NO_REASON);
+
+    findings_show(is_pedantic ? stderr : warning_stream(session->arguments), path_name(path),
+                  findings);
+    if (!is_pedantic || findings_reject(findings, &session->diag) == PAWL_OK)
+        return EXIT_OK;
+    return file_fail(session, path, PAWL_E_INVALID,
+                     REASON_WITH(findings->arena, DEFINITION_HAS_FINDINGS,
+                                 named_number("count", findings->count)));
+}
+
+static enum exit_code source_prepare(struct session *session, const char *path,
+                                     struct buffer *source)
 {
     struct arena arena = {.limit = 0};
-    struct document document;
-    *error_out =
-        source_read(arguments, bytes_of(source->data, source->size - 1), &arena, &document);
-    const bool is_wrong = *error_out == PAWL_OK && document.definition == NULL &&
-                          (document.is_completed || document.findings.wanted_count > 0 ||
-                           document.findings.has_lint_only_error);
-    if (is_wrong)
-        findings_print(path, &document.findings);
-    else if (*error_out == PAWL_OK && document.definition != NULL)
-        *error_out = document_write(&document, source);
-    if (*error_out == PAWL_OK && document.definition != NULL)
-        *error_out = namespace_check(arguments, path, document.definition, diag);
-    if (*error_out == PAWL_OK && !wants_json(arguments))
-        repeated_requests_print(path, &document.findings);
+    struct document document = {.definition = NULL};
+    enum pawl_error error = text_read(path, DEFINITION_BYTES_MAX, source, &session->diag);
+    if (error == PAWL_OK)
+        error = source_read(session->arguments, bytes_of(source->data, source->size - 1), &arena,
+                            &document);
+
+    const enum exit_code code = error == PAWL_OK
+                                    ? document_prepare(session, path, &document, source)
+                                    : file_fail(session, path, error, NO_REASON);
     definition_free(document.definition);
     arena_done(&arena);
-    return !is_wrong;
+    return code;
 }
 
 static enum exit_code deploy_one(struct session *session, const char *path)
 {
     struct buffer source = {0};
-    enum exit_code code = EXIT_OK;
     pawl_answer_free(session->answer);
     session->answer = NULL;
     session->diag = (struct pawl_diag){0};
-    enum pawl_error error = text_read(path, DEFINITION_BYTES_MAX, &source, &session->diag);
-    if (error == PAWL_OK &&
-        !source_complete(session->arguments, path, &source, &error, &session->diag)) {
-        code = EXIT_FAILED;
-    } else if (error != PAWL_OK) {
-        diag_locate(path_name(path), &session->diag);
-        code = session_fail(session, error, NULL);
-    } else {
-        error =
+    enum exit_code code = source_prepare(session, path, &source);
+    if (code == EXIT_OK) {
+        const enum pawl_error error =
             pawl_deploy(session->pawl, (const char *)source.data, &session->answer, &session->diag);
         if (error == PAWL_OK)
             deployed_print(session, path_name(path));

@@ -18,17 +18,23 @@ static const char *severity(const struct finding *finding)
     return finding->error == PAWL_OK ? "warning" : "error";
 }
 
-void finding_print(const char *path, const struct finding *finding)
+static void finding_write(FILE *out, const char *path, const struct finding *finding)
 {
     const struct pawl_diag *diag = &finding->diag;
-    fputs(path, stderr);
+    fputs(path, out);
     if (diag->line > 0)
-        fprintf(stderr, ":%d:%d", diag->line, diag->column);
-    fprintf(stderr, ": %s: ", severity(finding));
-    text_print(stderr, bytes_string(diag->text));
-    if (finding->code != NULL)
-        fprintf(stderr, " [%s]", finding->code);
-    fputc('\n', stderr);
+        fprintf(out, ":%d:%d", diag->line, diag->column);
+    fprintf(out, ": %s: ", severity(finding));
+    text_print(out, bytes_string(diag->text));
+    if (finding->error == PAWL_OK || finding->code != NULL) /* an acceptance needs the name */
+        fprintf(out, " [%.*s]", (int)finding->reason.name.size,
+                (const char *)finding->reason.name.data);
+    fputc('\n', out);
+}
+
+void finding_print(const char *path, const struct finding *finding)
+{
+    finding_write(stderr, path, finding);
 }
 
 static void finding_pack(const char *path, const struct finding *finding, struct buffer *out)
@@ -77,6 +83,23 @@ void findings_print(const char *path, const struct findings *findings)
     for (size_t i = 0; i < findings->count; i++)
         if (findings->finding[i].error != PAWL_OK)
             finding_print(path_name(path), &findings->finding[i]);
+}
+
+void findings_show(FILE *out, const char *path, const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++)
+        finding_write(out, path, &findings->finding[i]);
+}
+
+enum pawl_error findings_reject(const struct findings *findings, struct pawl_diag *diag)
+{
+    if (findings->count == 0)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "the pedantic deployment rejected the file for %zu warning%s; "
+                     "fix each one, or accept it with \"metadata: { lint: { accept: { NAME: why } "
+                     "} }\"",
+                     findings->count, findings->count == 1 ? "" : "s");
 }
 
 struct definition *definition_of(const struct arguments *arguments, const char *path)

@@ -2,6 +2,10 @@
 #ifndef PAWL_CLI_LINT_H
 #define PAWL_CLI_LINT_H
 
+#include <stdio.h>
+
+#include "proto/base/error.h"
+
 struct arguments;
 struct definition;
 struct finding;
@@ -12,5 +16,9 @@ struct definition *definition_of(const struct arguments *arguments, const char *
 /* All that is wrong with what was read from there. */
 void findings_print(const char *path, const struct findings *findings);
 void finding_print(const char *path, const struct finding *finding);
+/* Prints the errors and the warnings. */
+void findings_show(FILE *out, const char *path, const struct findings *findings);
+/* For a pedantic deployment: returns PAWL_E_INVALID if a valid definition has a warning. */
+MUST_USE enum pawl_error findings_reject(const struct findings *findings, struct pawl_diag *diag);
 
 #endif

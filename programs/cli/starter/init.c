@@ -102,7 +102,8 @@ static void template_expand(const struct starter *starter, const char *text, str
         {"@INSTALL@", starter->language->install},
         {"@WORKER@", starter->language->worker},
         {"@TEST@", starter->language->test},
-        {"@SCENARIOS@", starter->is_code ? "" : "pawl def test workflows\n"},
+        {"@SCENARIOS@",
+         starter->is_code ? "" : "pawl def lint --pedantic workflows\npawl def test workflows\n"},
         {NULL, NULL},
     };
     while (*text != '\0') {

@@ -15,7 +15,8 @@ enum { INTERVAL_MS = 150, NAMES_SHOWN = 5 };
 
 struct watch {
     pthread_mutex_t mutex;
-    struct buffer roots; /* a namespace and a path for each, both with a NUL */
+    struct buffer
+        roots; /* for each: a byte for `pedantic`, then a namespace and a path with NULs */
     struct project project;
 };
 
@@ -31,6 +32,7 @@ struct watch *watch_new(const struct arguments *arguments, const char *connectio
 struct root {
     struct project *project;
     const char *namespace_name;
+    bool is_pedantic;
 };
 
 /* An editor may truncate a file before it writes, so a change must last for one interval. */
@@ -48,6 +50,9 @@ static void file_notice(void *user, const char *path)
     if (file == NULL)
         return;
     file->missed_scans = 0;
+    if (file->state == WATCHED_INVALID && file->is_pedantic != root->is_pedantic)
+        file->state = WATCHED_SAVED;
+    file->is_pedantic = root->is_pedantic;
     if (file_has_changed(path, &file->version) && project->has_started)
         file->state = WATCHED_CHANGING;
     else if (file->state == WATCHED_CHANGING)
@@ -72,9 +77,11 @@ static void scan(struct watch *watch)
 {
     struct project *project = &watch->project;
     for (size_t at = 0; at < watch->roots.size;) {
+        const bool is_pedantic = watch->roots.data[at++];
         char *namespace_name = (char *)watch->roots.data + at;
         char *path = namespace_name + strlen(namespace_name) + 1;
-        files_visit(path, FILES_DEFINITIONS, file_notice, &(struct root){project, namespace_name});
+        files_visit(path, FILES_DEFINITIONS, file_notice,
+                    &(struct root){project, namespace_name, is_pedantic});
         at += strlen(namespace_name) + strlen(path) + 2;
     }
     missing_remove(project);
@@ -117,10 +124,12 @@ enum pawl_error watch_set(struct watch *watch, struct config *config, struct paw
     buffer_reset(&watch->roots);
     struct node_pairs namespaces = node_pairs_of(config_get(config, "namespaces"));
     for (struct node_pair pair; node_pair_next(&namespaces, &pair);) {
+        const uint8_t is_pedantic = value_map_is_true(pair.value, BYTES_LITERAL("pedantic"));
         struct node_elements paths = node_elements_of(member_of(pair.value, "definitions"));
         for (struct bytes node; node_element_next(&paths, &node);) {
             char *path = config_path(config, node);
             terminal_shorten_paths(path);
+            buffer_append(&watch->roots, &is_pedantic, 1);
             buffer_append(&watch->roots, pair.key.data, pair.key.size);
             buffer_append(&watch->roots, "", 1);
             buffer_append(&watch->roots, path, strlen(path) + 1);

@@ -85,13 +85,14 @@ static enum pawl_error namespace_reject(const struct watched_file *file, struct 
 static enum pawl_error document_accept(struct project *project, struct watched_file *file,
                                        const struct document *document, struct pawl_diag *diag)
 {
-    for (size_t i = 0; i < document->findings.count; i++)
-        finding_print(file->path, &document->findings.finding[i]);
+    findings_show(stderr, file->path, &document->findings);
     if (document->definition == NULL)
         return PAWL_E_INVALID;
     const struct bytes actual = definition_namespace(document->definition);
     if (!bytes_equal(actual, bytes_string(file->namespace_name)))
         return namespace_reject(file, actual, diag);
+    if (file->is_pedantic)
+        TRY(findings_reject(&document->findings, diag));
     const bool is_renamed = text_update(file->name, definition_name(document->definition));
     if (text_update(file->written_version, definition_version(document->definition)) || is_renamed)
         others_affect(project);

@@ -381,14 +381,14 @@ components:
         timeoutAt: null
     SetWarning:
       type: object
-      description: New data does not reach the step, or a settlement leaves a risk.
+      description: New data does not reach the step, or a settlement or a retry leaves a risk.
       required: [reason, message]
       properties:
         reason:
           type: string
           description: >-
-            `unknown-argument`, `arguments-computed`, `step-accepted`, `not-compensated` or
-            `attempt-started`.
+            `unknown-argument`, `arguments-computed`, `step-accepted`, `not-compensated`,
+            `attempt-started` or `repeats-step`.
         message: {type: string}
     ChildWorkflow:
       type: object

@@ -13,6 +13,10 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Namespace'
         - $ref: '#/components/parameters/AnyIdempotencyKey'
+        - name: pedantic
+          in: query
+          description: Reject the definition if lint has any finding. The problem lists them.
+          schema: {type: boolean}
       requestBody:
         required: true
         content:
@@ -146,8 +150,16 @@ components:
         name: {type: string}
         version: {type: string}
         existing: {type: boolean, description: The same version was already deployed.}
-        warnings: {type: array, items: {$ref: '#/components/schemas/DefinitionWarning'}}
-      example: {namespace: shop, name: order, version: 1.0.0, existing: false, warnings: []}
+        warnings:
+          type: array
+          description: The warnings of the cluster. Lint also checks for those that have a position.
+          items: {$ref: '#/components/schemas/DefinitionWarning'}
+        findings:
+          type: array
+          description: The first 100 findings of lint, without the accepted ones.
+          items: {$ref: '#/components/schemas/Finding'}
+      example: {namespace: shop, name: order, version: 1.0.0, existing: false, warnings: [],
+                findings: []}
     DefinitionDeletion:
       type: object
       required: [namespace, name, version, latest, scheduled]

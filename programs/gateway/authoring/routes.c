@@ -1,10 +1,13 @@
 /* Serves the authoring routes: verifies the credential, queues the request, and relays the result
  * of its child process. Input and output are files in memory, so the loop only waits for the exit.
  */
+#include "programs/gateway/authoring/routes.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -32,6 +35,13 @@ struct child {
     struct watch exit;
     struct loop *loop;
     struct request *request; /* NULL after a hang-up */
+};
+
+struct submission {
+    struct share_claim claim;
+    const char *operation_id;
+    struct bytes body;
+    authoring_continuation continuation;
 };
 
 static struct child children[CHILDREN_MAX];
@@ -92,6 +102,25 @@ static int spawn(const char *operation_id, int input_fd, int output_fd, pid_t *p
     return error;
 }
 
+static void finish(struct request *request, const struct problem *problem, struct bytes result)
+{
+    struct submission *submission = request->state;
+    share_release(&submission->claim);
+    request_on_end(request, NULL);
+    submission->continuation(request, problem, result);
+}
+
+__attribute__((format(printf, 3, 4))) static void
+fail(struct request *request, enum pawl_error error, const char *format, ...)
+{
+    char detail[2 * sizeof request->diag.text];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(detail, sizeof detail, format, arguments);
+    va_end(arguments);
+    finish(request, &(struct problem){.error = error, .detail = detail}, bytes_of(NULL, 0));
+}
+
 static void failure_relay(struct request *request, enum pawl_error error, struct bytes payload)
 {
     const size_t size = strnlen((const char *)payload.data, payload.size);
@@ -99,7 +128,7 @@ static void failure_relay(struct request *request, enum pawl_error error, struct
         .error = error, .detail = arena_string(&request->arena, bytes_of(payload.data, size))};
     if (size < payload.size)
         problem.reason = reason_unpack(bytes_of(payload.data + size + 1, payload.size - size - 1));
-    request_fail_with(request, &problem);
+    finish(request, &problem, bytes_of(NULL, 0));
 }
 
 static void output_relay(struct request *request, int output_fd)
@@ -108,7 +137,7 @@ static void output_relay(struct request *request, int output_fd)
     const size_t size = fstat(output_fd, &file) == 0 ? (size_t)file.st_size : 0;
     uint8_t *output = size > 0 ? arena_alloc(&request->arena, size) : NULL;
     if (output == NULL || pread(output_fd, output, size, 0) != (ssize_t)size) {
-        request_fail(request, PAWL_E_NO_MEMORY, "cannot read the authoring process's result");
+        fail(request, PAWL_E_NO_MEMORY, "cannot read the authoring process's result");
         return;
     }
     const struct bytes payload = bytes_of(output + 1, size - 1);
@@ -118,9 +147,9 @@ static void output_relay(struct request *request, int output_fd)
     if (error != PAWL_OK) {
         failure_relay(request, error, payload);
     } else if (value_check(payload, &limits, &request->diag) != PAWL_OK) {
-        request_fail(request, PAWL_E_LIMIT, "cannot return the result: %s", request->diag.text);
+        fail(request, PAWL_E_LIMIT, "cannot return the result: %s", request->diag.text);
     } else {
-        request_reply(request, 200, payload);
+        finish(request, NULL, payload);
     }
 }
 
@@ -128,17 +157,16 @@ static void result_relay(struct request *request, int status, int output_fd)
 {
     const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     if (signal == SIGXCPU) {
-        request_fail(request, PAWL_E_LIMIT,
-                     "the request needs more than %d seconds of CPU time; use the command line, "
-                     "which has no such limit",
-                     CHILD_CPU_S_MAX);
+        fail(request, PAWL_E_LIMIT,
+             "the request needs more than %d seconds of CPU time; use the command line, "
+             "which has no such limit",
+             CHILD_CPU_S_MAX);
     } else if (signal == SIGALRM) {
-        request_fail(request, PAWL_E_BUSY, "the request did not finish within %d seconds",
-                     CHILD_WALL_S_MAX);
+        fail(request, PAWL_E_BUSY, "the request did not finish within %d seconds",
+             CHILD_WALL_S_MAX);
     } else if (status != 0) {
-        request_fail(request, PAWL_E_INTERNAL, "the authoring process ended with %s %d",
-                     signal != 0 ? "signal" : "exit code",
-                     signal != 0 ? signal : WEXITSTATUS(status));
+        fail(request, PAWL_E_INTERNAL, "the authoring process ended with %s %d",
+             signal != 0 ? "signal" : "exit code", signal != 0 ? signal : WEXITSTATUS(status));
     } else {
         output_relay(request, output_fd);
     }
@@ -164,7 +192,8 @@ static void child_exited(struct watch *watch, uint32_t events)
 /* Returns 0 or an errno value. */
 static int child_start(struct child *child, struct request *request)
 {
-    const struct bytes body = request->body;
+    const struct submission *submission = request->state;
+    const struct bytes body = submission->body;
     const int input_fd = memfd_create("request", MFD_CLOEXEC);
     *child = (struct child){.output_fd = memfd_create("response", MFD_CLOEXEC),
                             .exit = {.fd = -1, .ready = child_exited, .user = child},
@@ -174,7 +203,7 @@ static int child_start(struct child *child, struct request *request)
     if (error == 0 && write(input_fd, body.data, body.size) != (ssize_t)body.size)
         error = ENOMEM;
     if (error == 0)
-        error = spawn(request->operation->id, input_fd, child->output_fd, &child->pid);
+        error = spawn(submission->operation_id, input_fd, child->output_fd, &child->pid);
     close_if_open(input_fd);
     if (error == 0) {
         child->exit.fd = (int)syscall(SYS_pidfd_open, child->pid, 0);
@@ -210,15 +239,16 @@ static void waiting_start(void)
             waiting_remove(next);
             const int error = child_start(&children[i], request);
             if (error != 0)
-                request_fail(request, PAWL_E_BUSY, "cannot start the authoring process: %s",
-                             strerror(error));
+                fail(request, PAWL_E_BUSY, "cannot start the authoring process: %s",
+                     strerror(error));
         }
     }
 }
 
 static void request_ended(struct request *request)
 {
-    share_release(request->state);
+    struct submission *submission = request->state;
+    share_release(&submission->claim);
     for (size_t i = 0; i < waiting_count; i++)
         if (waiting[i] == request)
             waiting_remove(i);
@@ -230,24 +260,40 @@ static void request_ended(struct request *request)
     }
 }
 
-static void authenticated(struct request *request, struct pawl_answer *answer)
+void authoring_submit(struct request *request, const char *operation_id, struct bytes body,
+                      authoring_continuation continuation)
 {
-    if (request_relay_error(request, answer))
-        return;
-    request->state = request_alloc(request, sizeof(struct share_claim));
-    if (request->state == NULL) {
+    struct submission *submission = request->state = request_alloc(request, sizeof *submission);
+    if (submission == NULL) {
         request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
         return;
     }
-    if (!share_take(request->state, request->holder, RESOURCE_AUTHORING, 1)) {
-        request_fail(request, PAWL_E_BUSY,
-                     "too many authoring requests of this credential are already waiting; retry "
-                     "later");
+
+    *submission = (struct submission){
+        .operation_id = operation_id, .body = body, .continuation = continuation};
+    if (!share_take(&submission->claim, request->holder, RESOURCE_AUTHORING, 1)) {
+        fail(request, PAWL_E_BUSY,
+             "too many authoring requests of this credential are already waiting; retry "
+             "later");
         return;
     }
     request_on_end(request, request_ended);
     waiting[waiting_count++] = request;
     waiting_start();
+}
+
+static void reply(struct request *request, const struct problem *problem, struct bytes result)
+{
+    if (problem != NULL)
+        request_fail_with(request, problem);
+    else
+        request_reply(request, 200, result);
+}
+
+static void authenticated(struct request *request, struct pawl_answer *answer)
+{
+    if (!request_relay_error(request, answer))
+        authoring_submit(request, request->operation->id, request->body, reply);
 }
 
 void route_authoring(struct request *request)

@@ -152,11 +152,14 @@ type DefinitionWarning struct {
 // Deployment is a schema of the HTTP API.
 type Deployment struct {
 	// The same version was already deployed.
-	Existing  bool                `json:"existing"`
-	Name      string              `json:"name"`
-	Namespace string              `json:"namespace"`
-	Version   string              `json:"version"`
-	Warnings  []DefinitionWarning `json:"warnings"`
+	Existing bool `json:"existing"`
+	// The first 100 findings of lint, without the accepted ones.
+	Findings  []Finding `json:"findings,omitempty"`
+	Name      string    `json:"name"`
+	Namespace string    `json:"namespace"`
+	Version   string    `json:"version"`
+	// The warnings of the cluster. Lint also checks for those that have a position.
+	Warnings []DefinitionWarning `json:"warnings"`
 }
 
 // EventReceipt is a schema of the HTTP API.
@@ -279,6 +282,22 @@ type FileReference struct {
 	Size int64 `json:"size"`
 	// The media type.
 	Type string `json:"type"`
+}
+
+// Finding is a schema of the HTTP API.
+type Finding struct {
+	// The rule of a warning about data or control flow, such as "no-such-field".
+	Code string `json:"code,omitempty"`
+	// Starts at 1 and counts Unicode code points.
+	Column int64 `json:"column,omitempty"`
+	// Starts at 1. Absent if the finding has no position.
+	Line    int64  `json:"line,omitempty"`
+	Message string `json:"message"`
+	// The stable reason, such as "no-timeout".
+	Reason   string `json:"reason,omitempty"`
+	Severity string `json:"severity"`
+	// The values of the reason.
+	Values map[string]any `json:"values,omitempty"`
 }
 
 // FinishedStep is a schema of the HTTP API.
@@ -710,12 +729,12 @@ type SetRequest struct {
 	Visit string `json:"visit,omitempty"`
 }
 
-// SetWarning is a schema of the HTTP API. New data does not reach the step, or a settlement
-// leaves a risk.
+// SetWarning is a schema of the HTTP API. New data does not reach the step, or a settlement or
+// a retry leaves a risk.
 type SetWarning struct {
 	Message string `json:"message"`
-	// "unknown-argument", "arguments-computed", "step-accepted", "not-compensated" or
-	// "attempt-started".
+	// "unknown-argument", "arguments-computed", "step-accepted", "not-compensated",
+	// "attempt-started" or "repeats-step".
 	Reason string `json:"reason"`
 }
 

@@ -22,7 +22,7 @@ public final class Order {
         var id = "java/order 1";
 
         var source = Files.readString(Path.of(System.getenv("DEFINITION")));
-        var deployed = new DefinitionsApi(client).deployDefinition("shop", source, null);
+        var deployed = new DefinitionsApi(client).deployDefinition("shop", source, null, null);
         System.out.println("deployed " + deployed.getName());
 
         var order = client.getObjectMapper().readValue(System.getenv("ORDER"), Map.class);

@@ -484,7 +484,7 @@ def case_nobody_connects(test):
             'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': kind, 'version': '1.0.0'},
             'do': [{'one': task}, {'two': task}]}))
         deployed = test.pawl_ok('def', 'deploy', path)
-        test.check('it is deployed, with a warning', deployed.err.count('warning:') == 1
+        test.check('it is deployed, with a warning', deployed.err.count('no worker serves') == 1
                    and f"no worker serves '{kind}'" in deployed.err, deployed)
         test.pawl_ok('wf', 'start', kind, '--id', kind)
         test.check_soon('and says what it waits for', lambda: '; start a connector'

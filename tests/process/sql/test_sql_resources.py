@@ -155,7 +155,8 @@ def case_lint_warns_and_rejects_nothing(test):
             (undone(sql_task('select 1', readOnly=True), barred), 'is read-only')):
         used = {name: body for name, body in functions.items() if f'"{name}"' in json.dumps(task)}
         path = test.write('d.json', json.dumps({
-            'document': {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'd', 'version': '1.0.0'},
+            'document': {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'd', 'version': '1.0.0',
+                         'metadata': {'pawl': {'defaults': 'safe'}}},
             **({'use': {'functions': used}} if used else {}), 'do': only(task),
             'timeout': {'after': 'PT1H'}}))
         strict = test.pawl_ok('def', 'lint', '--strict', path)

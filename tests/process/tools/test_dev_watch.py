@@ -89,6 +89,23 @@ def test_a_save_changes_new_runs_only(test):
     assert test.pawl_ok('def', 'deploy', project.folder).out == 'deployed default/a@1.0.0\n'
 
 
+def test_a_pedantic_project_deploys_no_warning(test):
+    patient = LISTEN.replace(', timeout: { after: P1D }', '')
+    project = Project(test, a=definition('a', patient, answer(1)))
+    assert '[no-timeout]' in project.dev.log() and project.run('a') == 1
+    project.dev.terminate()
+    assert project.dev.wait() == 0
+
+    settings = 'namespaces: { default: { definitions: [ my flows ], pedantic: true } }\n'
+    test.write('pawl.yaml', settings)
+    project.start()
+    assert '[no-timeout]' in project.save('a', definition('a', patient, answer(2)), 'not deployed')
+    assert project.run('a') == 1
+
+    test.write('pawl.yaml', settings.replace('true', 'false'))
+    wait_until('the deployment', lambda: project.run('a') == 2)
+
+
 def test_children_copies_and_older_versions(test, monkeypatch):
     def parent(name, version):
         return definition(name, '{ go: { run: { workflow: { namespace: default, name: child,'

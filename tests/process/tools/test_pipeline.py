@@ -16,9 +16,10 @@ CHECK, PLAN, DEPLOY = STAGES.splitlines()
 def test_the_pipeline_checks_compares_and_deploys(test):
     test.cluster(1).form()
     top = pathlib.Path(test.path('my repository'))
-    (top / 'workflows').mkdir(parents=True)
+    folder = top / 'workflows' / 'team: sales'
+    folder.mkdir(parents=True)
     shutil.copy(f'{ROOT}/examples/ci/pipeline.sh', top)
-    order, scenarios = top / 'workflows' / 'order.yaml', top / 'workflows' / 'order.test.yaml'
+    order, scenarios = folder / 'order.yaml', folder / 'order.test.yaml'
     programs = pathlib.Path(test.words()[0]).parent
 
     def run(script, code=0, credential=None):
@@ -47,6 +48,12 @@ def test_the_pipeline_checks_compares_and_deploys(test):
     run(CHECK)
     report = top / 'reports' / 'scenarios.xml'
     assert ET.parse(report).findall('.//testcase') and not ET.parse(report).findall('.//failure')
+
+    unsafe = top / 'workflows' / 'unsafe.yml'
+    unsafe.write_text('document: { dsl: 1.0.3, namespace: shop, name: unsafe, version: 1.0.0 }\n'
+                      'do: [ a: { call: a, timeout: { after: PT1M } } ]')
+    assert 'missing-safe-defaults' in run(DEPLOY, 1, 'ci-deploy')
+    unsafe.unlink()
 
     assert 'a new definition' in run(PLAN, credential='ci-plan')
     run(DEPLOY, 6, 'ci-plan')

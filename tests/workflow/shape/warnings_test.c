@@ -341,7 +341,7 @@ static void test_uncorrelated_listens(void **state)
                 "} } }"),
          NULL},
         {ONLY(HEAR), NULL},
-        {TASKS("listen: { to: { one: " ANYONES " } }", "call: pawl.reply"), NULL},
+        {TASKS("listen: { to: { one: " ANYONES " } }", "call: pawl.reply"), warning},
     };
     (void)state;
     ROWS_CHECK(rows);

@@ -421,6 +421,23 @@ static enum pawl_error stray_options_find(struct compile *compile, struct bytes 
     return PAWL_OK;
 }
 
+enum pawl_error unsafe_defaults_find(struct compile *compile)
+{
+    bool has_steps = false;
+    for (uint32_t i = 1; i < compile->task_count; i++)
+        has_steps |= compile->tasks[i]->call_type.size > 0;
+    if (compile->definition->is_safe || !has_steps)
+        return PAWL_OK;
+
+    TRY(compile_warn(compile, node_key(compile->document, "document"),
+                     REASON(MISSING_SAFE_DEFAULTS),
+                     "without 'defaults: safe', one temporary error can fail a run half way; add "
+                     "\"metadata: { pawl: { defaults: safe } }\" to 'document', which retries "
+                     "steps, opens incidents, and makes timeouts for workers unnecessary"));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
 enum pawl_error traps_find(struct compile *compile)
 {
     TRY(unreachable_find(compile));

@@ -35,8 +35,6 @@ static struct bytes shared_filter_find(struct bytes strategy, const struct event
 
 enum pawl_error uncorrelated_listens_find(struct compile *compile)
 {
-    if (compile->definition->has_reply) /* only a signal can be answered */
-        return PAWL_OK;
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
         const struct event_filter *filters = task->filters;

@@ -17,6 +17,7 @@ struct finding {
     struct reason reason; /* never empty */
     bool is_pedantic; /* a warning that fails a strict linter only on request */
     const char *code; /* names the rule of a warning; may be NULL */
+    struct bytes node; /* that a warning points at; valid only while the document is compiled */
 };
 
 struct findings {

@@ -86,11 +86,15 @@ struct arena *compile_finding_arena(const struct compile *compile)
     return compile->findings != NULL ? compile->findings->arena : compile->arena;
 }
 
-static struct pawl_diag *warning_new(struct compile *compile, struct reason reason)
+static struct pawl_diag *warning_new(struct compile *compile, struct bytes node,
+                                     struct reason reason)
 {
     if (compile->findings != NULL) {
         struct finding *finding = finding_new(compile->findings, PAWL_OK, reason);
-        return finding != NULL ? &finding->diag : NULL;
+        if (finding == NULL)
+            return NULL;
+        finding->node = node;
+        return &finding->diag;
     }
     if (!ARENA_RESERVE(compile->arena, &compile->warnings, &compile->warning_capacity,
                        compile->warning_count + 1))
@@ -103,7 +107,7 @@ static struct pawl_diag *warning_new(struct compile *compile, struct reason reas
 enum pawl_error compile_warn(struct compile *compile, struct bytes node, struct reason reason,
                              const char *format, ...)
 {
-    struct pawl_diag *diag = warning_new(compile, reason);
+    struct pawl_diag *diag = warning_new(compile, node, reason);
     if (diag == NULL)
         return PAWL_E_NO_MEMORY;
     va_list arguments;

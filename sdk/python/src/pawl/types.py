@@ -80,12 +80,23 @@ class DefinitionWarning(TypedDict):
     column: int
 
 
+class Finding(TypedDict):
+    severity: Literal["error", "warning"]
+    message: str
+    code: NotRequired[str]
+    reason: NotRequired[str]
+    values: NotRequired[dict[str, Any]]
+    line: NotRequired[int]
+    column: NotRequired[int]
+
+
 class Deployment(TypedDict):
     namespace: str
     name: str
     version: str
     existing: bool
     warnings: list[DefinitionWarning]
+    findings: NotRequired[list[Finding]]
 
 
 class EventReceipt(TypedDict):

@@ -84,7 +84,13 @@ public final class Api {
 
   /** The schema Deployment. */
   public record Deployment(String namespace, String name, String version, boolean existing,
-      List<DefinitionWarning> warnings) {}
+      List<DefinitionWarning> warnings, @Nullable List<Finding> findings) {
+    /** Sets the components of later releases to null or false. */
+    public Deployment(String namespace, String name, String version, boolean existing,
+        List<DefinitionWarning> warnings) {
+      this(namespace, name, version, existing, warnings, null);
+    }
+  }
 
   /** The schema EventReceipt. */
   public record EventReceipt(String id, String source, boolean duplicate,
@@ -169,6 +175,11 @@ public final class Api {
 
   /** The schema FileReference. */
   public record FileReference(String $file, String name, String type, long size, String sha256) {}
+
+  /** The schema Finding. */
+  public record Finding(String severity, String message, @Nullable String code,
+      @Nullable String reason, @Nullable Map<String, Object> values, @Nullable Long line,
+      @Nullable Long column) {}
 
   /** The schema FinishedStep. */
   public record FinishedStep(String run, String workflowId, boolean repeated) {}

@@ -1,0 +1,122 @@
+"""Every way to deploy shows lint's findings, can reject them, and honours an acceptance."""
+import json
+import pathlib
+import re
+
+import pytest
+import yaml
+from gateway import use_gateway
+
+from cluster import ROOT
+
+WAIT = {'listen': {'to': {'one': {'with': {'type': 'paid'}, 'correlate': {}}}}}
+ENDLESS = {'try': [{'x': {'wait': 'PT1S'}}], 'catch': {'retry': {'delay': 'PT1S'}}}
+STEP = {'call': 'work', 'timeout': {'after': 'PT1M'}}
+SAFE = {'pawl': {'defaults': 'safe'}}
+
+
+def accept(name, why='It is intended.'):
+    return {'lint': {'accept': {name: why}}}
+
+
+def accepting(task, *words):
+    return task | {'metadata': accept(*words)}
+
+
+def definition(*tasks, metadata=SAFE, name='d', namespace='default', **members):
+    head = {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': '1.0.0',
+            'metadata': metadata}
+    listed = [{f't{number}': task} for number, task in enumerate(tasks)]
+    return json.dumps({'document': head, 'do': listed, **members}, indent=1)
+
+
+def printed(outcome):
+    return re.findall(r': warning: .* \[(.*)\]$', outcome.err, re.M)
+
+
+def test_an_acceptance_covers_one_warning_in_one_place(test):
+    patient = accepting(WAIT, 'no-timeout')
+    missed = ['no-timeout', 'unused-acceptance']
+    malformed = ['invalid-acceptance', 'no-timeout']
+    twice = ({'call': 'f'}, {'call': 'f'})
+    guide = pathlib.Path(ROOT, 'docs/guides/authoring.md').read_text()
+    example = yaml.safe_load(re.search(r'### Accept a.*?```yaml\n(.*?)```', guide, re.S)[1])
+
+    for source, expected in [
+        (definition({'do': example}), []),
+        (definition(WAIT, patient, WAIT), ['no-timeout'] * 2),
+        (definition(*[patient] * 300), []),
+        (definition(accepting(ENDLESS, 'unlimited-retry')), []),
+        (definition(accepting({'do': [{'inner': WAIT}]}, 'no-timeout')), missed),
+        (definition(WAIT, metadata=SAFE | accept('no-timeout')), missed),
+        (definition(accepting(WAIT, 'no-timout')), missed),
+        *((definition(accepting(WAIT, 'no-timeout', why)), malformed)
+          for why in ('', ' \n', None, True)),
+        (definition(WAIT | {'metadata': {'lint': {'accept': ['no-timeout']}}}), malformed),
+        (definition(STEP | {'metadata': {'lint': 'of another tool'}}), []),
+        (definition(*twice, use={'functions': {'f': {'do': [{'inner': patient}]}}}), []),
+        (definition(STEP, metadata={}), ['missing-safe-defaults']),
+        (definition(STEP, metadata=accept('missing-safe-defaults')), []),
+        (definition({'wait': 'PT1S'}, metadata={}), []),
+    ]:
+        outcome = test.pawl('def', 'lint', '--pedantic', '-', stdin=source)
+        assert (sorted(printed(outcome)), outcome.code) == (expected, bool(expected)), source
+
+    test.pawl_ok('def', 'lint', '--strict', '-', stdin=definition(STEP, metadata={}))
+    lost = accepting({'set': {'a': 1}, 'export': {'as': '{a: 1}'}}, 'discarded-export')
+    loop = {'for': {'in': '.'}, 'do': [{'x': lost}], 'metadata': {'pawl': {'concurrency': 2}}}
+    error = test.pawl('def', 'lint', '-', stdin=definition(loop, {'set': '${ $context }'}))
+    assert error.code == 1 and re.search(r'error: .*\[discarded-export\]', error.err), error
+
+
+@pytest.mark.shared
+def test_the_command_line(test):
+    test.use_node()
+
+    def write(name, *tasks):
+        return test.write(f'{name}.json', definition(*tasks, name=name, namespace=test.namespace))
+    warned = write('warned', WAIT, ENDLESS)
+    accepted = write('accepted', accepting(ENDLESS, 'unlimited-retry'))
+    both = ['no-timeout', 'unlimited-retry']
+
+    rejected = test.pawl('def', 'deploy', '--pedantic', warned, accepted)
+    assert (rejected.code, printed(rejected)) == (1, both)
+    assert rejected.out == f'deployed {test.namespace}/accepted@1.0.0\n'
+    rejected = test.pawl('def', 'deploy', '--pedantic', warned, '-o', 'json')
+    assert printed(rejected) == both
+    assert json.loads(rejected.err.splitlines()[-1])['reason'] == 'definition-has-findings'
+    assert test.pawl_ok('def', 'deploy', accepted).err == ''
+
+    deployed = test.pawl_ok('def', 'deploy', warned)
+    assert deployed.out == f'deployed {test.namespace}/warned@1.0.0\n'
+    assert printed(deployed) == both and len(deployed.err.splitlines()) == 2
+    again = test.pawl_ok('def', 'deploy', warned, '-o', 'json')
+    assert printed(again) == both and len(again.json['warnings']) == 1
+
+    # A program can still parse all of standard error after a failure.
+    changed = test.pawl('def', 'deploy', warned, write('accepted', WAIT), '-o', 'json')
+    assert changed.code == 4 and json.loads(changed.err)
+
+
+@pytest.mark.shared
+def test_the_http_api(test):
+    test.use_node()
+    gateway = use_gateway(test)
+
+    def deploy(name, *tasks, query=''):
+        return gateway.post(f'/v1/namespaces/{test.namespace}/definitions{query}',
+                            json.loads(definition(*tasks, name=name, namespace=test.namespace)))
+
+    rejected = deploy('warned', WAIT, query='?pedantic=true')
+    assert (rejected.json['code'], rejected.json['outcome']) == ('INVALID', 'none')
+    assert rejected.json['reason'] == 'definition-has-findings'
+    assert [finding['reason'] for finding in rejected.json['findings']] == ['no-timeout']
+    for status, query in ((201, ''), (200, '?pedantic=false')):
+        deployed = deploy('warned', WAIT, query=query)
+        assert (deployed.status, deployed.json['warnings']) == (status, [])
+        assert deployed.json['findings'] == rejected.json['findings']
+
+    accepted = deploy('accepted', accepting(WAIT, 'no-timeout'), query='?pedantic=true')
+    assert (accepted.status, accepted.json['findings']) == (201, [])
+    many = deploy('many', *[WAIT] * 101, query='?pedantic=true').json
+    assert (many['values']['count'], len(many['findings'])) == (101, 100)

@@ -1,0 +1,150 @@
+#include "workflow/definition/analysis/acceptance.h"
+
+#include <assert.h>
+
+#include "proto/reasons/reasons.h"
+
+/* The parts that can accept a warning: first the document, then its functions and its tasks. */
+struct owners {
+    struct bytes *source;
+    size_t count;
+};
+
+static struct bytes acceptances_of(struct bytes source)
+{
+    const struct bytes metadata = value_map_part(source, BYTES_LITERAL("metadata"));
+    return value_map_part(value_map_part(metadata, BYTES_LITERAL("lint")), BYTES_LITERAL("accept"));
+}
+
+/* A task's name is the key that is encoded directly before its source. */
+static bool covers(struct bytes source, struct bytes node)
+{
+    const uintptr_t start = (uintptr_t)source.data, at = (uintptr_t)node.data;
+    return source.size > 0 &&
+           ((at >= start && at < start + source.size) || at + node.size == start);
+}
+
+/* Each call of a function has tasks of its own, which share their source. */
+static void owner_add(struct owners *owners, struct bytes source)
+{
+    for (size_t i = 0; i < owners->count; i++)
+        if (owners->source[i].data == source.data)
+            return;
+    owners->source[owners->count++] = source;
+}
+
+static enum pawl_error owners_list(const struct compile *compile, struct owners *owners)
+{
+    struct node_pairs functions = node_pairs_of(compile->functions);
+    owners->source = arena_array(compile->findings->arena, functions.left + compile->task_count,
+                                 sizeof *owners->source);
+    if (owners->source == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    owner_add(owners, value_map_part(compile->document, BYTES_LITERAL("document")));
+    for (struct node_pair pair; node_pair_next(&functions, &pair);)
+        owner_add(owners, pair.value);
+    for (uint32_t i = 1; i < compile->task_count; i++)
+        if (!compile->tasks[i]->is_part)
+            owner_add(owners, compile->tasks[i]->source);
+    return PAWL_OK;
+}
+
+static struct bytes owner_find(const struct owners *owners, struct bytes node)
+{
+    size_t innermost = 0;
+    for (size_t i = 1; i < owners->count; i++)
+        if (covers(owners->source[i], node) &&
+            (innermost == 0 || owners->source[i].size < owners->source[innermost].size))
+            innermost = i;
+    return owners->source[innermost];
+}
+
+static bool is_explanation(struct bytes node)
+{
+    struct bytes text;
+    if (node.size == 0 || !value_string(node, &text))
+        return false;
+
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] > ' ')
+            return true;
+    return false;
+}
+
+/* Returns the value of the acceptance that names the warning, or an empty view. */
+static struct bytes acceptance_find(const struct compile *compile, const struct owners *owners,
+                                    const struct finding *warning)
+{
+    const struct bytes own =
+        value_map_part(acceptances_of(owner_find(owners, warning->node)), warning->reason.name);
+
+    /* The author cannot edit a remote function, so the document can accept its warnings too. */
+    if (own.size == 0 && covers(compile->fetched, warning->node))
+        return value_map_part(acceptances_of(owners->source[0]), warning->reason.name);
+    return own;
+}
+
+static enum pawl_error malformed_warn(struct compile *compile, struct bytes node)
+{
+    TRY(compile_warn(compile, node, REASON(INVALID_ACCEPTANCE),
+                     "this accepts nothing; give the warning's name and your explanation, as in "
+                     "\"accept: { no-timeout: The account stays open until it is closed. }\""));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
+/* `is_used` is indexed by the offset of an acceptance's value in the document. */
+static enum pawl_error acceptances_check(struct compile *compile, struct bytes acceptances,
+                                         const bool *is_used)
+{
+    if (acceptances.size == 0 || covers(compile->fetched, acceptances))
+        return PAWL_OK;
+    if (value_kind_of(acceptances) != VALUE_MAP)
+        return malformed_warn(compile, acceptances);
+
+    struct node_pairs pairs = node_pairs_of(acceptances);
+    for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
+        if (!is_explanation(pair.value)) {
+            TRY(malformed_warn(compile, pair.key_node));
+        } else if (!is_used[pair.value.data - compile->document.data]) {
+            TRY(compile_warn(compile, pair.key_node,
+                             FINDING(compile, UNUSED_ACCEPTANCE, named_text("finding", pair.key)),
+                             "there is no warning '%.*s' to accept here; remove the acceptance, "
+                             "or move it to the task that the warning points at",
+                             TEXT_OF(pair.key)));
+            compile_mark_pedantic(compile);
+        }
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error acceptances_apply(struct compile *compile)
+{
+    struct findings *findings = compile->findings;
+    assert(findings != NULL && compile->task_count > 0);
+
+    struct owners owners = {.count = 0};
+    TRY(owners_list(compile, &owners));
+    bool *is_used = arena_array(findings->arena, compile->document.size, sizeof *is_used);
+    if (is_used == NULL)
+        return PAWL_E_NO_MEMORY;
+    memset(is_used, 0, compile->document.size * sizeof *is_used);
+
+    size_t kept = 0;
+    for (size_t i = 0; i < findings->count; i++) {
+        const struct finding finding = findings->finding[i];
+        const struct bytes acceptance = finding.error == PAWL_OK
+                                            ? acceptance_find(compile, &owners, &finding)
+                                            : bytes_of(NULL, 0);
+        if (is_explanation(acceptance))
+            is_used[acceptance.data - compile->document.data] = true;
+        else
+            findings->finding[kept++] = finding;
+    }
+    findings->count = kept;
+
+    for (size_t i = 0; i < owners.count; i++)
+        TRY(acceptances_check(compile, acceptances_of(owners.source[i]), is_used));
+    return PAWL_OK;
+}
