@@ -32,6 +32,11 @@ def respelled(value):
     return [respelled(item) for item in value] if isinstance(value, list) else value
 
 
+def stored(response):
+    """Returns the body without lint's findings, whose positions are those of the latest text."""
+    return response.body.partition(b',"findings":')[0]
+
+
 class Retrier:
     def __init__(self, test):
         self.api, self.repeated = Api(open_shop(test)), set()
@@ -54,7 +59,7 @@ class Retrier:
         for spelling in ((key, text) for text in reversed(texts) for key in reversed(keys)):
             again = self.send(operation, *spelling, **options)
             assert again.status == first.status, (spelling, again)
-            assert again.json == then if then else again.body == first.body, (spelling, again)
+            assert again.json == then if then else stored(again) == stored(first), (spelling, again)
         assert (observe(), self.api.listAuditRecords(limit=1000)) == before, operation
         self.repeated.add(operation)
         return first.json if first.body else None

@@ -6,6 +6,7 @@ import re
 import pytest
 import yaml
 from gateway import use_gateway
+from machines import Site
 
 from cluster import ROOT
 
@@ -120,3 +121,14 @@ def test_the_http_api(test):
     assert (accepted.status, accepted.json['findings']) == (201, [])
     many = deploy('many', *[WAIT] * 101, query='?pedantic=true').json
     assert (many['values']['count'], len(many['findings'])) == (101, 100)
+
+
+def test_the_gateway_of_pawl_serve(test):
+    [machine] = Site(test).start()
+    path = test.path('ci.pawl')
+    machine.pawl('auth', 'create', 'ci', '--can', 'admin', '--out', path)
+    token = test.pawl_ok('auth', 'token', '--connection', path).out.strip()
+
+    body = machine.expect(201, 'http', '/v1/namespaces/default/definitions',
+                          json.loads(definition(WAIT)), token)
+    assert [finding['reason'] for finding in json.loads(body)['findings']] == ['no-timeout']
