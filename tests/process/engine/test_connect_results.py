@@ -136,7 +136,8 @@ def case_a_bank_statement_is_imported(test, count):
                                  f'<c:Id>1</c:Id>{entries}</c:Stmt></c:BkToCstmrStmt>'
                                  '</c:Document>'.encode())
 
-    shop.result(guide_tasks('A large document'), file)
+    name = shop.deploy(guide_tasks('A large document'))
+    test.pawl_ok('wf', 'start', name, '--wait', '-i', json.dumps(file), deadline_s=300)
 
     assert [entry for asked in service.asked for entry in json.loads(asked.body)] == [
         {'id': str(k), 'amount': '8.85'} for k in range(count)]

@@ -93,7 +93,8 @@ def _check_ledger(test, results):
 @pytest.mark.random
 @pytest.mark.slow
 def case_programs_under_faults(test):
-    cluster = test.cluster(3, **SHIPPED).form()
+    # Each new leader renews the lease of a killed worker, so it must fit between two faults.
+    cluster = test.cluster(3, worker_lease='2s', **SHIPPED).form()
     test.write('count.sh', COUNT)
     test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'mixed.yaml'))
     workers = {(step_type, n): _start_worker(test, step_type, n) for step_type in TYPES

@@ -1,5 +1,6 @@
 """Replays real scrapes through the shipped alert rules, and starts services that raise alerts."""
 import datetime
+import hashlib
 import json
 import re
 import subprocess
@@ -86,7 +87,8 @@ def serve_start(test: Test, has_files: bool = False) -> str:
     settings = {'ports': ports, 'backup': {'every': '1d', 'keep': 1, 'to': 'backups'}}
     if has_files:
         Path(test.path('served/files/shop')).mkdir(parents=True)
-        test.write(f'served/files/shop/{64 * "a"}', 'a file')
+        digest = hashlib.sha256(b'a file').hexdigest()[:16]  # or a backup finds the file corrupt
+        test.write(f'served/files/shop/{24 * "a"}{digest}{24 * "a"}', 'a file')
         settings['files'] = {'directory': 'files'}
     path = test.write('served/pawl.yaml', json.dumps(settings))
     program = test.spawn('serve', test.words('serve', path))
