@@ -11,7 +11,7 @@ import pytest
 from cluster import Failed
 from gateway import Gateway
 from releases import GO_DRIVER, JAVA_DRIVER, JVM_QUICK_START, ROOT, SDKS, WITH_GATEWAY, WITH_SDK
-from tenants import Tenants
+from tenants import PROGRAMS, Tenants
 
 DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'No', 'detail': '0 €'}
 
@@ -136,11 +136,12 @@ def test_check_detects_a_removed_route(test, monkeypatch, language, folder, rele
 
 
 @pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
-def test_several_namespaces_in_one_process_work_with_a_released_gateway(test, release):
+@pytest.mark.parametrize('program', PROGRAMS)
+def test_several_namespaces_in_one_process_work_with_a_released_gateway(test, program, release):
     release.programs().use(test)
     test.cluster(1).form()
     gateway = Gateway(test).start()
-    tenants = Tenants(test, gateway.url, gateway.token)
+    tenants = Tenants(test, program, gateway.url, gateway.token)
     tenants.wait_progress()
     tenants.stop_and_check()
 

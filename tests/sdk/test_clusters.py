@@ -9,7 +9,7 @@ from cluster import ROOT
 from drivers import LANGUAGES, Sdk
 from gateway import Gateway, token_of
 from ingress import start_proxy
-from tenants import Tenants
+from tenants import PROGRAMS, Tenants
 
 # nginx decodes and normalises this ID into a path of the other cluster's namespace.
 WORKFLOW = '../../shop/workflows/é 1'
@@ -28,12 +28,13 @@ def router(test, gateways, routed='billing'):
     return start_proxy(test, 'nginx', address, text)
 
 
-def test_shared_requests_that_reach_another_cluster_are_sent_again_by_namespace(test):
+@pytest.mark.parametrize('program', PROGRAMS)
+def test_shared_requests_that_reach_another_cluster_are_sent_again_by_namespace(test, program):
     gateways = {}
     for name in 'ab':
         test.cluster(1).form()
         gateways[name] = Gateway(test, '--proxies', '1').start()
-    tenants = Tenants(test, router(test, gateways, '(a|b|c|d|idle)'), gateways['b'].token)
+    tenants = Tenants(test, program, router(test, gateways, '(a|b|c|d|idle)'), gateways['b'].token)
     tenants.wait_progress()
     tenants.stop_and_check()
     assert gateways['a'].metric('requests_total{operation="sendCalls",status="401"') > 0

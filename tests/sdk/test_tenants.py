@@ -1,4 +1,4 @@
-"""The clients and workers of a TypeScript process share requests, and stay independent."""
+"""The clients and workers of a process share requests, and stay independent."""
 import json
 
 import pytest
@@ -7,7 +7,9 @@ from cluster import SHIPPED, wait_until
 from gateway import Gateway, token_of
 from ingress import behind
 from proxy import Canned, Deck, Proxy, script
-from tenants import Tenants
+from tenants import PROGRAMS, Tenants
+
+pytestmark = pytest.mark.parametrize('program', PROGRAMS)
 
 
 def shared_routes(proxy):
@@ -19,11 +21,11 @@ def shared_routes(proxy):
 
 @pytest.mark.parametrize('fault', ['pass', 'delay-response', Canned(403, 'unknown path')],
                          ids=['streaming', 'buffering', 'rejecting'])
-def test_an_idle_namespace_holds_up_no_other(test, route, fault):
+def test_an_idle_namespace_holds_up_no_other(test, program, route, fault):
     test.cluster(1, worker_lease='10m').form()  # An idle poll then waits for two minutes.
     gateway = Gateway(test).start()
     proxy = Proxy(test, [gateway.url], script('calls', then=fault))
-    tenants = Tenants(test, behind(test, route, proxy.url), gateway.token)
+    tenants = Tenants(test, program, behind(test, route, proxy.url), gateway.token)
 
     wait_until('shared requests', lambda: shared_routes(proxy) >= {'workflows', 'poll'})
     tenants.wait_progress()
@@ -32,11 +34,11 @@ def test_an_idle_namespace_holds_up_no_other(test, route, fault):
     assert 'pawl:' not in tenants.process.log()
 
 
-def test_a_missing_permission_and_a_revocation_stop_only_their_own_tenant(test):
+def test_a_missing_permission_and_a_revocation_stop_only_their_own_tenant(test, program):
     test.cluster(1, worker_lease='5s').form()
     gateway = Gateway(test).start()
     only_c = {'token': token_of(test, 'only-c', 'start,read,serve:*', 'c')}
-    tenants = Tenants(test, gateway.url, gateway.token, c=only_c, d=only_c)
+    tenants = Tenants(test, program, gateway.url, gateway.token, c=only_c, d=only_c)
 
     failures = {('d', role, 'FORBIDDEN') for role in ('worker', 'client')}
     wait_until('d to be rejected', lambda: tenants.failures() == failures)
@@ -52,13 +54,14 @@ def test_a_missing_permission_and_a_revocation_stop_only_their_own_tenant(test):
 @pytest.mark.slow
 @pytest.mark.random
 @pytest.mark.parametrize('victim', ['gateway', 'leader', 'requests'])
-def test_the_promises_hold_under_faults(test, victim):
+def test_the_promises_hold_under_faults(test, program, victim):
     """Each fault gets a new process, because one that has met a fault may stop combining."""
     cluster = test.cluster(3, worker_lease='5s', **SHIPPED).form()
     gateways = [Gateway(test).start() for _ in range(2)]
     urls = [gateway.url for gateway in gateways]
     proxy = Proxy(test, urls)
-    tenants = Tenants(test, proxy.url if victim == 'requests' else urls, gateways[0].token)
+    url = proxy.url if victim == 'requests' else urls
+    tenants = Tenants(test, program, url, gateways[0].token)
     tenants.wait_progress()
     assert sum(each.metric('requests_total{operation="sendCalls"') for each in gateways) > 0
 

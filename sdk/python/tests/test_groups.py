@@ -1,11 +1,12 @@
 import contextlib
 import json
+import ssl
 import time
 from typing import Any
 
 import pytest
 
-from pawl import PawlError, _combiner
+from pawl import Client, PawlError, _combiner
 from pawl._gateways import Attempt, Gateway, Request
 from pawl._groups import Group, Groups, Member
 
@@ -13,15 +14,18 @@ GATEWAY, OTHER_GATEWAY = (Gateway(f"http://{name}.invalid", False, None) for nam
 PROBLEM = {"code": "QUOTA", "outcome": "none", "retryable": True}
 
 
-def member(headers: dict[str, str] | None = None, body: bytes = b"{}", **attempt: Any) -> Member:
-    request = Request("POST", "/v1/namespaces/n/workflows?a=b", body, headers or {}, bool)
+def member(
+    headers: dict[str, str] | None = None, body: bytes = b"{}", namespace: str = "n", **attempt: Any
+) -> Member:
+    path = f"/v1/namespaces/{namespace}/workflows?a=b"
+    request = Request("POST", path, body, headers or {}, bool)
     usual = Attempt(GATEWAY, "t", 600, 0, time.monotonic())
     return Member(request, usual._replace(**attempt), lambda: None)
 
 
 @pytest.fixture
 def groups() -> Groups:
-    busy = Groups()
+    busy = Groups(object())
     busy.join(finished := member())
     busy.leave(finished, None)
     assert [busy.join(member()) for _ in range(8)] == [None] * 8
@@ -130,3 +134,30 @@ def test_crowded_waits_are_collected_for_longer_and_starts_are_not(groups: Group
         joined = groups.join(execute), groups.join(result)
     assert [(each.delay, each.first.attempt.wait) for each in joined if each] == [
         (0.001, 0), (0.251, 20)]
+
+
+def test_namespaces_share_a_request_until_it_is_rejected(groups: Groups) -> None:
+    group, request, _ = send(groups, member(), member(namespace="m"))
+    assert request.path == "/v1/namespaces/-/calls"
+    assert [call["path"] for call in json.loads(request.body or b"")["calls"]] == [
+        "n/workflows?a=b", "m/workflows?a=b"]
+
+    groups.finish(group, PawlError("no such namespace", response=PROBLEM, status=400))
+    assert groups.join(member(namespace="m"))
+    assert send(groups, member(), member())[1].path == "/v1/namespaces/n/calls"
+
+
+def test_a_jwt_and_an_invalid_name_stay_in_their_namespace(groups: Groups) -> None:
+    assert len({groups.join(member(namespace=name, token="a.b.c")) for name in "mnn"}) == 2
+    assert groups.join(member(namespace="a%20b")) is None
+
+
+def test_only_clients_with_the_same_headers_and_certificates_share_a_group() -> None:
+    options: list[dict[str, Any]] = [
+        {}, {}, {"headers": {"X-Tenant": "a"}}, {"tls": ssl.create_default_context()}]
+    clients = [Client(GATEWAY.url, token="t", **each)._open() for each in options]
+    owner = object()
+    lanes = [Groups((owner, each.gateways.identity)) for each in clients]
+
+    last = [[each.join(member()) for _ in range(9)][-1] for each in lanes]
+    assert [each is last[0] for each in last] == [True, True, False, False]

@@ -1,18 +1,24 @@
-"""One TypeScript process that starts and serves workflows in several namespaces."""
+"""One process that starts and serves workflows in several namespaces."""
 import json
 import pathlib
+import sys
 
 import ledger
 from cluster import ROOT, wait_until
 
 # Only the calls beyond the eighth are combined, so the first group has those of `c` and `d`.
 TENANTS = {'a': {}, 'b': {}, 'c': {}, 'd': {}, 'idle': {'open': 0}}
+PROGRAMS = {
+    'python': ['env', f'PYTHONPATH={ROOT}/sdk/python/src', sys.executable,
+               f'{ROOT}/tests/sdk/drivers/python/many_tenants.py'],
+    'typescript': ['node', f'{ROOT}/tests/sdk/drivers/typescript/tenants.mjs'],
+}
 
 
 class Tenants:
     """`changes` has further options of some tenants, such as their own token."""
 
-    def __init__(self, test, url, token, **changes):
+    def __init__(self, test, sdk, url, token, **changes):
         self.test = test
         source = pathlib.Path(ROOT, 'tests/sdk/definitions/chain.yaml').read_text()
         for name in 'abcd':
@@ -22,8 +28,7 @@ class Tenants:
         options = [{'url': url, 'token': token, 'namespace': name, 'open': 4}
                    | own | changes.get(name, {}) for name, own in TENANTS.items()]
         self.process = test.spawn('tenants', [
-            'node', f'{ROOT}/tests/sdk/drivers/typescript/tenants.mjs', test.path('ledger'),
-            test.path('stop'), json.dumps(options)])
+            *PROGRAMS[sdk], test.path('ledger'), test.path('stop'), json.dumps(options)])
 
     def lines(self, event, namespace=None):
         return [line for line in ledger.read(self.test.path('ledger'))

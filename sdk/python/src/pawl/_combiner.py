@@ -1,11 +1,11 @@
-"""Transports that send concurrent starts, signals and waits together."""
+"""Transports that send concurrent starts, signals, waits, polls and reports together."""
 
 import asyncio
 import contextlib
 import os
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import AsyncIterator, Iterator
 from typing import Any
 
 import httpx
@@ -14,8 +14,11 @@ from pawl._errors import PawlError
 from pawl._gateways import Attempt, Gateways, NotStreamedError, Request
 from pawl._groups import Group, Groups, Member, is_combinable
 from pawl._transport import AsyncTransport, Transport
+from pawl._worker_transport import WorkerTransport
 
 _FIRST_LINE_TIMEOUT = 2.0
+# It must be shorter than the wait of an idle poll, which ends a buffered response.
+_STEPS_FIRST_LINE_TIMEOUT = 0.8
 
 
 def _is_traced(handler: object) -> bool:
@@ -34,12 +37,13 @@ def _remaining(attempt: Attempt) -> Attempt:
 
 def _waits(group: Group, attempt: Attempt) -> Iterator[float]:
     """Yield the seconds for which to wait for an answer, and then raise the timeout."""
-    yield min(attempt.timeout, _FIRST_LINE_TIMEOUT)
+    first_line = _STEPS_FIRST_LINE_TIMEOUT if group.is_for_steps else _FIRST_LINE_TIMEOUT
+    yield min(attempt.timeout, first_line)
     cause = TimeoutError() if group.line_count else NotStreamedError()
     if group.line_count:
         yield _remaining(attempt).timeout
     else:  # Behind a proxy that buffers, a slow workflow would hold back the other results.
-        group.lane.pause()
+        group.restrict_lanes(is_rejected=False)
     raise PawlError(f"no response from {attempt.gateway.url}: timed out",
                     code="TIMEOUT", outcome="unknown", retryable=True) from cause
 
@@ -47,32 +51,53 @@ def _waits(group: Group, attempt: Attempt) -> Iterator[float]:
 class Combiner:
     """The first member of a group starts the thread that sends it."""
 
-    def __init__(self, gateways: Gateways) -> None:
+    def __init__(
+        self, gateways: Gateways, kind: type[Transport] | type[WorkerTransport] = Transport
+    ) -> None:
         self.gateways = gateways
-        self._transport = Transport(gateways)
-        self._groups, self._pid = Groups(), os.getpid()
+        self._transport = kind(gateways)
+        self._is_closed = False
+        self._enter_process()
+
+    def _enter_process(self) -> None:
+        self._groups = Groups((os.getpid(), type(self._transport), self.gateways.identity))
+        self._pid = os.getpid()
 
     def close(self) -> None:
+        self._is_closed = True
         self._transport.close()
 
     def send(self, request: Request, attempt: Attempt) -> Any:
         if self.gateways.http_client is not None or not is_combinable(request):
             return self._transport.send(request, attempt)
         if self._pid != os.getpid():  # A fork has none of the threads, and may have a held lock.
-            self._groups, self._pid = Groups(), os.getpid()
+            self._enter_process()
+
+        self._is_closed = False
         groups, woken = self._groups, threading.Event()
         member = Member(request, attempt, woken.set)
         group = None if _is_traced(httpx.HTTPTransport.handle_request) else groups.join(member)
         try:
-            if group:
-                if group.first is member:
-                    self._start(groups, group)
-                for seconds in _waits(group, attempt):
-                    if woken.wait(seconds):
-                        break
-            return member.answer() if member.result else self._alone(groups, member)
+            if group and self._is_answered_in(group, member, woken):
+                return member.answer()
+            return self._alone(groups, member)
         finally:
             groups.leave(member, group)
+
+    def _is_answered_in(self, group: Group, member: Member, woken: threading.Event) -> bool:
+        """A poll or report is safe to repeat, so it goes alone if the group gets no stream."""
+        try:
+            with self._groups.lane(member.request, member.attempt).request(group):
+                if group.first is member:
+                    self._start(self._groups, group)
+                for seconds in _waits(group, member.attempt):
+                    if woken.wait(seconds):
+                        break
+        except PawlError as error:
+            if not group.is_for_steps or not isinstance(error.__cause__, NotStreamedError):
+                raise
+
+        return member.result is not None and (group.line_count > 0 or not group.is_for_steps)
 
     def _alone(self, groups: Groups, member: Member) -> Any:
         """Queue for half of the timeout at most. A wait becomes a poll instead of queueing."""
@@ -91,11 +116,12 @@ class Combiner:
     def _start(self, groups: Groups, group: Group) -> None:
         def send(request: Request, attempt: Attempt) -> None:
             try:
-                with group.lane.request():
-                    self._transport.send(request, attempt, group.wants_more_after)
+                self._transport.send(request, attempt, group.wants_more_after)
                 groups.finish(group, None)
             except PawlError as error:
                 groups.finish(group, error)
+            if self._is_closed:  # The calls of others have kept the request open until now.
+                self._transport.close()
 
         try:
             time.sleep(group.delay)
@@ -108,6 +134,34 @@ class Combiner:
                 group.settle(None)
 
 
+@contextlib.asynccontextmanager
+async def _timeout(seconds: float) -> AsyncIterator[None]:
+    """Like `asyncio.timeout` from Python 3.11.3 on.
+
+    Before that, it raises `CancelledError` in a task that was ever cancelled, and anyio 3 cancels
+    each task that opens a connection. Debian 12 has both.
+    """
+    task = asyncio.current_task()
+    assert task
+    earlier_cancels, timeout = task.cancelling(), asyncio.timeout(seconds)
+    try:
+        async with timeout:
+            yield
+    except asyncio.CancelledError:
+        if timeout.expired() and task.cancelling() <= earlier_cancels:
+            raise TimeoutError from None
+        raise
+
+
+async def _wait_in(group: Group, attempt: Attempt, woken: asyncio.Event) -> None:
+    for seconds in _waits(group, attempt):
+        with contextlib.suppress(TimeoutError):
+            async with _timeout(seconds):
+                await woken.wait()
+        if woken.is_set():
+            return
+
+
 class AsyncCombiner:
     """A task sends each group, and is cancelled when its last member leaves."""
 
@@ -115,39 +169,38 @@ class AsyncCombiner:
         self.gateways = gateways
         self._transport = AsyncTransport(gateways)
         self._local = threading.local()  # A thread runs one event loop at a time.
-        self._tasks: dict[Group, asyncio.Task[None]] = {}
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._is_closed = False
 
     async def close(self) -> None:
+        self._is_closed = True
         await self._transport.close()
 
     async def send(self, request: Request, attempt: Attempt) -> Any:
         if self.gateways.http_client is not None or not is_combinable(request):
             return await self._transport.send(request, attempt)
-        if getattr(self._local, "loop", None) is not asyncio.get_running_loop():
-            self._local.groups, self._local.loop = Groups(), asyncio.get_running_loop()
+        if getattr(self._local, "loop", None) is not (loop := asyncio.get_running_loop()):
+            self._local.groups, self._local.loop = Groups((loop, self.gateways.identity)), loop
+
+        self._is_closed = False
         groups, woken = self._local.groups, asyncio.Event()
         member = Member(request, attempt, woken.set)
         is_traced = _is_traced(httpx.AsyncHTTPTransport.handle_async_request)
         group = None if is_traced else groups.join(member)
         try:
             if group:
-                if group.first is member:
-                    self._tasks[group] = asyncio.create_task(self._send(groups, group))
-                    self._tasks[group].add_done_callback(lambda _: self._tasks.pop(group))
-                for seconds in _waits(group, attempt):
-                    with contextlib.suppress(TimeoutError):
-                        async with asyncio.timeout(seconds):
-                            await woken.wait()
-                    if woken.is_set():
-                        break
+                with groups.lane(request, member.attempt).request(group):
+                    if group.first is member:
+                        self._start(groups, group)
+                    await _wait_in(group, attempt, woken)
             if member.result:
                 return member.answer()
             return await self._alone(groups, member)
         finally:
             groups.leave(member, group)
-            if group and not group.waiting and not woken.is_set() and group in self._tasks:
+            if group and not group.waiting and not woken.is_set():
                 groups.close(group)
-                self._tasks[group].cancel()
+                group.cancel()
 
     async def _alone(self, groups: Groups, member: Member) -> Any:
         """Queue for half of the timeout at most. A wait becomes a poll instead of queueing."""
@@ -156,7 +209,7 @@ class AsyncCombiner:
         with lane.request() as is_within_limit:
             if is_within_limit or not attempt.wait:
                 try:
-                    async with asyncio.timeout(_remaining(attempt).timeout / 2):
+                    async with _timeout(_remaining(attempt).timeout / 2):
                         await lane.async_slots.acquire()
                 except TimeoutError:
                     raise _busy(attempt) from NotStreamedError()
@@ -166,6 +219,12 @@ class AsyncCombiner:
                     lane.async_slots.release()
         return await self.send(request, attempt._replace(wait=0))
 
+    def _start(self, groups: Groups, group: Group) -> None:
+        task = asyncio.create_task(self._send(groups, group))
+        self._tasks.add(task)  # The event loop keeps only a weak reference.
+        task.add_done_callback(self._tasks.discard)
+        group.cancel = task.cancel
+
     async def _send(self, groups: Groups, group: Group) -> None:
         try:
             await asyncio.sleep(group.delay)
@@ -173,8 +232,9 @@ class AsyncCombiner:
             groups.close(group)
         if combined := group.request():
             try:
-                with group.lane.request():
-                    await self._transport.send(*combined, group.wants_more_after)
+                await self._transport.send(*combined, group.wants_more_after)
                 groups.finish(group, None)
             except PawlError as error:
                 groups.finish(group, error)
+            if self._is_closed:  # The calls of others have kept the request open until now.
+                await self._transport.close()

@@ -6,7 +6,7 @@ import re
 import ssl
 import time
 import urllib.parse
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -70,6 +70,7 @@ class Request:
     wait: int = 0
     transfer: float = 0.0  # further seconds for a file
     wants_file: bool = False
+    is_for_steps: bool = False  # a worker's poll or report
 
     def __post_init__(self) -> None:
         if not re.fullmatch(r"[!-~]+", self.path):
@@ -125,6 +126,11 @@ class Gateways:
             "Accept-Encoding": "gzip",
         } | {name.title(): value.strip() for name, value in (settings.headers or {}).items()}
         self._wait_limit = self._wait_limit_end = 0.0
+
+    @property
+    def identity(self) -> Hashable:
+        """Equal for all clients and workers that may send each other's requests."""
+        return self._tls, *self._headers.items()
 
     @functools.cached_property
     def tls(self) -> ssl.SSLContext:

@@ -4,8 +4,9 @@ import copy
 import json
 import re
 import threading
+import weakref
 from collections.abc import Callable, Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from pawl._errors import PawlError
@@ -14,6 +15,8 @@ from pawl._lanes import Lane, kind_of
 from pawl._responses import STREAM_TYPE, decode
 
 _SINGLE_CALLS_MAX = 8  # in flight, before further ones are combined
+_SINGLE_STEP_CALLS_MAX = 2  # the poll and the report of a process's only worker
+_ALL_NAMESPACES = "-"
 _BODY_BYTES_MAX = 32 << 10
 _GROUP_CALLS_MAX = 128
 _GROUP_BYTES_MAX = 512 << 10
@@ -22,14 +25,21 @@ _COMBINABLE = re.compile(
     r"(POST /v1/namespaces/[^/]+/workflows|"
     r"\w+ /v1/namespaces/[^/]+/(workflows|runs)/[^/]+/(signals|signal-with-start|result))(\?|$)"
 )
+# A name that is not valid must get the error of its own request.
+_NAMESPACE = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,62}")
 _PER_CALL = {"Idempotency-Key": "idempotencyKey", "Traceparent": "traceparent"}
 
 
 def is_combinable(request: Request) -> bool:
-    return (
+    return request.is_for_steps or (
         request.form is not None
         and _COMBINABLE.match(f"{request.method} {request.path}") is not None
     )
+
+
+def _may_span_clusters(token: str) -> bool:
+    """Several clusters may accept a JWT, and a proxy can choose one by the namespace in the URL."""
+    return "." in token
 
 
 @dataclass(eq=False)
@@ -51,31 +61,67 @@ class Member:
         return decode(self.attempt.gateway.url, self.request.form, head["status"], headers, body)
 
 
+@dataclass(frozen=True)
+class _Call:
+    """A member's part of a request."""
+
+    lane: Lane
+    namespace: str
+    path: str  # within the namespace
+    members: dict[str, Any]
+
+    def encode(self, body: bytes | None, namespace: str) -> bytes:
+        path = f"{self.namespace}/{self.path}" if namespace == _ALL_NAMESPACES else self.path
+        head = json.dumps({**self.members, "path": path}).encode()
+        return b'%b,"body":%b}' % (head[:-1], body) if body else head
+
+
 class Group:
-    def __init__(
-        self, key: Hashable, lane: Lane, path: str, headers: dict[str, str], first: Member
-    ) -> None:
-        self.key, self.lane, self.first = key, lane, first
-        self.delay = _GROUP_DELAY
-        self.waiting: dict[Member, bytes] = {}  # with their JSON
+    def __init__(self, key: Hashable, headers: dict[str, str], first: Member) -> None:
+        self.key, self.first = key, first
+        self.is_for_steps = first.request.is_for_steps
+        # Idle workers have polls in flight too, so a delay would add to the latency of every step.
+        self.delay = 0.0 if self.is_for_steps else _GROUP_DELAY
+        self.waiting: dict[Member, _Call] = {}
         self.size = 0
         self.line_count = 0
-        self._path, self._headers = path, headers
+        self.cancel: Callable[[], object] = lambda: None  # ends the request
+        self._headers = headers
         self._sent: list[Member] = []
+        self._lanes: set[Lane] = set()
+        self._is_mixed = False
         self._unread = bytearray()
 
     def request(self) -> tuple[Request, Attempt] | None:
         """Return the request, or None after waking a member that is alone."""
-        items = self.waiting.copy()
-        if len(items) < 2:
+        calls = self.waiting.copy()
+        if len(calls) < 2:
             self.settle(None)
             return None
-        self._sent = list(items)
-        body = b'{"calls":[%b]}' % b",".join(items.values())
+
+        self._sent, self._lanes = list(calls), {call.lane for call in calls.values()}
+        namespace, *others = {call.namespace for call in calls.values()}
+        self._is_mixed = bool(others)
+        # Gateways before 0.6.0 reject a request for all namespaces as a whole. In any other, they
+        # would answer each poll and report with a final error.
+        if self._is_mixed or self.is_for_steps:
+            namespace = _ALL_NAMESPACES
+
+        items = [call.encode(member.request.body, namespace) for member, call in calls.items()]
+        body = b'{"calls":[%b]}' % b",".join(items)
         headers = self._headers | {"Accept": STREAM_TYPE, "Accept-Encoding": "identity"}
-        timeout = max(member.attempt.timeout for member in items)
-        return (Request("POST", self._path, body, headers, lambda _: False),
-                self.first.attempt._replace(timeout=timeout, wait=0))
+        timeout = max(member.attempt.timeout for member in calls)
+        request = Request("POST", f"/v1/namespaces/{namespace}/calls", body, headers,
+                          lambda _: False)
+        return request, self.first.attempt._replace(timeout=timeout, wait=0)
+
+    def restrict_lanes(self, *, is_rejected: bool) -> None:
+        """An older gateway, or a proxy that checks paths, may still take one namespace's calls."""
+        for lane in self._lanes:
+            if is_rejected and self._is_mixed:
+                lane.confine()
+            else:
+                lane.pause()
 
     def wants_more_after(self, chunk: bytes) -> bool:
         """Pass complete lines to their members. A malformed one raises an exception."""
@@ -105,13 +151,23 @@ class Group:
                 member.wake()
 
 
-class Groups:
-    """The groups of one client in one process or event loop."""
+@dataclass
+class _Traffic:
+    """The calls of all clients or workers that may share a request."""
 
-    def __init__(self) -> None:
-        self._lock = threading.Lock()
-        self._in_flight: set[Member] = set()
-        self._open: dict[Hashable, Group] = {}
+    lock: threading.Lock = field(default_factory=threading.Lock)
+    in_flight: set[Member] = field(default_factory=set)
+    open: dict[Hashable, Group] = field(default_factory=dict)
+
+
+_traffics: weakref.WeakValueDictionary[Hashable, _Traffic] = weakref.WeakValueDictionary()
+
+
+class Groups:
+    """The lanes of one client or worker. It shares its groups with those of the same `identity`."""
+
+    def __init__(self, identity: Hashable) -> None:
+        self._traffic = _traffics.setdefault(identity, _Traffic())
         self._lanes: dict[Hashable, Lane] = {}
 
     def lane(self, request: Request, attempt: Attempt) -> Lane:
@@ -123,49 +179,53 @@ class Groups:
         request, attempt = member.request, member.attempt
         if len(request.body or b"") > _BODY_BYTES_MAX:
             return None
-        self._in_flight.add(member)
+
+        self._traffic.in_flight.add(member)
         lane = self.lane(request, attempt)
-        if len(self._in_flight) <= _SINGLE_CALLS_MAX or lane.is_paused:
+        single_max = _SINGLE_STEP_CALLS_MAX if request.is_for_steps else _SINGLE_CALLS_MAX
+        if len(self._traffic.in_flight) <= single_max or lane.is_paused:
             return None
-        *base, path = request.path.split("/", 4)
+
+        *_, namespace, path = request.path.split("/", 4)
+        is_confined = lane.is_confined or _may_span_clusters(attempt.token)
+        if not _NAMESPACE.fullmatch(namespace) or (is_confined and request.is_for_steps):
+            return None
+
         delay = lane.extra_delay
         if delay and attempt.wait and path.partition("?")[0] == "workflows":
             member.attempt = attempt._replace(wait=0)  # Its caller then asks for the result.
             return self.join(member)
+
         headers = {name.title(): value for name, value in request.headers.items()}
         own = {key: headers.pop(name) for name, key in _PER_CALL.items() if name in headers}
-        item = json.dumps(
-            {"method": request.method, "path": path, "waitMs": attempt.wait * 1000, **own}
-        ).encode()
-        if request.body:
-            item = b'%b,"body":%b}' % (item[:-1], request.body)
-        key = (lane, delay > 0, attempt.token, *headers.items())
-        with self._lock:
-            group = self._open.get(key)
+        members = {"method": request.method, "waitMs": attempt.wait * 1000, **own}
+        key = (attempt.gateway.url, attempt.gateway.proxy, lane.kind, delay > 0, attempt.token,
+               namespace if is_confined else _ALL_NAMESPACES, *headers.items())
+        with self._traffic.lock:
+            group = self._traffic.open.get(key)
             if not group or len(group.waiting) >= _GROUP_CALLS_MAX or group.size > _GROUP_BYTES_MAX:
-                group = Group(key, lane, "/".join([*base, "calls"]), headers, member)
+                group = self._traffic.open[key] = Group(key, headers, member)
                 group.delay += delay
-                self._open[key] = group
-            group.waiting[member] = item
-            group.size += len(item)
+            group.waiting[member] = _Call(lane, namespace, path, members)
+            group.size += len(request.path) + len(request.body or b"")
         return group
 
     def leave(self, member: Member, group: Group | None) -> None:
-        self._in_flight.discard(member)
+        self._traffic.in_flight.discard(member)
         if group:
             group.waiting.pop(member, None)
 
     def close(self, group: Group) -> None:
         """Accept no further members."""
-        with self._lock:
-            if self._open.get(group.key) is group:
-                del self._open[group.key]
+        with self._traffic.lock:
+            if self._traffic.open.get(group.key) is group:
+                del self._traffic.open[group.key]
 
     def finish(self, group: Group, error: PawlError | None) -> None:
         """Wake the members that still wait when the request has ended."""
         is_unsent = error and error.outcome == "none" and not error.response
         if group.line_count == 0 and not is_unsent:
-            group.lane.pause()
+            group.restrict_lanes(is_rejected=bool(error and error.status))
         if error and error.response and error.outcome == "none":
             group.settle(None)  # No call has run, for example on an older gateway.
         else:

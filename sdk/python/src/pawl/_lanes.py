@@ -1,4 +1,4 @@
-"""The limits on a client's requests to one gateway. There is no I/O here."""
+"""The limits on the requests of a client or worker to one gateway. There is no I/O here."""
 
 import asyncio
 import contextlib
@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from pawl._gateways import Attempt, Request
 
-_CONNECTIONS_MAX = {"writes": 64, "polls": 16, "waits": 256}
+_CONNECTIONS_MAX = {"writes": 64, "polls": 16, "waits": 256, "steps": 2}
 _CROWDED_REQUESTS = 128
 _DELAY_PER_REQUEST = 0.004
 _EXTRA_DELAY_MAX = 0.25
@@ -17,6 +17,8 @@ _PAUSE = 60.0
 
 def kind_of(request: Request, attempt: Attempt) -> str:
     """A poll asks for a result or a reply without waiting for it."""
+    if request.is_for_steps:
+        return "steps"
     if attempt.wait:
         return "waits"
     return "polls" if request.method == "GET" or "?reply=true" in request.path else "writes"
@@ -25,25 +27,34 @@ def kind_of(request: Request, attempt: Attempt) -> str:
 class Lane:
     """The requests of one kind to one gateway.
 
-    Lanes share neither a request nor a limit, so that waits cannot hold back starts. Each attempt
-    that is sent alone needs a slot.
+    Lanes share no limit, so that waits hold back neither starts nor the calls of another client.
+    Each attempt that is sent alone needs a slot.
     """
 
     def __init__(self, kind: str) -> None:
+        self.kind = kind
         self._size = _CONNECTIONS_MAX[kind]
         self.slots = threading.Semaphore(self._size)
         self.async_slots = asyncio.Semaphore(self._size)
-        self._requests: set[object] = set()
-        self._paused_until = 0.0
+        self._lock = threading.RLock()  # A signal handler may use the client too.
+        self._requests: dict[object, int] = {}  # with the number of this lane's calls in each
+        self._paused_until = self._confined_until = 0.0
 
     @contextlib.contextmanager
-    def request(self) -> Iterator[bool]:
-        """Count a single or combined request. Yield whether it is within the limit."""
-        self._requests.add(entry := object())
+    def request(self, group: object = None) -> Iterator[bool]:
+        """Count a call's own request, or that of its group. Yield whether it is within the limit.
+
+        A group stops counting with this lane's last call, even if those of other lanes still wait.
+        """
+        entry = group or object()
+        with self._lock:
+            self._requests[entry] = self._requests.get(entry, 0) + 1
         try:
             yield len(self._requests) <= self._size
         finally:
-            self._requests.discard(entry)
+            with self._lock:
+                if others := self._requests.pop(entry) - 1:
+                    self._requests[entry] = others
 
     @property
     def extra_delay(self) -> float:
@@ -57,3 +68,11 @@ class Lane:
 
     def pause(self) -> None:
         self._paused_until = time.monotonic() + _PAUSE
+
+    @property
+    def is_confined(self) -> bool:
+        """Whether its calls are combined only with those of the same namespace."""
+        return time.monotonic() < self._confined_until
+
+    def confine(self) -> None:
+        self._confined_until = time.monotonic() + _PAUSE

@@ -13,6 +13,7 @@ import uuid
 from collections.abc import Callable
 from typing import Any
 
+from pawl._combiner import Combiner
 from pawl._errors import PawlError
 from pawl._function.rules import known_rules
 from pawl._gateways import Attempt, Gateways, Request, segment
@@ -79,7 +80,7 @@ class Session:
         self.is_rejected = False  # the cluster has rejected the token since the last answer
         self.error: PawlError | None = None  # of the last poll, if it failed on every gateway
         self._gateways = gateways
-        self._transport = WorkerTransport(gateways)
+        self._transport = Combiner(gateways, WorkerTransport)
         self._submit = submit
         self._description = description | {"host": socket.gethostname(), "pid": os.getpid()}
         self._on_failure = on_failure
@@ -163,7 +164,7 @@ class Session:
             self._transport.close()
 
     def _send(self, route: str, body: bytes, form: Form) -> Any:
-        request = Request("POST", f"{self._path}/{route}", body, form=form)
+        request = Request("POST", f"{self._path}/{route}", body, form=form, is_for_steps=True)
         # Two attempts fit into a lease, so a silent gateway does not cost the worker its steps.
         timeout = 0.45 * self._lease
         attempt = Attempt(self._gateways.current, self.token, timeout, 0, time.monotonic())
@@ -182,7 +183,7 @@ class Session:
         return error.retryable or error.outcome == "unknown" or error.code == "STALE"
 
     def _poll(self) -> None:
-        backoff, may_wait = Backoff(self._gateways), False
+        backoff, may_wait, was_stale = Backoff(self._gateways), False, False
         while poll := self.held.next_poll():
             # Until a poll has been answered, none waits, so that the worker's state is current.
             wait = self._gateways.limit_wait(self._lease / 5) if may_wait else 0
@@ -195,12 +196,15 @@ class Session:
             try:
                 answer = self._send("poll", encode(body), _is_poll_answer)
             except PawlError as error:
-                may_wait = False
-                self._poll_failed(error, backoff)
+                # The leader sees a poll twice if a proxy held back the request that it shared.
+                if error.code != "STALE" or was_stale:
+                    self._poll_failed(error, backoff)
+                may_wait, was_stale = False, error.code == "STALE"
                 continue
             if self.error:
                 log.info("polling for steps again")
             backoff.reset()
+            was_stale = False
             self.has_served, self.is_rejected, self.error, may_wait = True, False, None, True
             self._lease = answer["leaseMs"] / 1000
             self._submit(self.held.polled(answer, sent_at))

@@ -21,7 +21,7 @@ IDLE_SECONDS_MAX = 30.0
 _ONE_CONNECTION = httpx.Limits(max_connections=1, keepalive_expiry=IDLE_SECONDS_MAX)
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 _Connection = TypeVar("_Connection", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
-_Reader = Callable[[bytes], bool]  # takes a chunk of a stream, and returns whether it wants more
+Reader = Callable[[bytes], bool]  # takes a chunk of a stream, and returns whether it wants more
 _parse_url = functools.lru_cache(maxsize=64)(httpx.URL)
 
 
@@ -119,7 +119,7 @@ class Transport(_Transport[httpx.HTTPTransport]):
     def __init__(self, gateways: Gateways) -> None:
         super().__init__(gateways, httpx.HTTPTransport)
 
-    def send(self, request: Request, attempt: Attempt, reader: _Reader | None = None) -> Any:
+    def send(self, request: Request, attempt: Attempt, reader: Reader | None = None) -> Any:
         """Make one attempt. Returns the decoded answer or raises PawlError."""
         gateway, client, owner = attempt.gateway, self.gateways.http_client, os.getpid()
         built, connection, is_kept = self._build(request, attempt), None, False
@@ -162,7 +162,7 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
     def __init__(self, gateways: Gateways) -> None:
         super().__init__(gateways, httpx.AsyncHTTPTransport)
 
-    async def send(self, request: Request, attempt: Attempt, reader: _Reader | None = None) -> Any:
+    async def send(self, request: Request, attempt: Attempt, reader: Reader | None = None) -> Any:
         """Make one attempt. Returns the decoded answer or raises PawlError."""
         gateway, client = attempt.gateway, self.gateways.http_client
         owner = asyncio.get_running_loop()

@@ -14,12 +14,13 @@ import zlib
 from typing import Any
 
 from pawl._gateways import Attempt, Gateway, Gateways, Request
-from pawl._responses import decode
+from pawl._responses import STREAM_TYPE, decode
 from pawl._transport import (
     CONNECT_TIMEOUT,
     IDLE_CONNECTIONS_MAX,
     IDLE_SECONDS_MAX,
     Body,
+    Reader,
     Transport,
     failure,
 )
@@ -69,9 +70,9 @@ class _Connection:
             return not selector.select(0)
 
     def exchange(
-        self, request: Request, attempt: Attempt, sent: dict[str, str]
-    ) -> tuple[int, dict[str, str], Body]:
-        """Return the status, the headers and the body of the response."""
+        self, request: Request, attempt: Attempt, sent: dict[str, str], reader: Reader | None
+    ) -> tuple[int, dict[str, str], Body] | None:
+        """Return the status, the headers and the body, or None after `reader` has read a stream."""
         self._http.sock.settimeout(attempt.timeout)
         # A proxy that rejects a large body can respond and close before it has read that body.
         with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
@@ -80,15 +81,18 @@ class _Connection:
         with self._http.getresponse() as response:
             headers = {name.title(): value for name, value in response.getheaders()}
             body = Body(request, attempt, response.status, headers)
-            self._read(response, headers.get("Content-Encoding", "").lower(), body)
+            if response.status != 200 or STREAM_TYPE not in headers.get("Content-Type", ""):
+                reader = None
+            encoding = headers.get("Content-Encoding", "").lower()
+            self._read(response, encoding, reader or body.wants_more_after)
 
         self._used_at = time.monotonic()
-        return response.status, headers, body
+        return None if reader else (response.status, headers, body)
 
-    def _read(self, response: http.client.HTTPResponse, encoding: str, body: Body) -> None:
+    def _read(self, response: http.client.HTTPResponse, encoding: str, reader: Reader) -> None:
         expand = zlib.decompressobj(_GZIP_FORMAT).decompress if encoding == "gzip" else bytes
         while chunk := response.read1(_CHUNK_BYTES):
-            if not body.wants_more_after(expand(chunk)):
+            if not reader(expand(chunk)):
                 self.close()  # The rest would be taken for the next response.
                 return
 
@@ -104,17 +108,18 @@ class WorkerTransport:
         self._httpx = Transport(gateways)
         self._idle: dict[Gateway, list[_Connection]] = {gateway: [] for gateway in gateways.all}
 
-    def send(self, request: Request, attempt: Attempt) -> Any:
+    def send(self, request: Request, attempt: Attempt, reader: Reader | None = None) -> Any:
         """Make one attempt. Returns the decoded answer or raises PawlError."""
         gateway = attempt.gateway
         if gateway.proxy or self._gateways.http_client is not None:
-            return self._httpx.send(request, attempt)
+            return self._httpx.send(request, attempt, reader)
 
-        headers = self._gateways.headers(request, attempt) | {"Accept-Encoding": "gzip"}
+        encoding = "identity" if reader else "gzip"  # A proxy may buffer what it compresses.
+        headers = self._gateways.headers(request, attempt) | {"Accept-Encoding": encoding}
         connection = None
         try:
             connection = self._connect(attempt)
-            response = connection.exchange(request, attempt, headers)
+            response = connection.exchange(request, attempt, headers, reader)
         except Exception as error:
             if connection:
                 connection.close()
@@ -125,7 +130,7 @@ class WorkerTransport:
             self._idle[gateway].append(connection)
         else:
             connection.close()
-        return decode(gateway.url, request.form, *response)
+        return decode(gateway.url, request.form, *response) if response else None
 
     def close(self) -> None:
         self._httpx.close()
