@@ -257,6 +257,7 @@ struct msg_task_act {
 struct task_viewer {
     struct bytes name;
     struct bytes subject; /* empty unless its credential is issued */
+    struct bytes email;   /* may be empty */
     struct list groups;   /* struct bytes */
     struct list rights;   /* struct right */
     uint64_t created_us;  /* of its credential */
@@ -327,6 +328,7 @@ struct msg_control {
     struct id128 run;        /* as in struct msg_target */
     uint8_t act;             /* enum control_act */
     uint32_t required_level; /* the cluster version that the options need, if it is 14 or later */
+    bool ignores_blocks;     /* not on the wire: a migration matches tasks only by their paths */
 #define REPAIR_OPTION(member, number, kind, ...) REPAIR_MEMBER_##kind member;
 #include "proto/messages/repair_options.def"
 };
@@ -532,6 +534,7 @@ struct msg_credential {
                            whichever comes first, and then no other */
     struct list groups;   /* struct bytes */
     struct bytes subject; /* of REQUEST_ISSUE: a digest of the identity */
+    struct bytes email;   /* may be empty */
     struct bytes scoped_key; /* see issued.h; may be empty */
     bool is_extension;       /* not on the wire: it came as REQUEST_CREDENTIAL_EXTEND */
 };

@@ -102,6 +102,7 @@ enum {
     LEVEL_BULK_REPAIRS = 13, /* errors of incidents, withdrawals, recovered data, listed batches */
     LEVEL_HANDLED_FAILURES = 14, /* of repeatable steps; they do not hold back retention */
     LEVEL_EFFECT_FACTS = 14,     /* accepted and abandoned work is listed; late reports are kept */
+    LEVEL_PROCESSES = 14,        /* addresses; changes and outcomes of requests; blocks migrate */
     LEVEL_LARGE_RESULTS = 14,    /* an assignment has `output.as`; lists go to files */
     LEVEL_CONNECTOR_FACTS = 14,  /* warnings, login records, and run/recovery/http_step.h */
     LEVEL_FUNCTION_RULES = 14,   /* a run of a function records the rules that it began under */

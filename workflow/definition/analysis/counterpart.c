@@ -137,6 +137,96 @@ uint32_t counterpart_entry(const struct counterparts *found, const struct task *
                : 0;
 }
 
+/* ---- blocks ---- */
+
+static bool has_design(struct bytes node)
+{
+    const struct bytes metadata = value_map_part(node, BYTES_LITERAL("metadata"));
+    return value_map_part(metadata, BYTES_LITERAL("designer")).size > 0;
+}
+
+bool definition_is_designed(const struct definition *definition)
+{
+    return has_design(value_map_part(definition->value, BYTES_LITERAL("document")));
+}
+
+void counterparts_match_blocks(struct counterparts *found)
+{
+    found->is_by_block = definition_is_designed(found->from) && definition_is_designed(found->to);
+    for (uint32_t i = 1; found->is_by_block && i < found->from->task_count; i++) {
+        const struct task *task = found->from->tasks[i];
+        if (found->there[i] != 0)
+            continue;
+
+        uint32_t other = usual_find(found, task);
+        if (other == 0 && task_find(found->from, task->name) == i)
+            other = task_find(found->to, task->name);
+        if (other == 0 || found->back[other] != 0)
+            continue;
+        found->there[i] = other;
+        found->back[other] = i;
+    }
+}
+
+/* Starting a wrapper decides nothing, and finishing it changes nothing. */
+static bool is_wrapper(const struct definition *definition, const struct task *task)
+{
+    if (task->index == 0 || task->extension != NULL || task_may_repeat(task) ||
+        definition->tasks[task->owner]->kind->has_branches)
+        return false;
+
+    const uint32_t key_count = node_pairs_of(task->source).left;
+    return task->catch_spec != NULL
+               ? key_count == 2
+               : key_count == 1 && value_map_part(task->source, BYTES_LITERAL("do")).size > 0;
+}
+
+bool counterpart_leaves(const struct counterparts *found, const struct task *around,
+                        const struct task *task)
+{
+    const uint32_t wrapper = found->there[around->index], inner = found->there[task->index];
+    if (!found->is_by_block || around == task || !is_wrapper(found->from, around))
+        return false;
+    if (around->catch_spec != NULL && around->catch_spec->first != 0 &&
+        task->index >= around->catch_spec->first)
+        return false;
+    return wrapper == 0 || inner < wrapper || inner > found->to->tasks[wrapper]->last;
+}
+
+uint32_t counterpart_started_entry(const struct counterparts *found, const struct task *task)
+{
+    const struct definition *from = found->from, *to = found->to;
+    if (!found->is_by_block || task->last == task->index)
+        return counterpart_entry(found, task);
+
+    /* Climbs through the wrappers of each version, to the nearest task that stays around it. */
+    const struct task *old = task, *fresh = to->tasks[found->there[task->index]];
+    while (counterpart_leaves(found, from->tasks[old->owner], task))
+        old = from->tasks[old->owner];
+    while (fresh->owner != found->there[old->owner]) {
+        if (!is_wrapper(to, to->tasks[fresh->owner]) || task_is_in_catch(to, fresh))
+            return counterpart_entry(found, task);
+        fresh = to->tasks[fresh->owner];
+    }
+    return list_number(to, fresh) == list_number(from, old) ? found->there[task->index] : 0;
+}
+
+bool counterpart_has_kind(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    return task->kind == other->kind ||
+           (found->is_by_block && is_wrapper(found->from, task) && is_wrapper(found->to, other));
+}
+
+/* The bookkeeping and the correction forms of "Send back" move when its range changes. */
+static bool may_move(const struct counterparts *found, const struct task *task, bool is_past)
+{
+    return found->is_by_block && !has_design(task->source) &&
+           (task->call_type.size == 0 || (task->is_human && is_past));
+}
+
+/* ---- their order ---- */
+
 /* They are in two branches of one task. */
 static bool are_beside(const struct definition *definition, uint32_t a, uint32_t b)
 {
@@ -154,7 +244,7 @@ enum task_order counterpart_order(const struct counterparts *found, uint32_t tas
     const bool is_past = other < task && from->tasks[other]->last < task; /* else around the run */
     const bool is_ahead = other > from->tasks[task]->last;
     const bool is_wrong = there >= entry ? is_past : is_ahead && there != 0;
-    if (!is_wrong || are_beside(from, other, task))
+    if (!is_wrong || are_beside(from, other, task) || may_move(found, from->tasks[other], is_past))
         return ORDER_KEPT;
     return is_past ? ORDER_AGAIN : ORDER_PASSED;
 }

@@ -3,6 +3,8 @@
  * 1. The counterpart of a task has its name, and stands in the same list of the counterpart of the
  * task around it, wherever in that list. A person may name another.
  * 2. No two tasks have the same one.
+ * 3. The designer gives each block a unique name, and generates wrappers around blocks: `do` and
+ * `try` tasks without options. Between two designed versions, a name matches wherever it is.
  */
 #ifndef PAWL_WORKFLOW_DEFINITION_COUNTERPART_H
 #define PAWL_WORKFLOW_DEFINITION_COUNTERPART_H
@@ -13,6 +15,7 @@ struct counterparts {
     const struct definition *from, *to;
     uint32_t *there; /* by index in `from`: that in `to`; 0: none. The workflow's is the workflow */
     uint32_t *back;  /* the other way round */
+    bool is_by_block;
 };
 
 /* map: what a person names, {task: task}, each by its pointer, or by its name if no other task has
@@ -21,6 +24,18 @@ MUST_USE enum pawl_error counterparts_find(const struct definition *from,
                                            const struct definition *to, struct bytes map,
                                            struct arena *arena, struct counterparts *found_out,
                                            struct pawl_diag *diag);
+
+/* Returns whether the console's designer has written the definition. */
+bool definition_is_designed(const struct definition *definition);
+/* If both versions are designed, also matches the remaining tasks that have unique names. */
+void counterparts_match_blocks(struct counterparts *found);
+/* Returns whether `around` is a wrapper that no longer contains `task` in the other version. */
+bool counterpart_leaves(const struct counterparts *found, const struct task *around,
+                        const struct task *task);
+/* Like counterpart_entry for a task that has started, around which wrappers may come and go. */
+uint32_t counterpart_started_entry(const struct counterparts *found, const struct task *task);
+/* Returns whether a run inside the task can continue in the kind of task that it has become. */
+bool counterpart_has_kind(const struct counterparts *found, const struct task *task);
 
 /* What a run enters there to come to the counterpart of a task, from the list that the task is in:
  * that itself, or what stands around it there; 0: it is in no such thing. */

@@ -213,13 +213,15 @@ static bool around_check(struct difference *difference, const struct task *task,
     const struct counterparts *tasks = &difference->tasks;
     const uint32_t there = tasks->there[around->index];
     const char *because = NULL;
+    if (counterpart_leaves(tasks, around, task))
+        return true;
     if (there == 0)
         because = "is missing in the new version; map it to its replacement";
-    else if (counterpart_entry(tasks, around) != there)
+    else if (counterpart_started_entry(tasks, around) != there)
         because = "is inside another task in the new version";
     else if (!batch_can_become(around, tasks->to->tasks[there]))
         because = "gains or loses concurrency, tolerate or collect in the new version";
-    else if (tasks->to->tasks[there]->kind != around->kind)
+    else if (!counterpart_has_kind(tasks, around))
         because = "is another kind of task in the new version";
     else if (tasks->to->tasks[there]->shares_context != around->shares_context)
         because = "gains or loses 'context: shared' in the new version";

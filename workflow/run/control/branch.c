@@ -100,9 +100,11 @@ static enum pawl_error version_take(struct decide *decide, struct run *run,
                                     const struct branch *branch)
 {
     const struct command *asked = decide->command;
-    const struct command migrate = {
-        .kind = CMD_CONTROL,
-        .control = {.act = CONTROL_MIGRATE, .version = branch->version, .map = branch->map}};
+    const struct command migrate = {.kind = CMD_CONTROL,
+                                    .control = {.act = CONTROL_MIGRATE,
+                                                .version = branch->version,
+                                                .map = branch->map,
+                                                .ignores_blocks = true}};
     if (branch->version.size == 0)
         return PAWL_OK;
     decide->command = &migrate;

@@ -4,8 +4,10 @@
 
 #include <stdio.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
+#include "workflow/definition/analysis/counterpart.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/past.h"
@@ -327,6 +329,9 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     if (control->act == CONTROL_MIGRATE) {
         pack_pair_string(out, "from", run->row.version);
         pack_pair_string(out, "to", control->version);
+        pack_optional_flag(out, "byBlock",
+                           decide->context->level >= LEVEL_PROCESSES &&
+                               definition_is_designed(run->definition));
     }
     pack_optional_unsigned(out, "incident", control->incident);
     pack_optional_string(out, "signals", control->signals);

@@ -26,6 +26,7 @@
 #include "workflow/run/repair/items.h"
 #include "workflow/run/repair/migrate_data.h"
 #include "workflow/run/repair/migrate_function.h"
+#include "workflow/run/repair/migrate_wrappers.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
@@ -52,6 +53,7 @@ enum obstacle {
     LACKS_INPUT,
     HAS_LONG_HISTORY,
     HAS_OLD_INPUT,
+    IS_BUSY,
     OBSTACLES,
 };
 static const char *const obstacle_texts[OBSTACLES] = {
@@ -75,6 +77,7 @@ static const char *const obstacle_texts[OBSTACLES] = {
                          "the input of this one run, or read $workflow.input or $context instead",
     [HAS_OLD_INPUT] =
         "its compensation needs an input with the values that were set: specify the input",
+    [IS_BUSY] = "has work in progress, and the blocks around it have changed: let it finish",
 };
 
 /* Where the run is: a token, or where it has failed. */
@@ -102,6 +105,7 @@ struct migration {
     } *met;
     size_t met_count, met_capacity;
     bool is_input_taken;
+    bool changes_wrappers;
     struct observer *needs; /* not NULL: only find out what has to be recovered */
 };
 
@@ -181,12 +185,14 @@ static enum pawl_error refuse(struct migration *migration)
 }
 
 /* The run is at the task, or in it. entry_out 0: something is in the way. */
-static enum pawl_error entry_find(struct migration *migration, uint32_t index, uint32_t *entry_out)
+static enum pawl_error entry_find(struct migration *migration, uint32_t index, bool has_started,
+                                  uint32_t *entry_out)
 {
     *entry_out = 0;
     if (migration->tasks.there[index] == 0)
         return meet(migration, IS_MISSING, index);
-    *entry_out = counterpart_entry(&migration->tasks, task_from(migration, index));
+    *entry_out = (has_started ? counterpart_started_entry
+                              : counterpart_entry)(&migration->tasks, task_from(migration, index));
     return *entry_out != 0 ? PAWL_OK : meet(migration, IS_ELSEWHERE, index);
 }
 
@@ -330,7 +336,7 @@ static enum pawl_error outer_check(struct migration *migration, uint32_t task, u
 {
     if (entry != migration->tasks.there[task])
         return meet(migration, IS_ELSEWHERE, task);
-    if (task_from(migration, task)->kind != counterpart(migration, task)->kind)
+    if (!counterpart_has_kind(&migration->tasks, task_from(migration, task)))
         return meet(migration, IS_OTHERWISE, task);
     if (!listen_is_same(&migration->tasks, task_from(migration, task)))
         return meet(migration, HAS_EVENTS, task);
@@ -399,7 +405,10 @@ static enum pawl_error place_check(struct migration *migration, struct place *pl
     uint32_t entry;
     for (uint32_t i = 1; i < place->frame_count && migration->met_count == met_count; i++) {
         const uint32_t task = place->frames[i].task;
-        TRY(entry_find(migration, task, &entry));
+        if (counterpart_leaves(&migration->tasks, task_from(migration, task),
+                               task_from(migration, top_of(place)->task)))
+            continue;
+        TRY(entry_find(migration, task, true, &entry));
         if (entry != 0 && task_from(migration, task)->kind->has_branches &&
             !counterpart_has_branches(&migration->tasks, task_from(migration, task)))
             TRY(meet(migration, HAS_OTHER_BRANCHES, task));
@@ -418,7 +427,7 @@ static enum pawl_error place_check(struct migration *migration, struct place *pl
         return PAWL_OK;
     TRY(flows_check(migration, place));
     if (row->task != 0)
-        TRY(entry_find(migration, row->task, &place->task));
+        TRY(entry_find(migration, row->task, false, &place->task));
     return migration->met_count == met_count ? place_order_check(migration, place) : PAWL_OK;
 }
 
@@ -446,6 +455,22 @@ static enum pawl_error places_open(struct migration *migration)
     return PAWL_OK;
 }
 
+static enum pawl_error wrappers_check(struct migration *migration)
+{
+    const struct place *places = migration->places, *end = places + migration->place_count;
+    for (const struct place *place = places; place < end; place++) {
+        const uint32_t kept_count = place->frame_count - (place->anew != 0);
+        if (wf_wrappers_differ(&migration->tasks, place->frames, kept_count))
+            migration->changes_wrappers = true;
+    }
+
+    for (const struct place *place = places; migration->changes_wrappers && place < end; place++)
+        if (place->token == NULL ||
+            !wf_wrappers_can_change(migration->run, &migration->tasks, place->token))
+            TRY(meet(migration, IS_BUSY, top_of(place)->task));
+    return PAWL_OK;
+}
+
 static enum pawl_error all_check(struct migration *migration)
 {
     const struct run *run = migration->run;
@@ -454,6 +479,8 @@ static enum pawl_error all_check(struct migration *migration)
     for (size_t i = 0; i < run->undo_count; i++)
         if (migration->tasks.there[run->undos[i].task] == 0)
             TRY(meet(migration, IS_MISSING, run->undos[i].task));
+    if (migration->met_count == 0 && migration->tasks.is_by_block)
+        TRY(wrappers_check(migration));
     if (migration->met_count > 0)
         return refuse(migration);
     if (migration->decide->command->control.input.size == 0 || migration->is_input_taken)
@@ -632,6 +659,8 @@ static enum pawl_error carry(struct migration *migration)
     }
     for (size_t i = 0; i < run->undo_count; i++)
         run->undos[i].task = migration->tasks.there[run->undos[i].task];
+    if (migration->changes_wrappers)
+        TRY(wf_wrappers_change(migration->decide, run));
     wf_visits_carry(run, migration->tasks.there);
     TRY(wf_renewals_carry(migration->decide, run, migration->tasks.there));
     wf_checkpoints_carry(run, migration->tasks.there);
@@ -651,6 +680,8 @@ static enum pawl_error tasks_find(struct migration *migration)
     const enum pawl_error error = counterparts_find(
         migration->run->definition, to, is_there ? bytes_of(NULL, 0) : control->map, decide->arena,
         &migration->tasks, &decide->decision->diag);
+    if (error == PAWL_OK && decide->context->level >= LEVEL_PROCESSES && !control->ignores_blocks)
+        counterparts_match_blocks(&migration->tasks);
     if (error == PAWL_E_INVALID)
         decide->decision->reason =
             REASON_WITH(decide->arena, INVALID_TASK_MAP, named_text("version", control->version));

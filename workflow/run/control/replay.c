@@ -366,13 +366,14 @@ static struct bytes task_helped(const struct replay *replay, const struct lived 
 static enum pawl_error control_again(struct replay *replay, const struct lived *lived)
 {
     const struct journal_event *event = lived->event;
-    struct msg_control control = {.act = wf_control_named(event->type),
-                                  .task = event->task,
-                                  .reason = event->detail,
-                                  .variables =
-                                      value_map_part(event->value, BYTES_LITERAL("variables")),
-                                  .input = value_map_part(event->value, BYTES_LITERAL("input")),
-                                  .map = value_map_part(event->value, BYTES_LITERAL("map"))};
+    struct msg_control control = {
+        .act = wf_control_named(event->type),
+        .task = event->task,
+        .reason = event->detail,
+        .variables = value_map_part(event->value, BYTES_LITERAL("variables")),
+        .input = value_map_part(event->value, BYTES_LITERAL("input")),
+        .map = value_map_part(event->value, BYTES_LITERAL("map")),
+        .ignores_blocks = !value_map_is_true(event->value, BYTES_LITERAL("byBlock"))};
     struct bytes named;
     int64_t incident;
     if (is_branch(event))

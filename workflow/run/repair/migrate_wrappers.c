@@ -1,0 +1,122 @@
+#include "workflow/run/repair/migrate_wrappers.h"
+
+#include <assert.h>
+
+/* Returns the depth of the first frame that enters or leaves a wrapper, or 0. */
+static uint32_t first_change(const struct counterparts *tasks, const struct task_frame *frames,
+                             uint32_t count)
+{
+    for (uint32_t i = 1; i < count; i++) {
+        const uint32_t there = tasks->there[frames[i].task];
+        if (there == 0 || tasks->to->tasks[there]->owner != tasks->there[frames[i - 1].task])
+            return i;
+    }
+    return 0;
+}
+
+/* Outside its wrapper, a call would get the key that it had in the wrapper's first round. */
+static bool loses_call(const struct counterparts *tasks, const struct task *around)
+{
+    for (uint32_t i = around->index + 1; i <= around->last; i++) {
+        const struct task *task = tasks->from->tasks[i];
+        if (task->call_type.size > 0 && tasks->there[i] != 0 &&
+            counterpart_leaves(tasks, around, task))
+            return true;
+    }
+    return false;
+}
+
+bool wf_wrappers_differ(const struct counterparts *tasks, const struct task_frame *frames,
+                        uint32_t count)
+{
+    for (uint32_t i = 1; i < count; i++)
+        if (loses_call(tasks, tasks->from->tasks[frames[i].task]))
+            return true;
+    return first_change(tasks, frames, count) != 0;
+}
+
+static bool has_item_paths(const struct run *run, const struct task *loop)
+{
+    const struct undo_scope *scopes = run->row.undo_scopes.elements;
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (run->undos[i].task > loop->index && run->undos[i].task <= loop->last)
+            return true;
+    for (size_t i = 0; i < run->row.undo_scopes.count; i++)
+        if (scopes[i].item.size > 0)
+            return true;
+    return run->row.archive != 0;
+}
+
+static bool is_waiting(const struct token_row *row)
+{
+    if (row->undoing.is_on || branch_state_of(row).tag != branch_place(row))
+        return false;
+    if (step_state_of(&row->awaited) != STEP_NONE)
+        return row->awaited.is_human;
+    return branch_place(row) == BRANCH_LISTENING || branch_place(row) == BRANCH_JOINED ||
+           branch_place(row) == BRANCH_SLEEPING;
+}
+
+bool wf_wrappers_can_change(const struct run *run, const struct counterparts *tasks,
+                            const struct token *token)
+{
+    const uint32_t first = first_change(tasks, token->frames, token->frame_count);
+    if (!is_waiting(&token->row) || token->frames[0].corrections != 0)
+        return false;
+
+    for (uint32_t i = 1; i < token->frame_count; i++) {
+        const struct task *task = wf_run_task(run, &token->frames[i]);
+        const bool is_moved = first != 0 && i >= first;
+        if (task_may_repeat(task) || (is_moved && task->is_batch && has_item_paths(run, task)))
+            return false;
+    }
+    return true;
+}
+
+/* A new wrapper starts when its owner did, so that it compensates the blocks that have run. */
+static struct task_frame frame_for(const struct token *token, uint32_t task,
+                                   const struct task_frame *owner)
+{
+    for (uint32_t i = 1; i < token->frame_count; i++)
+        if (token->frames[i].task == task)
+            return token->frames[i];
+
+    return (struct task_frame){.task = task,
+                               .started_us = owner->started_us,
+                               .undo_mark =
+                                   owner->round_mark != 0 ? owner->round_mark : owner->undo_mark};
+}
+
+static enum pawl_error frames_rebuild(struct decide *decide, const struct definition *to,
+                                      struct token *token)
+{
+    uint32_t chain[FRAMES_MAX], count = 0; /* the innermost task is first */
+    for (uint32_t task = wf_token_top(token)->task; task != 0; task = to->tasks[task]->owner) {
+        assert(count + 1 < FRAMES_MAX);
+        chain[count++] = task;
+    }
+
+    struct task_frame *frames = arena_array(decide->arena, count + 1, sizeof *frames);
+    if (frames == NULL)
+        return PAWL_E_NO_MEMORY;
+    frames[0] = token->frames[0];
+    for (uint32_t i = 1; i <= count; i++)
+        frames[i] = frame_for(token, chain[count - i], &frames[i - 1]);
+
+    token->frames = frames;
+    token->frame_capacity = token->frame_count = count + 1;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_wrappers_change(struct decide *decide, struct run *run)
+{
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        TRY(frames_rebuild(decide, run->definition, token));
+
+    /* A key also counts the renewals of the tasks around its call, which the call may have left. */
+    const struct undo_scope *scopes = run->row.undo_scopes.elements;
+    for (size_t i = 0; i < run->row.undo_scopes.count; i++)
+        run->row.undo_rounds += scopes[i].rounds;
+    run->row.undo_rounds++;
+    return PAWL_OK;
+}
