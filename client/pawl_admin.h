@@ -594,6 +594,7 @@ struct pawl_credential {
     size_t node_count;
     const char *request_id; /* a UUID, to repeat an earlier call; NULL: generated */
     const char *groups;     /* "finance,legal", for human tasks; needs the permission `work` */
+    const char *email;      /* the holder's address, for request forms; may be NULL */
 };
 
 /* Creates a credential for the holder of a private key. Returns PAWL_E_EXISTS if the name or the
@@ -616,6 +617,7 @@ struct pawl_issued_credential {
     /* 32 bytes, or NULL: another public key of the subject. It gets `can` and `groups`, and `key`
      * keeps its own. Ignored below cluster version 12; otherwise the answer has `scoped`. */
     const unsigned char *scoped_key;
+    const char *email; /* for request forms; may be NULL; ignored below cluster version 14 */
 };
 
 /* Creates an expiring credential, or extends the subject's credential and replaces its permissions

@@ -513,6 +513,7 @@ static enum pawl_error credential_message(const struct pawl_credential *given, s
         .key = bytes_of(given->key, KEY_BYTES),
         .kind = given->kind != 0 ? (uint8_t)given->kind : CREDENTIAL_SERVICE,
         .life_ms = given->life_ms,
+        .email = bytes_string(given->email != NULL ? given->email : ""),
         .nodes = {.elements = nodes, .count = given->node_count}};
     return groups_split(given->groups, arena, &message_out->groups, diag);
 }
@@ -568,6 +569,7 @@ static enum pawl_error issued_message(const struct pawl_issued_credential *given
         .key = bytes_of(given->key, KEY_BYTES),
         .kind = given->kind != 0 ? (uint8_t)given->kind : CREDENTIAL_SERVICE,
         .life_ms = given->life_ms,
+        .email = bytes_string(given->email != NULL ? given->email : ""),
         .groups = {.elements = groups, .count = given->group_count},
         .subject = bytes_of(given->subject, SUBJECT_BYTES),
         .scoped_key = bytes_of(given->scoped_key, given->scoped_key != NULL ? KEY_BYTES : 0)};

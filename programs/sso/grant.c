@@ -175,6 +175,16 @@ static bool issuer_mentions(const struct issuer *issuer, const char *claim)
            (issuer->groups != NULL && mentions(issuer->groups, claim));
 }
 
+static enum pawl_error email_decide(struct bytes claims, struct arena *arena, struct grant *grant)
+{
+    const struct bytes email = value_map_string(claims, BYTES_LITERAL("email"));
+    if (!credential_email_is_valid(email))
+        return PAWL_OK;
+
+    grant->email = arena_string(arena, email);
+    return grant->email != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 enum pawl_error grant_decide(const struct issuer *issuer, const struct grant_input *input,
                              struct arena *arena, struct grant *grant_out, struct pawl_diag *diag)
 {
@@ -185,6 +195,7 @@ enum pawl_error grant_decide(const struct issuer *issuer, const struct grant_inp
     *grant_out = (struct grant){0};
     if (hides_email)
         TRY(claims_set(&trusted.claims, "email", bytes_of(NULL, 0), arena));
+    TRY(email_decide(trusted.claims, arena, grant_out));
     enum pawl_error error = name_decide(issuer, &trusted, arena, grant_out, diag);
     if (error == PAWL_OK)
         error = permissions_decide(issuer, &trusted, arena, grant_out, diag);

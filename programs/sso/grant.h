@@ -7,6 +7,7 @@
 
 struct grant {
     const char *name;
+    const char *email;       /* NULL unless the claims have an address that can be trusted */
     const char *permissions; /* separated by commas */
     const char *groups[GROUPS_MAX];
     size_t group_count;

@@ -135,6 +135,7 @@ static enum pawl_error credential_issue(struct exchange *exchange, struct keys *
         .subject = keys_out->subject,
         .key = keys_out->primary.public_key,
         .can = grant->permissions,
+        .email = grant->email,
         .groups = grant->groups,
         .group_count = grant->group_count,
         .life_ms = exchange->life_ms,

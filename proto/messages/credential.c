@@ -24,6 +24,7 @@ static const struct field credential_row_fields[] = {
     FIELD(struct credential_row, primary_key, 15, FIELD_BINARY),
     FIELD(struct credential_row, scoped_keys, 16, FIELD_BINARY),
     FIELD(struct credential_row, own_expires_us, 17, FIELD_U64),
+    FIELD(struct credential_row, email, 18, FIELD_STRING),
 };
 const struct schema schema_credential_row =
     SCHEMA("credential-row", struct credential_row, credential_row_fields);
@@ -46,9 +47,23 @@ static const struct field credential_fields[] = {
           .meaning = "of an issued credential: a digest of the identity"),
     FIELD(struct msg_credential, scoped_key, 9, FIELD_BINARY, .max = KEY_BYTES,
           .meaning = "of an issued credential: gets the permissions in place of key"),
+    FIELD(struct msg_credential, email, 10, FIELD_STRING, .meaning = "for request forms"),
 };
 const struct schema schema_credential =
     SCHEMA("credential", struct msg_credential, credential_fields);
+
+bool credential_email_is_valid(struct bytes text)
+{
+    enum { EMAIL_BYTES_MAX = 254 };
+    size_t at_count = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        if (text.data[i] <= ' ' || strchr(",;<>\"", text.data[i]) != NULL)
+            return false;
+        at_count += text.data[i] == '@';
+    }
+    return at_count == 1 && text.size <= EMAIL_BYTES_MAX && text.data[0] != '@' &&
+           text.data[text.size - 1] != '@';
+}
 
 struct id128 credential_session(const uint8_t key[KEY_BYTES], struct id128 drawn)
 {

@@ -30,6 +30,7 @@ struct credential_row {
     struct list nodes; /* struct bytes: of a token, the names of nodes that it lets in; none: one */
     struct id128 joined; /* ... of whatever name: this was its data. None: nobody has come yet */
     struct list groups;  /* struct bytes: for human tasks */
+    struct bytes email;  /* for request forms; may be empty */
     /* Only in the rows of issued.h: */
     struct bytes key;           /* the whole public key */
     struct bytes subject;       /* a digest of the identity */
@@ -42,6 +43,9 @@ struct credential_row {
 };
 
 extern const struct schema schema_credential_row;
+
+/* Returns whether the text is a single address of the form NAME@DOMAIN. */
+bool credential_email_is_valid(struct bytes text);
 
 /* What the session that a client has drawn is called in rows: of another key it is another one. */
 struct id128 credential_session(const uint8_t key[KEY_BYTES], struct id128 drawn);

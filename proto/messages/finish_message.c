@@ -58,6 +58,7 @@ static const struct field tasks_fields[] = {
     FIELD(struct msg_tasks, viewer.created_us, 11, FIELD_U64, .meaning = "set by the node"),
     FIELD(struct msg_tasks, user, 12, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "for an operator: only the tasks of this user"),
+    FIELD(struct msg_tasks, viewer.email, 13, FIELD_STRING, .meaning = "set by the node"),
 };
 const struct schema schema_tasks = SCHEMA("tasks", struct msg_tasks, tasks_fields);
 
@@ -65,6 +66,7 @@ struct task_viewer task_viewer_of(const struct credential_row *credential)
 {
     return (struct task_viewer){.name = credential->name,
                                 .subject = credential->subject,
+                                .email = credential->email,
                                 .groups = credential->groups,
                                 .rights = credential->rights,
                                 .created_us = credential->created_us,

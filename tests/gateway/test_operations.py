@@ -548,7 +548,7 @@ def set_quota_and_retention(api):
 
 def manage_access(test, api):
     created = api.createCredential({'name': 'till', 'namespace': 'shop', 'ttlMs': 3600000,
-                                    'permissions': ['start', 'other/read']})
+                                    'permissions': ['start', 'other/read'], 'email': 't@a.example'})
     token = created['token']
     own = api.whoami(token=token)
     assert (own['kind'], own['permissions']) == ('user', ['shop/start', 'other/read'])
@@ -707,6 +707,9 @@ def submit_and_reassign(api):
     assert request['outcome'] == {'what': PAYLOAD}
     details = {'requestedBy': api.whoami()['name'], 'truncated': False}
     assert [each | details for each in api.listRequests(namespace='-')['requests']] == [request]
+    api.submitRequest({'definition': 'wish', 'input': {'what': 'Granted', 'why': 1}})
+    [found] = api.listWorkflows(q='@request = "granted"', details='true')['workflows']
+    assert found['requestOutcome'] == 'Granted'
     correct_and_withdraw(api)
     task = {'taskId': open_task(api, 'handed')}
     api.reassignOpenTask({'users': ['bob']}, **task)

@@ -117,6 +117,8 @@ def test_identities_get_no_more_than_the_service_was_given(test):
     assert (ann['permissions'], ann['groups']) == (
         ['shop/work', 'shop/start'], ['finance', 'team-a'])
     expect(gateway.get(f'{SHOP}/workflows', token=token), 403)
+    mailed = provider.token('mo', groups=['finance'], email='mo@example.com', email_verified=True)
+    assert expect(whoami(gateway, mailed), 200).json['email'] == 'mo@example.com'
     expect(whoami(gateway, provider.token('nobody')), 403, 'no rule grants sso:nobody')
     assert re.search(r'sso:nobody.*rule 1 failed', sso.log())
     expect(whoami(gateway, provider.token('greedy')), 403, 'admin')

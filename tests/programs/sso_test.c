@@ -168,7 +168,9 @@ static void test_a_name_needs_its_claim_and_an_address_needs_verification(void *
     assert_int_equal(decide("{'email': 'a@b', 'email_verified': true}"), PAWL_OK);
     assert_int_equal(decide("{'email': 'a@b', 'email_verified': 'true'}"), PAWL_OK);
     assert_string_equal(grant.name, "sso:a@b");
+    assert_string_equal(grant.email, "a@b");
     assert_int_equal(decide("{'email': 'a@b'}"), PAWL_E_FORBIDDEN);
+    assert_null(grant.email);
     assert_contains(grant.warning.text, "allowUnverifiedEmail");
     assert_int_equal(
         load(HEAD "  name: '${ \"sso:\\(.email)\" }'\n  allowUnverifiedEmail: true\n" OPEN),

@@ -182,6 +182,7 @@ static bool is_request_with(const struct filtered *run, struct bytes text)
         return false;
     return (id128_parse(text, &id) && id128_equal(id, run->id)) ||
            contains_folded(run_request_title(run->row), text) ||
+           contains_folded(run->row->request_outcome, text) ||
            contains_folded(run->row->started_by, text);
 }
 

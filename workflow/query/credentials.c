@@ -68,12 +68,14 @@ static const char *kind_text(uint8_t kind)
 static void credential_pack(struct buffer *out, struct bytes key, const struct credential_row *row)
 {
     const struct bytes *nodes = row->nodes.elements;
-    pack_map(out, 9u + (row->groups.count > 0) + row->is_blocked);
+    pack_map(out, 9u + (row->groups.count > 0) + (row->email.size > 0) + row->is_blocked);
     if (row->is_blocked) {
         pack_text(out, "blocked");
         pack_bool(out, true);
     }
     pack_pair_string(out, "name", row->name);
+    if (row->email.size > 0)
+        pack_pair_string(out, "email", row->email);
     if (row->groups.count > 0) {
         pack_text(out, "groups");
         pack_array(out, (uint32_t)row->groups.count);

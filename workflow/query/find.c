@@ -65,7 +65,8 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
                                  : PAWL_OK;
 
     const bool is_request = page->has_details && run.row.submission.size > 0;
-    const uint32_t pair_count = 8u + query_has_attributes(&run) + 2u * is_request;
+    const bool has_outcome = is_request && run.row.request_outcome.size > 0;
+    const uint32_t pair_count = 8u + query_has_attributes(&run) + 2u * is_request + has_outcome;
     if (page->has_details) {
         TRY(details_pack(query, &run, pair_count, &page->row));
     } else {
@@ -76,6 +77,8 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
         pack_pair_string(query->scratch, "requestTitle", run_request_title(&run.row));
         pack_pair_string(query->scratch, "requestedBy", run.row.started_by);
     }
+    if (has_outcome)
+        pack_pair_string(query->scratch, "requestOutcome", run.row.request_outcome);
     return query_attributes_pack(query, &run);
 }
 

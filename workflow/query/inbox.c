@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "workflow/query/people/directory.h"
 #include "workflow/query/people/request_view.h"
 #include "workflow/query/people/task_view.h"
 #include "workflow/rows/find.h"
@@ -248,12 +249,17 @@ static enum pawl_error page_show(struct query *query, const struct msg_tasks *as
     struct bytes tasks = {NULL, 0};
     char next[2 * INBOX_TAIL_BYTES + 1];
     uint32_t count = 0, excluded_count = 0;
+    struct directory directory = {.is_complete = false};
     TRY(merge_open(query, asked, &merge));
+    if (verb == VERB_CONTROL && merge_first(&merge) != NULL)
+        TRY(directory_read(query, &directory));
     while (merge_first(&merge) != NULL && count < limit && excluded_count < EXCLUDED_MAX &&
            query->arena->used < ARENA_BYTES_MAX / 2 && out->size - begin < VALUE_BYTES_MAX) {
         struct open_task found = {.step = NULL};
         TRY(merge_take(query, &merge, &found));
         const bool is_shown = is_listed(asked, verb, &found.task);
+        found.is_unreachable =
+            is_shown && directory_lacks_candidate(&directory, &found.run.row, &found.task);
         if (is_shown)
             TRY(task_view_pack(query, &found,
                                verb == VERB_CONTROL ? DETAIL_OPERATOR : DETAIL_LISTED));

@@ -340,6 +340,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, handled_count, 66, FIELD_U32),
     FIELD(struct run_row, may_have_rethrown, 67, FIELD_BOOL),
     FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
+    FIELD(struct run_row, request_outcome, 75, FIELD_STRING),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
 };
@@ -649,6 +650,7 @@ static const struct field journal_record_fields[] = {
     FIELD(struct journal_record, computed_us, 10, FIELD_U64),
     FIELD(struct journal_record, has_discarded, 11, FIELD_BOOL),
     FIELD(struct journal_record, zones, 15, FIELD_BINARY),
+    FIELD(struct journal_record, changed_fields, 19, FIELD_BINARY),
 };
 SCHEMA_LOOPS(journal_record)
 const struct schema schema_journal_record =

@@ -363,6 +363,7 @@ struct run_row {
     struct bytes started_by;  /* name of a credential; empty: none, or an earlier release */
     struct bytes starter_subject; /* of that credential, if it was issued; see starter.h */
     struct bytes submission;      /* empty unless it is a request; see run/forms/submission.h */
+    struct bytes request_outcome; /* of a completed request, as a text; may be empty */
     uint64_t started_us, ended_us;
     uint64_t last_index; /* its newest journal record */
     uint32_t last_ordinal;
@@ -632,6 +633,7 @@ struct journal_record {
     uint64_t computed_us; /* so much earlier was the time that expressions saw */
     bool has_discarded;   /* a task discarded items that nothing reads; a replay does the same */
     struct bytes zones;   /* that expressions have used; see run/decision/used_zones.h */
+    struct bytes changed_fields; /* of a request; see run/storage/request_record.h */
 };
 /* How it begins: enough to follow the chain. */
 struct journal_link {

@@ -60,6 +60,7 @@ static enum exit_code create_in(struct session *session, const char *path,
                                                .key = drawn->open,
                                                .can = arguments->values[OPTION_CAN],
                                                .groups = arguments->values[OPTION_GROUPS],
+                                               .email = arguments->values[OPTION_EMAIL],
                                                .life_ms = credential_life_ms(arguments, 0),
                                                .request_id = request};
     request_draw(request);

@@ -97,6 +97,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_RETRYABLE] = {"retryable", 0, KIND_FLAG, 0, NULL},
     [OPTION_EFFECT] = {"effect", 0, KIND_CHOICE, 0, "none|unknown|done"},
     [OPTION_GROUPS] = {"groups", 0, KIND_LIST, 0, "GROUP,..."},
+    [OPTION_EMAIL] = {"email", 0, KIND_TEXT, 0, "ADDRESS"},
     [OPTION_ALL] = {"all", 0, KIND_FLAG, 0, NULL},
     [OPTION_USER] = {"user", 0, KIND_TEXT, 0, "NAME"},
     [OPTION_RELEASE] = {"release", 0, KIND_FLAG, 0, NULL},

@@ -175,6 +175,7 @@ components:
           items: {type: string}
           x-from: can
         groups: {type: array, items: {type: string}, description: The groups for human tasks.}
+        email: {type: string, description: The holder's address.}
         blocked: {type: boolean, description: The name cannot be issued until it is unblocked.}
         createdBy: {type: string}
         createdAt: {type: string, format: date-time, nullable: true}
@@ -213,6 +214,7 @@ components:
             `request`, `callback` or `admin`, optionally after `<namespace>/`. Namespaces and step
             types can end in `*`. Also `issue:PREFIX:*`.
           items: {type: string, minLength: 1}
+        email: {type: string, maxLength: 254, description: "The holder's address, for requests."}
         groups:
           type: array
           maxItems: 256

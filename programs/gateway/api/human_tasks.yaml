@@ -179,6 +179,9 @@ components:
         users: {type: array, items: {type: string}}
         groups: {type: array, items: {type: string}}
         excluded: {type: array, items: {type: string}, description: The users in `except`.}
+        unreachable:
+          type: boolean
+          description: Present if no credential is a candidate, apart from administrators.
       example: &open
         {id: *id, namespace: shop, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z',
          workflowId: o-7, users: [ada], groups: [], excluded: [rex]}

@@ -172,6 +172,17 @@ components:
       example:
         {title: Approve the laptop, actor: manager, decidedAt: '2026-12-01T10:00:00.000Z', round: 1,
          answer: back, label: Send back, reason: Too many}
+    RequestFieldChange:
+      type: object
+      description: It has neither `before` nor `after` if the values were too large to record.
+      required: [field, changedAt]
+      properties:
+        field: {type: string}
+        changedAt: {type: string, format: date-time}
+        before: {description: The previous value., nullable: true}
+        after: {description: The new value., nullable: true}
+        byOperator: {type: boolean, description: Present if an operator edited the data.}
+      example: {field: total, changedAt: '2026-12-01T10:00:00.000Z', before: 900, after: 700}
     RequestDetails:
       type: object
       description: A request, as far as the caller may see it.
@@ -193,9 +204,13 @@ components:
             type: array
             description: The completed human tasks, oldest first. A list omits it.
             items: {$ref: '#/components/schemas/RequestDecision'}
+          changes:
+            type: array
+            description: The changes of the declared fields, oldest first. A list omits it.
+            items: {$ref: '#/components/schemas/RequestFieldChange'}
           truncated:
             type: boolean
-            description: The fields were too large, or earlier decisions are missing.
+            description: The fields were too large, or earlier decisions or changes are missing.
       example:
         {id: *id, namespace: shop, definition: laptop, title: Small laptop, status: running,
          submittedAt: '2026-12-01T09:00:00.000Z', requestedBy: employee, fields: {model: Small}}

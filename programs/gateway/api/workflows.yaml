@@ -322,6 +322,7 @@ components:
             incident.
         requestTitle: {type: string, description: 'With `details`, the title of a request.'}
         requestedBy: {type: string, description: 'With `details`, the name of its requester.'}
+        requestOutcome: {type: string, description: 'With `details`, the text of its outcome.'}
         unknownKeys:
           type: array
           description: >-

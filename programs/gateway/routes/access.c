@@ -198,6 +198,7 @@ void route_create_credential(struct request *request)
     }
     creation->options.can = (const char *)creation->permissions.data;
     creation->options.groups = groups_join(request);
+    creation->options.email = body_text(request, "email");
     creation->options.kind =
         kind_of(value_map_string(request->body, BYTES_LITERAL("kind")), creation->options.can);
     REQUEST_CALL(request, on_cluster_located, pawl_status);

@@ -648,6 +648,8 @@ type RequestDecision struct {
 
 // RequestDetails is a schema of the HTTP API. A request, as far as the caller may see it.
 type RequestDetails struct {
+	// The changes of the declared fields, oldest first. A list omits it.
+	Changes []RequestFieldChange `json:"changes,omitempty"`
 	// The completed human tasks, oldest first. A list omits it.
 	Decisions  []RequestDecision `json:"decisions,omitempty"`
 	Definition string            `json:"definition"`
@@ -664,8 +666,21 @@ type RequestDetails struct {
 	Status      string          `json:"status"`
 	SubmittedAt *time.Time      `json:"submittedAt"`
 	Title       string          `json:"title"`
-	// The fields were too large, or earlier decisions are missing.
+	// The fields were too large, or earlier decisions or changes are missing.
 	Truncated bool `json:"truncated,omitempty"`
+}
+
+// RequestFieldChange is a schema of the HTTP API. It has neither "before" nor "after" if the
+// values were too large to record.
+type RequestFieldChange struct {
+	// The new value.
+	After json.RawMessage `json:"after,omitempty"`
+	// The previous value.
+	Before json.RawMessage `json:"before,omitempty"`
+	// Present if an operator edited the data.
+	ByOperator bool       `json:"byOperator,omitempty"`
+	ChangedAt  *time.Time `json:"changedAt"`
+	Field      string     `json:"field"`
 }
 
 // RetryRequest is a schema of the HTTP API.
@@ -1082,6 +1097,8 @@ type WorkflowSummary struct {
 	// Null while the run is open.
 	FinishedAt *time.Time `json:"finishedAt"`
 	Namespace  string     `json:"namespace"`
+	// With "details", the text of its outcome.
+	RequestOutcome string `json:"requestOutcome,omitempty"`
 	// With "details", the title of a request.
 	RequestTitle string `json:"requestTitle,omitempty"`
 	// With "details", the name of its requester.

@@ -26,6 +26,21 @@ bool request_form_read(struct bytes definition, struct request_form *form_out)
     return request.size > 0;
 }
 
+bool request_field_is_email(struct bytes schema)
+{
+    return bytes_equal(value_map_string(schema, BYTES_LITERAL("x-requester")),
+                       BYTES_LITERAL("email"));
+}
+
+bool request_is_binding(const struct request_form *form, struct bytes context)
+{
+    const struct bytes flag = part_of(value_map_part(context, form->record), "withdrawable");
+    bool is_withdrawable;
+    /* A declared field with that name is the requester's data. */
+    return form->record.size > 0 && part_of(form->fields, "withdrawable").size == 0 &&
+           value_boolean(flag, &is_withdrawable) && !is_withdrawable;
+}
+
 static enum pawl_error outcome_check(struct compile *compile, struct bytes list)
 {
     struct bytes element, name;

@@ -16,6 +16,10 @@ struct request_form {
 
 /* Reads a whole definition. Returns false if it offers no form. */
 bool request_form_read(struct bytes definition, struct request_form *form_out);
+/* Returns whether the field with this schema takes the address of the requester's credential. */
+bool request_field_is_email(struct bytes schema);
+/* Returns whether the record in `context` has `withdrawable: false`. */
+bool request_is_binding(const struct request_form *form, struct bytes context);
 MUST_USE enum pawl_error compile_request_form(struct compile *compile, struct bytes node);
 
 #endif

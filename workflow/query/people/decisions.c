@@ -4,6 +4,8 @@
 
 enum { DECISIONS_MAX = 100, RECORDS_MAX = 5000, REASON_TEXT_BYTES_MAX = 2000 };
 
+enum { CHANGES_BYTES_MAX = 64 << 10 };
+
 struct decided {
     uint32_t step;
     struct bytes task, items;
@@ -14,6 +16,8 @@ struct decided {
 struct walk {
     struct decided decided[DECISIONS_MAX]; /* newest first */
     uint32_t count;
+    const struct field_changes *changes;
+    size_t changes_bytes;
     bool is_truncated;
 };
 
@@ -55,6 +59,30 @@ static enum pawl_error event_note(struct query *query, const struct query_run *r
                : PAWL_E_NO_MEMORY;
 }
 
+static enum pawl_error changes_note(struct query *query, struct walk *walk,
+                                    const struct journal_record *record)
+{
+    const struct journal_event *events = record->events.elements;
+    walk->changes_bytes += record->changed_fields.size;
+    if (walk->changes_bytes > CHANGES_BYTES_MAX) {
+        walk->is_truncated = true;
+        return PAWL_OK;
+    }
+
+    struct field_changes *changes = ARENA_NEW(query->arena, struct field_changes);
+    const struct bytes fields = arena_copy(query->arena, record->changed_fields);
+    if (changes == NULL || fields.data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    *changes =
+        (struct field_changes){.next = walk->changes, .time_us = record->time_us, .fields = fields};
+    for (size_t i = 0; i < record->events.count; i++)
+        changes->is_operator_edit |=
+            events[i].kind == EV_CONTROLLED && bytes_equal(events[i].type, BYTES_LITERAL("set"));
+    walk->changes = changes;
+    return PAWL_OK;
+}
+
 static enum pawl_error history_walk(struct query *query, const struct query_run *run,
                                     struct arena *scratch, struct walk *walk)
 {
@@ -76,6 +104,8 @@ static enum pawl_error history_walk(struct query *query, const struct query_run 
         const struct journal_event *events = record.events.elements;
         for (size_t k = record.events.count; k-- > 0;)
             TRY(event_note(query, run, walk, events[k]));
+        if (record.changed_fields.size > 0)
+            TRY(changes_note(query, walk, &record));
         index = record.previous_index;
         ordinal = record.previous_ordinal;
     }
@@ -138,7 +168,7 @@ static bool is_repeated(const struct walk *walk, uint32_t at, uint32_t end)
 }
 
 enum pawl_error decisions_find(struct query *query, const struct query_run *run,
-                               struct bytes *decisions_out, bool *is_truncated_out)
+                               struct request_history *history_out)
 {
     struct arena scratch = {.limit = 0};
     struct walk *walk = ARENA_NEW(query->arena, struct walk);
@@ -157,6 +187,7 @@ enum pawl_error decisions_find(struct query *query, const struct query_run *run,
         }
         decision_pack(query->scratch, &walk->decided[i], round);
     }
-    *is_truncated_out = walk->is_truncated;
-    return query_answer_take(query, begin, decisions_out);
+    history_out->changes = walk->changes;
+    history_out->is_truncated = walk->is_truncated;
+    return query_answer_take(query, begin, &history_out->decisions);
 }

@@ -1,12 +1,25 @@
-/* The completed human tasks of a run, from its history. */
+/* The completed human tasks of a run, and the changes of its fields, from its history. */
 #ifndef PAWL_WORKFLOW_QUERY_DECISIONS_H
 #define PAWL_WORKFLOW_QUERY_DECISIONS_H
 
 #include "workflow/query/scan/answer.h"
 
-/* Returns an array, oldest first. Of the data that a person has entered, it has only the answer and
- * the field `reason`. It is truncated if the history is too long, or no longer complete. */
+struct field_changes {
+    const struct field_changes *next;
+    uint64_t time_us;
+    bool is_operator_edit;
+    struct bytes fields; /* see run/storage/request_record.h */
+};
+
+/* Both lists start with the oldest entry. */
+struct request_history {
+    /* An array. Of the data that a person has entered, it has the answer and the field `reason`. */
+    struct bytes decisions;
+    const struct field_changes *changes;
+    bool is_truncated; /* the history is too long, or no longer complete */
+};
+
 MUST_USE enum pawl_error decisions_find(struct query *query, const struct query_run *run,
-                                        struct bytes *decisions_out, bool *is_truncated_out);
+                                        struct request_history *history_out);
 
 #endif

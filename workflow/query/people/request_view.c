@@ -1,5 +1,6 @@
 #include "workflow/query/people/request_view.h"
 
+#include "proto/value/counted.h"
 #include "workflow/query/people/decisions.h"
 #include "workflow/query/people/task_view.h"
 #include "workflow/rows/code/code_row.h"
@@ -11,7 +12,7 @@ enum { FIELDS_BYTES_MAX = 128 << 10, TASKS_MAX = 8 };
 
 /* The optional members. Each is packed, or empty. */
 struct parts {
-    struct bytes outcome, fields, schemas, decisions, tasks;
+    struct bytes outcome, fields, schemas, decisions, changes, tasks;
     bool is_truncated, can_withdraw;
 };
 
@@ -119,6 +120,44 @@ static enum pawl_error fields_narrow(struct query *query, struct bytes schemas,
     return query_answer_take(query, begin, fields);
 }
 
+/* Packs nothing if the change concerns only what the page does not show. */
+static enum pawl_error change_pack(struct query *query, const struct field_changes *changes,
+                                   struct node_pair field, struct bytes schema)
+{
+    struct buffer *out = query->scratch;
+    struct bytes values[] = {value_map_part(field.value, BYTES_LITERAL("before")),
+                             value_map_part(field.value, BYTES_LITERAL("after"))};
+    for (size_t i = 0; i < 2 && values[i].size > 0; i++) {
+        const size_t begin = out->size;
+        declared_pack(out, values[i], schema);
+        TRY(query_answer_take(query, begin, &values[i]));
+    }
+    if (schema.size == 0 || (values[0].size > 0 && value_equal(values[0], values[1])))
+        return PAWL_OK;
+
+    const struct counted change = counted_map(out);
+    pack_pair_string(out, "field", field.key);
+    pack_text(out, "changedAt");
+    time_pack(changes->time_us, out);
+    pack_optional_value(out, "before", values[0]);
+    pack_optional_value(out, "after", values[1]);
+    pack_optional_flag(out, "byOperator", changes->is_operator_edit);
+    counted_close(change);
+    return PAWL_OK;
+}
+
+static enum pawl_error changes_pack(struct query *query, const struct field_changes *changes,
+                                    struct bytes schemas, struct bytes *packed_out)
+{
+    const struct counted list = counted_array(query->scratch);
+    struct node_pair field;
+    for (; changes != NULL; changes = changes->next)
+        for (struct node_pairs at = node_pairs_of(changes->fields); node_pair_next(&at, &field);)
+            TRY(change_pack(query, changes, field, value_map_part(schemas, field.key)));
+    counted_close(list);
+    return query_answer_take(query, list.head, packed_out);
+}
+
 static enum pawl_error outcome_find(struct query *query, const struct query_run *run,
                                     const struct request_form *form, struct parts *parts)
 {
@@ -190,11 +229,9 @@ static void view_pack(struct buffer *out, const struct query_run *run, const str
     const struct {
         const char *key;
         struct bytes value;
-    } optional[] = {{"outcome", parts->outcome},
-                    {"fields", parts->fields},
-                    {"fieldSchemas", parts->schemas},
-                    {"decisions", parts->decisions},
-                    {"tasks", parts->tasks}};
+    } optional[] = {{"outcome", parts->outcome},      {"fields", parts->fields},
+                    {"fieldSchemas", parts->schemas}, {"decisions", parts->decisions},
+                    {"changes", parts->changes},      {"tasks", parts->tasks}};
     const size_t optional_count = sizeof optional / sizeof optional[0];
     uint32_t count = 6u + is_finished + 2u * is_whole + parts->can_withdraw;
     for (size_t i = 0; i < optional_count; i++)
@@ -244,16 +281,26 @@ static enum pawl_error details_find(struct query *query, const struct query_run 
                                     enum audience audience, struct request_form *form,
                                     struct parts *parts)
 {
-    bool lacks_decisions = false;
+    const bool shows_decisions = audience == AUDIENCE_OPERATOR || form->shows_decisions;
+    struct request_history history = {.is_truncated = false};
+    struct bytes context = {NULL, 0};
     if (audience == AUDIENCE_OPERATOR && form->fields.size == 0)
         form->fields = value_map_part(form->schema, BYTES_LITERAL("properties"));
     TRY(fields_find(query, run, form, parts));
 
-    if (audience == AUDIENCE_OPERATOR || form->shows_decisions)
-        TRY(decisions_find(query, run, &parts->decisions, &lacks_decisions));
-    parts->is_truncated |= lacks_decisions;
+    if (shows_decisions || form->record.size > 0)
+        TRY(decisions_find(query, run, &history));
+    if (shows_decisions)
+        parts->decisions = history.decisions;
+    if (history.changes != NULL)
+        TRY(changes_pack(query, history.changes, form->fields, &parts->changes));
+    parts->is_truncated |= history.is_truncated;
+
+    if (form->record.size > 0)
+        TRY(query_value(query, run->id, &run->row.values, run->row.context, &context));
     parts->can_withdraw = audience == AUDIENCE_REQUESTER && form->offers_withdrawal &&
-                          run_status_is_open(run->row.status) && !is_cancelled(&run->row);
+                          run_status_is_open(run->row.status) && !is_cancelled(&run->row) &&
+                          !request_is_binding(form, context);
     return PAWL_OK;
 }
 

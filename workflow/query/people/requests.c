@@ -1,6 +1,7 @@
 /* All that the permission `request` can read: the offered forms, and the caller's own requests. */
 #include <stdio.h>
 
+#include "workflow/query/people/directory.h"
 #include "workflow/query/people/request_view.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/forms/submission.h"
@@ -80,8 +81,9 @@ static enum pawl_error key_next(struct query *query, enum row_table table, struc
 /* ---- forms ---- */
 
 static enum pawl_error form_pack(struct query *query, struct bytes space, struct bytes name,
-                                 bool is_whole)
+                                 const struct msg_tasks *asked)
 {
+    const bool is_whole = asked->id.size > 0;
     struct buffer *out = query->scratch;
     struct request_form form;
     TRY(wf_request_form_find(&query->rows, space, name, &form, is_whole ? query->diag : NULL));
@@ -94,7 +96,7 @@ static enum pawl_error form_pack(struct query *query, struct bytes space, struct
         pack_pair_string(out, "summary", form.summary);
     if (has_schema) {
         pack_text(out, "form");
-        pack_value(out, form.schema);
+        TRY(directory_form_pack(query, space, form.schema, asked->viewer.email));
     }
     return PAWL_OK;
 }
@@ -111,7 +113,7 @@ static enum pawl_error forms_add(struct query *query, struct page *page, struct 
         *name = key.size > 0 ? bytes_of(key.data + prefix.size, key.size - prefix.size) : key;
         if (key.size == 0)
             return PAWL_OK;
-        const enum pawl_error error = form_pack(query, space, *name, false);
+        const enum pawl_error error = form_pack(query, space, *name, page->asked);
         if (error == PAWL_E_NOT_FOUND)
             continue;
         page->count++;
@@ -246,7 +248,7 @@ enum pawl_error query_requests(struct query *query, enum request_kind kind, stru
     if (is_one && asked.namespace_name.size == 0)
         asked.namespace_name = BYTES_LITERAL("default");
     if (kind == REQUEST_FORMS)
-        TRY(is_one ? form_pack(query, asked.namespace_name, asked.id, true)
+        TRY(is_one ? form_pack(query, asked.namespace_name, asked.id, &asked)
                    : forms_list(query, &page));
     else
         TRY(is_one ? request_show(query, &asked) : requests_list(query, &page));

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "workflow/query/people/directory.h"
 #include "workflow/run/forms/task_form.h"
 #include "workflow/time/time.h"
 
@@ -27,7 +28,8 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
     const bool has_rejection =
         is_whole && value_map_part(arguments, BYTES_LITERAL("requiredToReject")).size > 0;
     pack_map(out, 4u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole +
-                      has_rejection + (found->request.size > 0) + 4u * (detail == DETAIL_OPERATOR));
+                      has_rejection + (found->request.size > 0) + 4u * (detail == DETAIL_OPERATOR) +
+                      found->is_unreachable);
     pack_pair_string(out, "id", bytes_string(id));
     pack_pair_string(out, "namespace", found->run.row.namespace_name);
     part_pack(out, arguments, "title");
@@ -42,13 +44,21 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
     if (is_whole) {
         part_pack(out, arguments, "show");
         pack_text(out, "form");
+        const size_t begin = out->size;
+        struct bytes form;
         wf_task_form_pack(arguments, bytes_of(NULL, 0), out);
+        TRY(query_answer_take(query, begin, &form));
+        TRY(directory_form_pack(query, found->run.row.namespace_name, form, bytes_of(NULL, 0)));
     }
     if (has_rejection)
         part_pack(out, arguments, "requiredToReject");
     if (found->request.size > 0) {
         pack_text(out, "request");
         pack_value(out, found->request);
+    }
+    if (found->is_unreachable) {
+        pack_text(out, "unreachable");
+        pack_bool(out, true);
     }
     if (detail == DETAIL_OPERATOR) {
         pack_pair_string(out, "workflowId", found->run.row.workflow_id);

@@ -10,6 +10,7 @@ struct open_task {
     const struct step_row *step; /* NULL: there is no such task */
     struct human_task task;
     struct bytes request; /* the view of its request; may be empty */
+    bool is_unreachable;  /* for an operator: no credential is a candidate */
 };
 
 enum detail { DETAIL_LISTED, DETAIL_WHOLE, DETAIL_OPERATOR };

@@ -6,6 +6,7 @@
 #include "proto/messages/issued.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/receipt.h"
 #include "workflow/run/decision/audit.h"
@@ -141,11 +142,31 @@ static enum pawl_error work_check(struct decide *decide)
     return PAWL_OK;
 }
 
+static enum pawl_error email_check(struct decide *decide)
+{
+    const struct bytes email = decide->command->credential.email;
+    if (email.size == 0)
+        return PAWL_OK;
+    if (!credential_email_is_valid(email))
+        return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
+                         "'%.*s' is not an email address, such as ada@example.com", TEXT_OF(email));
+
+    /* Logins must keep working during an upgrade, so an issued credential only omits it. */
+    if (decide->context->level >= LEVEL_PROCESSES || decide->command->verb == VERB_ISSUE)
+        return PAWL_OK;
+    return wf_reject(decide, PAWL_E_VERSION,
+                     REASON_WITH(decide->arena, CLUSTER_VERSION_TOO_LOW,
+                                 named_number("requiredVersion", LEVEL_PROCESSES)),
+                     "an email address needs cluster version %d; upgrade all nodes first",
+                     LEVEL_PROCESSES);
+}
+
 static enum pawl_error credential_check(struct decide *decide)
 {
     const struct msg_credential *credential = &decide->command->credential;
     const bool is_token = credential->kind == CREDENTIAL_TOKEN;
     struct pawl_diag *diag = &decide->decision->diag;
+    TRY(email_check(decide));
     if (!utf8_is_name(credential->name))
         return diag_fail(diag, PAWL_E_INVALID, "a credential name must be 1 to %d bytes of UTF-8",
                          NAME_BYTES_MAX);
@@ -326,7 +347,8 @@ enum pawl_error wf_credential(struct decide *decide)
                                            given->life_ms == 0 ? 0 : now_us + given->life_ms * 1000,
                                        .created_by = by != NULL ? by->name : bytes_of(NULL, 0),
                                        .nodes = given->nodes,
-                                       .groups = given->groups};
+                                       .groups = given->groups,
+                                       .email = given->email};
     TRY(changes_put_row(&decide->changes, TABLE_CREDENTIAL, arena_copy(decide->arena, given->key),
                         &schema_credential_row, &row, true));
     TRY(wf_audit(decide, given->kind == CREDENTIAL_TOKEN ? "token-created" : "credential-created",

@@ -280,6 +280,8 @@ static struct credential_row row_of_command(struct decide *decide)
                                    .expires_us = context->now_us + given->life_ms * 1000,
                                    .created_by = context->by->name,
                                    .groups = given->groups,
+                                   .email =
+                                       context->level >= LEVEL_PROCESSES ? given->email : nothing,
                                    .key = given->key,
                                    .subject = given->subject,
                                    .issuer = context->by_key,
@@ -317,6 +319,7 @@ static void own_grant_keep(const struct decide *decide, const struct credential_
     primary->kind = old->kind;
     primary->rights = old->rights;
     primary->groups = old->groups;
+    primary->email = old->email;
     primary->own_expires_us = expires_us;
 }
 

@@ -17,6 +17,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/report.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/forms/comparison.h"
 #include "workflow/run/forms/own_files.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/run/forms/task_form.h"
@@ -141,6 +142,8 @@ static enum pawl_error data_check(struct decide *decide, struct act *act, struct
     wf_task_form_pack(arguments, data, decide->scratch);
     TRY(wf_scratch_take(decide, begin, &form));
     const enum pawl_error error = wf_schema_hold(decide, &act->run, form, data, "data");
+    if (error == PAWL_OK)
+        return wf_comparisons_check(decide, form, data, "the task is still open");
     if (error != PAWL_E_EXPRESSION)
         return error;
     return wf_reject(decide, PAWL_E_INVALID, decide->fault.reason, "%.*s; the task is still open",

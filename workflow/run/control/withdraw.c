@@ -1,6 +1,7 @@
 /* A requester cancels their own request, if its definition offers that. */
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/commands.h"
@@ -8,6 +9,7 @@
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/forms/submission.h"
+#include "workflow/run/state/value.h"
 
 static enum pawl_error own_run_load(struct decide *decide, struct bytes space, struct run *run)
 {
@@ -56,6 +58,11 @@ static enum pawl_error run_cancel(struct decide *decide, struct run *run)
     TRY(wf_run_define(decide, run));
     if (!request_form_read(run->definition->value, &form) || !form.offers_withdrawal)
         return withdrawal_reject(decide, "its definition does not offer that");
+
+    struct bytes context;
+    TRY(wf_value_get(decide, run, run->row.context, &context));
+    if (decide->context->level >= LEVEL_PROCESSES && request_is_binding(&form, context))
+        return withdrawal_reject(decide, "it has progressed too far");
 
     decide->command = &cancel;
     const enum pawl_error error = wf_control_carry_out(decide, run);

@@ -87,6 +87,7 @@ enum pawl_error wf_journal_write(struct decide *decide, struct run *run)
                                     .events = {run->events, run->event_count},
                                     .is_past = run->reliving != NULL,
                                     .has_discarded = run->has_discarded,
+                                    .changed_fields = run->changed_fields,
                                     .computed_us = decide->context->now_us - decide->begun_us};
     if (decide->zones.has_any)
         TRY(wf_used_zones_pack(decide, &record.zones));

@@ -15,6 +15,7 @@
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/storage/request_record.h"
 #include "workflow/run/storage/unknown.h"
 
 static enum pawl_error token_open(const struct token_row *row, struct token *token)
@@ -167,6 +168,10 @@ enum pawl_error wf_run_define(struct decide *decide, struct run *run)
             if (token->frames[i].task >= run->definition->task_count)
                 return PAWL_E_CORRUPT;
 
+    if (run->definition->keeps_record && run->row.submission.size > 0 &&
+        run->journaled_context.size == 0)
+        TRY(wf_value_get(decide, run, run->row.context, &run->journaled_context));
+
     decide->decision->draft.preferred = NULL;
     if (run->row.code.count == 0)
         return PAWL_OK;
@@ -239,8 +244,31 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run
                                                     key_run(decide->arena, id), header);
 }
 
+/* Notes the changed fields of a request for the next journal record, and its outcome. */
+static enum pawl_error request_note(struct decide *decide, struct run *run)
+{
+    const struct bytes before = run->journaled_context;
+    struct bytes output;
+    if (run->definition == NULL || decide->context->level < LEVEL_PROCESSES)
+        return PAWL_OK;
+
+    if (run->row.status == RUN_COMPLETED && run->status_before != RUN_COMPLETED) {
+        TRY(wf_value_get(decide, run, run->row.result, &output));
+        run->row.request_outcome = wf_record_outcome(run->definition->value, output);
+    }
+
+    run->changed_fields = bytes_of(NULL, 0);
+    if (!run->definition->keeps_record || run->event_count == 0)
+        return PAWL_OK;
+    TRY(wf_value_get(decide, run, run->row.context, &run->journaled_context));
+    return wf_record_compare(decide, run->definition->value, before, run->journaled_context,
+                             &run->changed_fields);
+}
+
 enum pawl_error wf_run_tell(struct decide *decide, struct run *run)
 {
+    if (run->row.submission.size > 0)
+        TRY(request_note(decide, run));
     TRY(status_settle(decide, run));
     return wf_journal_write(decide, run);
 }
@@ -252,6 +280,8 @@ enum pawl_error wf_run_finish(struct decide *decide, struct run *run)
         if (run->row.status == run->status_before)
             TRY(wf_expiry_renew(decide, run->id, &run->row));
     }
+    if (run->row.submission.size > 0)
+        TRY(request_note(decide, run));
     TRY(wf_values_finish(decide, run));
     TRY(status_settle(decide, run));
     TRY(wf_index_move(decide, run->id, &run->row, run->status_before, run->row.status));

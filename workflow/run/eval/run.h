@@ -58,6 +58,8 @@ struct run {
     struct reliving *reliving; /* NULL: what happens to it happens now */
     struct observer *observer; /* of that replay (observer.h); NULL: none */
     struct bytes turn;         /* of the report, until its step has ended; empty: none */
+    struct bytes journaled_context; /* of a run that keeps a record: $context at its last record */
+    struct bytes changed_fields;    /* as in the journal record that is written next */
     size_t operation_capacity;
     uint32_t renewed_count, outdated_count; /* pending compensations, after a migration */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
@@ -10,8 +11,10 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/start.h"
+#include "workflow/run/forms/comparison.h"
 #include "workflow/run/forms/own_files.h"
 #include "workflow/run/forms/submission.h"
+#include "workflow/run/state/correction.h"
 
 enum { INPUT_BYTES_MAX = 64 << 10, TITLE_BYTES_MAX = 200 };
 
@@ -81,9 +84,32 @@ static enum pawl_error requester_record(struct decide *decide, struct run *run, 
     return wf_submission_add(decide, run, submission);
 }
 
-static enum pawl_error run_start(struct decide *decide, struct id128 *run_out)
+/* The address of the credential replaces whatever the requester has entered. */
+static enum pawl_error email_fill(struct decide *decide, struct bytes schema, struct bytes *input)
 {
-    const struct msg_start *start = &decide->command->start;
+    const struct bytes email = decide->context->by->email;
+    struct node_pairs fields = node_pairs_of(value_map_part(schema, BYTES_LITERAL("properties")));
+    struct bytes filled;
+    if (email.size == 0)
+        return PAWL_OK;
+
+    const struct counted map = counted_map(decide->scratch);
+    for (struct node_pair field; node_pair_next(&fields, &field);)
+        if (request_field_is_email(field.value)) {
+            pack_string(decide->scratch, field.key);
+            pack_string(decide->scratch, email);
+        }
+    counted_close(map);
+    TRY(wf_scratch_take(decide, map.head, &filled));
+    return wf_lay_over(decide, *input, filled, input);
+}
+
+/* `filled` is the command with the completed input. A repetition is compared with the original. */
+static enum pawl_error run_start(struct decide *decide, struct command *filled,
+                                 struct id128 *run_out)
+{
+    const struct command *original = decide->command;
+    struct msg_start *start = &filled->start;
     struct pawl_diag *diag = &decide->decision->diag;
     struct request_form form;
     struct run run;
@@ -92,9 +118,16 @@ static enum pawl_error run_start(struct decide *decide, struct id128 *run_out)
     TRY(fields_check(form.schema, start->input, diag));
     TRY(wf_own_files_check(decide, start->namespace_name, start->input, bytes_of(NULL, 0),
                            "nothing was submitted"));
+    TRY(email_fill(decide, form.schema, &start->input));
+
+    decide->command = filled;
     TRY(wf_run_new(decide, &run));
     TRY(input_check(decide, &run, form.schema));
+    TRY(wf_comparisons_check(decide, form.schema, start->input, "nothing was submitted"));
+    decide->command = original;
     TRY(wf_request_keep(decide, &(struct request_row){.run = run.id}));
+
+    decide->command = filled;
     TRY(wf_run_enter(decide, &run));
     TRY(requester_record(decide, &run, form.title));
     TRY(wf_advance(decide, &run));
@@ -115,9 +148,14 @@ static enum pawl_error replay_check(struct decide *decide, struct id128 run)
 static enum pawl_error submit_once(struct decide *decide)
 {
     struct request_row request;
+    struct command *filled = ARENA_NEW(decide->arena, struct command);
     bool is_known;
+    if (filled == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    *filled = *decide->command;
     TRY(wf_request_find(decide, &request, &is_known));
-    TRY(is_known ? replay_check(decide, request.run) : run_start(decide, &request.run));
+    TRY(is_known ? replay_check(decide, request.run) : run_start(decide, filled, &request.run));
     const size_t begin = decide->scratch->size;
     pack_map(decide->scratch, 2);
     pack_pair_id(decide->scratch, "id", request.run);

@@ -283,6 +283,14 @@ class RequestDecision(TypedDict):
     reason: NotRequired[str]
 
 
+class RequestFieldChange(TypedDict):
+    field: str
+    changedAt: str
+    before: NotRequired[Any]
+    after: NotRequired[Any]
+    byOperator: NotRequired[bool]
+
+
 class RequestDetails(TypedDict):
     id: str
     namespace: str
@@ -296,6 +304,7 @@ class RequestDetails(TypedDict):
     fields: NotRequired[Any]
     fieldSchemas: NotRequired[Any]
     decisions: NotRequired[list[RequestDecision]]
+    changes: NotRequired[list[RequestFieldChange]]
     truncated: NotRequired[bool]
 
 
@@ -492,4 +501,5 @@ class WorkflowSummary(TypedDict):
     errorMessage: NotRequired[str]
     requestTitle: NotRequired[str]
     requestedBy: NotRequired[str]
+    requestOutcome: NotRequired[str]
     unknownKeys: NotRequired[list[str]]

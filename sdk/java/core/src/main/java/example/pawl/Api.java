@@ -313,7 +313,21 @@ public final class Api {
   public record RequestDetails(String id, String namespace, String definition, String title,
       String status, Instant submittedAt, @Nullable Instant finishedAt, @Nullable Object outcome,
       @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
-      @Nullable List<RequestDecision> decisions, boolean truncated) {}
+      @Nullable List<RequestDecision> decisions, boolean truncated,
+      @Nullable List<RequestFieldChange> changes) {
+    /** Sets the components of later releases to null or false. */
+    public RequestDetails(String id, String namespace, String definition, String title,
+        String status, Instant submittedAt, @Nullable Instant finishedAt, @Nullable Object outcome,
+        @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
+        @Nullable List<RequestDecision> decisions, boolean truncated) {
+      this(id, namespace, definition, title, status, submittedAt, finishedAt, outcome, requestedBy,
+          fields, fieldSchemas, decisions, truncated, null);
+    }
+  }
+
+  /** The schema RequestFieldChange. */
+  public record RequestFieldChange(String field, Instant changedAt, @Nullable Object before,
+      @Nullable Object after, boolean byOperator) {}
 
   /** The schema SetWarning. */
   public record SetWarning(String reason, String message) {}
@@ -496,14 +510,24 @@ public final class Api {
       String version, String status, Instant startedAt, @Nullable Instant finishedAt,
       @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
       @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
-      @Nullable List<String> unknownKeys) {
+      @Nullable List<String> unknownKeys, @Nullable String requestOutcome) {
     /** Sets the components of later releases to null or false. */
     public WorkflowSummary(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
         @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
         @Nullable String errorMessage) {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
-          attributes, tasks, errorMessage, null, null, null);
+          attributes, tasks, errorMessage, null, null, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public WorkflowSummary(String namespace, String workflowId, String run, String definition,
+        String version, String status, Instant startedAt, @Nullable Instant finishedAt,
+        @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
+        @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
+        @Nullable List<String> unknownKeys) {
+      this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+          attributes, tasks, errorMessage, requestTitle, requestedBy, unknownKeys, null);
     }
   }
 }

@@ -1,0 +1,11 @@
+/* `x-compare` in a form: a rule between two fields, which JSON Schema cannot express. */
+#ifndef PAWL_WORKFLOW_RUN_COMPARISON_H
+#define PAWL_WORKFLOW_RUN_COMPARISON_H
+
+#include "workflow/run/decision/decide.h"
+
+/* Returns PAWL_E_INVALID if `data` breaks a rule of `form`. The message ends with `consequence`. */
+MUST_USE enum pawl_error wf_comparisons_check(struct decide *decide, struct bytes form,
+                                              struct bytes data, const char *consequence);
+
+#endif
