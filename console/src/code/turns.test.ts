@@ -20,3 +20,14 @@ test('each operation has its line and the outcome that the function received', (
     ['s5', 'order.py:5', 'open', undefined],
   ]);
 });
+
+test('a step is completed although the function failed before it received the result', () => {
+  const operations = operationsOf([
+    turn({ input: 'start' }, step(1), step(2)),
+    { event: 'step-completed', time: 't', step: 2, items: [1], value: { id: 7 } },
+    { event: 'step-failed', time: 't', step: 4 },
+    { event: 'step-scheduled', time: 't', step: 5, items: [1], detail: 'undo' },
+    { event: 'step-completed', time: 't', step: 5, items: [1], value: 'refunded' },
+  ]);
+  expect(operations).toMatchObject([{ state: 'completed', outcome: { id: 7 } }, { state: 'open' }]);
+});

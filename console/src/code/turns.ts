@@ -11,7 +11,7 @@ export interface Operation {
   time: string;
   arguments: unknown;
   state: 'open' | 'completed' | 'failed' | 'cancelled';
-  /** The result or the error that the function has received. */
+  /** Its result or its error. */
   outcome?: unknown;
 }
 
@@ -19,7 +19,13 @@ interface Recorded {
   event: string;
   time: string;
   value?: unknown;
+  /** The events of an operation have its ID here. */
+  items?: number[];
+  detail?: string;
+  step?: number;
 }
+
+const COMPLETIONS = ['step-completed', 'step-skipped', 'event-consumed'];
 
 function textAt(value: unknown, key: string): string | undefined {
   const found = valueAt(value, key);
@@ -36,7 +42,12 @@ export function operationsOf(history: readonly Recorded[]): Operation[] {
     if (operation?.state === 'open') Object.assign(operation, { state, outcome });
   };
 
-  for (const { event, time, value } of history) {
+  const compensations = new Set<number | undefined>();
+  const results = new Map<unknown, unknown>();
+  for (const { event, time, value, items, step, detail } of history) {
+    if (event === 'step-scheduled' && detail === 'undo') compensations.add(step);
+    if (COMPLETIONS.includes(event) && !compensations.has(step)) results.set(items?.[0], value);
+
     const events = event === 'turn-accepted' && valueAt(value, 'events');
     for (const each of Array.isArray(events) ? (events as unknown[]) : []) {
       const [id, input, kind] = [
@@ -60,5 +71,8 @@ export function operationsOf(history: readonly Recorded[]): Operation[] {
         });
     }
   }
+
+  // A function that fails, or that has no worker, has not received its last results in any turn.
+  for (const [id, result] of results) close(operations.get(id), 'completed', result);
   return [...operations.values()];
 }

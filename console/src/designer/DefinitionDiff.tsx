@@ -3,13 +3,17 @@ import { unifiedMergeView } from '@codemirror/merge';
 import { EditorState } from '@codemirror/state';
 import { EditorView, lineNumbers } from '@codemirror/view';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { useEffect, useRef } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { capitalize, plural, taskName } from '../lib/format';
-import { Badge, Loaded, type Tone } from '../ui';
+import { processChanges, type Change } from '../process/comparison';
+import { isGenerated, titleOf, withTitles } from '../process/names';
+import { Badge, Checkbox, Loaded, type Tone } from '../ui';
 import { editorAppearance } from '../ui/codemirror';
 import './diff.css';
 import { normalize } from './edit/encoding';
+import { parseSource } from './edit/source';
+import { read } from './model/read';
 
 interface DiffProps {
   /** The source texts of two versions. */
@@ -48,41 +52,58 @@ export function TextDiff({ from, to }: DiffProps) {
   return <div ref={parent} className="text-diff" />;
 }
 
-function TaskChanges({ changes, migrationBlockers: blockers }: Schemas['DefinitionDiff']) {
+function Changes({ noun, changes }: { noun: string; changes: Change[] }) {
   return (
     <>
-      {changes.length === 0 && <p className="muted">The tasks are identical.</p>}
-      <ul className="task-changes" aria-label="Changed tasks">
-        {changes.map(({ change, task, parts = [] }, index) => (
+      {changes.length === 0 && <p className="muted">The {noun} are identical.</p>}
+      <ul className="task-changes" aria-label={`Changed ${noun}`}>
+        {changes.map(({ change, subject, parts }, index) => (
           <li key={index}>
             <Badge tone={TONES[change]}>{capitalize(change)}</Badge>
-            <strong className="wrap" title={task}>
-              {task.startsWith('/do/') ? taskName(task) : 'The workflow'}
-            </strong>
+            <strong className="wrap">{subject}</strong>
             <span className="muted wrap">{parts.join(', ')}</span>
           </li>
         ))}
       </ul>
-      {blockers.length > 0 && (
-        <details className="migration-blockers">
-          <summary>
-            Open runs keep their version. They cannot migrate while at{' '}
-            {plural(blockers.length, 'task')}.
-          </summary>
-          <ul>
-            {blockers.map(({ task, reason }) => (
-              <li key={task} className="wrap">
-                <strong>{taskName(task)}</strong>: {reason}
-              </li>
-            ))}
-          </ul>
-        </details>
-      )}
     </>
   );
 }
 
-/** Compares two versions: their tasks, where runs cannot migrate, and their texts. */
+/** `blocks` is the old definition, if it is shown as blocks. */
+function Blockers({ diff, blocks }: { diff: Schemas['DefinitionDiff']; blocks?: unknown }) {
+  const blockers = diff.migrationBlockers.filter(({ task }) => !isGenerated(blocks, task));
+  if (blockers.length === 0) return null;
+  return (
+    <details className="migration-blockers">
+      <summary>
+        Open runs keep their version. They cannot migrate while at{' '}
+        {plural(blockers.length, blocks ? 'block' : 'task')}.
+      </summary>
+      <ul>
+        {blockers.map(({ task, reason }) => (
+          <li key={task} className="wrap">
+            <strong>{titleOf(blocks, task)}</strong>: {withTitles(blocks, reason)}
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+const taskChange = ({ change, task, parts = [] }: Schemas['TaskChange']): Change => ({
+  change,
+  subject: task.startsWith('/do/') ? taskName(task) : 'The workflow',
+  parts,
+});
+
+function compareDesigns(from: string, to: string) {
+  const document = parseSource(normalize(from)).value;
+  const before = read(document);
+  const after = before && read(parseSource(normalize(to)).value);
+  return before && after && { document, changes: processChanges(before, after) };
+}
+
+/** Compares two versions: their blocks, or their tasks and texts, and where runs cannot migrate. */
 export default function DefinitionDiff({ from, to }: DiffProps) {
   const query = useQuery({
     queryKey: ['designer', 'diff', from, to],
@@ -91,10 +112,28 @@ export default function DefinitionDiff({ from, to }: DiffProps) {
     staleTime: Infinity,
     gcTime: 0,
   });
+  const designs = useMemo(() => compareDesigns(from, to), [from, to]);
+  const [showsTasks, setShowsTasks] = useState(false);
+  const blocks = showsTasks ? undefined : designs;
   return (
     <div className="stack">
-      <Loaded query={query}>{(diff) => <TaskChanges {...diff} />}</Loaded>
-      <TextDiff from={from} to={to} />
+      {blocks && <Changes noun="blocks" changes={blocks.changes} />}
+      <Loaded query={query}>
+        {(diff) => (
+          <>
+            {!blocks && <Changes noun="tasks" changes={diff.changes.map(taskChange)} />}
+            <Blockers diff={diff} blocks={blocks?.document} />
+          </>
+        )}
+      </Loaded>
+      {designs && (
+        <Checkbox
+          label="Show generated tasks"
+          checked={showsTasks}
+          onChange={({ target }) => setShowsTasks(target.checked)}
+        />
+      )}
+      {!blocks && <TextDiff from={from} to={to} />}
     </div>
   );
 }

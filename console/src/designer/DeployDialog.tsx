@@ -9,6 +9,7 @@ import { stringAt } from '../diagram/graph';
 import { plural } from '../lib/format';
 import { useDebounced } from '../lib/hooks';
 import { compareVersions } from '../lib/versions';
+import { Findings, findingsOf } from '../pages/definitions/Findings';
 import { StartDialog } from '../pages/definitions/StartDialog';
 import { definitionLink } from '../shell/links';
 import { useDenial } from '../shell/session';
@@ -58,7 +59,11 @@ function withVersion(source: Source, version: string): { text?: string; problem?
 }
 
 function Deployed(
-  props: Pick<DeployProps, 'namespace' | 'name' | 'onClose'> & { version: string; isNew: boolean },
+  props: Pick<DeployProps, 'namespace' | 'name' | 'onClose'> & {
+    version: string;
+    isNew: boolean;
+    findings: string[];
+  },
 ) {
   const { namespace, name, version, onClose } = props;
   const [isStarting, setStarting] = useState(false);
@@ -87,6 +92,7 @@ function Deployed(
           ? `Deployed ${name} ${version} to the namespace ${namespace}.`
           : `This draft is already deployed as ${name} ${version}.`}
       </Notice>
+      <Findings findings={props.findings} />
     </Dialog>
   );
 }
@@ -132,12 +138,14 @@ export function DeployDialog({
 
   const isUnchanged = same.data !== undefined && isEqual(same.data.definition, source.value);
   if (deploy.data ?? isUnchanged) {
+    const worded = problems.map(({ place, message }) => `${place}: ${message}`);
     return (
       <Deployed
         namespace={namespace}
         name={name}
         version={deploy.data?.version ?? own}
         isNew={deploy.isSuccess}
+        findings={deploy.data ? findingsOf(deploy.data, worded) : worded}
         onClose={onClose}
       />
     );

@@ -1,7 +1,9 @@
 /** The two things that drafting needs first: a model, and its relay. */
 
 import { useMutation } from '@tanstack/react-query';
+import type { Schemas } from '../api/client';
 import { request } from '../api/request';
+import { Findings, findingsOf } from '../pages/definitions/Findings';
 import { useDenial } from '../shell/session';
 import { Button, CodeBlock, ErrorState, Notice } from '../ui';
 import { relaySource, type Relay } from './relay';
@@ -36,10 +38,26 @@ export function RelaySetup({ relay, onDeployed }: { relay: Relay; onDeployed: ()
   const yaml = relaySource(relay);
   const denial = useDenial('deploy', namespace);
   const deploy = useMutation({
-    mutationFn: () =>
-      request('POST', '/v1/namespaces/{namespace}/definitions', { path: { namespace }, yaml }),
-    onSuccess: onDeployed,
+    async mutationFn() {
+      const deployment = await request('POST', '/v1/namespaces/{namespace}/definitions', {
+        path: { namespace },
+        yaml,
+      });
+      return findingsOf(deployment as Schemas['Deployment']);
+    },
+    onSuccess: (findings) => findings.length === 0 && onDeployed(),
   });
+  if (deploy.data?.length)
+    return (
+      <>
+        <Notice
+          tone="success"
+          title="The relay is deployed"
+          actions={<Button onClick={() => void onDeployed()}>Continue</Button>}
+        />
+        <Findings findings={deploy.data} />
+      </>
+    );
   return (
     <>
       <Notice

@@ -30,6 +30,7 @@ export function relaySource({ namespace, model }: Relay): string {
   name: ${relayName(model)}
   version: '1.0.0'
   summary: Asks a model for the designer
+  metadata: { lint: { accept: { missing-safe-defaults: The designer shows a failure. } } }
 do:
   - ask:
       call: ${JSON.stringify(model)}

@@ -63,7 +63,7 @@ function Rows({
   );
 }
 
-function FieldValue({ field, value = null }: { field: FormField; value: unknown }) {
+export function FieldValue({ field, value = null }: { field: FormField; value: unknown }) {
   const { item } = field;
   if (field.kind === 'object' && isObject(value))
     return <FieldValues fields={field.fields} value={value} />;

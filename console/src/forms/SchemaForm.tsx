@@ -1,8 +1,10 @@
 /** A form for a value, with nested objects and lists. */
 
 import { useEffect, useId, useRef, useState, type ComponentType, type ReactNode } from 'react';
+import { plainText } from '../lib/format';
 import { isObject, valueAt } from '../lib/json';
-import { Button } from '../ui';
+import { Button, Checkbox } from '../ui';
+import { comparisonError } from './comparisons';
 import { applyRules } from './conditions';
 import {
   ChoiceControl,
@@ -81,14 +83,17 @@ function Members(props: PartProps) {
 
     const isConditional = now.required.includes(name);
     const isRequired = isConditional || (requiredNow?.includes(name) ?? member.required);
+    const message = comparisonError(field, member, value);
+    const own = valueAt(value, name);
+    const isBlank = own === null && !member.required && (member.kind !== 'json' || member.isFile);
     return (
       <Part
         key={name}
         field={member}
         label={labelOf(member, isConditional, props)}
         required={isRequired && (required || value !== undefined)}
-        rejection={below(rejection, name)}
-        value={valueAt(value, name)}
+        rejection={message ? { path: [], message } : below(rejection, name)}
+        value={isBlank ? undefined : own}
         onChange={(next) => change(name, next)}
       />
     );
@@ -170,6 +175,34 @@ function ListControl(props: PartProps) {
   );
 }
 
+/** The list keeps the order of the choices. */
+function ChoicesControl(props: PartProps) {
+  const { field, required, value, onChange } = props;
+  const { choices, choiceLabels } = field.item as FormField;
+  const chosen: unknown[] = Array.isArray(value) ? value : [];
+  const toggle = (choice: unknown) => {
+    const next = choices.filter((each) => chosen.includes(each) !== (each === choice));
+    onChange(required || next.length > 0 ? next : undefined);
+  };
+  return (
+    <Group {...props}>
+      {choices.map((choice, index) => (
+        <Checkbox
+          key={index}
+          label={choiceLabels[index] ?? plainText(choice)}
+          checked={chosen.includes(choice)}
+          onChange={() => toggle(choice)}
+        />
+      ))}
+    </Group>
+  );
+}
+
+function hasCheckboxes({ isUnique, item }: FormField, value: unknown): boolean {
+  if (!isUnique || item?.kind !== 'choice') return false;
+  return [value ?? []].flat().every((each) => item.choices.includes(each));
+}
+
 const CONTROLS: Record<FormField['kind'], ComponentType<PartProps>> = {
   string: StringControl,
   date: TimeControl,
@@ -195,7 +228,8 @@ function canShow({ kind }: FormField, value: unknown): boolean {
 function Part(props: PartProps) {
   const { field, value, rejection } = props;
   const [kind] = useState(canShow(field, value) ? field.kind : 'json');
-  const Control = CONTROLS[kind];
+  const [isChecked] = useState(kind === 'list' && hasCheckboxes(field, value));
+  const Control = isChecked ? ChoicesControl : CONTROLS[kind];
   const isOwn = rejection && (rejection.path.length === 0 || kind === 'json');
   // An error takes the place of the description, which may say how to correct it.
   const error = isOwn ? `${rejection.message} ${field.description ?? ''}`.trim() : undefined;

@@ -1,6 +1,6 @@
 /** The controls of a form for values that have no fields of their own. */
 
-import { useState } from 'react';
+import { useId, useState } from 'react';
 import { plainText } from '../lib/format';
 import { displayValue, stringifyJson, tryParseJson } from '../lib/json';
 import { formatMoney, isNumeric, numberText, readNumber, spacedNumber } from '../lib/numbers';
@@ -42,7 +42,47 @@ export function ChoiceControl({ field, label, required, error, value, onChange }
   );
 }
 
-export function StringControl({ field, label, required, error, value, onChange }: ControlProps) {
+/** A user of single sign-on is listed only while signed in, so another name can be typed. */
+function PersonControl({ field, label, required, error, value, onChange }: ControlProps) {
+  const list = useId();
+  const { people = [], description } = field;
+  const name = value === undefined ? '' : displayValue(value);
+  const similar = people.filter((each) => each.toLowerCase() === name.trim().toLowerCase());
+  const isUnknown = name !== '' && people.length > 0 && !people.includes(name);
+  return (
+    <Field
+      label={label}
+      hint={
+        isUnknown && similar.length !== 1
+          ? 'No known user has this name. Check its spelling.'
+          : description
+      }
+      error={error}
+    >
+      <Input
+        list={list}
+        autoComplete="off"
+        autoCapitalize="none"
+        placeholder={people.length > 0 ? 'Choose or type a name' : undefined}
+        required={required}
+        value={name}
+        onChange={({ target }) => onChange(target.value || undefined)}
+        onBlur={() => isUnknown && similar.length === 1 && onChange(similar[0])}
+      />
+      <datalist id={list}>
+        {people.map((each) => (
+          <option key={each} value={each} />
+        ))}
+      </datalist>
+    </Field>
+  );
+}
+
+export function StringControl(props: ControlProps) {
+  return props.field.people ? <PersonControl {...props} /> : <TextControl {...props} />;
+}
+
+function TextControl({ field, label, required, error, value, onChange }: ControlProps) {
   const isBlank = typeof value === 'string' && value !== '' && value.trim() === '';
   const typo = isBlank && (required || field.needsText) ? 'Enter more than spaces.' : '';
   const control = {
@@ -57,7 +97,10 @@ export function StringControl({ field, label, required, error, value, onChange }
       {field.isMultiline ? (
         <TextArea {...control} rows={3} spellCheck />
       ) : (
-        <Input {...control} type={field.isEmail ? 'email' : undefined} />
+        <Input
+          {...control}
+          type={field.isEmail ? 'email' : field.isTimeOfDay ? 'time' : undefined}
+        />
       )}
     </Field>
   );

@@ -4,6 +4,7 @@ import { ApiError } from '../api/request';
 import { capitalize, plural, sentence } from '../lib/format';
 import { isObject, stringifyJson, valueAt, valueAtPointer } from '../lib/json';
 import { isNumeric, numberText, readNumber } from '../lib/numbers';
+import { comparisonsOf, type Comparison } from './comparisons';
 import { rulesOf, type Rule } from './conditions';
 
 type Scalar = 'string' | 'number' | 'integer' | 'boolean' | 'date' | 'date-time';
@@ -43,6 +44,12 @@ export interface FormField {
   hasButtons?: boolean;
   /** Of an object: when its members are required or hidden. */
   rules?: Rule[];
+  comparisons?: Comparison[];
+  /** The names to offer, if the value is a person. */
+  people?: string[];
+  isTimeOfDay?: boolean;
+  /** A list of different choices. */
+  isUnique?: boolean;
 }
 
 /** References can make a short schema describe a huge form. The remainder is entered as JSON. */
@@ -64,6 +71,9 @@ function detailsOf(schema: Record<string, unknown>, required: boolean): Partial<
     isReadOnly: schema.readOnly === true && !required,
     hasButtons: schema['x-buttons'] === true,
     rules: rulesOf(schema),
+    comparisons: comparisonsOf(schema),
+    isTimeOfDay: schema['x-time'] === true,
+    isUnique: schema.uniqueItems === true,
   };
 }
 
@@ -118,6 +128,20 @@ function kindOf(schema: Record<string, unknown>, required: boolean): FormField['
   return hasMembers && (type === 'object' || type === undefined) ? 'object' : 'json';
 }
 
+function peopleOf(root: unknown): string[] {
+  const names = [valueAt(root, 'x-people')].flat().filter((name) => typeof name === 'string');
+  return [...new Set(names)].sort((a, b) => a.localeCompare(b));
+}
+
+/** Returns the form of a new request, without the fields that the cluster fills in. */
+export function requestFormOf(schema: unknown): FormField {
+  const form = formOf(schema);
+  const isFilled = ({ name }: FormField) =>
+    valueAt(schema, 'x-requester-email') !== undefined &&
+    valueAt(schema, 'properties', name, 'x-requester') === 'email';
+  return { ...form, fields: form.fields.filter((field) => !isFilled(field)) };
+}
+
 /** Returns the field for a whole value. */
 export function formOf(root: unknown): FormField {
   let count = 0;
@@ -140,6 +164,7 @@ export function formOf(root: unknown): FormField {
       maximum: asNumber(schema.maximum),
       isMultiline: (asNumber(schema.maxLength) ?? 0) > LINE_LENGTH_MAX,
       isList: schema.type === 'array',
+      people: schema['x-person'] === true ? peopleOf(root) : undefined,
       ...detailsOf(schema, required),
     };
     // The list would look blank, and still send its default.

@@ -6,7 +6,7 @@ import { useNavigate } from 'react-router-dom';
 import { api, ApiError, newRequestId, type Schemas } from '../api/client';
 import { queryClient, refresh, useApi } from '../api/queries';
 import { useFormDraft } from '../forms/drafts';
-import { defaultsOf, fieldErrorOf, formOf } from '../forms/schema';
+import { defaultsOf, fieldErrorOf, requestFormOf } from '../forms/schema';
 import { SchemaForm } from '../forms/SchemaForm';
 import { submittedOf } from '../forms/submitted';
 import { valueAt } from '../lib/json';
@@ -23,7 +23,7 @@ const isConflict = (error: unknown) => error instanceof ApiError && error.code =
 function RequestForm({ offer }: { offer: Schemas['RequestForm'] }) {
   const { namespace, definition, title, summary } = offer;
   const navigate = useNavigate();
-  const form = useMemo(() => formOf(offer.form), [offer.form]);
+  const form = useMemo(() => requestFormOf(offer.form), [offer.form]);
   // The ID stays with the entries, so neither a second click nor a reload submits them twice.
   const [draft, setDraft, discardDraft] = useFormDraft<{ requestId: string; value: unknown }>(
     `${namespace}/${definition}`,

@@ -3,10 +3,11 @@
 
 import { useMemo } from 'react';
 import type { Schemas } from '../api/client';
-import { FieldValues } from '../forms/FieldValue';
+import { FieldValue, FieldValues } from '../forms/FieldValue';
 import { fieldsOf } from '../forms/schema';
 import { plainText } from '../lib/format';
 import { Badge, CopyButton, type Tone } from '../ui';
+import { entriesOf, type Difference, type Entry } from './changes';
 import { useDates } from './parts';
 import { Shown } from './Shown';
 import './request.css';
@@ -37,29 +38,58 @@ function answerOf({ answer, label }: Decision): string {
   return answer === undefined ? 'Completed' : plainText(answer);
 }
 
-function Round({ title, decisions }: { title: string; decisions: Decision[] }) {
+function Changed({ label, field, before, after }: Difference) {
+  const shown = (value: unknown) =>
+    value === null ? 'empty' : <FieldValue field={field} value={value} />;
+  return (
+    <div className="request-change">
+      <span className="muted">{label}: </span>
+      {before === undefined && after === undefined ? (
+        'changed'
+      ) : (
+        <>
+          {before !== null && (
+            <>
+              <del>{shown(before)}</del> →{' '}
+            </>
+          )}
+          <ins>{shown(after)}</ins>
+        </>
+      )}
+    </div>
+  );
+}
+
+function Round({ title, entries }: { title: string; entries: Entry[] }) {
   const dates = useDates();
   return (
     <section className="request-part" aria-label={title}>
       <h3>{title}</h3>
       <ol className="request-decisions">
-        {decisions.map((decision, index) => (
+        {entries.map(({ time, decision, byOperator, differences }, index) => (
           <li key={index}>
             <div className="row">
-              <span className="grow wrap">{decision.title}</span>
-              <Badge>{answerOf(decision)}</Badge>
+              <span className="grow wrap">
+                {decision?.title ?? (byOperator ? 'Edited by an operator' : 'Updated')}
+              </span>
+              {decision && <Badge>{answerOf(decision)}</Badge>}
             </div>
             <div className="muted small wrap">
-              <bdi>{decision.actor}</bdi>,{' '}
-              <time dateTime={decision.decidedAt}>
-                {dates.format(Date.parse(decision.decidedAt))}
-              </time>
+              {decision && (
+                <>
+                  <bdi>{decision.actor}</bdi>,{' '}
+                </>
+              )}
+              <time dateTime={time}>{dates.format(Date.parse(time))}</time>
             </div>
-            {decision.reason && (
+            {decision?.reason && (
               <blockquote>
                 <Shown value={decision.reason} />
               </blockquote>
             )}
+            {differences.map((difference, at) => (
+              <Changed key={at} {...difference} />
+            ))}
           </li>
         ))}
       </ol>
@@ -71,7 +101,8 @@ export function RequestView({ request }: { request: Request }) {
   const { id, requestedBy, submittedAt, fields, fieldSchemas, outcome, decisions = [] } = request;
   const dates = useDates();
   const described = useMemo(() => fieldsOf({ properties: fieldSchemas }), [fieldSchemas]);
-  const rounds = [...new Set(decisions.map(({ round }) => round))];
+  const entries = entriesOf(decisions, request.changes ?? [], described);
+  const rounds = [...new Set(entries.map(({ round }) => round))];
   return (
     <div className="request stack">
       <div className="row muted small">
@@ -85,8 +116,10 @@ export function RequestView({ request }: { request: Request }) {
       {rounds.map((round) => (
         <Round
           key={round}
-          title={rounds.length > 1 ? `Round ${round}` : 'Decisions'}
-          decisions={decisions.filter((decision) => decision.round === round)}
+          title={
+            rounds.length > 1 ? `Round ${round}` : decisions.length > 0 ? 'Decisions' : 'Changes'
+          }
+          entries={entries.filter((entry) => entry.round === round)}
         />
       ))}
       {outcome !== undefined && (
@@ -97,8 +130,8 @@ export function RequestView({ request }: { request: Request }) {
       )}
       {request.truncated && (
         <p className="muted small">
-          This request is too large or too old to show completely. Fields or earlier decisions are
-          missing.
+          This request is too large or too old to show completely. Fields, earlier decisions or
+          changes are missing.
         </p>
       )}
       <div className="request-reference muted small">

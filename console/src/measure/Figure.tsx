@@ -120,6 +120,6 @@ export function countColumns<Row>(
     column('Failed', ({ faulted }) => faulted, FAILED),
     column('Stopped', ({ cancelled, terminated }) => cancelled + terminated, STOPPED),
     column('Open', ({ open }) => open, OPEN),
-    { header: 'Success', right: true, cell: (row) => formatShare(successRate(countsOf(row))) },
+    { header: 'Error-free', right: true, cell: (row) => formatShare(successRate(countsOf(row))) },
   ];
 }

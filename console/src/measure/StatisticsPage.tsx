@@ -2,13 +2,17 @@ import { useEffect } from 'react';
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../api/client';
 import { useVersions } from '../api/definitions';
+import { useApi } from '../api/queries';
+import { isDesigned } from '../designer/model/marker';
 import { useSearchParam } from '../lib/hooks';
+import { BlocksContext, useBlocks } from '../process/context';
 import { definitionLink, pageLink } from '../shell/links';
 import { useNamespace } from '../shell/session';
 import { Page, Table, Tabs } from '../ui';
 import { Attributes } from './Attributes';
 import { Choice, countColumns, Figure, type FigureData } from './Figure';
 import './measure.css';
+import { Outcomes } from './Outcomes';
 import { usePeriod } from './PeriodChoice';
 import { formatRange } from './periods';
 import { Reported } from './States';
@@ -106,12 +110,22 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
   const tab = TABS.some(({ id }) => id === wantedTab) ? wantedTab : 'trends';
   const version = (tab !== 'versions' && wantedVersion) || undefined;
   const deployed = useVersions(namespace, name).data?.map((each) => each.version) ?? [];
+  const newest = useApi(
+    '/v1/namespaces/{namespace}/definitions/{name}/versions/{version}',
+    { path: { namespace, name, version: version ?? deployed[0] ?? '' } },
+    { enabled: deployed.length > 0, immutable: true },
+  ).data?.definition;
+  const hasOutcomes = isDesigned(newest);
+  const blocks = useBlocks(newest);
+  const tabs = TABS.map((each) =>
+    blocks && each.id === 'tasks' ? { ...each, label: 'Blocks' } : each,
+  );
   const query = useStatistics({
     namespace,
     name,
     period: period.period,
     version,
-    attribute: (tab === 'attributes' && attribute) || undefined,
+    attribute: (tab === 'attributes' ? attribute : hasOutcomes && 'outcome') || undefined,
     sortBy: (tab === 'attributes' && sortBy) || undefined,
   });
   const attributes = query.data?.attributes ?? [];
@@ -148,12 +162,15 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
           const busiest = [...versions].sort((a, b) => b.runs.started - a.runs.started)[0];
           return (
             <>
-              <Totals {...data} />
-              <Tabs label="Views of the statistics" tabs={TABS} value={tab} onChange={setTab}>
+              <Totals {...data} hasOutcomes={hasOutcomes} />
+              <Tabs label="Views of the statistics" tabs={tabs} value={tab} onChange={setTab}>
                 {tab === 'trends' && (
                   <div className="measure-charts">
                     <Volume {...data} />
-                    <Success {...data} />
+                    {!hasOutcomes && <Success {...data} />}
+                    {hasOutcomes && report.attribute === 'outcome' && (
+                      <Outcomes {...data} name={name} />
+                    )}
                     <Percentiles {...data} />
                     <Distribution {...data} />
                   </div>
@@ -164,7 +181,11 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
                 {tab === 'attributes' && (
                   <Attributes {...data} onGroup={setAttribute} onSort={setSortBy} />
                 )}
-                {tab === 'versions' && <Versions {...data} />}
+                {tab === 'versions' && (
+                  <BlocksContext value={blocks}>
+                    <Versions {...data} />
+                  </BlocksContext>
+                )}
               </Tabs>
             </>
           );

@@ -3,11 +3,14 @@ import { Link } from 'react-router-dom';
 import type { Schemas } from '../api/client';
 import { useDefinition } from '../api/definitions';
 import { isCode } from '../code/code';
-import { Diagram, type Overlay } from '../diagram/Diagram';
-import { formatDuration, formatNumber, taskName } from '../lib/format';
+import type { Overlay } from '../diagram/Diagram';
+import { formatDuration, formatNumber } from '../lib/format';
 import { useSearchParam } from '../lib/hooks';
+import { GeneratedTasksChoice, useBlocks } from '../process/context';
+import { isGenerated, titleOf } from '../process/names';
+import { ProcessDiagram } from '../process/ProcessDiagram';
 import { Empty, Loaded, Table, type Column } from '../ui';
-import { branchesOf, type Branch } from './branches';
+import { answersOf, branchesOf, type Branch } from './branches';
 import { Bar, Choice, Figure, type FigureData } from './Figure';
 import {
   durationCells,
@@ -115,7 +118,11 @@ const taskRows = (tasks: Task[]) =>
     }),
   );
 
-function Branches({ branches, ...data }: FigureData & { branches: Branch[] }) {
+function Branches({
+  branches,
+  blocks,
+  ...data
+}: FigureData & { branches: Branch[]; blocks: unknown }) {
   const rows = branches.map(({ task, name, count, share }) => ({ task, case: name, count, share }));
   if (rows.length === 0) return null;
   return (
@@ -125,7 +132,10 @@ function Branches({ branches, ...data }: FigureData & { branches: Branch[] }) {
         rows={rows}
         rowKey={(row) => `${row.task} ${row.case}`}
         columns={[
-          { header: 'Task', cell: ({ task }) => <span title={task}>{taskName(task)}</span> },
+          {
+            header: blocks ? 'Block' : 'Task',
+            cell: ({ task }) => <span title={task}>{titleOf(blocks, task)}</span>,
+          },
           { header: 'Case', cell: (row) => row.case },
           { header: 'Count', right: true, cell: ({ count }) => formatNumber(count) },
           { header: 'Share', right: true, cell: ({ share }) => formatShare(share) },
@@ -144,17 +154,22 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
   const hasCode = isCode(definition.data?.definition);
   const [measureId, setMeasure] = useSearchParam('heat');
   const [selected, setSelected] = useState<string | null>(null);
-  const tasks = useMemo(() => tasksOf(report, version), [report, version]);
+  const blocks = useBlocks(definition.data?.definition);
+  const all = useMemo(() => tasksOf(report, version), [report, version]);
+  const tasks = useMemo(
+    () => all.filter(({ task, incidentTime }) => incidentTime ?? !isGenerated(blocks, task)),
+    [all, blocks],
+  );
   const hasTimes = tasks.some((task) => meanMs(task) !== undefined);
   const measure = MEASURES.find(({ id }) => id === measureId) ?? (hasTimes ? TIME : COUNT);
   const branches = useMemo(
-    () => branchesOf(definition.data?.definition, tasks),
-    [definition.data, tasks],
+    () => (blocks ? answersOf(blocks, all) : branchesOf(definition.data?.definition, all)),
+    [definition.data, blocks, all],
   );
   const overlay = useMemo(() => overlayOf(tasks, measure, branches), [tasks, measure, branches]);
   const columns: Column<Task>[] = [
     {
-      header: 'Task',
+      header: blocks ? 'Block' : 'Task',
       cell: ({ task }) => (
         <button
           type="button"
@@ -163,7 +178,7 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
           aria-pressed={task === selected}
           onClick={() => setSelected(task)}
         >
-          {taskName(task) || 'The workflow'}
+          {titleOf(blocks, task) || 'The workflow'}
         </button>
       ),
     },
@@ -195,7 +210,7 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
           <div className={`measure-diagram heat-${measure.id}`}>
             <Loaded query={definition}>
               {({ definition }) => (
-                <Diagram
+                <ProcessDiagram
                   document={definition}
                   overlay={overlay}
                   selected={selected}
@@ -210,17 +225,20 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
       <div className="measure-stack">
         <Figure
           {...data}
-          title="Tasks"
+          title={blocks ? 'Blocks' : 'Tasks'}
           rows={() => taskRows(tasks)}
           controls={
-            <Link className="button small" to={linkTo(data.scope)}>
-              Workflows
-            </Link>
+            <>
+              <GeneratedTasksChoice document={definition.data?.definition} />
+              <Link className="button small" to={linkTo(data.scope)}>
+                Workflows
+              </Link>
+            </>
           }
           flush
         >
           <Table
-            label="Tasks"
+            label={blocks ? 'Blocks' : 'Tasks'}
             rows={tasks}
             rowKey={({ task }) => task}
             columns={columns}
@@ -231,7 +249,7 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
             or an incident counts once it has ended.
           </p>
         </Figure>
-        <Branches {...data} branches={branches} />
+        <Branches {...data} branches={branches} blocks={blocks} />
       </div>
     </div>
   );

@@ -49,16 +49,25 @@ function overTime(
   }));
 }
 
-export function Totals({ report: { runs }, scope }: FigureData) {
+/** A process with outcomes has no success rate: a rejected request completes too. */
+export function Totals({
+  report: { runs },
+  scope,
+  hasOutcomes,
+}: FigureData & { hasOutcomes?: boolean }) {
   const stopped = runs.cancelled + runs.terminated;
   return (
     <div className="stats measure-totals">
       <Stat label="Started" value={formatNumber(runs.started)} to={linkTo(scope)} />
-      <Stat
-        label="Success rate"
-        value={formatShare(successRate(runs))}
-        to={linkTo(scope, FINISHED)}
-      />
+      {hasOutcomes ? (
+        <Stat label="Finished" value={formatNumber(runs.completed)} to={linkTo(scope, COMPLETED)} />
+      ) : (
+        <Stat
+          label="Success rate"
+          value={formatShare(successRate(runs))}
+          to={linkTo(scope, FINISHED)}
+        />
+      )}
       <Stat
         label="Failed"
         value={formatNumber(runs.faulted)}

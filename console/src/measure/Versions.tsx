@@ -1,7 +1,10 @@
+import { useContext } from 'react';
 import { Link } from 'react-router-dom';
-import { formatNumber, taskName } from '../lib/format';
+import { formatNumber } from '../lib/format';
 import { useSearchParam } from '../lib/hooks';
 import { compareVersions } from '../lib/versions';
+import { BlocksContext } from '../process/context';
+import { isGenerated, titleOf } from '../process/names';
 import { Badge, Card, Empty, Table } from '../ui';
 import { Choice, countColumns, Figure, type FigureData } from './Figure';
 import {
@@ -19,15 +22,19 @@ type Unit = 'share' | 'ms';
 type Metric = [label: string, unit: Unit, value: number | undefined, higherIsBetter?: boolean];
 
 /** Tasks are matched by name, because their paths change when others are inserted. */
-function metricsOf({ version, runs }: Version, report: Statistics): Map<string, Metric> {
-  const tasks = tasksOf(report, version);
-  const names = tasks.map(({ task }) => taskName(task));
+function metricsOf(
+  { version, runs }: Version,
+  report: Statistics,
+  blocks: unknown,
+): Map<string, Metric> {
+  const tasks = tasksOf(report, version).filter(({ task }) => !isGenerated(blocks, task));
+  const names = tasks.map(({ task }) => titleOf(blocks, task));
   const metrics: Metric[] = [
-    ['Success rate', 'share', successRate(runs), true],
+    [blocks ? 'Error-free' : 'Success rate', 'share', successRate(runs), true],
     ['Median duration', 'ms', runs.duration?.p50Ms],
     ['95th percentile duration', 'ms', runs.duration?.p95Ms],
     ...tasks.flatMap(({ task, count, failures, workTime, waitTime }): Metric[] => {
-      const name = taskName(task);
+      const name = titleOf(blocks, task);
       const label = names.indexOf(name) === names.lastIndexOf(name) ? name : task;
       if (waitTime) return [[`${label}: mean wait time`, 'ms', waitTime.meanMs]];
       if (!workTime || !count) return [];
@@ -62,6 +69,7 @@ function Change({ unit, before, after, higherIsBetter = false }: Row) {
 }
 
 function Comparison({ versions, ...data }: FigureData<Statistics> & { versions: Version[] }) {
+  const blocks = useContext(BlocksContext);
   const [wantedBase, setBase] = useSearchParam('base');
   const [wantedOther, setOther] = useSearchParam('other');
   const base = versions.find(({ version }) => version === wantedBase) ?? versions[1];
@@ -74,7 +82,10 @@ function Comparison({ versions, ...data }: FigureData<Statistics> & { versions: 
         </Empty>
       </Card>
     );
-  const [before, after] = [metricsOf(base, data.report), metricsOf(other, data.report)];
+  const [before, after] = [
+    metricsOf(base, data.report, blocks),
+    metricsOf(other, data.report, blocks),
+  ];
   const all = [...new Map([...before, ...after]).values()].map(
     ([metric, unit, , higherIsBetter]): Row => ({
       metric,

@@ -1,7 +1,12 @@
 // How often each case of a switch, and each exit of a task that waits, was taken.
 import type { Schemas } from '../api/client';
+import { designOf, namedFields } from '../designer/blocks/context';
+import { branchWords } from '../designer/blocks/words';
 import { isApproval, waitingOf, type Waiting } from '../designer/edit/waiting';
+import { DONE } from '../designer/model/process';
+import { read } from '../designer/model/read';
 import { buildGraph, type Task } from '../diagram/graph';
+import { branchOf, ownerOf } from '../process/names';
 
 type Figures = Schemas['TaskStatistics'];
 type FiguresOf = (task?: Task) => Figures | undefined;
@@ -61,5 +66,22 @@ export function branchesOf(document: unknown, tasks: Figures[]): Branch[] {
     const waiting = waitingOf(graph.tasks.get(task));
     if (waiting?.task.pointer === task) return exitsOf(waiting, of);
     return branches.map(({ name, count }) => ({ task, name, count, share: count / total }));
+  });
+}
+
+/** Names the cases of a designed process by the answers and conditions of its blocks. */
+export function answersOf(document: unknown, tasks: Figures[]): Branch[] {
+  const process = read(document);
+  const fields = process ? namedFields(designOf(process)) : [];
+  return tasks.flatMap(({ task, count: total, branches }) => {
+    const block = ownerOf(document, task);
+    if (block && !task.endsWith(`/${block.id}-switch`)) return [];
+
+    return branches.map(({ name, count }) => {
+      const branch = process && branchOf(block, name);
+      const rest = block?.kind === 'choice' ? 'Otherwise' : DONE;
+      const words = branch ? branchWords(branch, fields) : rest;
+      return { task, name: block && process ? words : name, count, share: count / total };
+    });
   });
 }

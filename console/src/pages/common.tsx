@@ -35,7 +35,16 @@ const STATUS_TONES: Partial<Record<Status, Tone>> = {
 };
 
 /** The query language and the manual call a faulted workflow "failed". */
-export function StatusBadge({ status }: { status: Status }) {
+export function StatusBadge({ status, outcome }: { status: Status; outcome?: string }) {
+  // A completed request may have been rejected, so it does not get the colour of success.
+  if (outcome)
+    return (
+      <Badge dot>
+        <span className="outcome truncate" title={outcome}>
+          {outcome}
+        </span>
+      </Badge>
+    );
   return (
     <Badge dot tone={STATUS_TONES[status]}>
       {status === 'faulted' ? 'Failed' : capitalize(status)}
@@ -71,6 +80,7 @@ interface PagedTableProps<Row> {
   rowKey: (row: Row) => string;
   empty: ReactNode;
   holdStill?: boolean;
+  stacks?: boolean;
   selection?: Selection<Row>;
 }
 

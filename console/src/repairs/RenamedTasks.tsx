@@ -1,5 +1,7 @@
 import { useGraphs } from '../api/definitions';
 import { lineage, type Graph, type Task } from '../diagram/graph';
+import { useSearchParam } from '../lib/hooks';
+import { valueAt } from '../lib/json';
 import { Field, Select } from '../ui';
 
 export type TaskMap = Record<string, string>;
@@ -30,6 +32,9 @@ const labelOf = (task: Task) =>
     .reverse()
     .join(' › ');
 
+const hasBlocks = ({ tasks }: Graph) =>
+  [...tasks.values()].some(({ body }) => valueAt(body, 'metadata', 'designer'));
+
 interface RenamedTasksProps {
   of: { namespace: string; definition: string; version: string };
   target: string;
@@ -40,8 +45,11 @@ interface RenamedTasksProps {
 /** Asks what has become of each task that the target version does not have. */
 export function RenamedTasks({ of, target, value, onChange }: RenamedTasksProps) {
   const graphs = useGraphs(of.namespace, of.definition, [of.version, target]);
+  const [view] = useSearchParam('view');
   const [from, to] = [graphs.get(of.version), graphs.get(target)];
   if (!from || !to) return null;
+  // The cluster matches blocks by their IDs, which renaming does not change.
+  if (hasBlocks(from) && hasBlocks(to) && view !== 'tasks') return null;
   const { missing, left } = unpaired(from, to, value);
   const choose = (pointer: string, chosen: string) => {
     const others = Object.entries(value).filter(([each]) => !`${each}/`.startsWith(`${pointer}/`));

@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import { Fragment, Suspense, useEffect, useSyncExternalStore } from 'react';
+import { Fragment, Suspense, useEffect, useState, useSyncExternalStore } from 'react';
 import { Link, Navigate, Outlet, useLocation, useParams } from 'react-router-dom';
 import { api } from '../api/client';
 import { isOutage, queryClient } from '../api/queries';
@@ -42,12 +42,22 @@ const NAVIGATION: Record<string, [page: string, label: string, icon: IconName][]
 const LISTS: Record<string, string> = { workflow: 'workflows', definition: 'definitions' };
 
 function Navigation({ namespace, current }: { namespace: string; current: string }) {
+  const [isOpen, setOpen] = useState(false);
   return (
-    <nav className="sidebar" aria-label="Pages">
+    <nav className="sidebar" aria-label="Pages" data-open={isOpen || undefined}>
       <Link className="brand" to={pageLink(namespace, '')} aria-label="pawl">
         <img src="/favicon.svg" alt="" width={24} height={24} />
         <span>pawl</span>
       </Link>
+      <button
+        type="button"
+        className="button sidebar-menu"
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
+        <Icon name={isOpen ? 'close' : 'list'} />
+        Menu
+      </button>
       {Object.entries(NAVIGATION).map(([group, pages]) => (
         <Fragment key={group}>
           <div className="sidebar-group">
@@ -58,6 +68,7 @@ function Navigation({ namespace, current }: { namespace: string; current: string
               key={page}
               to={pageLink(namespace, page)}
               title={label}
+              onClick={() => setOpen(false)}
               aria-current={page === current ? 'page' : undefined}
             >
               <Icon name={icon} />

@@ -25,6 +25,8 @@ interface TableProps<Row> {
   empty?: ReactNode;
   /** Keeps the rows in place under the pointer, for a list that grows at the top. */
   holdStill?: boolean;
+  /** On a phone, shows the cells of a row below each other, so that its actions are in view. */
+  stacks?: boolean;
   selection?: Selection<Row>;
 }
 
@@ -63,7 +65,7 @@ export function Table<Row>(props: TableProps<Row>) {
       }
       onPointerLeave={() => setHeld(undefined)}
     >
-      <table className="table" aria-label={label}>
+      <table className={props.stacks ? 'table stacks' : 'table'} aria-label={label}>
         <thead>
           <tr>
             {selection && (
@@ -99,8 +101,12 @@ export function Table<Row>(props: TableProps<Row>) {
                   />
                 </td>
               )}
-              {columns.map(({ cell, right }, index) => (
-                <td key={index} className={right ? 'right' : undefined}>
+              {columns.map(({ header, hideHeader, cell, right }, index) => (
+                <td
+                  key={index}
+                  data-label={props.stacks && right && !hideHeader ? header : undefined}
+                  className={right ? 'right' : undefined}
+                >
                   {cell(row)}
                 </td>
               ))}

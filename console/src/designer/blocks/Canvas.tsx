@@ -17,7 +17,7 @@ import {
 import '../../diagram/diagram.css';
 import { KindIcon } from '../../diagram/KindIcon';
 import { NEW_TASK_TYPE } from '../../diagram/useDragging';
-import { Icon } from '../../ui';
+import { Icon, type Tone } from '../../ui';
 import { isEqual } from '../edit/changes';
 import { offerOf, type Offered } from '../model/palette';
 import { isAsked, type Block, type Branch, type Exit } from '../model/process';
@@ -40,6 +40,14 @@ export const STATES = {
 };
 export type State = keyof typeof STATES;
 
+/** A number on a card. */
+export interface Figure {
+  text: string;
+  tone: Tone;
+  /** From 0 to 1. */
+  heat?: number;
+}
+
 export interface Gestures {
   onAdd: (slot: Slot) => void;
   onDrop: (offer: string, slot: Slot) => void;
@@ -52,6 +60,7 @@ interface CanvasProps {
   design: Design;
   /** By the ID of a block. */
   states: ReadonlyMap<string, State>;
+  figures?: ReadonlyMap<string, Figure[]>;
   selected?: string;
   onSelect: (id?: string) => void;
   gestures?: Gestures;
@@ -133,12 +142,13 @@ interface CardProps {
   summary: string;
   marks: MarkProps[];
   state?: State;
+  figures?: Figure[];
   isSelected: boolean;
   isEditable: boolean;
 }
 
 const Card = memo(function Card(props: CardProps) {
-  const { id, title, offer, summary, marks, state, isSelected, isEditable } = props;
+  const { id, title, offer, summary, marks, state, figures = [], isSelected, isEditable } = props;
   const latest = useLatest();
   const onKeyDown = (event: KeyboardEvent) => {
     const { design, onSelect, gestures } = latest.current;
@@ -168,7 +178,15 @@ const Card = memo(function Card(props: CardProps) {
         <strong className="truncate">{title}</strong>
         <span className="grow truncate muted">{summary}</span>
         {state && <span className="block-state">{STATES[state]}</span>}
+        {figures.map(({ text, tone }, at) => (
+          <span key={at} className={`block-state tone-${tone}`}>
+            {text}
+          </span>
+        ))}
       </div>
+      {figures[0]?.heat !== undefined && (
+        <div className="block-heat" style={{ width: `${100 * figures[0].heat}%` }} />
+      )}
       {marks.length > 0 && (
         <div className="block-marks">
           {marks.map((mark, at) => (
@@ -181,7 +199,7 @@ const Card = memo(function Card(props: CardProps) {
 }, isEqual);
 
 function BlockView({ block }: { block: Block }) {
-  const { design, fields, states, selected, gestures } = useDrawing();
+  const { design, fields, states, figures, selected, gestures } = useDrawing();
   const branches = block.custom ? [] : block.branches;
   const isColumn = ({ on, blocks }: Branch) =>
     on === 'body' || on === 'case' || (on !== 'reminder' && blocks.length > 0);
@@ -198,6 +216,7 @@ function BlockView({ block }: { block: Block }) {
         summary={summaryOf(block, design, fields)}
         marks={marks.map((branch) => markOf(branch, branchWords(branch, fields), design, fields))}
         state={states.get(block.id)}
+        figures={figures?.get(block.id)}
         isSelected={block.id === selected}
         isEditable={gestures !== undefined}
       />

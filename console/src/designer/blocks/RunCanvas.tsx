@@ -1,11 +1,11 @@
-// Shows a run of a designed process as its blocks. Any other definition gets the diagram of tasks.
+// Shows one run or many on the blocks of a process. An unreadable design gets the diagram of tasks.
 import { useMemo } from 'react';
 import { Diagram, type DiagramProps } from '../../diagram/Diagram';
 import { buildGraph } from '../../diagram/graph';
 import { blockAt, read } from '../model/read';
 import { Canvas } from './Canvas';
 import { designOf } from './context';
-import { statesOf } from './states';
+import { figuresOf, statesOf } from './states';
 
 export default function RunCanvas(props: DiagramProps) {
   const { document: definition, overlay = {}, selected, onSelect, label = 'Diagram' } = props;
@@ -18,13 +18,14 @@ export default function RunCanvas(props: DiagramProps) {
   const select = (id?: string) => {
     const tasks = [...buildGraph(definition).tasks.values()];
     const named = (wanted: string) => tasks.find(({ name }) => name === wanted)?.pointer;
-    onSelect?.((id && (named(id) ?? named(`${id}-block`))) ?? null);
+    onSelect?.((id && (named(`${id}-block`) ?? named(id))) ?? null);
   };
   return (
     <Canvas
       label={label}
       design={design}
       states={statesOf(design, overlay)}
+      figures={figuresOf(design, overlay)}
       selected={blockAt(selected ?? '', design.places)}
       onSelect={select}
     />

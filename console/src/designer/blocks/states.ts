@@ -1,6 +1,7 @@
 import type { Overlay } from '../../diagram/overlay';
+import { formatNumber, taskName } from '../../lib/format';
 import { blockAt } from '../model/read';
-import type { State } from './Canvas';
+import type { Figure, State } from './Canvas';
 import type { Design } from './context';
 
 /** Returns how far a run has come with each block. */
@@ -17,4 +18,35 @@ export function statesOf({ places }: Design, overlay: Overlay): Map<string, Stat
   // An exit and a caught error are turns of the process, so only an incident is a failure here.
   mark('failed', overlay.stopped);
   return states;
+}
+
+/** Returns the number of runs in each block, or the highest heat of its tasks. */
+export function figuresOf({ places }: Design, { runs = {}, heat = {} }: Overlay) {
+  const figures = new Map<string, Figure[]>();
+  const hottestLast = Object.entries(heat).sort(([, a], [, b]) => a.value - b.value);
+  for (const [pointer, { label, value }] of hottestLast)
+    figures.set(blockAt(pointer, places) ?? '', [{ text: label, tone: 'neutral', heat: value }]);
+
+  // A run counts in every task around it, so each block has its total at one task.
+  for (const [pointer, count] of Object.entries(runs)) {
+    const [, id = '', part] = /^(.*?)(-block|-correction\d+)?$/.exec(taskName(pointer)) ?? [];
+    if (!part && places.get(id)?.block.kind !== 'custom') continue;
+
+    const { open, faulted, incidents = 0, compensating = 0 } = count;
+    const parts = [
+      [
+        open - incidents - compensating,
+        part?.includes('correction') ? 'sent back' : 'open',
+        'accent',
+      ],
+      [compensating, 'compensating', 'warning'],
+      [incidents, 'stopped', 'danger'],
+      [faulted, 'failed', 'danger'],
+    ] as const;
+    const shown = parts
+      .filter(([number]) => number > 0)
+      .map(([number, word, tone]) => ({ text: `${formatNumber(number)} ${word}`, tone }));
+    figures.set(id, [...(figures.get(id) ?? []), ...shown]);
+  }
+  return figures;
 }

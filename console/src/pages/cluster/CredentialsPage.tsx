@@ -82,6 +82,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
     namespace: useNamespace(),
     serve: '',
     groups: '',
+    email: '',
     days: '0',
   });
   const [verbs, setVerbs] = useState(['read']);
@@ -104,6 +105,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
         .map((type) => `serve:${type}`),
     ],
     groups: verbs.includes('work') && groups.length ? groups : undefined,
+    email: (verbs.includes('request') && form.email.trim()) || undefined,
     ttlMs: Number(form.days) * 86_400_000 || undefined,
   };
   return (
@@ -138,6 +140,11 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
           />
         ))}
       </fieldset>
+      {verbs.includes('request') && (
+        <Field label="Email address (optional)" hint="Request forms then do not ask for it.">
+          <Input type="email" {...bind('email')} />
+        </Field>
+      )}
       {verbs.includes('work') && (
         <Field
           label="Groups (optional)"

@@ -7,11 +7,13 @@ import { refetchInterval, refresh } from '../../api/queries';
 import { isCode } from '../../code/code';
 import { CodeSteps } from '../../code/CodeSteps';
 import { scopeOf } from '../../diagram/cards';
-import { Diagram } from '../../diagram/Diagram';
 import { buildGraph } from '../../diagram/graph';
 import type { RunCount } from '../../diagram/overlay';
 import { plural, taskName } from '../../lib/format';
 import { valueAtPointer } from '../../lib/json';
+import { GeneratedTasksChoice, useBlocks } from '../../process/context';
+import { ownerOf, titleOf } from '../../process/names';
+import { ProcessDiagram } from '../../process/ProcessDiagram';
 import { searchLink } from '../../shell/links';
 import { useNamespace } from '../../shell/session';
 import { Button, Card, Empty, ErrorState, JsonView } from '../../ui';
@@ -59,13 +61,13 @@ function useRunCounts(namespace: string, q: string) {
   });
 }
 
-function RunsAtTask({ task, query, pollMs }: { task: string; query: string; pollMs?: number }) {
+function RunsAtTask({ name, query, pollMs }: { name: string; query: string; pollMs?: number }) {
   const namespace = useNamespace();
   const list = usePages(['workflows', namespace, query], workflowPages(namespace, query), pollMs);
   return (
     <Card
       flush
-      title={`Runs at ${taskName(task)}`}
+      title={`Runs at ${name}`}
       actions={<Link to={searchLink(namespace, query)}>Open as a search</Link>}
     >
       <PagedTable
@@ -90,7 +92,17 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
     namespace,
     `${query} and status in (running, waiting, paused, faulted)`,
   );
+  const blocks = useBlocks(definition.definition);
   const overlay = useMemo(() => ({ runs: data?.runs }), [data?.runs]);
+  const isAt = (pointer: string) => {
+    const block = ownerOf(blocks, pointer);
+    if (!block) return `@task = ${literal(card ? scopeOf(card).pointer : pointer)}`;
+
+    const corrections = block.branches.flatMap(({ exit }, at) =>
+      exit?.kind === 'back' && exit.correct ? `${block.id}-correction${at}` : [],
+    );
+    return `@task in (${[`${block.id}-block`, ...corrections].map(literal).join(', ')})`;
+  };
   if (isCode(definition.definition))
     return <CodeSteps document={definition.definition} runs={data?.runs} />;
   return (
@@ -100,18 +112,20 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
       ) : (
         <div className="row muted small">
           {data
-            ? `This version has ${plural(data.total, 'open or failed run')}. Select a task to list its runs.`
+            ? `This version has ${plural(data.total, 'open or failed run')}. Select a ${blocks ? 'block' : 'task'} to list its runs.`
             : 'Counting the runs…'}
           {data && !data.isPolled && (
             <Button small icon="retry" busy={isFetching} onClick={() => void refresh()}>
               Count again
             </Button>
           )}
+          <span className="grow" />
+          <GeneratedTasksChoice document={definition.definition} />
         </div>
       )}
       <div className="definition-view with-runs">
         <div className="card diagram-card">
-          <Diagram
+          <ProcessDiagram
             document={definition.definition}
             overlay={overlay}
             selected={selected}
@@ -122,13 +136,15 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
         {selected && task !== undefined && (
           <div key={selected} className="stack task-panel">
             <RunsAtTask
-              task={selected}
-              query={`${query} and @task = ${literal(card ? scopeOf(card).pointer : selected)}`}
+              name={titleOf(blocks, selected)}
+              query={`${query} and ${isAt(selected)}`}
               pollMs={data?.isPolled ? POLL_MS : undefined}
             />
-            <Card title={taskName(selected)}>
-              <JsonView label="Task" value={task} />
-            </Card>
+            {!blocks && (
+              <Card title={taskName(selected)}>
+                <JsonView label="Task" value={task} />
+              </Card>
+            )}
           </div>
         )}
       </div>

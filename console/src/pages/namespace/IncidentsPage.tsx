@@ -4,12 +4,14 @@ import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
 import { readIncidents } from '../../api/incidents';
 import { usePages } from '../../api/pages';
-import { isOutage } from '../../api/queries';
+import { isOutage, useApi } from '../../api/queries';
 import { ActionDialog } from '../../forms/ActionDialog';
 import { JsonField } from '../../forms/JsonField';
-import { capitalize, plural, sentence, taskName } from '../../lib/format';
+import { capitalize, plural, sentence } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
 import { tryParseJson } from '../../lib/json';
+import { useBlocksOfRow } from '../../process/context';
+import { titleOf, withTitles } from '../../process/names';
 import { ErrorChoice } from '../../repairs/ErrorChoice';
 import { pageLink, searchLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
@@ -29,7 +31,7 @@ import {
   type Column,
 } from '../../ui';
 import { formatCapped, PagedTable, POLL_MS, ReasonField, WorkflowLink } from '../common';
-import { control, OPERATIONS, VERDICTS } from '../workflow/actions/operations';
+import { control, isFailedFunction, OPERATIONS, VERDICTS } from '../workflow/actions/operations';
 
 type Cause = Schemas['IncidentCause'];
 type Resolution = Schemas['ResolveRequest']['resolution'];
@@ -42,8 +44,19 @@ const RESOLUTIONS: Record<Resolution, string> = {
 
 const DONE = { retry: 'Retried', skip: 'Skipped', 'give-up': 'Gave up' };
 
-const placeOf = ({ definition, task }: Cause) =>
-  task ? `${definition} › ${taskName(task)}` : definition;
+function usePlace(cause: Cause): string {
+  const { definition, task } = cause;
+  const blocks = useBlocksOfRow(cause, task);
+  return task ? `${definition} › ${titleOf(blocks, task)}` : definition;
+}
+
+/** Reads what the cluster advises for the example of a cause. */
+function useAdvice({ namespace, run, incident }: Cause) {
+  const { data } = useApi('/v1/namespaces/{namespace}/runs/{run}/why', {
+    path: { namespace, run },
+  });
+  return data?.waits.find((wait) => wait.incident === incident);
+}
 
 async function resolveAll(
   { namespace, cause }: Cause,
@@ -113,6 +126,11 @@ function useOpenIncidents({ namespace, cause }: Cause) {
 function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }) {
   const { data: shown, error } = useOpenIncidents(cause);
   const [resolution, setResolution] = useState<Resolution>('retry');
+  const place = usePlace(cause);
+  const advice = useAdvice(cause);
+  const offered = Object.keys(RESOLUTIONS).filter(
+    (name) => name !== 'skip' || !advice || !isFailedFunction(advice),
+  );
   const [only, setOnly] = useState<string>();
   const chosen = shown?.incidents.filter(({ detail }) => only === undefined || detail === only);
   const [output, setOutput] = useState('');
@@ -147,7 +165,7 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
     );
   return (
     <ActionDialog
-      title={`The incidents at ${placeOf(cause)}`}
+      title={`The incidents at ${place}`}
       submitLabel={`${labelOf(resolution)} (${formatCapped(chosen?.length ?? cause.count, !shown && cause.countCapped)})`}
       disabledReason={
         chosen?.length
@@ -180,6 +198,15 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
             : 'Counting…'
         }
       />
+      {advice?.effect === 'unknown' && !verdicts.retry && (
+        <Notice tone="warning" title="These steps may have taken effect">
+          Look up their keys in the service.{' '}
+          <Link to={searchLink(cause.namespace, `@cause = "${cause.cause}"`)}>
+            List the workflows
+          </Link>
+          , and choose Settle as a bulk action.
+        </Notice>
+      )}
       {shown && <ErrorChoice errors={shown.errors} value={only} onChange={setOnly} />}
       {error && <ErrorState error={error} />}
       <Field label="Action" hint={verdicts[resolution]?.effect ?? RESOLUTIONS[resolution]}>
@@ -187,7 +214,7 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
           value={resolution}
           onChange={(event) => setResolution(event.target.value as Resolution)}
         >
-          {Object.keys(RESOLUTIONS).map((name) => (
+          {offered.map((name) => (
             <option key={name} value={name}>
               {labelOf(name as Resolution)}
             </option>
@@ -203,6 +230,8 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
 }
 
 function AffectedWorkflows({ cause }: { cause: Cause }) {
+  const place = usePlace(cause);
+  const blocks = useBlocksOfRow(cause, cause.task);
   const path = { namespace: cause.namespace, cause: cause.cause };
   const list = usePages(
     ['incidents', path],
@@ -217,15 +246,16 @@ function AffectedWorkflows({ cause }: { cause: Cause }) {
     POLL_MS,
   );
   return (
-    <Card flush title={`Workflows stopped at ${placeOf(cause)}`}>
+    <Card flush title={`Workflows stopped at ${place}`}>
       <PagedTable
+        stacks
         label="Affected workflows"
         list={list}
         rowKey={(row) => `${row.run}/${row.incident}`}
         empty={<Empty title="This cause has no open incident" />}
         columns={[
           { header: 'Workflow ID', cell: (row) => <WorkflowLink of={row} /> },
-          { header: 'Detail', cell: (row) => row.detail },
+          { header: 'Detail', cell: (row) => withTitles(blocks, row.detail) },
           { header: 'Raised', right: true, cell: (row) => <Time value={row.raisedAt} /> },
         ]}
       />
@@ -251,28 +281,41 @@ export function useIncidentCauses(namespace: string) {
 export function CauseLink({ cause }: { cause: Cause }) {
   return (
     <Link to={pageLink(cause.namespace, 'incidents', { cause: cause.cause })}>
-      {placeOf(cause)}
+      {usePlace(cause)}
     </Link>
   );
 }
 
 /** Each count leads to the workflows with that error, where a bulk action can change them. */
 function CauseErrors({ cause }: { cause: Cause }) {
+  const blocks = useBlocksOfRow(cause, cause.task);
   return (cause.errors ?? [cause]).map((error) => (
     <p key={error.cause}>
       <Link to={searchLink(cause.namespace, `@cause = "${error.cause}"`)}>
         {plural(error.count, 'incident')}
       </Link>
-      , such as {error.detail}
+      , such as {withTitles(blocks, error.detail)}
     </p>
   ));
+}
+
+function ResolveButton({ cause, onClick }: { cause: Cause; onClick: () => void }) {
+  return (
+    <Button
+      small
+      aria-label={`Resolve all at ${usePlace(cause)}`}
+      disabledReason={useDenial('control')}
+      onClick={onClick}
+    >
+      Resolve all
+    </Button>
+  );
 }
 
 export function IncidentsPage() {
   const list = useIncidentCauses(useNamespace());
   const [wanted] = useSearchParam('cause');
   const [resolving, setResolving] = useState<Cause>();
-  const denial = useDenial('control');
   const selected = list.data?.find(({ cause }) => cause === wanted) ?? list.data?.[0];
   const columns: Column<Cause>[] = [
     { header: 'Cause', cell: (row) => <CauseLink cause={row} /> },
@@ -283,16 +326,7 @@ export function IncidentsPage() {
       header: 'Actions',
       hideHeader: true,
       right: true,
-      cell: (row) => (
-        <Button
-          small
-          aria-label={`Resolve all at ${placeOf(row)}`}
-          disabledReason={denial}
-          onClick={() => setResolving(row)}
-        >
-          Resolve all
-        </Button>
-      ),
+      cell: (row) => <ResolveButton cause={row} onClick={() => setResolving(row)} />,
     },
   ];
   return (
@@ -302,6 +336,7 @@ export function IncidentsPage() {
     >
       <Card flush>
         <PagedTable
+          stacks
           label="Causes"
           list={list}
           columns={columns}

@@ -4,9 +4,12 @@ import { useState } from 'react';
 import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
 import { usePages } from '../../api/pages';
+import { candidatesOf } from '../../api/tasks';
+import { useSearchParam } from '../../lib/hooks';
 import { workflowLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import {
+  Badge,
   Button,
   Card,
   Empty,
@@ -31,10 +34,12 @@ const columns: Column<Task>[] = [
   },
   {
     header: 'Candidates',
-    cell: ({ users, groups, excluded }) => (
+    cell: (task) => (
       <>
-        {[...users, ...groups.map((group) => `group ${group}`)].join(', ')}
-        {excluded.length > 0 && <div className="muted small">except {excluded.join(', ')}</div>}
+        {candidatesOf(task)} {task.unreachable && <Badge tone="warning">Reaches no user</Badge>}
+        {task.excluded.length > 0 && (
+          <div className="muted small">except {task.excluded.join(', ')}</div>
+        )}
       </>
     ),
   },
@@ -47,15 +52,16 @@ function OpenTasks() {
   const namespace = useNamespace();
   const [typed, setTyped] = useState('');
   const [action, setAction] = useState<TaskAction>();
+  const [workflow, setWorkflow] = useSearchParam('workflow');
   const user = typed.trim();
   const selection = useSelection<Task>(user, (task) => task.title);
   const claimed = selection.rows.filter((task) => task.claimedBy);
   const list = usePages(
-    ['open-tasks', namespace, user],
+    ['open-tasks', namespace, user, workflow],
     async (page, signal) => {
       const { tasks, next } = await api.get('/v1/namespaces/{namespace}/open-tasks', {
         path: { namespace },
-        query: { ...page, user: user || undefined },
+        query: { ...page, user: user || undefined, workflowId: workflow || undefined },
         signal,
       });
       return { rows: tasks, next };
@@ -68,6 +74,7 @@ function OpenTasks() {
         <Field label="User" hint="Only tasks that name, or are claimed by, this user.">
           <Input maxLength={128} value={typed} onChange={({ target }) => setTyped(target.value)} />
         </Field>
+        {workflow && <Button onClick={() => setWorkflow('')}>Show all workflows</Button>}
         <span className="grow" />
         <Button
           disabledReason={claimed.length > 0 ? undefined : 'Select a claimed task.'}

@@ -3,6 +3,7 @@ import { Link } from 'react-router-dom';
 import { api } from '../../api/client';
 import { usePages } from '../../api/pages';
 import { useApi } from '../../api/queries';
+import { candidatesOf, useUnreachableTasks } from '../../api/tasks';
 import { capitalize, plural } from '../../lib/format';
 import { pageLink, searchLink } from '../../shell/links';
 import { useNamespace } from '../../shell/session';
@@ -34,6 +35,7 @@ function Attention({ namespace }: { namespace: string }) {
   const { queues } = useWorkers(namespace);
   const limits = useLimits(namespace);
   const concerns = useConcerns(namespace);
+  const unreachable = useUnreachableTasks(namespace);
   // Older nodes reject these searches, which must not hide the other items.
   const runs: Item[] | undefined = concerns.error
     ? [
@@ -92,6 +94,15 @@ function Attention({ namespace }: { namespace: string }) {
             </>
           ),
         })),
+      ...unreachable.map((task): Item => ({
+        key: task.id,
+        tone: 'warning',
+        kind: 'Reaches no user',
+        subject: (
+          <Link to={pageLink(namespace, 'tasks', { workflow: task.workflowId })}>{task.title}</Link>
+        ),
+        detail: `Assigned to ${candidatesOf(task)}`,
+      })),
     ];
   return (
     <Card flush title="Needs attention">

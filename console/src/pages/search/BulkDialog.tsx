@@ -121,6 +121,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
   const isListed = scope !== 'search';
   const entries = [...new Set(form.list.split('\n').map((line) => line.trim()))].filter(Boolean);
   const isForSteps = operation === 'skip' || operation === 'settle';
+  const hasOutput = operation === 'skip' || (operation === 'settle' && effect === 'done');
   const set = (name: keyof typeof form) => (value: string) => setForm({ ...form, [name]: value });
   const input = (name: keyof typeof form, pattern?: string) => (
     <Input
@@ -136,7 +137,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
     ids: scope === 'ids' ? entries : undefined,
     keys: scope === 'keys' ? entries : undefined,
     task: (isForSteps && form.task) || undefined,
-    output: operation === 'skip' ? tryParseJson(form.output).value : undefined,
+    output: hasOutput ? tryParseJson(form.output).value : undefined,
     effect: operation === 'settle' ? effect : undefined,
     rate: form.rate,
     reason: form.reason || undefined,
@@ -244,8 +245,17 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
           <Input value={form.task} onChange={(event) => set('task')(event.target.value)} />
         </Field>
       )}
-      {operation === 'skip' && (
-        <JsonField label="Output (optional)" text={form.output} onChange={set('output')} />
+      {hasOutput && (
+        <JsonField
+          label="Output (optional)"
+          hint={
+            operation === 'settle'
+              ? 'The result of each step. A workflow that waits at the step continues only with one.'
+              : undefined
+          }
+          text={form.output}
+          onChange={set('output')}
+        />
       )}
       {operation === 'migrate' && narrowed && (
         <BulkMigration query={narrowed} value={migration} onChange={setMigration} />

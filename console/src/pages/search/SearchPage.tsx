@@ -27,7 +27,8 @@ const PRESETS = {
   Waiting: 'status = waiting',
   Failed: 'status = faulted',
   'With an incident': 'incident = true',
-  Unsettled: '@unsettled = true',
+  Unsettled:
+    '@unsettled = true or (@unknownOutcomes = true and status in (running, waiting, paused))',
   'Last hour': '@startedAt > 1h ago',
 };
 

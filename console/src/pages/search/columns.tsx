@@ -1,7 +1,8 @@
 import type { Schemas } from '../../api/client';
-import { taskName } from '../../lib/format';
 import { displayValue, valueAt } from '../../lib/json';
 import type { Cell } from '../../measure/csv';
+import { useBlocksOfRow } from '../../process/context';
+import { titleOf } from '../../process/names';
 import { Elapsed, Time } from '../../ui';
 import { StatusBadge, WorkflowLink } from '../common';
 import type { ListColumn } from '../lists/ColumnChoice';
@@ -22,7 +23,11 @@ export const workflowColumns: WorkflowColumn[] = [
       </div>
     ),
   },
-  { id: 'status', header: 'Status', cell: (row) => <StatusBadge status={row.status} /> },
+  {
+    id: 'status',
+    header: 'Status',
+    cell: (row) => <StatusBadge status={row.status} outcome={row.requestOutcome} />,
+  },
   {
     id: 'definition',
     header: 'Definition',
@@ -64,6 +69,16 @@ function textColumn(
   return { id, header, cell };
 }
 
+function Tasks({ row }: { row: WorkflowRow }) {
+  const blocks = useBlocksOfRow(row, row.tasks?.[0]);
+  const text = row.tasks?.map((task) => titleOf(blocks, task)).join(', ');
+  return (
+    <div className="clamp small" title={text}>
+      {text}
+    </div>
+  );
+}
+
 function attributeColumn(name: string): WorkflowColumn {
   const column = textColumn(ATTRIBUTE + name, name, ({ attributes }) => {
     const value = valueAt(attributes, name);
@@ -85,7 +100,7 @@ export function searchColumns(rows: WorkflowRow[], chosen: string[]): WorkflowCo
   );
   return [
     ...workflowColumns.slice(0, 3),
-    textColumn('tasks', 'Task', (row) => row.tasks?.map(taskName).join(', ')),
+    { id: 'tasks', header: 'Task', cell: (row) => row.tasks && <Tasks row={row} /> },
     textColumn('error', 'Error', (row) => row.errorMessage),
     { ...attributes, isOptional: names.size === 0 },
     ...[...names].sort().map(attributeColumn),
@@ -113,6 +128,7 @@ export function workflowCells(row: WorkflowRow): Record<string, Cell> {
     finishedAt,
     tasks: row.tasks?.join(', '),
     errorMessage: row.errorMessage,
+    ...(row.requestOutcome !== undefined && { requestOutcome: row.requestOutcome }),
     ...Object.fromEntries(
       Object.entries(row.attributes ?? {}).map(([name, value]) => [
         ATTRIBUTE + name,

@@ -1,16 +1,17 @@
-import { lazy, Suspense, useMemo, useState } from 'react';
+import { useCallback, useContext, useMemo, useState } from 'react';
 import type { Schemas } from '../../api/client';
 import { useGraphs } from '../../api/definitions';
 import { isCode, isFunction, isScaffolding, withLines } from '../../code/code';
 import { Operations } from '../../code/Operations';
 import { Conversation } from '../../conversation/Conversation';
 import { transcriptOf } from '../../conversation/messages';
-import { isDesigned } from '../../designer/model/marker';
-import { Diagram, type DiagramProps } from '../../diagram/Diagram';
 import { RequestView } from '../../inbox/RequestView';
-import { formatNumber, taskName } from '../../lib/format';
+import { formatNumber } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
-import { Button, Loaded, Loading, Tabs } from '../../ui';
+import { BlocksContext } from '../../process/context';
+import { isGenerated, titleOf } from '../../process/names';
+import { ProcessDiagram } from '../../process/ProcessDiagram';
+import { Button, Loaded, Tabs } from '../../ui';
 import { isOpen } from '../common';
 import { Children, childrenOf } from './Children';
 import { Data } from './Data';
@@ -19,7 +20,7 @@ import { HistoryList } from './HistoryList';
 import { HumanTasks } from './HumanTasks';
 import type { useHistory } from './live';
 import { alignHistory, targetVersionOf } from './migrations';
-import { isWithin, overlayOf, spansOf, type Span } from './progress';
+import { isWithin, overlayOf, spansOf } from './progress';
 import { Timeline } from './Timeline';
 
 interface ActivityProps {
@@ -30,23 +31,6 @@ interface ActivityProps {
 }
 
 const NO_EVENTS: HistoryEvent[] = [];
-
-const RunCanvas = lazy(() => import('../../designer/blocks/RunCanvas'));
-
-/** The tasks by which a block stores a result or takes a branch are named `ID-PART`. */
-const isBookkeeping = ({ kind, state, first }: Span) =>
-  kind === 'task' &&
-  state === 'completed' &&
-  /-(open|result|switch|won\d+|clear)$/.test(first.task ?? '');
-
-function RunDiagram(props: DiagramProps) {
-  if (!isDesigned(props.document)) return <Diagram {...props} />;
-  return (
-    <Suspense fallback={<Loading />}>
-      <RunCanvas {...props} />
-    </Suspense>
-  );
-}
 
 function omissionOf(history: History | undefined): string | undefined {
   if (hasEarlier(history)) return 'Loading earlier history events…';
@@ -97,14 +81,19 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
       selected ? events.filter((_, at) => isWithin(aligned.events[at]?.task, selected)) : events,
     [events, aligned, selected],
   );
-  const hasBlocks = isDesigned(definition.data?.definition);
+  const blocks = useContext(BlocksContext);
   const spans = useMemo(
     () =>
       (tab === 'timeline' || tab === 'human' ? spansOf(aligned.events, aligned.current) : [])
         .filter(({ first }) => !selected || tab === 'human' || isWithin(first.task, selected))
         .filter(({ first }) => !hasCode || !isScaffolding(first))
-        .filter((span) => !hasBlocks || !isBookkeeping(span)),
-    [tab, aligned, selected, hasCode, hasBlocks],
+        .filter(({ kind, first }) => kind !== 'task' || !isGenerated(blocks, first.task ?? '')),
+    [tab, aligned, selected, hasCode, blocks],
+  );
+  const isBookkeeping = useCallback(
+    ({ event, task = '' }: HistoryEvent) =>
+      /^(task|fault)-/.test(event) && isGenerated(blocks, task),
+    [blocks],
   );
   const omission = omissionOf(history.data);
 
@@ -114,7 +103,7 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
         <section className="card diagram-card" aria-label="Diagram">
           <Loaded query={definition}>
             {({ definition, name }) => (
-              <RunDiagram
+              <ProcessDiagram
                 document={definition}
                 overlay={overlay}
                 selected={selected}
@@ -147,7 +136,7 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
               {selected && (
                 <div className="toolbar row selection">
                   <span className="grow truncate">
-                    Showing only <strong>{taskName(selected)}</strong>
+                    Showing only <strong>{titleOf(blocks, selected)}</strong>
                   </span>
                   <Button small onClick={() => setSelected(null)}>
                     Show all
@@ -162,7 +151,7 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
                     <HistoryList
                       run={run}
                       events={shown}
-                      isHidden={hasCode ? isScaffolding : undefined}
+                      isHidden={hasCode ? isScaffolding : isBookkeeping}
                       isComplete={!previous && !selected}
                     />
                   )

@@ -1,5 +1,6 @@
 import type { Schemas } from '../../api/client';
-import { plural, taskName } from '../../lib/format';
+import { plural } from '../../lib/format';
+import { useTaskName } from '../../process/context';
 import { JsonView } from '../../ui';
 
 interface PayloadProps {
@@ -26,6 +27,7 @@ function Payload({ label, note, value, omitted }: PayloadProps) {
 }
 
 export function Data({ workflow }: { workflow: Schemas['Workflow'] }) {
+  const taskName = useTaskName();
   const { steps, compensations, omitted } = workflow;
   return (
     <div className="panel-scroll stack">

@@ -1,9 +1,10 @@
-import { useMemo, useState } from 'react';
+import { useContext, useMemo, useState } from 'react';
 import { download } from '../../lib/files';
 import { plural, sentence, taskSelector } from '../../lib/format';
 import { stringifyJson, valueAt } from '../../lib/json';
 import { useStore } from '../../lib/store';
 import { formatAbsolute, formatClock, offsetAt, timeStyle } from '../../lib/time';
+import { BlocksContext } from '../../process/context';
 import { Button, Empty, Facts, Input, JsonView, type Tone } from '../../ui';
 import { detailOf, isExit, type HistoryEvent } from './history';
 import { itemName } from './loops';
@@ -77,6 +78,7 @@ interface HistoryListProps {
 }
 
 export function HistoryList({ run, events, isComplete, isHidden }: HistoryListProps) {
+  const blocks = useContext(BlocksContext);
   const [filter, setFilter] = useState('');
   const [newestFirst, setNewestFirst] = useState(true);
   const rows = useMemo(() => {
@@ -134,7 +136,7 @@ export function HistoryList({ run, events, isComplete, isHidden }: HistoryListPr
               <Clock value={event.time} />
               <span className={`event-name tone-${toneOf(event)}`}>{nameOf(event)}</span>
               <span className="grow truncate">
-                {itemName(event)}{' '}
+                {itemName(event, blocks)}{' '}
                 <span className="muted">
                   {[event.code?.line ?? event.type, detailOf(event)].filter(Boolean).join(' · ')}
                 </span>

@@ -1,8 +1,8 @@
 /** The human tasks of a run: the candidates, what they were shown, and the decision. */
 
 import { Shown } from '../../inbox/Shown';
-import { taskName } from '../../lib/format';
 import { displayValue, valueAt } from '../../lib/json';
+import { useTaskName } from '../../process/context';
 import { Badge, Facts, Time, type Tone } from '../../ui';
 import type { Span } from './progress';
 
@@ -35,6 +35,7 @@ function stateOf({ state, last }: Span): [Tone, string] {
 
 export function HumanTask({ span }: { span: Span }) {
   const { opened, reassigned, last } = span;
+  const taskName = useTaskName();
   const [tone, state] = stateOf(span);
   const shown = valueAt(opened?.value, 'show');
   return (

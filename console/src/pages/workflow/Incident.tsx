@@ -1,6 +1,7 @@
 import type { Schemas } from '../../api/client';
 import { Traceback } from '../../code/Traceback';
 import { capitalize, taskSelector } from '../../lib/format';
+import { useWithTitles } from '../../process/context';
 import { useDenial } from '../../shell/session';
 import { Button } from '../../ui';
 import { incidentKindOf, OPERATIONS, type ControlBody, type Operation } from './actions/operations';
@@ -51,11 +52,12 @@ function ChoiceButton({ workflow, wait, choice, onOperation }: IncidentProps & {
 /** Shows what happened, what is known about the effect, and the repairs that can work. */
 export function Incident(props: IncidentProps) {
   const { summary = '', source, items, effect, keys = [], notes = [], choices = [] } = props.wait;
+  const withTitles = useWithTitles();
   const place = source ?? (items && `item ${items.join(',')}`);
   return (
     <div className="incident stack">
       <div>
-        <Traceback message={summary} />
+        <Traceback message={withTitles(summary)} />
       </div>
       <div>
         {place && (
@@ -84,7 +86,7 @@ export function Incident(props: IncidentProps) {
             ),
         )}
         {notes.map((note) => (
-          <p key={note}>{capitalize(note)}</p>
+          <p key={note}>{capitalize(withTitles(note))}</p>
         ))}
       </div>
       <ol aria-label="Repairs">

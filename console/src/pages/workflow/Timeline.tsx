@@ -1,6 +1,7 @@
 import type { Schemas } from '../../api/client';
-import { capitalize, formatDuration, taskName } from '../../lib/format';
+import { capitalize, formatDuration } from '../../lib/format';
 import { useNow } from '../../lib/hooks';
+import { useTaskName } from '../../process/context';
 import { Empty, Facts, JsonView, type Tone } from '../../ui';
 import { HumanTask } from './HumanTasks';
 import type { Span } from './progress';
@@ -85,6 +86,7 @@ const keyOf = (span: Span) => span.first.key;
 
 export function Timeline({ workflow, spans }: { workflow: Workflow; spans: readonly Span[] }) {
   const now = useNow();
+  const taskName = useTaskName();
   const from = spans[0]?.start;
   if (from === undefined) return <Empty icon="clock" title="No task has run here" />;
   const total = Math.max(

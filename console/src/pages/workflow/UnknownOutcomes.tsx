@@ -1,6 +1,7 @@
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
-import { plural, taskName } from '../../lib/format';
+import { plural } from '../../lib/format';
+import { useTaskName } from '../../process/context';
 import { workflowLink } from '../../shell/links';
 import { Notice, Table, type Column } from '../../ui';
 import { isOpen } from '../common';
@@ -21,12 +22,13 @@ function compensationOf({ cause, interrupted, compensated }: Step): string {
 
 /** Lists the steps of a run and its descendants that may have taken effect. */
 export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] }) {
+  const taskName = useTaskName();
   const { namespace, status, unknownOutcomes: count, unknownSteps: steps = [] } = workflow;
   if (!count) return null;
   const columns: Column<Step>[] = [
     {
       header: 'Task',
-      cell: ({ task, items = [] }) => taskName(task) + items.map((item) => `[${item}]`).join(''),
+      cell: ({ task, items = [] }) => taskName(task + items.map((item) => `[${item}]`).join('')),
     },
     {
       header: 'Workflow',
@@ -70,7 +72,13 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
       {areKnown ? 'Reverse each effect in its service or keep it, and settle the step.' : inquiry}
       <details open={count <= EXPANDED_MAX}>
         <summary>{steps.length < count ? `${steps.length} of these steps` : 'Steps'}</summary>
-        <Table label="Unknown outcomes" rows={steps} rowKey={({ key }) => key} columns={columns} />
+        <Table
+          stacks
+          label="Unknown outcomes"
+          rows={steps}
+          rowKey={({ key }) => key}
+          columns={columns}
+        />
       </details>
     </Notice>
   );

@@ -1,7 +1,8 @@
 import { Link } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { Traceback } from '../../code/Traceback';
-import { capitalize, taskName, taskSelector } from '../../lib/format';
+import { capitalize, taskSelector } from '../../lib/format';
+import { useTaskName, useWithTitles } from '../../process/context';
 import { inboxLink, pageLink, workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
 import { Button, Notice, type Tone } from '../../ui';
@@ -71,6 +72,8 @@ interface WhyProps {
 
 /** Says what the workflow is waiting for, or why it failed, next to the actions that help. */
 export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) {
+  const taskName = useTaskName();
+  const withTitles = useWithTitles();
   const controlDenial = useDenial('control');
   const signalDenial = useDenial('signal');
   const workDenial = useDenial('work');
@@ -100,6 +103,7 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
     const stepKey = takesOutput ? wait.keys?.[0] : undefined;
     const isCompensation = incidentKindOf(workflow, wait) === 'compensation-exhausted';
     const compensationKey = isCompensation ? wait.keys?.[0] : undefined;
+    const message = withTitles(wait.message);
     const actions = (
       <>
         {page && (
@@ -149,7 +153,7 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
     );
     return (
       <Notice key={index} tone={tone} title={heading} actions={actions}>
-        {tone === 'danger' ? <Traceback message={wait.message} /> : capitalize(wait.message)}
+        {tone === 'danger' ? <Traceback message={message} /> : capitalize(message)}
         {wait.reason === 'human-task' && <Candidates args={child?.input} />}
         <StepProgress progress={wait.progress} log={wait.log} />
       </Notice>

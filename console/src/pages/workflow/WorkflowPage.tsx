@@ -1,10 +1,12 @@
-import { useState, type ReactNode } from 'react';
+import { lazy, Suspense, useContext, useState, type ReactNode } from 'react';
 import { Link, Navigate, useLocation, useSearchParams } from 'react-router-dom';
 import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
 import { useApi } from '../../api/queries';
 import { isCode, lineOf } from '../../code/code';
 import { displayValue } from '../../lib/json';
+import { BlocksContext, GeneratedTasksChoice, useBlocks } from '../../process/context';
+import { fieldLabel, outcomeText } from '../../process/names';
 import { definitionLink, searchLink, workflowLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import {
@@ -26,12 +28,20 @@ import { Activity } from './Activity';
 import { ControlDialog } from './actions/ControlDialog';
 import { useHistory, useLiveUpdates, useRun, type RunState } from './live';
 import { loopFacts } from './loops';
-import { hasIncident, OPERATIONS, type ControlBody, type Operation } from './actions/operations';
-import { SignalDialog } from './actions/SignalDialog';
+import {
+  hasIncident,
+  isFailedFunction,
+  OPERATIONS,
+  type ControlBody,
+  type Operation,
+} from './actions/operations';
 import { UnknownOutcomes } from './UnknownOutcomes';
+import { Unreachable } from './Unreachable';
 import { Warnings } from './Warnings';
 import { Why } from './Why';
 import './workflow.css';
+
+const SignalDialog = lazy(() => import('./actions/SignalDialog'));
 
 type Workflow = Schemas['Workflow'];
 type Wait = Schemas['Wait'];
@@ -49,7 +59,7 @@ function ParentLink({ run }: { run: string }) {
   return data ? <WorkflowLink of={data} /> : <span className="muted">{run}</span>;
 }
 
-function Summary({ workflow }: { workflow: Workflow }) {
+function Summary({ workflow, blocks }: { workflow: Workflow; blocks: unknown }) {
   const { namespace, definition, version, run, parentRun, attributes = {} } = workflow;
   const runLink = (other?: string) =>
     other && (
@@ -80,9 +90,9 @@ function Summary({ workflow }: { workflow: Workflow }) {
         ['Queued behind', runLink(workflow.queuedBehind)],
         ['Next in queue', runLink(workflow.nextRun)],
         ['Priority', workflow.priority],
-        ...loopFacts(workflow.loops),
+        ...loopFacts(workflow.loops, blocks),
         ...Object.entries(attributes).map(([name, value]): [string, ReactNode] => [
-          name,
+          fieldLabel(blocks, name),
           <Link to={searchLink(namespace, `${name} = ${literal(value)}`)}>
             {displayValue(value)}
           </Link>,
@@ -104,6 +114,7 @@ function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) 
   };
   const items = (Object.keys(OPERATIONS) as Operation[])
     .filter((operation) => OPERATIONS[operation].applies(workflow, waits))
+    .filter((operation) => operation !== 'skip' || !waits.some(isFailedFunction))
     .filter((operation) => !workflow.queuedBehind || QUEUED_OPERATIONS.includes(operation))
     .map((operation) => ({
       label: OPERATIONS[operation].label,
@@ -112,11 +123,13 @@ function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) 
       onSelect: () => open({ kind: 'control', operation }),
     }));
   const takesSignals = isOpen(workflow.status) && !workflow.queuedBehind;
+  const blocks = useContext(BlocksContext);
+  const awaited = blocks ? waits.filter(({ reason }) => reason === 'event') : [];
   const signal = {
     label: 'Send a signal',
     icon: 'send' as const,
     disabledReason: denials.signal,
-    onSelect: () => open({ kind: 'signal' }),
+    onSelect: () => open({ kind: 'signal', wait: awaited.length === 1 ? awaited[0] : undefined }),
   };
   return (
     <>
@@ -137,6 +150,7 @@ function RunView({ state }: { state: RunState }) {
   const { namespace, run, status, version } = workflow;
   const definition = useDefinition(namespace, workflow.definition, version);
   const document = definition.data?.definition;
+  const blocks = useBlocks(document);
   const [dialog, setDialog] = useState<OpenDialog & { opened: RunState }>();
   const open = (wanted: OpenDialog) => setDialog({ ...wanted, opened: state });
   const close = () => setDialog(undefined);
@@ -144,61 +158,78 @@ function RunView({ state }: { state: RunState }) {
   useLiveUpdates({ namespace, run }, workflow.definition, status);
 
   return (
-    <div className="workflow-page">
-      <Page
-        title={workflow.request?.title ?? workflow.workflowId}
-        badges={
-          <>
-            <StatusBadge status={status} />
-            {hasIncident(workflow) && <Badge tone="danger">Incident</Badge>}
-          </>
-        }
-        actions={<Actions state={state} open={open} />}
-      >
-        <Why
-          workflow={workflow}
-          waits={waits}
-          line={isCode(document) ? lineOf(workflow.variables) : undefined}
-          onOperation={(operation, task, preset) =>
-            open({ kind: 'control', operation, task, preset })
+    <BlocksContext value={blocks}>
+      <div className="workflow-page">
+        <Page
+          title={workflow.request?.title ?? workflow.workflowId}
+          badges={
+            <>
+              <StatusBadge status={status} outcome={outcomeText(workflow.request?.outcome)} />
+              {hasIncident(workflow) && <Badge tone="danger">Incident</Badge>}
+            </>
           }
-          onSignal={(wait) => open({ kind: 'signal', wait })}
-        />
-        <UnknownOutcomes workflow={workflow} />
-        <Warnings events={history.data?.events} />
-        <Summary workflow={workflow} />
-        <Activity workflow={workflow} definition={definition} current={current} history={history} />
-      </Page>
-      {dialog?.kind === 'control' && (
-        <ControlDialog
-          operation={dialog.operation}
-          task={dialog.task}
-          preset={dialog.preset}
-          opened={dialog.opened}
-          live={state}
-          document={document}
-          onClose={close}
-        />
-      )}
-      {dialog?.kind === 'signal' && !definition.isPending && (
-        <SignalDialog
-          opened={dialog.opened}
-          live={state}
-          document={document}
-          wait={dialog.wait}
-          onClose={close}
-        />
-      )}
-      {dialog?.kind === 'start' && (
-        <StartDialog
-          namespace={namespace}
-          name={workflow.definition}
-          version={version}
-          input={workflow.input}
-          onClose={close}
-        />
-      )}
-    </div>
+          actions={
+            <>
+              <GeneratedTasksChoice document={document} />
+              <Actions state={state} open={open} />
+            </>
+          }
+        >
+          <Why
+            workflow={workflow}
+            waits={waits}
+            line={isCode(document) ? lineOf(workflow.variables) : undefined}
+            onOperation={(operation, task, preset) =>
+              open({ kind: 'control', operation, task, preset })
+            }
+            onSignal={(wait) => open({ kind: 'signal', wait })}
+          />
+          {waits.some(({ reason }) => reason === 'human-task') && (
+            <Unreachable workflow={workflow} />
+          )}
+          <UnknownOutcomes workflow={workflow} />
+          <Warnings events={history.data?.events} />
+          <Summary workflow={workflow} blocks={blocks} />
+          <Activity
+            workflow={workflow}
+            definition={definition}
+            current={current}
+            history={history}
+          />
+        </Page>
+        {dialog?.kind === 'control' && (
+          <ControlDialog
+            operation={dialog.operation}
+            task={dialog.task}
+            preset={dialog.preset}
+            opened={dialog.opened}
+            live={state}
+            document={document}
+            onClose={close}
+          />
+        )}
+        {dialog?.kind === 'signal' && !definition.isPending && (
+          <Suspense>
+            <SignalDialog
+              opened={dialog.opened}
+              live={state}
+              document={document}
+              wait={dialog.wait}
+              onClose={close}
+            />
+          </Suspense>
+        )}
+        {dialog?.kind === 'start' && (
+          <StartDialog
+            namespace={namespace}
+            name={workflow.definition}
+            version={version}
+            input={workflow.input}
+            onClose={close}
+          />
+        )}
+      </div>
+    </BlocksContext>
   );
 }
 

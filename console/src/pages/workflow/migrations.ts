@@ -21,7 +21,8 @@ export function targetVersionOf({ event, type, value }: HistoryEvent): string | 
 const withoutIndexes = (pointer: string) => pointer.replace(TASK_IN_PATH, '/*$1');
 
 /** As in the engine, a counterpart has the same name in the same list, unless `map` names one. */
-function counterpartsIn(graph: Graph, map: unknown): Translate {
+function counterpartsIn(graph: Graph, migration: unknown): Translate {
+  const map = valueAt(migration, 'map');
   const tasks = [...graph.tasks.values()];
   const byNames = new Map(tasks.map(({ pointer }) => [withoutIndexes(pointer), pointer]));
   const mapped = new Map(
@@ -30,6 +31,9 @@ function counterpartsIn(graph: Graph, map: unknown): Translate {
       tasks.find(({ pointer, name }) => pointer === to || name === to)?.pointer,
     ]),
   );
+  const anywhere = new Map(
+    valueAt(migration, 'byBlock') ? tasks.map(({ name, pointer }) => [name, pointer]) : [],
+  );
   const taken = new Set(mapped.values());
   return (pointer) => {
     if (!pointer.startsWith('/do/')) return pointer;
@@ -37,7 +41,10 @@ function counterpartsIn(graph: Graph, map: unknown): Translate {
     for (const match of pointer.matchAll(TASK_IN_PATH)) {
       const before = pointer.slice(0, match.index + match[0].length);
       const usual: string | undefined =
-        found === undefined ? undefined : byNames.get(withoutIndexes(found + before.slice(end)));
+        (found === undefined
+          ? undefined
+          : byNames.get(withoutIndexes(found + before.slice(end)))) ??
+        anywhere.get(taskName(before));
       found =
         mapped.get(before) ??
         mapped.get(taskName(before)) ??
@@ -76,7 +83,7 @@ export function alignHistory(
     const graph = graphs.get(targetVersionOf(event) ?? '');
     if (graph) {
       newest ??= graph;
-      translations.unshift(counterpartsIn(graph, valueAt(event.value, 'map')));
+      translations.unshift(counterpartsIn(graph, event.value));
       known.clear();
     }
     if (!event.task || !newest) return event;

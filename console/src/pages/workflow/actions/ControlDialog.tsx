@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { lazy, Suspense, useContext, useState } from 'react';
 import { ApiError, type Schemas } from '../../../api/client';
 import { useVersions } from '../../../api/definitions';
 import { isOutage } from '../../../api/queries';
@@ -8,7 +8,10 @@ import { ActionDialog } from '../../../forms/ActionDialog';
 import { JsonField } from '../../../forms/JsonField';
 import { capitalize, taskName, taskSelector } from '../../../lib/format';
 import { useDebounced } from '../../../lib/hooks';
-import { parseJson, stringifyJson, tryParseJson } from '../../../lib/json';
+import { isObject, parseJson, stringifyJson, tryParseJson, valueAt } from '../../../lib/json';
+import { useComputed } from '../../../process/computed';
+import { BlocksContext } from '../../../process/context';
+import { startsBlock, titleOf, withTitles } from '../../../process/names';
 import { RenamedTasks, type TaskMap } from '../../../repairs/RenamedTasks';
 import { Checkbox, Field, Loading, Notice, Select, toast } from '../../../ui';
 import { ReasonField } from '../../common';
@@ -25,6 +28,8 @@ import {
 } from './operations';
 import { moveTargets } from './targets';
 import { MovedOn, STALE_REASON, VisitFacts, visitOf } from './Visit';
+
+const RecordEditor = lazy(() => import('../../../process/RecordEditor'));
 
 type Workflow = Schemas['Workflow'];
 
@@ -109,6 +114,9 @@ const TASK_HINTS: Partial<Record<Operation, string>> = {
   move: 'A task in the current list or in an enclosing one.',
 };
 
+const RECORD_EFFECT =
+  'Computed fields follow, and the page of the request shows the change. Approvals are not repeated.';
+
 interface TaskFieldProps {
   tasks: readonly string[];
   hint?: string;
@@ -117,12 +125,15 @@ interface TaskFieldProps {
 }
 
 function TaskField({ tasks, hint, value = '', onChange }: TaskFieldProps) {
+  const blocks = useContext(BlocksContext);
+  const labelOf = (task: string) =>
+    blocks ? titleOf(blocks, task) : `${taskName(task)} (${task})`;
   return (
-    <Field label="Task" hint={hint}>
+    <Field label={blocks ? 'Block' : 'Task'} hint={hint}>
       <Select value={value} onChange={(event) => onChange(event.target.value || undefined)}>
         {[...new Set(['', ...tasks, value])].map((task) => (
           <option key={task} value={task}>
-            {task ? `${taskName(task)} (${task})` : 'Not specified'}
+            {task ? labelOf(task) : 'Not specified'}
           </option>
         ))}
       </Select>
@@ -141,6 +152,7 @@ export function ControlDialog({
   onClose,
 }: ControlDialogProps) {
   const { workflow, waits } = opened;
+  const blocks = useContext(BlocksContext);
   const hasItems = waits.some(({ items }) => items);
   const current = hasItems
     ? [...new Set(waits.flatMap((wait) => taskSelector(wait) ?? []))]
@@ -197,8 +209,13 @@ export function ControlDialog({
     waits.some(({ choices, repairs }) =>
       (choices ?? repairs)?.some(({ request }) => (request as ControlBody).newKey),
     );
+  const edited = fields.find(({ name }) => name === 'variables');
+  const computed = useComputed(document, edited?.value);
+  const [isJson, setJson] = useState(false);
+  const hasRecord = isSet && blocks !== undefined && isObject(valueAt(variables, 'request'));
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
+    variables: computed.variables as ControlBody['variables'],
     task: form.task,
     taskMap,
     incident: verdict ? asked.incident : pointedAt,
@@ -214,6 +231,7 @@ export function ControlDialog({
   else if (fields.some(({ error }) => error)) missing = 'Correct the JSON first.';
   else if (isSet && fields.every(({ value }) => value === undefined))
     missing = 'Change a value to see its effect.';
+  else if (computed.obstacle) missing = computed.obstacle;
   else if (isMove && !body.task) missing = 'Choose the task to continue at.';
   else if (isMigrate && !body.version) missing = 'Deploy another version of the definition first.';
   const dryRun = useDryRun(live.workflow, operation, missing ? undefined : body);
@@ -227,7 +245,7 @@ export function ControlDialog({
 
   return (
     <ActionDialog
-      title={`${label}: ${workflow.workflowId}`}
+      title={`${label}: ${workflow.request?.title ?? workflow.workflowId}`}
       submitLabel={isSet ? 'Save' : label}
       danger={danger}
       disabledReason={missing ?? (result ? undefined : 'The dry run has not succeeded.')}
@@ -245,7 +263,7 @@ export function ControlDialog({
         onClose();
       }}
     >
-      <p className="muted">{effect}</p>
+      <p className="muted">{hasRecord && !isJson ? RECORD_EFFECT : effect}</p>
       {verdict && <p>{asked.detail}</p>}
       <VisitFacts {...at} />
       {stops && (
@@ -255,9 +273,15 @@ export function ControlDialog({
           onChange={(event) => setAnywhere(event.target.checked)}
         />
       )}
-      {choosesTask && (
+      {choosesTask && (!hasRecord || isJson) && (
         <TaskField
-          tasks={isMove ? moveTargets(buildGraph(document), positionsOf(workflow)) : current}
+          tasks={
+            isMove
+              ? moveTargets(buildGraph(document), positionsOf(workflow)).filter(
+                  (target) => !blocks || startsBlock(blocks, target),
+                )
+              : current
+          }
           hint={TASK_HINTS[operation]}
           value={form.task}
           onChange={(task) => setForm({ ...form, task, input: isSet ? undefined : form.input })}
@@ -286,7 +310,23 @@ export function ControlDialog({
           onChange={setTaskMap}
         />
       )}
-      {isSet && currentInput.isPending ? (
+      {hasRecord && (
+        <Checkbox
+          label="Edit as JSON"
+          checked={isJson}
+          disabled={edited?.error !== undefined}
+          onChange={({ target }) => setJson(target.checked)}
+        />
+      )}
+      {hasRecord && !isJson ? (
+        <Suspense fallback={<Loading />}>
+          <RecordEditor
+            document={document}
+            text={edited?.text ?? ''}
+            onChange={(text) => setForm({ ...form, variables: text })}
+          />
+        </Suspense>
+      ) : isSet && currentInput.isPending ? (
         <Loading />
       ) : (
         hasFields &&
@@ -312,7 +352,9 @@ export function ControlDialog({
       <section className="dry-run stack" aria-label="Dry run" aria-live="polite">
         <h3>Dry run</h3>
         {result && <DryRun workflow={live.workflow} result={result} />}
-        {dryRun?.error && <Notice tone="warning">{capitalize(dryRun.error.message)}</Notice>}
+        {dryRun?.error && (
+          <Notice tone="warning">{capitalize(withTitles(blocks, dryRun.error.message))}</Notice>
+        )}
         {!result && !dryRun?.error && <p className="muted">{missing ?? 'Checking…'}</p>}
       </section>
       {(operation === 'retry' || isMigrate) && (repeat || rejection.needsRepeat === true) && (

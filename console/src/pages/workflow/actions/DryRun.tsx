@@ -1,7 +1,9 @@
-import type { ReactNode } from 'react';
+import { useContext, type ReactNode } from 'react';
 import type { Schemas } from '../../../api/client';
-import { plural, sentence, taskName } from '../../../lib/format';
+import { plural, sentence } from '../../../lib/format';
 import { stringifyJson } from '../../../lib/json';
+import { BlocksContext } from '../../../process/context';
+import { fieldLabel, titleOf, withTitles } from '../../../process/names';
 import { Facts, Time } from '../../../ui';
 import { StatusBadge } from '../../common';
 import { changesOf } from './changes';
@@ -15,6 +17,7 @@ export function DryRun({
   workflow: Schemas['Workflow'];
   result: Schemas['ControlResult'];
 }) {
+  const blocks = useContext(BlocksContext);
   const changes = (['input', 'variables'] as const).flatMap((name) =>
     result[name] ? changesOf(name, result[name].before, result[name].after) : [],
   );
@@ -35,7 +38,7 @@ export function DryRun({
     <Facts
       items={[
         ['Status', status],
-        ['Warning', result.warning?.message],
+        ['Warning', withTitles(blocks, result.warning?.message ?? '') || undefined],
         ['Version', result.version && `${workflow.version} → ${result.version}`],
         [
           'Compensations',
@@ -44,7 +47,9 @@ export function DryRun({
         [
           'Never compensated',
           result.status === 'terminated' &&
-            [...new Set(workflow.compensations.map(({ task }) => taskName(task)))].join(', '),
+            [...new Set(workflow.compensations.map(({ task }) => titleOf(blocks, task)))].join(
+              ', ',
+            ),
         ],
         [
           'Discarded',
@@ -61,9 +66,13 @@ export function DryRun({
         ['Children not paused', awaitedChildren.map((child) => child.workflowId).join(', ')],
         ['First timeout', result.timeoutAt && <Time value={result.timeoutAt} />],
         ['Data', result.dataUnchecked && 'Too complex to check against that version'],
-        ...collectedFacts(result.collected),
+        ...collectedFacts(result.collected, blocks),
         ...changes.map(({ name, before, after }): [string, ReactNode] => [
-          name,
+          blocks
+            ? name.replace(/^variables\.request\.(\w+)$/, (_, key: string) =>
+                fieldLabel(blocks, key),
+              )
+            : name,
           <code>
             {before !== undefined && (
               <>
@@ -74,8 +83,8 @@ export function DryRun({
           </code>,
         ]),
         ...tasks.map(({ before, after, effect }): [string, string] => [
-          taskName(before) || 'Workflow',
-          sentence(effect) + (after && ` at ${after}`),
+          titleOf(blocks, before) || 'Workflow',
+          sentence(effect) + (after && ` at ${blocks ? titleOf(blocks, after) : after}`),
         ]),
       ]}
     />

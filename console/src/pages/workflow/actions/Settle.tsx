@@ -51,7 +51,7 @@ function SettleDialog({
 
   return (
     <ActionDialog
-      title={`Settle a step: ${workflow.workflowId}`}
+      title={`Settle a step: ${workflow.request?.title ?? workflow.workflowId}`}
       submitLabel="Settle"
       disabledReason={missing}
       values={[body]}

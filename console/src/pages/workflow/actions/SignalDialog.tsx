@@ -3,8 +3,10 @@ import { api, type Schemas } from '../../../api/client';
 import { ActionDialog } from '../../../forms/ActionDialog';
 import { PayloadEditor } from '../../../forms/PayloadEditor';
 import { defaultsOf, fieldsOf } from '../../../forms/schema';
-import { sentence, taskName } from '../../../lib/format';
+import { sentence } from '../../../lib/format';
 import { displayValue, stringifyJson, tryParseJson, valueAtPointer } from '../../../lib/json';
+import { useTaskName } from '../../../process/context';
+import { eventSchema } from '../../../process/record';
 import { Facts, Field, Input, Notice, Select, toast } from '../../../ui';
 import { andReload, type RunState } from '../live';
 import { ReplyDialog, type SentSignal } from './ReplyDialog';
@@ -27,11 +29,12 @@ type Mode = 'plain' | 'reply' | 'start';
 
 const REPLY_WAIT_SECONDS = 20;
 
-export function SignalDialog({ opened, live, document, wait, onClose }: SignalDialogProps) {
+export default function SignalDialog({ opened, live, document, wait, onClose }: SignalDialogProps) {
   const { workflow } = opened;
+  const taskName = useTaskName();
   const at = visitOf(opened, live, wait?.task);
   const task = wait?.task && valueAtPointer(document, wait.task);
-  const fields = fieldsOf(dataSchemaOf(task));
+  const fields = fieldsOf(eventSchema(document, wait?.task ?? '') ?? dataSchemaOf(task));
   const expected = expectedEvents(task, wait);
   const formOf = (index: number) => {
     const { data, ...event } = expected[index] ?? ANY_EVENT;
@@ -66,7 +69,7 @@ export function SignalDialog({ opened, live, document, wait, onClose }: SignalDi
     );
   return (
     <ActionDialog
-      title={`Send a signal to ${workflow.workflowId}`}
+      title={`Send a signal to ${workflow.request?.title ?? workflow.workflowId}`}
       submitLabel="Send signal"
       disabledReason={isStale ? STALE_REASON : undefined}
       warning={isStale && <MovedOn opened={opened} live={live} />}

@@ -1,10 +1,14 @@
 /** Binds a dialog to the task visit that it was opened for. */
 
-import { taskName, taskSelector } from '../../../lib/format';
+import { taskSelector } from '../../../lib/format';
+import { useTaskName } from '../../../process/context';
 import { Facts, Notice, Time } from '../../../ui';
 import type { RunState } from '../live';
 
-const namesOf = (tasks: readonly string[]) => [...new Set(tasks.map(taskName))].join(', ');
+function useNames() {
+  const taskName = useTaskName();
+  return (tasks: readonly string[]) => [...new Set(tasks.map(taskName))].join(', ');
+}
 
 /** Returns the visit of `task`, or of the whole run, and whether the run has left it by now. */
 export function visitOf(opened: RunState, live: RunState, task?: string) {
@@ -20,6 +24,7 @@ type Visit = ReturnType<typeof visitOf>;
 export const STALE_REASON = 'The workflow has moved on.';
 
 export function VisitFacts({ visit, waits }: Visit) {
+  const namesOf = useNames();
   const tasks = waits.flatMap(({ task }) => task ?? []);
   const since = new Set(tasks).size === 1 ? waits.at(-1)?.since : undefined;
   return (
@@ -41,6 +46,7 @@ export function VisitFacts({ visit, waits }: Visit) {
 }
 
 export function MovedOn({ opened, live }: { opened: RunState; live: RunState }) {
+  const namesOf = useNames();
   const [before, now] = [namesOf(opened.current), namesOf(live.current)];
   let change = `It is now at ${now}.`;
   if (live.waits.length === 0) change = 'It has finished.';

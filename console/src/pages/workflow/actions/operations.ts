@@ -157,3 +157,7 @@ export function control(
   const answer = request('POST', '/v1/namespaces/{namespace}/runs/{run}/{operation}', options);
   return answer as Promise<Schemas['ControlResult']>;
 }
+
+/** The function itself has failed. It would only fail again after a skip. */
+export const isFailedFunction = ({ choices = [] }: Schemas['Wait']) =>
+  choices.some(({ when }) => when === 'corrected-code');

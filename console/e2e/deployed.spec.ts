@@ -1,0 +1,199 @@
+// The pages of a designed process after its deployment.
+import type { Page } from '@playwright/test';
+import type { Schemas } from '../src/api/client';
+import { definitionOf, rental } from '../src/process/rental.fixture';
+import { expect, expectAccessible, logIn, test } from './fixtures';
+import { ROOT, type Cluster } from './support/cluster';
+import { button, expectStatus, openAction, submit, visit, why } from './support/pages';
+
+test.use({ devOptions: [[], { scope: 'worker' }] });
+
+const PHONE = { width: 360, height: 740 };
+const DESK = { width: 1280, height: 800 };
+const GENERATED = /-(block|switch|result|stage|round|attempt|race|on\d)|request-0/;
+
+async function look(page: Page, name: string) {
+  // An idempotency key has the path of its task.
+  const text = async () => (await page.locator('body').innerText()).replace(/[\da-f-]{36}\/do\/\S+/g, '');
+  await expect.poll(text).not.toMatch(GENERATED);
+  if (process.env.PAWL_SCREENSHOTS)
+    await page.screenshot({ path: `${ROOT}build/screenshots/deployed-${name}.png` });
+}
+
+/** Takes the next step of a type, and reports on it. */
+async function serve(cluster: Cluster, api: string, type: string, result: object) {
+  const worker = `${api}/workers/${crypto.randomUUID()}`;
+  const poll = { sequence: 1, types: [type], slots: 1, waitMs: 20_000 };
+  const { steps } = await cluster.api<Schemas['PollResponse']>('POST', `${worker}/poll`, poll);
+  const reports = steps.map(({ run, step, fence }) => ({ run, step, fence, ...result }));
+  await cluster.api('POST', `${worker}/reports`, { reports });
+  await cluster.api('POST', `${worker}/leave`, { sequence: 2, started: [] });
+  return steps[0]?.input;
+}
+
+for (const [namespace, format] of [
+  ['old', { format: 1 }],
+  ['current', {}],
+] as const)
+  test(`every page shows blocks, fields and outcomes: ${namespace} format`, async ({
+    page,
+    cluster,
+  }) => {
+    const [api, pages] = [`/v1/namespaces/${namespace}`, `/n/${namespace}`];
+    const [main, dialog] = [page.getByRole('main'), page.getByRole('dialog')];
+    const deploy = (definition: unknown) =>
+      cluster.api('POST', `${api}/definitions`, JSON.stringify(definition));
+    const request = (length: number) =>
+      cluster.api<{ id: string }>('POST', `${api}/requests`, {
+        definition: 'rental',
+        input: { email: 'ada@example.com', length, rate: 500 },
+      });
+    const decide = async (data: object) => {
+      const { tasks } = await cluster.api<Schemas['HumanTaskList']>('GET', `${api}/tasks`);
+      await cluster.api('POST', `${api}/tasks/${tasks[0]?.id}/complete`, { data });
+    };
+
+    await deploy(definitionOf({ ...rental(), ...format }, namespace));
+    await request(60);
+    await decide({ answer: 'Reject' });
+    const { id } = await request(3);
+
+    await page.goto(`${pages}/definition?name=rental`);
+    await expect(page.locator('.block-card')).toHaveCount(4);
+    await button(page, /^Site manager.*1 open/).click();
+    await expect(page.getByRole('link', { name: 'Crane for 3 days' })).toBeVisible();
+    await look(page, 'definition');
+    await page.getByLabel('Show generated tasks').click();
+    await expect(main).toContainText('manager-block');
+
+    await deploy(definitionOf(rental({ sendsBack: true }), namespace, '1.1.0'));
+    await visit(page, pages, 'Reaches no user');
+    await visit(page, `${pages}/definition?name=rental&tab=diff`, '“Send back” added');
+    await look(page, 'comparison');
+
+    await visit(page, `${pages}/workflow?run=${id}&tab=request`, 'No user can complete 1 task');
+    await openAction(page, 'Migrate');
+    await expect(dialog).toContainText('1.0.0 → 1.1.0');
+    await look(page, 'migration');
+    await submit(page, 'Migrate');
+    await decide({ answer: 'Send back' });
+    await expect(why(page)).toContainText('Site manager: Correction');
+    await decide({ answer: 'Submit again', length: 4 });
+    await expect(main).toContainText('Days: 3 → 4');
+
+    await page.reload();
+    await openAction(page, 'Edit data');
+    await dialog.getByLabel('Daily rate').fill('150');
+    await expect(dialog).toContainText('Total2000 → 600');
+    await look(page, 'edit');
+    await submit(page, 'Save');
+    await expect(main).toContainText(/Edited by an operator.*Total: 2.?000.00.EUR → 600.00.EUR/);
+    await look(page, 'changes');
+
+    await decide({ answer: 'Approve' });
+    const error = {
+      type: 'outcome-unknown',
+      effect: 'unknown',
+      retryable: false,
+      detail: 'No answer',
+    };
+    const sent = await serve(cluster, api, 'api.company', { outcome: 'failed', error });
+    expect(sent).toMatchObject({ body: { total: 600 } });
+
+    await page.setViewportSize(PHONE);
+    await expect(button(page, 'Settle as not done')).toBeInViewport({ ratio: 1 });
+    await look(page, 'phone-workflow');
+    await button(page, 'Menu').click();
+    await look(page, 'phone-menu');
+    await page.getByRole('link', { name: 'Incidents' }).click();
+    await expect(button(page, 'Resolve all at rental › Place the order')).toBeInViewport({
+      ratio: 1,
+    });
+    await look(page, 'phone-incidents');
+    await expectAccessible(page);
+    await page.setViewportSize(DESK);
+
+    await visit(page, `${pages}/workflows`, 'Place the order');
+    await expect(page.getByRole('row', { name: /60 days/ })).toContainText('Rejected');
+    await look(page, 'list');
+    await main.getByRole('link', { name: 'Unsettled' }).click();
+    await expect(page.getByRole('row', { name: /Crane/ })).toHaveText([/3 days/]);
+    await button(page, 'Bulk action').click();
+    await dialog.getByLabel('Action').selectOption('settle');
+    await dialog.getByLabel('Effect').selectOption('done');
+    await dialog.getByLabel('Output (optional)').fill('{}');
+    await submit(page, 'Settle 1 workflow');
+
+    await visit(page, `${pages}/workflow?run=${id}`, 'Waiting for an event at Invoice');
+    await button(page, 'Send signal').click();
+    await dialog.getByLabel('Invoiced').fill('600');
+    await look(page, 'signal');
+    await submit(page, 'Send signal');
+    await expectStatus(page, 'Rented');
+    await look(page, 'finished');
+
+    await visit(page, `${pages}/statistics?name=rental`, 'Rented');
+    await expect(page.getByRole('row', { name: /^Rejected/ })).toContainText('50%');
+    await expect(main).not.toContainText('Success rate');
+    await look(page, 'outcomes');
+    await page.getByRole('link', { name: 'Rejected' }).click();
+    await expect(page.getByRole('row', { name: /Crane/ })).toHaveText([/60 days/]);
+    await visit(page, `${pages}/statistics?name=rental&tab=tasks&version=1.1.0`, 'Branch shares');
+    await expect(page.getByRole('row', { name: /Site manager Send back/ })).toContainText('50%');
+    await expect(page.locator('.block-heat').first()).toBeAttached();
+    await look(page, 'heat');
+  });
+
+test('a form has people, times, several choices and comparisons', async ({ page, cluster }) => {
+  await cluster.api(
+    'POST',
+    '/v1/namespaces/rooms/definitions',
+    `
+document: { dsl: '1.0.3', namespace: rooms, name: room, version: '1.0.0', metadata: { pawl: { request: {} } } }
+input:
+  schema:
+    document:
+      required: [ email, host, start, end ]
+      properties:
+        email: { type: string, x-requester: email }
+        host: { type: string, x-person: true }
+        start: { type: string, x-time: true }
+        end: { type: string, x-time: true, x-compare: [ { is: '>', field: start } ] }
+        extras: { type: array, uniqueItems: true, items: { enum: [ Coffee, Screen ] } }
+do: [ { keep: { set: '\${ . }' } } ]`,
+  );
+  const { token } = await cluster.api<{ token: string }>('POST', '/v1/credentials', {
+    name: 'r1',
+    email: 'r1@example.com',
+    permissions: ['rooms/request', 'rooms/work'],
+  });
+  await logIn(page, cluster.url, token);
+  await page.setViewportSize(PHONE);
+  await page.goto('/inbox?view=new&namespace=rooms&form=room');
+
+  await expect(page.locator('datalist option[value=r1]')).toBeAttached();
+  await page.getByLabel('Host').fill('R1');
+  await page.getByLabel('Host').blur();
+  await page.getByLabel('Start').fill('10:00');
+  await page.getByLabel('End').fill('09:00');
+  await page.getByLabel('Screen').check();
+  await expect(page.getByText('End must be after Start.')).toBeVisible();
+  await look(page, 'phone-form');
+  await page.getByLabel('End').fill('11:00');
+  await button(page, 'Submit').click();
+  await expect(page.getByText('Finished')).toBeVisible();
+
+  const { workflows } = await cluster.api<Schemas['WorkflowList']>(
+    'GET',
+    '/v1/namespaces/rooms/workflows',
+  );
+  expect(await cluster.api('GET', `/v1/namespaces/rooms/runs/${workflows[0]?.run}`)).toMatchObject({
+    input: {
+      email: 'r1@example.com',
+      host: 'r1',
+      start: '10:00',
+      end: '11:00',
+      extras: ['Screen'],
+    },
+  });
+});

@@ -1,0 +1,64 @@
+// Puts the changes of a request's fields between its decisions.
+import type { Schemas } from '../api/client';
+import type { FormField } from '../forms/schema';
+import { stringifyJson, valueAt } from '../lib/json';
+
+type Decision = Schemas['RequestDecision'];
+type Change = Schemas['RequestFieldChange'];
+
+/** Both values are undefined if they were too large to record. */
+export interface Difference {
+  label: string;
+  field: FormField;
+  before: unknown;
+  after: unknown;
+}
+
+/** A decision with the changes that it caused, or the changes of one other moment. */
+export interface Entry {
+  time: string;
+  round: number;
+  decision?: Decision;
+  byOperator?: boolean;
+  differences: Difference[];
+}
+
+/** A table that keeps its number of rows is compared cell by cell. */
+function inDetail(whole: Difference): Difference[] {
+  const { label, field, before, after } = whole;
+  const columns = field.item?.fields ?? [];
+  if (!Array.isArray(before) || !Array.isArray(after)) return [whole];
+  if (columns.length === 0 || before.length !== after.length) return [whole];
+
+  return after.flatMap((row, at) =>
+    columns
+      .map((column) => ({
+        label: `${label} ${at + 1}, ${column.label}`,
+        field: column,
+        before: valueAt(before[at], column.name) ?? null,
+        after: valueAt(row, column.name) ?? null,
+      }))
+      .filter((cell) => stringifyJson(cell.before) !== stringifyJson(cell.after)),
+  );
+}
+
+export function entriesOf(decisions: Decision[], changes: Change[], fields: FormField[]): Entry[] {
+  const entries = decisions.map((decision): Entry => ({
+    time: decision.decidedAt,
+    round: decision.round,
+    decision,
+    differences: [],
+  }));
+  for (const { field: name, changedAt: time, before, after, byOperator } of changes) {
+    const field = fields.find((each) => each.name === name);
+    const differences = field ? inDetail({ label: field.label, field, before, after }) : [];
+    if (differences.length === 0) continue;
+
+    const at = entries.findLastIndex((entry) => entry.time <= time);
+    const last = entries[at];
+    if (last?.time === time && last.byOperator === byOperator)
+      last.differences.push(...differences);
+    else entries.splice(at + 1, 0, { time, round: last?.round ?? 1, byOperator, differences });
+  }
+  return entries;
+}

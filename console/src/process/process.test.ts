@@ -1,0 +1,66 @@
+import { describe, expect, test } from 'vitest';
+import { buildGraph } from '../diagram/graph';
+import { fieldsOf } from '../forms/schema';
+import { processChanges } from './comparison';
+import { isGenerated, startsBlock, titleOf, withTitles } from './names';
+import { eventSchema, recordSchema } from './record';
+import { definitionOf, rental } from './rental.fixture';
+
+describe.each([{ format: 1 as const }, {}])('a design with %o', (format) => {
+  const document = definitionOf({ ...rental({ sendsBack: true }), ...format });
+  const pointers = [...buildGraph(document).tasks.keys()];
+  const pointerOf = (name: string) => pointers.find((each) => each.endsWith(`/${name}`)) ?? '';
+
+  test('every task is named by its block', () => {
+    const titles = pointers.map((pointer) => titleOf(document, pointer).split(':')[0]);
+    expect(new Set(titles)).toEqual(
+      new Set(['Start', 'Site manager', 'reminder', 'Place the order', 'Invoice', 'End']),
+    );
+    expect(withTitles(document, `failed at ${pointerOf('order')}[2].`)).toBe(
+      'failed at “Place the order, item 3”.',
+    );
+    expect(isGenerated(document, pointerOf('manager-result'))).toBe(true);
+    expect(isGenerated(document, pointerOf('manager'))).toBe(false);
+  });
+
+  test('a move offers each block once', () => {
+    const targets = pointers.filter((pointer) => startsBlock(document, pointer));
+    expect(targets).toEqual(
+      ['manager-stage', 'reminder-block', 'order-block', 'invoice-block'].map(pointerOf),
+    );
+  });
+
+  test('an event asks for its fields, and an edit for none that is computed', () => {
+    expect(fieldsOf(eventSchema(document, pointerOf('invoice-on0')))).toMatchObject([
+      {
+        name: 'invoice',
+        required: true,
+        fields: [{ name: 'amount', label: 'Invoiced', required: true }],
+      },
+    ]);
+    expect(fieldsOf(recordSchema(document)).map(({ name }) => name)).toEqual([
+      'email',
+      'length',
+      'rate',
+      'billed',
+    ]);
+  });
+});
+
+test('other definitions keep the names of their tasks', () => {
+  expect(titleOf({ do: [] }, '/do/0/request-open[1]')).toBe('request-open[1]');
+});
+
+test('each edit is one change', () => {
+  const [before, after] = [rental(), rental({ sendsBack: true })];
+  expect(processChanges(before, rental())).toEqual([]);
+
+  after.fields.pop();
+  after.blocks.push(...after.blocks.splice(0, 1));
+  expect(processChanges(before, after)).toEqual([
+    { change: 'removed', subject: 'Field Invoiced', parts: [] },
+    { change: 'changed', subject: 'Site manager', parts: ['“Send back” added'] },
+    { change: 'changed', subject: 'Place the order', parts: ['path'] },
+    { change: 'moved', subject: 'Site manager', parts: [] },
+  ]);
+});
