@@ -14,7 +14,8 @@ const GENERATED = /-(block|switch|result|stage|round|attempt|race|on\d)|request-
 
 async function look(page: Page, name: string) {
   // An idempotency key has the path of its task.
-  const text = async () => (await page.locator('body').innerText()).replace(/[\da-f-]{36}\/do\/\S+/g, '');
+  const text = async () =>
+    (await page.locator('body').innerText()).replace(/[\da-f-]{36}\/do\/\S+/g, '');
   await expect.poll(text).not.toMatch(GENERATED);
   if (process.env.PAWL_SCREENSHOTS)
     await page.screenshot({ path: `${ROOT}build/screenshots/deployed-${name}.png` });

@@ -77,7 +77,9 @@ export function startsBlock(document: unknown, pointer: string): boolean {
 /** Replaces the paths in a message of the cluster, and the name that starts it, by titles. */
 export function withTitles(document: unknown, message: string): string {
   if (!isDesigned(document)) return message;
-  const named = message.replace(/^'([\w-]+)'/, (quoted, name: string) => ownerOf(document, name) ? `“${titleOf(document, name)}”` : quoted);
+  const named = message.replace(/^'([\w-]+)'/, (quoted, name: string) =>
+    ownerOf(document, name) ? `“${titleOf(document, name)}”` : quoted,
+  );
   return named.replace(
     /\/do\/\d+\/request-[\w/-]+(\[\d+\])*/g,
     (pointer) => `“${titleOf(document, pointer)}”`,
