@@ -158,3 +158,10 @@ int unix_connect(const char *path)
 {
     return unix_open(path, false);
 }
+
+pid_t unix_peer_pid(int fd)
+{
+    struct ucred peer;
+    socklen_t size = sizeof peer;
+    return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 ? peer.pid : 0;
+}

@@ -42,5 +42,7 @@ bool tcp_is_loopback(const struct addrinfo *address);
 /* For a Unix socket. Both return a descriptor, or -1 with errno. Accepting never blocks. */
 int unix_listen(const char *path);
 int unix_connect(const char *path);
+/* Returns the process at the other end, or 0 if it is unknown. */
+pid_t unix_peer_pid(int fd);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "node/cluster/newcomer.h"
 #include "node/cluster/peers.h"
+#include "node/daemon/chaos_link.h"
 #include "node/daemon/crash_notes.h"
 #include "node/daemon/gather.h"
 #include "node/daemon/health.h"
@@ -55,6 +56,7 @@ struct daemon {
     struct gather gather;
     uint64_t next_turn_us; /* not before */
     struct stopping stopping;
+    struct chaos_link chaos;
     struct buffer_of_inputs {
         struct replica_input *input;
         size_t count, capacity;
@@ -67,7 +69,8 @@ static void peer_send(void *self, uint64_t node, uint8_t type, const struct byte
                       size_t part_count)
 {
     const struct daemon *daemon = self;
-    peers_send(daemon->run.peers, node, type, parts, part_count);
+    if (!chaos_link_is_partitioned(&daemon->chaos))
+        peers_send(daemon->run.peers, node, type, parts, part_count);
 }
 
 static bool client_send(void *self, uint64_t connection, uint8_t type, struct bytes body)
@@ -120,6 +123,7 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
                                                 .client_dial = client_dial},
                                       .init = {.self = daemon, .take = init_take},
                                       .defects = crash_notes_log,
+                                      .chaos = chaos_link_open(&daemon->chaos),
                                       .lease_expired = notices_lease_expired,
                                       .queue_unserved = notices_queue_unserved,
                                       .serves_metrics = daemon->options.http_address[0] != '\0',
@@ -273,6 +277,8 @@ static void peer_event(struct daemon *daemon, const struct wire_event *event, ui
     case PEERS_NOTHING:
         return;
     case PEERS_FRAME:
+        if (chaos_link_is_partitioned(&daemon->chaos))
+            break;
         add_input(daemon, (struct replica_input){.kind = REPLICA_PEER_FRAME,
                                                  .source = node,
                                                  .type = event->type,

@@ -13,6 +13,7 @@
 #include "node/replica/base/ports.h"
 #include "node/replica/io/jobs.h"
 #include "proto/base/limits.h"
+#include "proto/messages/chaos_note.h"
 #include "proto/messages/peer_messages.h"
 
 struct replica;
@@ -44,6 +45,13 @@ struct defects_port {
     void (*report)(void *self, enum defect_event event, const struct suspect *suspect);
 };
 
+/* Chooses the faults of a chaos test. Unlike the other ports, it may block the loop, which is one of
+ * those faults. `ask` is NULL in any other cluster. */
+struct chaos_port {
+    void *self;
+    enum report_fate (*ask)(void *self, const struct chaos_note *note);
+};
+
 struct formation;
 struct worker_seen;
 
@@ -71,6 +79,7 @@ struct replica_options {
     struct jobs_port jobs;
     struct init_port init;
     struct defects_port defects;
+    struct chaos_port chaos;
     /* Logs that a silent worker has lost its steps. Never blocks; may be NULL. */
     void (*lease_expired)(const struct worker_seen *worker, uint32_t step_count, uint32_t lease_ms);
     /* Logs a queue of steps that no worker serves. Never blocks; may be NULL. */

@@ -404,6 +404,9 @@ guides/statistics.html:
   top: Reports, analytics and KPIs of processes; find the bottleneck or the slowest step; average
     duration and failure rate; a chart or trend of how many runs succeed or fail per day
 
+guides/chaos.html:
+  top: Fault injection; resilience testing; prove that my handlers are idempotent
+
 guides/testing.html:
   top: Write automated unit tests for a process; verify the logic locally without a server; a dry
     run

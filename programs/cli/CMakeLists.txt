@@ -39,7 +39,7 @@ file(CONFIGURE OUTPUT serve_schema.c CONTENT "const char *const serve_schema = @
 
 pawl_room(cli
   FOLDERS batch code repair workflow people definition types process files admin serve lifecycle
-    starter .
+    starter chaos .
   ROOMS admin authoring draft exec resources shell client trial shape tasks definition schema
     expression proto
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/dev_demo_definitions.c

@@ -11,16 +11,20 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "programs/cli/chaos/verdict.h"
 #include "programs/cli/commands.h"
 #include "programs/cli/dev_banner.h"
+#include "programs/cli/dev_command.h"
 #include "programs/cli/dev_demo.h"
 #include "programs/cli/dev_parts.h"
 #include "programs/cli/lifecycle/load.h"
+#include "programs/cli/process/warden.h"
 #include "programs/cli/starter/terminal.h"
 #include "programs/common/shell/context_files.h"
 #include "programs/common/shell/session.h"
 #include "proto/base/utf8.h"
 #include "proto/value/value.h"
+#include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/log_redirect.h"
 #include "runtime/variables.h"
@@ -39,6 +43,8 @@ struct dev {
     char context[CONTEXT_NAME_BYTES]; /* "": there is none */
     bool is_in_use;                   /* ... and commands take it by themselves */
     pthread_mutex_t mutex;            /* over what has to be ended: what is above, and the parts */
+    struct dev_command command;
+    struct injector injector; /* with --chaos */
     struct dev_profile profile;
     struct dev_parts parts;
     struct machine machine;
@@ -57,6 +63,8 @@ static enum pawl_error parts_tick(struct dev *dev)
 {
     pthread_mutex_lock(&dev->mutex);
     const enum pawl_error error = dev_parts_tick(&dev->parts, &dev->diag);
+    if (dev->command.has_chaos)
+        injector_set_gateway(&dev->injector, dev_parts_find(&dev->parts, ROLE_GATEWAY)->child.pid);
     pthread_mutex_unlock(&dev->mutex);
     return error;
 }
@@ -241,6 +249,8 @@ static void context_begin(struct dev *dev)
 static void dev_end(struct dev *dev)
 {
     pthread_mutex_lock(&dev->mutex);
+    if (dev->command.warden != 0)
+        warden_kill(dev->command.warden);
     if (dev->context[0] != '\0' &&
         context_remove(dev->context, dev->place.connection, &dev->diag) != PAWL_OK)
         fprintf(stderr, "cannot remove the context %s: %s\n", dev->context, dev->diag.text);
@@ -248,19 +258,38 @@ static void dev_end(struct dev *dev)
     dev_place_close(&dev->place);
 }
 
+/* The first signal stops only a running command, so that it can clean up and gets its verdict. */
+static bool command_interrupt(struct dev *dev, const siginfo_t *info)
+{
+    struct dev_command *command = &dev->command;
+    const bool has_reached_command = info->si_signo == SIGINT && info->si_code == SI_KERNEL;
+
+    pthread_mutex_lock(&dev->mutex);
+    const bool is_first = command->warden != 0 && command->interruption == 0;
+    if (is_first) {
+        command->interruption = info->si_signo;
+        warden_interrupt(command->warden, has_reached_command ? 0 : info->si_signo);
+    }
+    /* timeout(1) sends SIGTERM twice, so only another Ctrl-C cuts the wait short. */
+    const bool is_handled = is_first || (command->interruption != 0 && info->si_signo != SIGINT);
+    pthread_mutex_unlock(&dev->mutex);
+    return is_handled;
+}
+
 /* At any moment, while it begins too. */
 static void *signal_await(void *self)
 {
     struct dev *dev = self;
     sigset_t ends;
-    int number;
+    siginfo_t info;
     sigemptyset(&ends);
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
     sigaddset(&ends, SIGHUP);
-    sigwait(&ends, &number);
+    while (sigwaitinfo(&ends, &info) < 0 || command_interrupt(dev, &info))
+        continue;
     dev_end(dev);
-    _exit(EXIT_OK);
+    _exit(dev->command.words != NULL ? EXIT_SIGNAL_BASE + info.si_signo : EXIT_OK);
 }
 
 static enum pawl_error signals_take(struct dev *dev)
@@ -307,6 +336,81 @@ static enum pawl_error parts_keep(struct dev *dev)
     }
 }
 
+/* ---- with a command ---- */
+
+/* Ticks until the check returns anything but PAWL_E_NOT_READY, or the time is over. */
+static enum pawl_error condition_await(struct dev *dev, enum pawl_error (*check)(struct dev *dev))
+{
+    const uint64_t deadline_ms = clock_monotonic_ms() + 4 * PATIENCE_MS;
+    for (;; pause_ms(MACHINE_TICK_MS)) {
+        TRY(parts_tick(dev));
+        dev_parts_relay_log(&dev->parts);
+
+        const enum pawl_error error = check(dev);
+        if (error != PAWL_E_NOT_READY || clock_monotonic_ms() > deadline_ms)
+            return error;
+    }
+}
+
+static enum pawl_error nodes_check(struct dev *dev)
+{
+    const uint32_t count = injector_count_healthy(&dev->injector);
+    if (count >= dev->place.node_count)
+        return PAWL_OK;
+    return diag_fail(&dev->diag, PAWL_E_NOT_READY,
+                     "only %u of %u nodes take part in the chaos test; check that pawld is of the "
+                     "same release as pawl",
+                     count, dev->place.node_count);
+}
+
+/* Steps wait for their connectors, but a test cannot send a webhook to a closed port. */
+static enum pawl_error project_check(struct dev *dev)
+{
+    const struct part *hooks = dev_parts_find(&dev->parts, ROLE_HOOKS);
+    if (hooks != NULL && hooks->state != PART_READY)
+        return diag_fail(&dev->diag, hooks->state == PART_FAILED ? PAWL_E_IO : PAWL_E_NOT_READY,
+                         "the webhooks did not start, so the command was not run");
+    return dev->watch != NULL ? watch_check(dev->watch, &dev->diag) : PAWL_OK;
+}
+
+static enum pawl_error command_run(struct dev *dev, int *code_out)
+{
+    pthread_mutex_lock(&dev->mutex);
+    const enum pawl_error error =
+        dev_command_start(&dev->command, &dev->gateway, wants_json(dev->arguments), &dev->diag);
+    pthread_mutex_unlock(&dev->mutex);
+    TRY(error);
+
+    for (bool has_exited = false; !has_exited;) {
+        pause_ms(MACHINE_TICK_MS);
+        TRY(parts_tick(dev));
+        dev_parts_relay_log(&dev->parts);
+
+        pthread_mutex_lock(&dev->mutex);
+        has_exited = dev_command_has_exited(&dev->command, code_out);
+        pthread_mutex_unlock(&dev->mutex);
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error chaos_run(struct dev *dev, int *code_out)
+{
+    TRY(condition_await(dev, nodes_check));
+    injector_start(&dev->injector);
+    TRY(command_run(dev, code_out));
+    injector_stop(&dev->injector);
+    TRY(condition_await(dev, nodes_check));
+
+    struct chaos_audit audit;
+    const struct chaos_verdict verdict = {&dev->injector, &audit, &dev->command.egress, *code_out};
+    const enum pawl_error error = chaos_audit_take(&dev->injector, dev->pawl, &audit, &dev->diag);
+    if (error == PAWL_OK && !chaos_verdict_print(&verdict, wants_json(dev->arguments)) &&
+        *code_out == EXIT_OK)
+        *code_out = EXIT_FAILED;
+    chaos_audit_done(&audit);
+    return error;
+}
+
 /* ---- the start ---- */
 
 static enum pawl_error node_count_read(const struct arguments *arguments, uint32_t *count_out,
@@ -320,13 +424,43 @@ static enum pawl_error node_count_read(const struct arguments *arguments, uint32
                                : diag_fail(diag, PAWL_E_INVALID, "--nodes must be 1, 3, 5, 7 or 9");
 }
 
+static enum pawl_error chaos_prepare(struct dev *dev)
+{
+    struct dev_command *command = &dev->command;
+    struct dev_profile *profile = &dev->profile;
+    profile->egress = &command->egress;
+    command->egress.is_enforceable = sandbox_can_renew();
+    if (!command->egress.is_enforceable)
+        fputs("warning: connectors and scripts do not run, because this system offers no seccomp "
+              "notifications with which --chaos could restrict them\n",
+              stderr);
+
+    snprintf(profile->chaos_socket, sizeof profile->chaos_socket, "%s/chaos.sock",
+             dev->place.directory);
+    return injector_open(&dev->injector, profile->chaos_socket, command->seed, command->faults,
+                         &dev->diag);
+}
+
+/* Returns the path that the token follows from, or NULL for a random token. */
+static const char *project_of(const struct dev *dev)
+{
+    if (dev->command.words != NULL) /* the workers of other terminals must not join a test */
+        return NULL;
+    if (dev->command.file != NULL)
+        return dev->command.file;
+    return dev->arguments->values[OPTION_DATA] == NULL ? "/" : NULL;
+}
+
 /* Call this with the mutex held. */
 static enum pawl_error machine_begin(struct dev *dev, uint32_t node_count)
 {
     const char *const *options = dev->arguments->values;
-    const char *file = dev->arguments->word_count > 0 ? dev->arguments->words[0] : NULL;
-    TRY(dev_place_open(&dev->place, options[OPTION_DATA], node_count, file, &dev->diag));
-    TRY(dev_profile_open(&dev->profile, &dev->place, options[OPTION_LISTEN], &dev->diag));
+    const char *file = dev->command.file;
+    TRY(dev_place_open(&dev->place, options[OPTION_DATA], node_count, project_of(dev), &dev->diag));
+    TRY(dev_profile_open(&dev->profile, &dev->place, options[OPTION_LISTEN],
+                         dev->command.words != NULL, &dev->diag));
+    if (dev->command.has_chaos)
+        TRY(chaos_prepare(dev));
     if (file == NULL) {
         snprintf(dev->empty_file, sizeof dev->empty_file, "%s/empty.yaml", dev->place.directory);
         TRY(dev_place_write(&dev->place, "empty.yaml", "{}\n", &dev->diag));
@@ -353,11 +487,12 @@ static enum pawl_error servers_await(struct dev *dev)
                                 dev->parts.url, &dev->diag);
 }
 
-static enum pawl_error run(struct dev *dev, uint32_t node_count)
+static enum pawl_error run(struct dev *dev, uint32_t node_count, int *code_out)
 {
     const char *callback_url = getenv("PAWL_CONNECT_CALLBACK_URL");
     /* The other settings are meant for one node or connector, as in a container image. */
     variables_remove("PAWLD");
+    (void)unsetenv(CHAOS_SOCKET_VARIABLE);
     variables_remove("PAWL_CONNECT");
     if (callback_url != NULL && setenv("PAWL_CONNECT_CALLBACK_URL", callback_url, 1) != 0)
         return PAWL_E_NO_MEMORY;
@@ -372,15 +507,20 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count)
     if (dev->arguments->values[OPTION_DEMO] != NULL)
         TRY(dev_demo_start(dev->place.connection, &dev->diag));
     pthread_mutex_lock(&dev->mutex);
-    context_begin(dev);
+    if (dev->command.words == NULL)
+        context_begin(dev);
     dev->parts.stage = DEV_STARTING;
     pthread_mutex_unlock(&dev->mutex);
     TRY(servers_await(dev));
 
-    if (dev->arguments->word_count > 0) {
+    if (dev->command.file != NULL) {
         dev->watch = watch_new(dev->arguments, dev->place.connection);
         TRY(dev->watch != NULL ? watch_set(dev->watch, &dev->machine.plan->config, &dev->diag)
                                : PAWL_E_NO_MEMORY);
+    }
+    if (dev->command.words != NULL) {
+        TRY(condition_await(dev, project_check));
+        return dev->command.has_chaos ? chaos_run(dev, code_out) : command_run(dev, code_out);
     }
     dev_banner_print(&(struct dev_banner){dev->arguments, &dev->place, &dev->gateway, dev->context,
                                           dev->is_in_use, dev->watch, dev->machine.plan});
@@ -395,14 +535,18 @@ enum exit_code dev_run(const struct arguments *arguments)
     (void)pthread_mutex_init(&dev.mutex, NULL);
     uint32_t node_count = 0;
     enum pawl_error error = node_count_read(arguments, &node_count, &dev.diag);
+    if (error == PAWL_OK)
+        error = dev_command_read(&dev.command, arguments, &node_count, &dev.diag);
     if (error != PAWL_OK) {
         (void)error_print(arguments, error, dev.diag.text, NULL);
         return EXIT_USAGE;
     }
     if (!wants_json(arguments))
         log_redirect(terminal_log);
-    error = run(&dev, node_count); /* it does not come back but for an error */
-    const enum exit_code code = error_print(arguments, error, dev.diag.text, NULL);
+    int code = EXIT_OK;
+    error = run(&dev, node_count, &code); /* without a command, it returns only for an error */
+    if (error != PAWL_OK)
+        code = (int)error_print(arguments, error, dev.diag.text, NULL);
     dev_end(&dev);
-    return code;
+    return (enum exit_code)code;
 }

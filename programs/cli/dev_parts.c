@@ -1,5 +1,6 @@
 #include "programs/cli/dev_parts.h"
 
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -169,7 +170,9 @@ static enum pawl_error part_follow(struct dev_parts *parts, struct part *part,
     const bool is_new = part->child.pid != 0 && part->child.pid != parts->seen[at].pid;
     if (is_new && is_node)
         pid_write(parts, part);
-    if (is_new && part->restarts > 0 && (is_node || parts->seen[at].is_settled))
+    const bool is_quiet =
+        parts->profile->chaos_socket[0] != '\0' && WTERMSIG(part->child.status) == SIGKILL;
+    if (is_new && !is_quiet && part->restarts > 0 && (is_node || parts->seen[at].is_settled))
         fprintf(stderr, "%s exited and is being restarted\n", title_of(part));
     parts->seen[at].pid = part->child.pid;
     if (part->spec->output_fd > 0 && line_take(parts, part))
@@ -227,6 +230,16 @@ enum pawl_error dev_parts_tick(struct dev_parts *parts, struct pawl_diag *diag)
     if (parts->stage == DEV_STARTING && are_servers_settled)
         parts->stage = DEV_SERVING;
     return error;
+}
+
+const struct part *dev_parts_find(const struct dev_parts *parts, enum role role)
+{
+    for (size_t i = 0; i < 2 * PARTS_MAX; i++) {
+        const struct part *part = &parts->machine->parts[i];
+        if (part->spec != NULL && part->spec->role == role)
+            return part;
+    }
+    return NULL;
 }
 
 void dev_parts_kill(struct dev_parts *parts)

@@ -30,6 +30,8 @@ MUST_USE enum pawl_error dev_parts_open(struct dev_parts *parts, struct machine 
 MUST_USE enum pawl_error dev_parts_tick(struct dev_parts *parts, struct pawl_diag *diag);
 /* Prints the warnings and errors that the file's parts have logged since the last call. */
 void dev_parts_relay_log(struct dev_parts *parts);
+/* Returns the first part with this role, or NULL. */
+const struct part *dev_parts_find(const struct dev_parts *parts, enum role role);
 void dev_parts_kill(struct dev_parts *parts);
 /* Describes a node's trouble with its last log line. Returns PAWL_E_INTERNAL. */
 enum pawl_error dev_node_explain(const struct part *node, const char *trouble,

@@ -110,7 +110,25 @@ static void left_remove(void)
     closedir(folder);
 }
 
-static enum pawl_error passing_make(struct dev_place *place, struct pawl_diag *diag)
+/* Completes the template with a name that follows from the key. It never adopts a directory that
+ * exists, which another user could have prepared. */
+static bool project_directory_make(struct dev_place *place)
+{
+    uint8_t public_key[KEY_BYTES];
+    char path[DEV_PATH_BYTES];
+    (void)crypto_scalarmult_base(public_key, place->line.secret);
+    memcpy(path, place->directory, sizeof path);
+    (void)sodium_bin2hex(strrchr(path, '.') + 1, sizeof "XXXXXX", public_key, strlen("XXXXXX") / 2);
+    if (mkdir(path, 0700) != 0)
+        return false;
+
+    memcpy(place->directory, path, sizeof path);
+    return true;
+}
+
+/* Clears *has_project_key if the project's directory is taken. */
+static enum pawl_error passing_make(struct dev_place *place, bool *has_project_key,
+                                    struct pawl_diag *diag)
 {
     struct stat file;
     left_remove();
@@ -120,7 +138,8 @@ static enum pawl_error passing_make(struct dev_place *place, struct pawl_diag *d
             return diag_fail(diag, PAWL_E_LIMIT,
                              "the path in TMPDIR is too long; the limit is %zu bytes",
                              sizeof place->directory - strlen(passing) - sizeof "/XXXXXX");
-        if (mkdtemp(place->directory) == NULL) {
+        *has_project_key = *has_project_key && project_directory_make(place);
+        if (!*has_project_key && mkdtemp(place->directory) == NULL) {
             place->directory[0] = '\0';
             return fail(diag, "create a directory in", temporary());
         }
@@ -262,7 +281,7 @@ static bool project_key_derive(const char *project, uint8_t key_out[KEY_BYTES])
 }
 
 static enum pawl_error connection_take(struct dev_place *place, uint32_t node_count,
-                                       const char *project, struct pawl_diag *diag)
+                                       bool has_project_key, struct pawl_diag *diag)
 {
     struct access access;
     if (is_own(place->connection)) {
@@ -277,7 +296,7 @@ static enum pawl_error connection_take(struct dev_place *place, uint32_t node_co
             "%s is not empty; nothing was changed; choose a new directory with --data DIR",
             place->directory);
     place->node_count = node_count != 0 ? node_count : 1;
-    if (!project_key_derive(project, place->line.secret))
+    if (!has_project_key)
         randombytes_buf(place->line.secret, sizeof place->line.secret);
     return PAWL_OK;
 }
@@ -288,9 +307,10 @@ enum pawl_error dev_place_open(struct dev_place *place, const char *path, uint32
     *place = (struct dev_place){.lock = -1};
     if (sodium_init() < 0)
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
-    TRY(path != NULL ? kept_make(place, path, diag) : passing_make(place, diag));
+    bool has_project_key = project_key_derive(project, place->line.secret);
+    TRY(path != NULL ? kept_make(place, path, diag) : passing_make(place, &has_project_key, diag));
     snprintf(place->connection, sizeof place->connection, "%s/connection", place->directory);
-    TRY(connection_take(place, node_count, project, diag));
+    TRY(connection_take(place, node_count, has_project_key, diag));
     TRY(ports_find(place, diag));
     return connection_file_replace(&place->line, place->connection, diag);
 }

@@ -6,6 +6,8 @@
  *    for clients, and a key. Nodes take ports in pairs, for clients and, behind it, for nodes.
  * 3. A directory that was made in passing goes with its process. What a killed one has left is
  *    removed by the next.
+ * 4. Such a directory has the same path and key at each start of its project, so the variables that
+ *    other terminals have exported stay valid. A second process of that project gets random ones.
  */
 #ifndef PAWL_CLI_DEV_PLACE_H
 #define PAWL_CLI_DEV_PLACE_H

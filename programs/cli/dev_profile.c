@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "programs/common/exec/gateway_command.h"
+#include "proto/messages/chaos_note.h"
 
 /* ---- the profile ---- */
 
@@ -52,12 +53,30 @@ static enum pawl_error formation_prepare(struct dev_profile *profile, struct paw
     return PAWL_OK;
 }
 
-/* With a reservation, a gateway on "any free port" returns to that port after a restart. */
-static enum pawl_error port_reserve(struct dev_profile *profile, struct pawl_diag *diag)
+/* The port follows from the key, so that the URL lasts as long as the token. It lies above the ports
+ * of nodes, and below those of outgoing connections. */
+static bool own_port_reserve(struct dev_profile *profile)
 {
+    enum { FIRST = 30000, COUNT = 2000 };
+    uint8_t public_key[KEY_BYTES];
+    char address[32];
+    (void)crypto_scalarmult_base(public_key, profile->place->line.secret);
+    snprintf(address, sizeof address, "127.0.0.1:%u", FIRST + be32_get(public_key) % COUNT);
+    return tcp_reserve(address, &profile->port, &(struct pawl_diag){0}) == PAWL_OK;
+}
+
+/* With a reservation, a gateway on "any free port" returns to that port after a restart. */
+static enum pawl_error port_reserve(struct dev_profile *profile, bool is_private,
+                                    struct pawl_diag *diag)
+{
+    if (profile->listen == NULL && is_private)
+        return dev_profile_move_gateway(profile, NULL, diag);
+
     const char *wanted = profile->listen != NULL ? profile->listen : GATEWAY_ADDRESS;
     profile->is_port_usual = profile->listen == NULL;
     if (tcp_reserve(wanted, &profile->port, &(struct pawl_diag){0}) == PAWL_OK)
+        return PAWL_OK;
+    if (profile->listen == NULL && own_port_reserve(profile))
         return PAWL_OK;
     if (profile->listen == NULL)
         return dev_profile_move_gateway(profile, NULL, diag);
@@ -68,7 +87,7 @@ static enum pawl_error port_reserve(struct dev_profile *profile, struct pawl_dia
 }
 
 enum pawl_error dev_profile_open(struct dev_profile *profile, struct dev_place *place,
-                                 const char *listen, struct pawl_diag *diag)
+                                 const char *listen, bool is_private, struct pawl_diag *diag)
 {
     uint8_t cluster[KEY_BYTES];
     *profile = (struct dev_profile){.place = place, .listen = listen, .port.fd = -1};
@@ -90,7 +109,7 @@ enum pawl_error dev_profile_open(struct dev_profile *profile, struct dev_place *
     if (pipe2(profile->gateway_output, O_CLOEXEC | O_NONBLOCK) != 0 ||
         pipe2(profile->stats_output, O_CLOEXEC | O_NONBLOCK) != 0)
         return diag_fail(diag, PAWL_E_IO, "cannot create a pipe: %s", strerror(errno));
-    return port_reserve(profile, diag);
+    return port_reserve(profile, is_private, diag);
 }
 
 /* ---- the plan ---- */
@@ -131,6 +150,8 @@ static void node_describe(const struct dev_profile *profile, struct plan *plan, 
     buffer_done(&spec->lists);
     *spec = (struct spec){.name = profile->names[number], .role = ROLE_NODE};
     spec_own(plan, spec, spec->name);
+    if (profile->chaos_socket[0] != '\0')
+        TEXTS_ADD(arena, &spec->environment, CHAOS_SOCKET_VARIABLE "=%s", profile->chaos_socket);
 
     for (const char *const *word = NAMES("pawld", "--name", spec->name); *word != NULL; word++)
         TEXTS_ADD(arena, &spec->words, "%s", *word);
@@ -175,6 +196,9 @@ void dev_plan_make(const void *self, struct plan *plan)
             spec_own(plan, spec, "connect");
         }
     }
+
+    if (profile->egress != NULL)
+        egress_restrict(profile->egress, plan);
 
     assert(plan->specs[0].role == ROLE_NODE);
     node_describe(profile, plan, 0, &plan->specs[0]);

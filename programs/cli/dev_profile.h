@@ -7,6 +7,7 @@
 #ifndef PAWL_CLI_DEV_PROFILE_H
 #define PAWL_CLI_DEV_PROFILE_H
 
+#include "programs/cli/chaos/egress.h"
 #include "programs/cli/dev_place.h"
 #include "programs/cli/serve/plan.h"
 #include "runtime/tcp.h"
@@ -20,11 +21,17 @@ struct dev_profile {
     struct tcp_listener port; /* of the gateway */
     bool is_port_usual;
     int gateway_output[2], stats_output[2]; /* pipes; each program prints a line once it listens */
+
+    /* The caller sets these for --chaos, before the first plan. */
+    const struct egress *egress;
+    char chaos_socket[DEV_PATH_BYTES + 16];
 };
 
-/* Also writes the cluster's key into the connection of the place. Lasts until the process exits. */
+/* Also writes the cluster's key into the connection of the place. Lasts until the process exits.
+ * A private cluster avoids the usual port, where the workers of other terminals would find it. */
 MUST_USE enum pawl_error dev_profile_open(struct dev_profile *profile, struct dev_place *place,
-                                          const char *listen, struct pawl_diag *diag);
+                                          const char *listen, bool is_private,
+                                          struct pawl_diag *diag);
 /* Reserves any free port for the gateway, and enters it into the plan unless that is NULL. */
 MUST_USE enum pawl_error dev_profile_move_gateway(struct dev_profile *profile, struct plan *plan,
                                                   struct pawl_diag *diag);

@@ -37,6 +37,8 @@ def home(case: Case) -> str:
         return 'release-cases'
     if case.id.startswith('tests/compat/'):
         return 'slow-compat' if 'slow' in case.markers else 'last-compat'
+    if case.id.startswith('tests/sdk/chaos/') and 'slow' in case.markers:
+        return 'chaos-seeds'
 
     kind = 'sdk-cases' if case.id.startswith('tests/sdk/') else 'cases'
     if case.markers & {'first', 'quick'}:

@@ -102,6 +102,7 @@ JOBS = {job.name: job for job in (
 
     _pytest('slow-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
     _pytest('slow-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
+    _pytest('chaos-seeds', 'sim', 'tests/sdk/chaos', needs=_SDKS),
     _pytest('slow-compat', 'sim', 'tests/compat', needs=('build-last',)),
     *(_pytest(f'compat-{release}', 'sim', 'tests/compat', needs=(f'build-{release}', 'build-last'))
       for release in OLDER_RELEASES),
@@ -157,7 +158,7 @@ _OLDER = tuple(f'compat-{release}' for release in OLDER_RELEASES)
 _THOROUGH = {
     **_alone('slow-cases', 'slow-sdk-cases', 'slow-compat', *_OLDER, 'more-browser', 'asan-ctest',
              'asan-gateway', 'asan-connectors', 'mutants', 'more-seeds', 'random', 'build-fuzz',
-             'analyzer-1', 'analyzer-2', 'analyzer-3'),
+             'analyzer-1', 'analyzer-2', 'analyzer-3', 'chaos-seeds'),
     'tsan': ('tsan-ctest', 'tsan-cases'),
     'budget': ('release-cases', 'instructions'),
 }

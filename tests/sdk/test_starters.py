@@ -8,12 +8,9 @@ import subprocess
 
 import pytest
 
-from cluster import ROOT, wait_until
+from cluster import wait_until
+from starters import create_project
 
-# Only the project's copy has the SDK; other artifacts are those that scripts/build-java downloaded.
-MAVEN_SETTINGS = '''<settings><localRepository>{}</localRepository><mirrors><mirror>
-<id>cache</id><mirrorOf>*,!pawl-sdk</mirrorOf><url>file://{}/.m2/repository</url>
-</mirror></mirrors></settings>'''
 TWO_PASSED = {'python': '2 passed', 'ts': r'pass [12]\n.*fail 0', 'go': r'(?s)(--- PASS.*){2}',
               'java': 'Tests run: 2, Failures: 0'}
 
@@ -35,20 +32,8 @@ def start(test, project, name, script):
 @pytest.mark.slow
 @pytest.mark.parametrize('words', ['python', 'ts', 'go', 'java', 'python --code', 'ts --code'])
 def test_the_readme(test, words):
-    project = pathlib.Path(test.path('My Orders'))
-    test.pawl_ok('init', project, '--lang', *words.split())
+    project, (dev, worker, order, tests) = create_project(test, words)
     assert {'*.pawl', '/secrets/'} <= set((project / '.gitignore').read_text().split())
-    settings = test.write('settings.xml',
-                          MAVEN_SETTINGS.format(test.path('m2'), os.environ['HOME']))
-    (project / '.mvn').mkdir()
-    (project / '.mvn/maven.config').write_text(f'--settings={settings}\n--batch-mode\n')
-    test.environment.update(
-        HOME=os.environ['HOME'], TMPDIR=test.directory, npm_config_offline='1', GOPROXY='off',
-        GOFLAGS='-buildvcs=false -trimpath -v', PIP_NO_INDEX='1', PIP_COMPILE='0',
-        PIP_FIND_LINKS=f'{ROOT}/build/tools/wheels', JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1',
-        PATH=f'{os.path.dirname(test.pawl_path)}:{os.environ["PATH"]}')
-    dev, worker, order, tests = re.findall(r'```sh\n(.*?)\n```',
-                                           (project / 'README.md').read_text(), re.S)
 
     def run(script):
         shell, log = start(test, project, 'command', script)

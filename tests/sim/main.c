@@ -6,6 +6,7 @@
  *   sim ... --with NAME, --without NAME
  *                           force a workload of mix.h, or "all", on or off; the last option wins
  *   sim ... --timing N      the same plan and requests, with other network delays
+ *   sim ... --chaos         leaders discard reports and turns, as under pawl dev --chaos
  *   sim ... --formation     the world in formation/
  *   sim --seed-file FILE    each line is a seed, followed by options
  *   sim --list-mutants
@@ -49,6 +50,8 @@ static void name_seed(const struct arguments *arguments, uint64_t seed)
     for (int i = 0; i < WORKLOAD_COUNT && !arguments->is_formation; i++)
         if (workloads >> i & 1)
             fprintf(line, " --with=%s", mix_name(i));
+    if (arguments->mix.has_chaos)
+        fputs(" --chaos", line);
     if (arguments->mix.timing != 0)
         fprintf(line, " --timing=%llu", (unsigned long long)arguments->mix.timing);
     if (arguments->mutant != NULL)
@@ -187,6 +190,7 @@ static int usage(void)
     fputs("usage: sim --seeds N [--from S] [--seed-file FILE] [--verbose] [--keep-going]\n"
           "       sim --seed S\n"
           "       both with [--with WORKLOAD] [--without WORKLOAD] [--timing N] [--formation]\n"
+          "                 [--chaos]\n"
           "                 [--mutant NAME]\n"
           "       sim --list-mutants\n"
           "workloads: all",
@@ -200,13 +204,21 @@ static int usage(void)
 static int parse(int argc, char **argv, struct arguments *arguments)
 {
     static const struct option options[] = {
-        {"seeds", required_argument, NULL, 'n'},   {"from", required_argument, NULL, 'f'},
-        {"seed", required_argument, NULL, 's'},    {"verbose", no_argument, NULL, 'v'},
-        {"mutant", required_argument, NULL, 'm'},  {"keep-going", no_argument, NULL, 'k'},
-        {"list-mutants", no_argument, NULL, 'l'},  {"seed-file", required_argument, NULL, 'i'},
-        {"until-failure", no_argument, NULL, 'u'}, {"formation", no_argument, NULL, 'o'},
-        {"with", required_argument, NULL, '1'},    {"without", required_argument, NULL, '0'},
-        {"timing", required_argument, NULL, 't'},  {NULL, 0, NULL, 0},
+        {"seeds", required_argument, NULL, 'n'},
+        {"from", required_argument, NULL, 'f'},
+        {"seed", required_argument, NULL, 's'},
+        {"verbose", no_argument, NULL, 'v'},
+        {"mutant", required_argument, NULL, 'm'},
+        {"keep-going", no_argument, NULL, 'k'},
+        {"list-mutants", no_argument, NULL, 'l'},
+        {"seed-file", required_argument, NULL, 'i'},
+        {"until-failure", no_argument, NULL, 'u'},
+        {"formation", no_argument, NULL, 'o'},
+        {"with", required_argument, NULL, '1'},
+        {"without", required_argument, NULL, '0'},
+        {"timing", required_argument, NULL, 't'},
+        {"chaos", no_argument, NULL, 'C'},
+        {NULL, 0, NULL, 0},
     };
     int option;
     optind = 0;
@@ -231,6 +243,8 @@ static int parse(int argc, char **argv, struct arguments *arguments)
             arguments->seed_file = optarg;
         } else if (option == 'o') {
             arguments->is_formation = true;
+        } else if (option == 'C') {
+            arguments->mix.has_chaos = true;
         } else if (option == 't') {
             arguments->mix.timing = strtoull(optarg, NULL, 10);
         } else if (option == '0' || option == '1') {

@@ -44,6 +44,7 @@ enum {
 struct mix {
     uint32_t with, without;
     uint64_t timing; /* changes the network's delays, but not the plan or the requests */
+    bool has_chaos;  /* see world/chaos.h; no seed draws it, because no production cluster has it */
 };
 
 const char *mix_name(int workload);

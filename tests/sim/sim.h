@@ -42,6 +42,7 @@ enum { SIM_FAILURE_BYTES = 1024 };
 
 struct sim {
     uint64_t seed, timing;
+    bool has_chaos;
     struct random root;
     struct plan plan;
     struct events events;

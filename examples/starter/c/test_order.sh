@@ -1,28 +1,20 @@
 #!/bin/sh
 # Runs two orders through the worker, on a temporary cluster. Usage: sh test_order.sh WORKER
 set -eu
-scratch=$(mktemp -d)
-export TMPDIR="$scratch" # hides this cluster from your other terminals
-unset PAWL_CONNECTION
-: >"$scratch/ready"
-pawl dev pawl.yaml --listen 127.0.0.1:0 -o json >"$scratch/ready" &
-cluster=$! worker=
-trap 'kill $worker "$cluster" 2>/dev/null || true; wait; rm -rf "$scratch"' EXIT
-trap 'exit 1' INT TERM
+[ -n "${PAWL_TEST_CONNECTION:-}" ] || exec pawl dev pawl.yaml -- sh "$0" "$@"
+export PAWL_CONNECTION="$PAWL_TEST_CONNECTION"
 
-until grep -q '"connection"' "$scratch/ready"; do
-    kill -0 "$cluster"
-    sleep 0.1
-done
-PAWL_CONNECTION=$(head -n 1 "$scratch/ready" | pawl expr -r .connection)
-export PAWL_CONNECTION
-pawl def deploy workflows/order.yaml
-"$1" &
+log=$(mktemp)
+trap 'cat "$log"; rm "$log"' EXIT
+"$1" 2>"$log" &
 worker=$!
 
 echo 'An order ships.'
 pawl wf start order -i '{"item": "book", "amount": 20, "address": "1 Main St"}' --wait |
     grep '{"shippedTo":"1 Main St"}'
+
+echo 'The bank has seen only one key, so it has charged once.'
+[ "$(grep '^bank:' "$log" | sort -u | wc -l)" -eq 1 ]
 
 echo 'Shipping needs an address.'
 pawl wf start order -i '{"item": "book", "amount": 20}' --wait 2>&1 | grep 'no address'
@@ -30,4 +22,3 @@ pawl wf start order -i '{"item": "book", "amount": 20}' --wait 2>&1 | grep 'no a
 echo 'The worker stops cleanly.'
 kill "$worker"
 wait "$worker"
-worker=

@@ -21,8 +21,10 @@ static enum pawl_task_state charge(struct pawl_task *task, void *user)
     snprintf(key, sizeof key, "charge-%s", pawl_task_workflow_id(task));
 
     double amount;
-    if (pawl_task_get_double(task, &amount, "amount") == PAWL_OK)
+    if (pawl_task_get_double(task, &amount, "amount") == PAWL_OK) {
+        fprintf(stderr, "bank: charge %g under the key %s\n", amount, key);
         pawl_put_string(pawl_task_output(task), "paymentId", key);
+    }
     return record(task, user);
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"log"
 	"os/signal"
+	"sync"
 	"syscall"
 
 	"pawl.example/pawl"
@@ -13,6 +14,9 @@ import (
 type payment struct{ Amount float64 }
 
 type parcel struct{ Address string }
+
+// payments stands in for the bank, which charges once for each key.
+var payments sync.Map
 
 func record(_ context.Context, step pawl.Step[any]) (any, error) {
 	log.Printf("%s: %s %v", step.WorkflowID, step.Type, step.Input)
@@ -23,6 +27,7 @@ func charge(_ context.Context, step pawl.Step[payment]) (map[string]string, erro
 	// A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
 	// made from the order's ID, and it charges once.
 	key := "charge-" + step.WorkflowID
+	payments.LoadOrStore(key, step.Input.Amount)
 	log.Printf("%s: charge %v", step.WorkflowID, step.Input.Amount)
 	return map[string]string{"paymentId": key}, nil
 }

@@ -19,7 +19,13 @@ func TestShippingNeedsAnAddress(t *testing.T) {
 	}
 }
 
-func TestAnOrderShips(t *testing.T) {
+func countPayments() (count int) {
+	payments.Range(func(_, _ any) bool { count++; return true })
+	return count
+}
+
+func TestAnOrderShipsAndIsChargedOnce(t *testing.T) {
+	before := countPayments()
 	namespace := pawltest.Namespace(t)
 	namespace.Deploy(definition)
 	ctx, stop := context.WithCancel(context.Background())
@@ -31,5 +37,8 @@ func TestAnOrderShips(t *testing.T) {
 	output, err := pawl.Execute[map[string]string](ctx, namespace.Client, request)
 	if output["shippedTo"] != "1 Main St" {
 		t.Fatal(output, err)
+	}
+	if count := countPayments() - before; count != 1 {
+		t.Fatalf("charged %d times", count)
 	}
 }

@@ -5,6 +5,7 @@ from typing import Any
 import pawl
 
 log = logging.getLogger(__name__)
+payments: dict[str, float] = {}  # stands in for the bank, which charges once for each key
 
 
 def record(step: pawl.Step[Any]) -> None:
@@ -31,6 +32,7 @@ def charge(step: pawl.Step[float]) -> str:
     # A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
     # made from the order's ID, and it charges once.
     key = f"charge-{step.workflow_id}"
+    payments.setdefault(key, step.input)
     record(step)
     return key
 

@@ -6,6 +6,7 @@ from pawl import Step, StepError, Worker
 
 log = logging.getLogger(__name__)
 worker = Worker()  # reads PAWL_URL and PAWL_TOKEN
+payments: dict[str, float] = {}  # stands in for the bank, which charges once for each key
 
 
 @worker.step("reserve")
@@ -20,6 +21,7 @@ def charge(step: Step[Any]) -> dict[str, str]:
     # A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
     # made from the order's ID, and it charges once.
     key = f"charge-{step.workflow_id}"
+    payments.setdefault(key, step.input["amount"])
     record(step)
     return {"paymentId": key}
 

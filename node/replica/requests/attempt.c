@@ -4,6 +4,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/defects.h"
+#include "node/replica/requests/injection.h"
 #include "node/replica/requests/pressure.h"
 #include "node/replica/requests/timers.h"
 #include "node/replica/requests/undeploys.h"
@@ -84,7 +85,9 @@ static void engine_decide(void *user)
     memcpy(context.seed, attempt->chance.seed, sizeof context.seed);
     context.begun_us = attempt->chance.begun_us;
     name_asker(partition, call->origin, &context);
-    call->error = wf_decide(partition->engine, &view, command, &context, call->decision);
+    call->error = partition->replica->options.chaos.ask != NULL
+                      ? injection_decide(partition, &view, command, &context, call->decision)
+                      : wf_decide(partition->engine, &view, command, &context, call->decision);
 }
 
 /* Returns false if an assertion failed; the decision's diag then names it. */

@@ -9,6 +9,7 @@
 #include "node/replica/base/tally.h"
 #include "node/replica/consensus/window.h"
 #include "node/replica/membership/cluster_version.h"
+#include "node/replica/requests/injection.h"
 #include "node/replica/requests/reads.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/handouts.h"
@@ -113,6 +114,8 @@ struct outcome *outcome_new(struct partition *partition, struct origin origin,
         memcpy(outcome->closed, decision->closed, closed_bytes);
     if (decision->withdrawn_count > 0)
         keep_withdrawn(outcome, decision);
+    if (partition->replica->options.chaos.ask != NULL)
+        outcome->started = injection_decided(partition, decision, &outcome->arena);
     return outcome;
 }
 
@@ -162,6 +165,8 @@ static struct bytes frame_take(const uint8_t **at, size_t bytes)
 static void leave(struct partition *partition, struct outcome *outcome)
 {
     const uint8_t *at = outcome->frames.data;
+    if (outcome->started.count > 0)
+        injection_committed(partition, outcome->started);
     if (outcome->origin.connection != 0)
         connection_respond_with(partition->replica, outcome->origin,
                                 frame_take(&at, outcome->response_bytes));

@@ -31,7 +31,8 @@ struct outcome {
     size_t withdrawn_count;
     struct id128 *closed; /* runs that ended */
     size_t closed_count;
-    struct arena arena; /* of handouts, withdrawn and closed */
+    struct list started; /* see injection.h */
+    struct arena arena; /* of handouts, withdrawn, closed and started */
 };
 
 /* What leaves of a decision when index is committed, and round (0: none) confirmed. NULL: no

@@ -45,19 +45,38 @@ struct broker {
     struct arena arena;
     const char *directory;
     struct texts files;
+    const struct connect_guard *guard;
 };
 
-/* `path_out` starts zeroed. */
-static bool path_fetch(unsigned pid, uint64_t address, char path_out[PATH_MAX + 1])
+/* Returns the number of bytes that it has read from the caller's memory, or -1. */
+static ssize_t memory_fetch(unsigned pid, uint64_t address, void *out, size_t size_max)
 {
     char path[32];
     snprintf(path, sizeof path, "/proc/%u/mem", pid);
     const int memory = file_open_regular(path, &(uint64_t){0}, NULL);
     if (memory < 0)
-        return false;
-    const ssize_t size = pread(memory, path_out, PATH_MAX, (off_t)address);
+        return -1;
+    const ssize_t size = pread(memory, out, size_max, (off_t)address);
     close(memory);
-    return size >= 0;
+    return size;
+}
+
+/* `path_out` starts zeroed. */
+static bool path_fetch(unsigned pid, uint64_t address, char path_out[PATH_MAX + 1])
+{
+    return memory_fetch(pid, address, path_out, PATH_MAX) >= 0;
+}
+
+static struct verdict connect_answer(const struct connect_guard *guard,
+                                     const struct notification *asked)
+{
+    struct sockaddr_storage address = {0};
+    const socklen_t size = (socklen_t)asked->call.args[2];
+    if (size <= sizeof address &&
+        memory_fetch(asked->pid, asked->call.args[1], &address, size) == (ssize_t)size &&
+        guard->allows(guard->self, (const struct sockaddr *)&address))
+        return (struct verdict){.id = asked->id, .flags = VERDICT_CONTINUE};
+    return (struct verdict){.id = asked->id, .error = -EACCES};
 }
 
 struct opening {
@@ -181,6 +200,8 @@ static void *broker_run(void *self)
             struct verdict verdict = {.id = asked.id};
             if (asked.call.nr == SYS_openat)
                 verdict = open_answer(broker, listener.fd, &asked);
+            else if (asked.call.nr == SYS_connect)
+                verdict = connect_answer(broker->guard, &asked);
             else
                 verdict.error = -mode_change(&asked, broker->directory);
             (void)ioctl(listener.fd, VERDICT_SEND, &verdict);
@@ -191,8 +212,9 @@ static void *broker_run(void *self)
     return NULL;
 }
 
-int broker_open(const char *directory, const struct texts *files)
+int broker_open(const char *directory, const struct sandbox *sandbox)
 {
+    const struct texts *files = &sandbox->renewable;
     int ends[2];
     struct broker *broker = calloc(1, sizeof *broker);
     if (broker == NULL || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
@@ -201,6 +223,7 @@ int broker_open(const char *directory, const struct texts *files)
     }
 
     broker->channel = ends[0];
+    broker->guard = sandbox->guard;
     if (directory != NULL)
         broker->directory = texts_format(&broker->arena, "%s", directory);
     for (size_t i = 0; i < files->count; i++)

@@ -8,11 +8,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "programs/cli/process/broker.h"
+#include "programs/cli/process/filter.h"
 #include "programs/cli/process/fork.h"
 #include "programs/cli/process/pawld.h"
 #include "programs/cli/process/thread.h"
@@ -136,6 +138,15 @@ static bool runs_scripts(const struct launch *launch)
     return launch->sandbox != NULL && launch->sandbox->runs_scripts;
 }
 
+static bool child_confine(const struct launch *launch, const char *program, int broker)
+{
+    const struct sandbox guarded = {.is_trusted = true, .guard = launch->guard};
+    if (launch->sandbox != NULL)
+        return sandbox_enter(launch->sandbox, program, broker);
+    return launch->guard == NULL ||
+           (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && filter_install(&guarded, broker));
+}
+
 static _Noreturn void child_become(const struct launch *launch, int log, int broker)
 {
     char program[SIBLING_PATH_BYTES];
@@ -148,7 +159,7 @@ static _Noreturn void child_become(const struct launch *launch, int log, int bro
     alarm(SETUP_S);
     if (!descriptors_arrange(launch, log) ||
         (launch->directory != NULL && chdir(launch->directory) != 0) ||
-        (launch->sandbox != NULL && !sandbox_enter(launch->sandbox, program, broker))) {
+        !child_confine(launch, program, broker)) {
         dprintf(STDERR_FILENO, "cannot start %s: %s\n", launch->words[0], strerror(errno));
         _exit(EXIT_FAILED);
     }
@@ -166,10 +177,11 @@ static _Noreturn void child_become(const struct launch *launch, int log, int bro
 
 static int broker_start(const struct launch *launch)
 {
-    const struct sandbox *sandbox = launch->sandbox;
-    if (sandbox == NULL || (!sandbox->runs_scripts && sandbox->renewable.count == 0))
+    const struct sandbox guarded = {.guard = launch->guard};
+    const struct sandbox *sandbox = launch->sandbox != NULL ? launch->sandbox : &guarded;
+    if (!sandbox->runs_scripts && sandbox->renewable.count == 0 && sandbox->guard == NULL)
         return -1;
-    return broker_open(sandbox->runs_scripts ? launch->directory : NULL, &sandbox->renewable);
+    return broker_open(sandbox->runs_scripts ? launch->directory : NULL, sandbox);
 }
 
 enum pawl_error child_start(struct child *child, const struct launch *launch,

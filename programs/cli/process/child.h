@@ -21,7 +21,8 @@ struct launch {
     const char *log_name;  /* or copied to this process's log under this name, */
     int output_fd;         /* or written here; with log_path, only standard output. 0: none */
     int input_fd;          /* 0: /dev/null */
-    const struct sandbox *sandbox; /* may be NULL */
+    const struct sandbox *sandbox;     /* may be NULL */
+    const struct connect_guard *guard; /* for a child without a sandbox; may be NULL */
     /* Files in memory that only this child has, as descriptors from ATTACHMENT_FD_FIRST. */
     const struct bytes *attachments;
     size_t attachment_count;

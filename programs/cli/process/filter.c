@@ -102,6 +102,8 @@ static int filter_load(const struct sandbox *sandbox, bool has_broker, int *list
         calls_restrict(&filter, has_broker && sandbox->runs_scripts ? SCMP_ACT_NOTIFY : DENY);
     if (has_broker && !sandbox->runs_scripts && sandbox->renewable.count > 0)
         reading_delegate(&filter);
+    if (sandbox->guard != NULL)
+        answer(&filter, SYS_connect, has_broker ? SCMP_ACT_NOTIFY : DENY);
 
     if (filter.failure == 0)
         filter.failure = seccomp_load(filter.rules);
@@ -117,7 +119,7 @@ bool filter_install(const struct sandbox *sandbox, int broker)
         return listener < 0 || broker_delegate(broker, listener);
 
     /* A process can have only one listener, which a container manager may hold. */
-    if (sandbox->is_trusted)
+    if (sandbox->is_trusted && sandbox->guard == NULL)
         return true;
     const int failure = filter_load(sandbox, false, &listener);
     errno = -failure;

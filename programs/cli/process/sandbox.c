@@ -244,7 +244,7 @@ bool sandbox_can_renew(void)
     const int file = memfd_create("probe", MFD_CLOEXEC);
     snprintf(path, sizeof path, "/proc/self/fd/%d", file);
     const struct sandbox trusted = {.renewable = {(char *[]){path}, 1}, .is_trusted = true};
-    const int broker = file >= 0 ? broker_open(NULL, &trusted.renewable) : -1;
+    const int broker = file >= 0 ? broker_open(NULL, &trusted) : -1;
 
     int status = 0;
     const pid_t probe = broker >= 0 ? fork_dependent() : -1;

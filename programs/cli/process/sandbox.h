@@ -9,6 +9,14 @@
 #include "programs/cli/process/texts.h"
 #include "proto/base/error.h"
 
+struct sockaddr;
+
+/* Decides on a thread of the supervisor whether a process may connect to an address. */
+struct connect_guard {
+    void *self;
+    bool (*allows)(void *self, const struct sockaddr *address);
+};
+
 struct sandbox {
     struct texts readable, writable; /* in addition to the system's directories */
     struct texts renewable;          /* stay readable under these names after a replacement */
@@ -16,6 +24,7 @@ struct sandbox {
     struct texts hung; /* paths that get no rule, because their mounts do not respond */
     bool is_trusted;   /* no seccomp filter: it may use the node's socket */
     bool runs_scripts; /* it may generate code, and use chmod in its working directory */
+    const struct connect_guard *guard; /* may be NULL; works only if sandbox_can_renew */
 };
 
 /* Returns why processes cannot be isolated here, or NULL. */

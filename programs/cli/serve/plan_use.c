@@ -66,6 +66,7 @@ struct launch spec_launch(const struct plan *plan, const struct spec *spec)
                            .environment = spec->environment.at,
                            .directory = spec->own_log == NULL ? directory : NULL,
                            .output_fd = spec->output_fd,
+                           .guard = spec->sandbox.guard,
                            .attachments = spec->attachments,
                            .attachment_count = spec->attachment_count};
 }

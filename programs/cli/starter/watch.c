@@ -133,6 +133,21 @@ enum pawl_error watch_set(struct watch *watch, struct config *config, struct paw
     return error;
 }
 
+enum pawl_error watch_check(struct watch *watch, struct pawl_diag *diag)
+{
+    enum pawl_error error = PAWL_OK;
+    pthread_mutex_lock(&watch->mutex);
+    for (const struct watched_file *file = watch->project.files;
+         file != NULL && error != PAWL_E_NOT_READY; file = file->next) {
+        const bool has_failed = file->state == WATCHED_INVALID || file->state == WATCHED_REJECTED;
+        if (file->state != WATCHED_DEPLOYED)
+            error = diag_fail(diag, has_failed ? PAWL_E_INVALID : PAWL_E_NOT_READY,
+                              "%s was not deployed, so the command was not run", file->path);
+    }
+    pthread_mutex_unlock(&watch->mutex);
+    return error;
+}
+
 void watch_summary_print(struct watch *watch)
 {
     size_t count = 0;

@@ -490,7 +490,7 @@ static enum pawl_error words_check(const struct arguments *arguments, struct paw
                              is_text ? "is empty" : "is not UTF-8", usage);
     }
     const bool has_rest = arguments->rest != NULL && arguments->rest[0] != NULL;
-    if (command->takes_rest && !has_rest)
+    if (command->takes_rest && !command->is_rest_optional && !has_rest)
         return diag_fail(diag, PAWL_E_INVALID, "put -- before the program to run; usage: %s",
                          usage);
     if (arguments->word_count < command->words_min)

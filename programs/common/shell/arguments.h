@@ -103,6 +103,9 @@ enum option {
 #include "proto/messages/repair_options.def"
     OPTION_PRIORITY,
     OPTION_DEMO,
+    OPTION_CHAOS,
+    OPTION_SEED,
+    OPTION_FAULTS,
     OPTION_FINAL,
     OPTION_RETRYABLE,
     OPTION_EFFECT,

@@ -33,7 +33,8 @@ struct command {
     const char *help;      /* one line that starts with an imperative verb */
     const char *example;
     size_t words_min, words_max;
-    bool takes_rest;   /* needs what follows -- */
+    bool takes_rest; /* needs what follows -- */
+    bool is_rest_optional;
     bool takes_secret; /* an argument may be a connection string or a join token */
     enum exit_code (*run)(const struct arguments *arguments);
     const struct command_option *options; /* in addition to global_options; may be NULL */

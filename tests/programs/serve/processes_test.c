@@ -183,10 +183,9 @@ static void confined_run(struct sandbox sandbox, void (*body)(void))
     if (sandbox_problem() != NULL)
         skip();
 
-    const int broker =
-        sandbox.runs_scripts || sandbox.renewable.count > 0
-            ? broker_open(texts_format(&arena, "%s/w1", directory), &sandbox.renewable)
-            : -1;
+    const int broker = sandbox.runs_scripts || sandbox.renewable.count > 0
+                           ? broker_open(texts_format(&arena, "%s/w1", directory), &sandbox)
+                           : -1;
     const pid_t pid = fork();
     if (pid == 0) {
         EXPECT(sandbox_enter(&sandbox, NULL, broker));

@@ -6,6 +6,7 @@
 #include "tests/sim/check/cluster/handover.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/world/chaos.h"
 #include "tests/sim/world/lanes.h"
 #include "tests/sim/world/places.h"
 #include "tests/sim/world/rot.h"
@@ -381,6 +382,7 @@ static enum pawl_error new_replica(struct sim_node *node, const struct replica_r
         .clock = host_clock_port(&node->clock),
         .entropy = {node, entropy_fill},
         .links = {node, peer_send, client_send, client_close, client_dial},
+        .chaos = {node->sim, node->sim->has_chaos ? chaos_choose : NULL},
         .jobs = lanes_port(node),
         .flush_interval_ms = plan->flush_interval_ms,
         .clean_bytes_max = plan->clean_bytes_max,

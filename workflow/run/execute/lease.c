@@ -5,6 +5,8 @@
  * 2. What a worker gives back spends nothing, nor does what a worker that has left never began.
  * 3. A step that may run at most once and may have begun is not handed out again, and no retry
  * policy runs it again; its definition sees outcome-unknown and has to say what then.
+ * 4. A chaos test injects a loss to have a step repeated. That loss uses up no limited retries, and
+ * is rejected with PAWL_E_CONFLICT if a repeatable step would not be dispatched again.
  */
 #include "workflow/run/execute/lease.h"
 
@@ -193,9 +195,13 @@ static enum pawl_error run_lost(struct decide *decide, struct run *run, uint32_t
     struct step_row step = token->row.awaited;
     if (!step_is_out_under(&step, fence))
         return PAWL_OK; /* it is out under another fence, which is not lost */
+    const bool is_repetition = decide->command->lease.is_injected && !step.is_at_most_once;
+    if (is_repetition && (branch_is_in_drain(&token->row) || code_holds_step(&run->row, &step)))
+        return PAWL_E_CONFLICT;
     TRY(wf_run_define(decide, run));
     TRY(wf_verdict_end(decide, run, &step));
-    if (decide->command->lease.is_unbegun || decide->command->lease.is_handed_over) {
+    const bool is_spared = is_repetition && (step.losses > 0 || retrying_frame(run, token) != NULL);
+    if (decide->command->lease.is_unbegun || decide->command->lease.is_handed_over || is_spared) {
         TRY(wf_step_returned(decide, run, token, &step, !decide->command->lease.is_unbegun));
         return wf_run_finish(decide, run);
     }

@@ -1,21 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { Sandbox } from 'pawl-sdk/testing';
+import { Sandbox, testNamespace } from 'pawl-sdk/testing';
 
-import { approved, order, steps } from './order.js';
+import { approved, createWorker, order, payments, steps } from './order.js';
 
-// A sandbox runs the engine of the `pawl` program, and skips the waiting.
 const cart = { item: 'sofa', amount: 900, address: '1 Main St' };
 
-await test('an approved order ships', async (context) => {
-  const box = new Sandbox({ workflows: [order], steps, mocks: { charge: () => 'p-1' } });
-  context.after(() => box.close());
-  const run = await box.start(order, cart);
+await test('an approved order ships and is charged once', async (context) => {
+  payments.clear();
+  const { client, url, token, namespace } = await testNamespace();
+  const worker = createWorker({ url, token, namespace });
+  context.after(() => worker.stop());
+  await client.deploy(order.definition(namespace));
+  void worker.run();
+  const run = await client.start(order, { input: cart });
   await run.signal(approved);
   assert.deepEqual(await run.result(), { shippedTo: '1 Main St' });
+  assert.deepEqual([...payments.values()], [900]);
 });
 
+// A sandbox runs the engine of the `pawl` program, and skips the waiting.
 await test('an order that is never approved is refunded', async (context) => {
   const box = new Sandbox({ workflows: [order], steps });
   context.after(() => box.close());

@@ -7,6 +7,9 @@ interface Cart {
   address: string;
 }
 
+// Stands in for the bank, which charges once for each key.
+export const payments = new Map<string, number>();
+
 function record({ workflowId, type, input }: Step<unknown>): void {
   console.log(`${workflowId}: ${type} ${JSON.stringify(input)}`);
 }
@@ -21,6 +24,7 @@ const charge = step(
     // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
     // made from the order's ID, and it charges once.
     const key = `charge-${payment.workflowId}`;
+    payments.set(key, payment.input);
     record(payment);
     return key;
   },

@@ -1,6 +1,9 @@
 // The steps of workflows/order.yaml. Replace the log lines with calls to your services.
 import { type Step, StepError, Worker, type WorkerOptions } from 'pawl-sdk';
 
+// Stands in for the bank, which charges once for each key.
+export const payments = new Map<string, number>();
+
 function record(step: Step<unknown>): void {
   console.log(`${step.workflowId}: ${step.type} ${JSON.stringify(step.input)}`);
 }
@@ -9,6 +12,7 @@ function charge(step: Step<{ amount: number }>): { paymentId: string } {
   // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
   // made from the order's ID, and it charges once.
   const key = `charge-${step.workflowId}`;
+  payments.set(key, step.input.amount);
   record(step);
   return { paymentId: key };
 }

@@ -1,7 +1,7 @@
 #include "tests/sim/check/cluster/leases.h"
 
 #include "proto/base/limits.h"
-#include "tests/sim/sim.h"
+#include "tests/sim/world/chaos.h"
 
 /* A node's clock can run fast by a tenth. */
 enum { LEASE_US_MIN = SESSION_LEASE_MS * 900 };
@@ -57,7 +57,7 @@ void lease_check_loss(struct sim *sim, uint64_t index, const struct msg_fence *f
     /* A restored cluster knows none of the earlier sessions, and a credential can be deleted. */
     const struct receipt *receipt = receipt_find(&sim->ledger, fence);
     if (receipt == NULL || receipt->is_given_up || fence->index <= sim->chain.first ||
-        sim->hosts[receipt->host].key != NULL)
+        sim->hosts[receipt->host].key != NULL || chaos_loses(sim, fence->index))
         return;
 
     const uint64_t lost_us = sim->chain.entries[index].decided_at_us;

@@ -6,6 +6,8 @@ import example.pawl.StepType;
 import example.pawl.Worker;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Serves the steps of workflows/order.yaml. Replace the log lines with calls to your services. */
 public final class Orders {
@@ -16,6 +18,9 @@ public final class Orders {
   record Parcel(String address) {}
 
   record Shipment(String shippedTo) {}
+
+  /** Stands in for the bank, which charges once for each key. */
+  static final Map<String, Charge> payments = new ConcurrentHashMap<>();
 
   private Orders() {}
 
@@ -28,6 +33,7 @@ public final class Orders {
     // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
     // made from the order's ID, and it charges once.
     String key = "charge-" + step.workflowId();
+    payments.putIfAbsent(key, charge);
     log(charge, step);
     return new Payment(key);
   }

@@ -24,10 +24,12 @@ class OrdersTest {
   }
 
   @Test
-  void anOrderShips(TestNamespace namespace, Worker worker) {
+  void anOrderShipsAndIsChargedOnce(TestNamespace namespace, Worker worker) {
+    Orders.payments.clear();
     namespace.deploy(Path.of("workflows/order.yaml"));
     Orders.register(worker).start();
     Order order = new Order("book", 20, "1 Main St");
     assertEquals("1 Main St", namespace.client().execute(ORDER, order).shippedTo());
+    assertEquals(1, Orders.payments.size());
   }
 }

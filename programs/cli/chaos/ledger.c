@@ -1,0 +1,164 @@
+#include "programs/cli/chaos/ledger.h"
+
+#include <assert.h>
+#include <search.h>
+
+#include "programs/cli/process/texts.h"
+
+static int run_compare(const void *a, const void *b)
+{
+    const struct ledger_run *left = a, *right = b;
+    return memcmp(&left->id, &right->id, sizeof left->id);
+}
+
+static int step_compare(const void *a, const void *b)
+{
+    const struct ledger_step *left = a, *right = b;
+    const int order = run_compare(left->run, right->run);
+    return order != 0 ? order : strcmp(left->key, right->key);
+}
+
+struct ledger_run *ledger_find_run(const struct ledger *ledger, struct id128 id)
+{
+    struct ledger_run **found =
+        tfind(&(struct ledger_run){.id = id}, &ledger->run_tree, run_compare);
+    return found != NULL ? *found : NULL;
+}
+
+static struct ledger_run *run_ensure(struct ledger *ledger, struct id128 id)
+{
+    struct ledger_run *run = ledger_find_run(ledger, id);
+    if (run != NULL)
+        return run;
+
+    run = arena_room(&ledger->arena, sizeof *run);
+    memory_require(run != NULL);
+    *run = (struct ledger_run){.id = id, .next = ledger->runs, .workflow_id = ""};
+    memory_require(tsearch(run, &ledger->run_tree, run_compare) != NULL);
+    ledger->runs = run;
+    return run;
+}
+
+static struct ledger_step *step_ensure(struct ledger *ledger, const struct chaos_note *note)
+{
+    struct ledger_run *run = run_ensure(ledger, note->run);
+    struct ledger_step **found = tfind(&(struct ledger_step){.key = note->key, .run = run},
+                                       &ledger->step_tree, step_compare);
+    if (found != NULL)
+        return *found;
+
+    struct ledger_step *step = arena_room(&ledger->arena, sizeof *step);
+    memory_require(step != NULL);
+    *step = (struct ledger_step){.key = texts_format(&ledger->arena, "%s", note->key),
+                                 .type = texts_format(&ledger->arena, "%s", note->type),
+                                 .run = run};
+    memory_require(tsearch(step, &ledger->step_tree, step_compare) != NULL);
+
+    if (run->workflow_id[0] == '\0')
+        run->workflow_id = texts_format(&ledger->arena, "%s", note->workflow_id);
+    return step;
+}
+
+static void broken_set(struct ledger_step *step, bool is_broken)
+{
+    assert(step->run->broken_count >= step->is_broken);
+    step->run->broken_count -= step->is_broken;
+    step->run->broken_count += is_broken;
+    step->is_broken = is_broken;
+}
+
+/* Only a second report proves a repetition: the engine spares a step whose run is being cancelled. */
+static void repetition_record(struct ledger *ledger, struct ledger_step *step,
+                              const struct chaos_note *note)
+{
+    assert(step->state == LEDGER_STEP_LOST);
+    step->state = LEDGER_STEP_REPEATED;
+    if (step->is_broken) /* an at-most-once step, which an operator or its connector has handled */
+        return;
+
+    ledger->fault_counts[CHAOS_REPEAT]++;
+    step->is_second_error = note->kind == NOTE_STEP_FAILED;
+    if (step->is_second_error || note->result_sum != step->first_sum) {
+        step->second = texts_format(&ledger->arena, "%s", note->result);
+        step->next_differing = ledger->differing;
+        ledger->differing = step;
+    }
+}
+
+static bool result_discard(struct ledger *ledger, struct ledger_step *step,
+                           const struct chaos_note *note)
+{
+    if (note->is_turn_step || step->state != LEDGER_STEP_UNTOUCHED ||
+        !ledger->faults.has[note->is_at_most_once ? CHAOS_LOST_REPORT : CHAOS_REPEAT])
+        return false;
+
+    step->state = LEDGER_STEP_LOST;
+    step->first_sum = note->result_sum;
+    step->first = texts_format(&ledger->arena, "%s", note->result);
+    if (note->is_at_most_once) {
+        ledger->fault_counts[CHAOS_LOST_REPORT]++;
+        broken_set(step, true);
+    }
+    return true;
+}
+
+static enum report_fate success_record(struct ledger *ledger, struct ledger_step *step,
+                                       const struct chaos_note *note)
+{
+    struct ledger_run *run = step->run;
+    broken_set(step, false);
+    const bool is_lost = result_discard(ledger, step, note);
+    if (note->turn == 0)
+        return is_lost ? FATE_LOST : FATE_ACCEPTED;
+
+    /* A lost report takes its turn with it. */
+    run->owes_turn =
+        is_lost || (ledger->faults.has[CHAOS_REPLAY] && note->turn > run->discarded_turn);
+    if (!run->owes_turn)
+        return FATE_ACCEPTED;
+
+    ledger->fault_counts[CHAOS_REPLAY]++;
+    if (note->turn > run->discarded_turn)
+        run->discarded_turn = note->turn;
+    return is_lost || note->is_turn_step ? FATE_LOST : FATE_TURN_STALE;
+}
+
+static struct ledger_entry report_record(struct ledger *ledger, const struct chaos_note *note)
+{
+    struct ledger_step *step = step_ensure(ledger, note);
+    /* A deposed leader can note a delivery that its successor has already replaced. */
+    if (note->delivery <= step->delivery)
+        return (struct ledger_entry){.fate = step->fate};
+
+    step->delivery = note->delivery;
+    if (step->state == LEDGER_STEP_LOST)
+        repetition_record(ledger, step, note);
+    if (note->kind == NOTE_STEP_SUCCEEDED) {
+        step->fate = success_record(ledger, step, note);
+        return (struct ledger_entry){.fate = step->fate, .is_work = true};
+    }
+
+    /* A failure is the test's own, unless the same work had succeeded before a fault undid it. */
+    const bool has_broken =
+        !step->is_broken && (note->is_turn_step ? step->run->owes_turn : step->fate == FATE_LOST);
+    step->fate = FATE_ACCEPTED;
+    if (has_broken)
+        broken_set(step, true);
+    return (struct ledger_entry){.is_work = true, .has_broken = has_broken};
+}
+
+struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note *note)
+{
+    switch (note->kind) {
+    case NOTE_RUN_STARTED:
+        (void)run_ensure(ledger, note->run);
+        return (struct ledger_entry){.is_work = true};
+    case NOTE_RUN_DELETED:
+        run_ensure(ledger, note->run)->is_deleted = true;
+        break;
+    case NOTE_STEP_SUCCEEDED:
+    case NOTE_STEP_FAILED:
+        return report_record(ledger, note);
+    }
+    return (struct ledger_entry){.fate = FATE_ACCEPTED};
+}

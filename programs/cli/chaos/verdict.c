@@ -1,0 +1,218 @@
+#include "programs/cli/chaos/verdict.h"
+
+#include <inttypes.h>
+
+#include "programs/common/shell/print.h"
+#include "proto/value/counted.h"
+
+enum { LINES_MAX = 5, FAILURES_MAX = 4 };
+
+struct failures {
+    struct failure {
+        const char *name, *text;
+    } at[FAILURES_MAX];
+    uint32_t count;
+};
+
+static struct failures failures_of(const struct chaos_verdict *verdict)
+{
+    struct failures failures = {.count = 0};
+    uint64_t fault_count = 0;
+    for (int kind = 0; kind < FAULT_KINDS; kind++)
+        fault_count += verdict->injector->ledger.fault_counts[kind];
+
+    if (verdict->command_code != 0)
+        failures.at[failures.count++] = (struct failure){"command", "the command failed"};
+    if (verdict->audit->lost_count > 0)
+        failures.at[failures.count++] = (struct failure){"lost", "a run is lost"};
+    if (verdict->audit->newly_stuck_count > 0)
+        failures.at[failures.count++] = (struct failure){"stuck", "a fault has left a run stuck"};
+    if (fault_count == 0)
+        failures.at[failures.count++] = (struct failure){
+            "no-fault", verdict->injector->schedule.work_count == 0
+                            ? "no fault struck, because no workflow ran on this cluster"
+                            : "no fault struck"};
+    return failures;
+}
+
+/* ---- as a value ---- */
+
+static void faults_pack(const struct injector *injector, struct buffer *out)
+{
+    pack_text(out, "faults");
+    pack_map(out, FAULT_KINDS);
+    for (int kind = 0; kind < FAULT_KINDS; kind++)
+        pack_pair_unsigned(out, fault_names[kind], injector->ledger.fault_counts[kind]);
+
+    pack_text(out, "sequence");
+    pack_array(out, (uint32_t)injector->struck_count);
+    for (size_t i = 0; i < injector->struck_count; i++) {
+        pack_map(out, 2);
+        pack_pair_string(out, "fault", bytes_string(fault_names[injector->struck[i].kind]));
+        pack_pair_unsigned(out, "at", injector->struck[i].at);
+    }
+}
+
+static void differing_pack(const struct ledger *ledger, struct buffer *out)
+{
+    const struct counted array = counted_array(out);
+    for (const struct ledger_step *at = ledger->differing; at != NULL; at = at->next_differing) {
+        const struct counted map = counted_map(out);
+        pack_pair_string(out, "workflowId", bytes_string(at->run->workflow_id));
+        pack_pair_string(out, "type", bytes_string(at->type));
+        pack_pair_string(out, "key", bytes_string(at->key));
+        pack_pair_string(out, "first", bytes_string(at->first));
+        pack_pair_string(out, at->is_second_error ? "error" : "second", bytes_string(at->second));
+        counted_close(map);
+    }
+    counted_close(array);
+}
+
+static void verdict_pack(const struct chaos_verdict *verdict, const struct failures *failures,
+                         struct buffer *out)
+{
+    const struct counted map = counted_map(out);
+    pack_text(out, "passed");
+    pack_bool(out, failures->count == 0);
+    pack_text(out, "failures");
+    pack_array(out, failures->count);
+    for (uint32_t i = 0; i < failures->count; i++)
+        pack_text(out, failures->at[i].name);
+
+    pack_pair_unsigned(out, "seed", verdict->injector->seed);
+    pack_pair_unsigned(out, "commandExitCode", (uint64_t)verdict->command_code);
+    faults_pack(verdict->injector, out);
+
+    pack_pair_unsigned(out, "runs", verdict->audit->run_count);
+    pack_pair_unsigned(out, "open", verdict->audit->open_count);
+    pack_optional_value(out, "lost", buffer_bytes(&verdict->audit->lost));
+    pack_optional_value(out, "stuck", buffer_bytes(&verdict->audit->stuck));
+    pack_optional_value(out, "unsettled", buffer_bytes(&verdict->audit->unsettled));
+
+    pack_text(out, "differing");
+    differing_pack(&verdict->injector->ledger, out);
+    pack_text(out, "blocked");
+    egress_pack_blocked(verdict->egress, out);
+    counted_close(map);
+}
+
+/* ---- as text ---- */
+
+/* Prints the first line of a string, after its prefix. Prints nothing for any other value. */
+static void string_print(const char *prefix, struct bytes value)
+{
+    struct bytes text;
+    if (!value_string(value, &text) || text.size == 0)
+        return;
+
+    const uint8_t *end = memchr(text.data, '\n', text.size);
+    fputs(prefix, stdout);
+    text_print(stdout, end != NULL ? bytes_of(text.data, (size_t)(end - text.data)) : text);
+}
+
+static void run_print(struct bytes run)
+{
+    const struct bytes id = member_of(run, "workflowId");
+    string_print("", id.size > 0 ? id : member_of(run, "run"));
+    string_print(" of ", member_of(run, "definition"));
+    string_print(": ", member_of(run, "errorMessage"));
+}
+
+static void difference_print(struct bytes step)
+{
+    string_print("", member_of(step, "type"));
+    string_print(" returned ", member_of(step, "first"));
+    string_print(", then ", member_of(step, "second"));
+    string_print(", then failed: ", member_of(step, "error"));
+    string_print("\n             under the key ", member_of(step, "key"));
+}
+
+static void address_print(struct bytes address)
+{
+    string_print("", address);
+}
+
+static void lists_print(struct bytes verdict)
+{
+    static const struct {
+        const char *label, *key;
+        bool is_new;
+        void (*print)(struct bytes element);
+    } lists[] = {{"Lost:", "lost", false, run_print},
+                 {"Newly stuck:", "stuck", true, run_print},
+                 {"Stuck:", "stuck", false, run_print},
+                 {"Unsettled:", "unsettled", false, run_print},
+                 {"Differing:", "differing", false, difference_print},
+                 {"Blocked:", "blocked", false, address_print}};
+
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+        struct bytes element;
+        uint32_t count = 0;
+        EACH_ELEMENT (element, member_of(verdict, lists[i].key)) {
+            if (value_map_is_true(element, BYTES_LITERAL("new")) != lists[i].is_new ||
+                ++count > LINES_MAX)
+                continue;
+            printf("%-13s", count == 1 ? lists[i].label : "");
+            lists[i].print(element);
+            putchar('\n');
+        }
+        if (count > LINES_MAX)
+            printf("%-13sand %u more, which -o json lists\n", "", count - LINES_MAX);
+    }
+}
+
+static void faults_print(const struct ledger *ledger)
+{
+    static const char *const nouns[FAULT_KINDS] = {[CHAOS_KILL] = "kill",
+                                                   [CHAOS_FREEZE] = "freeze",
+                                                   [CHAOS_PARTITION] = "partition",
+                                                   [CHAOS_GATEWAY] = "gateway restart",
+                                                   [CHAOS_REPEAT] = "repeated step",
+                                                   [CHAOS_REPLAY] = "replay",
+                                                   [CHAOS_LOST_REPORT] = "lost report"};
+    bool has_any = false;
+
+    fputs("\nFaults:      ", stdout);
+    for (int kind = 0; kind < FAULT_KINDS; kind++) {
+        const uint64_t count = ledger->fault_counts[kind];
+        if (count > 0)
+            printf("%s%" PRIu64 " %s%s", has_any ? ", " : "", count, nouns[kind],
+                   count > 1 ? "s" : "");
+        has_any |= count > 0;
+    }
+    puts(has_any ? "" : "none");
+}
+
+static void summary_print(const struct chaos_verdict *verdict, const struct failures *failures,
+                          struct bytes value)
+{
+    const struct chaos_audit *audit = verdict->audit;
+    faults_print(&verdict->injector->ledger);
+    printf("Runs:        %" PRIu64 " finished, %" PRIu64 " open; %" PRIu64
+           " lost, %u stuck, %u unsettled\n",
+           audit->run_count - audit->open_count, audit->open_count, audit->lost_count,
+           node_elements_of(member_of(value, "stuck")).left,
+           node_elements_of(member_of(value, "unsettled")).left);
+    lists_print(value);
+
+    printf("Verdict:     %s with --seed %u", failures->count == 0 ? "passed" : "FAILED",
+           verdict->injector->seed);
+    for (uint32_t i = 0; i < failures->count; i++)
+        printf("%s%s", i == 0 ? ": " : "; ", failures->at[i].text);
+    putchar('\n');
+}
+
+bool chaos_verdict_print(const struct chaos_verdict *verdict, bool is_json)
+{
+    const struct failures failures = failures_of(verdict);
+    struct buffer value = {.limit = SIZE_MAX};
+    verdict_pack(verdict, &failures, &value);
+    memory_require(!value.is_failed);
+
+    if (is_json)
+        json_print(buffer_bytes(&value));
+    else
+        summary_print(verdict, &failures, buffer_bytes(&value));
+    buffer_done(&value);
+    return failures.count == 0;
+}

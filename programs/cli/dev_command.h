@@ -1,0 +1,32 @@
+/* The COMMAND of `pawl dev -- COMMAND`: its options, its environment and its process. */
+#ifndef PAWL_CLI_DEV_COMMAND_H
+#define PAWL_CLI_DEV_COMMAND_H
+
+#include "programs/cli/chaos/egress.h"
+#include "programs/cli/chaos/faults.h"
+#include "programs/cli/dev_gateway.h"
+#include "programs/common/shell/arguments.h"
+
+struct dev_command {
+    const char *file;   /* FILE, or NULL */
+    char *const *words; /* NULL: there is no command */
+    pid_t warden;       /* 0: it is not running */
+    int interruption;   /* the signal that has asked it to stop, or 0 */
+
+    bool has_chaos;
+    uint32_t seed;
+    struct fault_set faults;
+    struct egress egress;
+};
+
+/* `node_count` is that of --nodes, or 0, and gets the default of --chaos. Returns PAWL_E_INVALID. */
+MUST_USE enum pawl_error dev_command_read(struct dev_command *command,
+                                          const struct arguments *arguments, uint32_t *node_count,
+                                          struct pawl_diag *diag);
+MUST_USE enum pawl_error dev_command_start(struct dev_command *command,
+                                           const struct dev_gateway *gateway, bool is_json,
+                                           struct pawl_diag *diag);
+/* Returns true once the command and its descendants have exited. */
+bool dev_command_has_exited(struct dev_command *command, int *code_out);
+
+#endif

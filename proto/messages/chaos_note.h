@@ -1,0 +1,48 @@
+/* The dialogue between a leader and `pawl dev --chaos`, which chooses the faults.
+ *
+ * The leader sends a note and waits for the order, so a fault strikes at a known point of the work.
+ * Both ends are programs of one release on one machine, and exchange these structs as they are. */
+#ifndef PAWL_PROTO_CHAOS_NOTE_H
+#define PAWL_PROTO_CHAOS_NOTE_H
+
+#include "proto/base/bytes.h"
+#include "proto/base/limits.h"
+
+#define CHAOS_SOCKET_VARIABLE "PAWL_CHAOS_SOCKET"
+
+enum { CHAOS_KEY_BYTES = 512, CHAOS_RESULT_BYTES = 120 };
+
+enum chaos_note_kind {
+    NOTE_RUN_STARTED, /* the start is committed, and is about to be acknowledged */
+    NOTE_RUN_DELETED, /* on purpose; this may not be committed yet */
+    NOTE_STEP_SUCCEEDED,
+    NOTE_STEP_FAILED,
+};
+
+/* The report of a step can be noted several times, also by different leaders. */
+struct chaos_note {
+    enum chaos_note_kind kind;
+    struct id128 run;
+
+    /* Of a step. Each string ends with a NUL. */
+    uint64_t delivery; /* the log index of the assignment */
+    uint64_t turn;     /* the number of the turn that the report carries, or 0 */
+    uint64_t result_sum;
+    bool is_turn_step;
+    bool is_at_most_once; /* by its definition, or by its connector */
+    char workflow_id[NAME_BYTES_MAX + 1], type[NAME_BYTES_MAX + 1], key[CHAOS_KEY_BYTES];
+    char result[CHAOS_RESULT_BYTES]; /* the start of the output as JSON, or of the error */
+};
+
+enum report_fate {
+    FATE_ACCEPTED,
+    FATE_LOST,      /* the worker loses the step just before its report arrives */
+    FATE_TURN_STALE /* the step's result counts, but the function's turn does not */
+};
+
+struct chaos_order {
+    enum report_fate fate;
+    uint32_t partition_ms; /* the node exchanges no frames with its peers for this long */
+};
+
+#endif

@@ -1,0 +1,66 @@
+"""The chaos test in the README of each starter passes on every seed, and finds a double charge."""
+import json
+import os
+import pathlib
+import re
+import subprocess
+
+import pytest
+
+from cluster import ROOT
+from starters import create_project
+
+pytestmark = pytest.mark.slow
+STARTERS = ('python', 'python --code', 'ts', 'ts --code', 'go', 'java', 'c')
+SEED_COUNT = int(os.environ.get('PAWL_CHAOS_SEEDS', '20'))
+
+# In each language: the key of a charge, and one that differs for each attempt.
+KEYS = {'python': (r'charge-\{step.workflow_id\}', 'charge-{step.attempt}'),
+        'ts': (r'charge-\$\{(\w+).workflowId\}', r'charge-${\1.attempt}'),
+        'go': (r'"charge-" \+ (\w+).WorkflowID', r'"charge-" + string(rune(48+\1.Attempt))'),
+        'java': (r'"charge-" \+ (\w+).workflowId\(\)', r'"charge-" + \1.attempt()'),
+        'c': (r'"charge-%s", pawl_task_workflow_id', '"charge-%u", pawl_task_attempt')}
+
+
+def plant_mistake(project, language):
+    count = 0
+    for path in (*project.glob('*.*'), *project.glob('src/**/*.*')):
+        if path.is_file():
+            text, replaced = re.subn(*KEYS[language], path.read_text())
+            if replaced:
+                path.write_text(text)
+            count += replaced
+    assert count > 0
+
+
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize('words', STARTERS)
+def test_the_starter(test, words):
+    project, (_, worker, _, tests) = create_project(test, words)
+    build, chaos = worker.splitlines()[0], tests.splitlines()[-1]
+
+    def run(script):
+        return subprocess.run(['bash', '-ec', script], cwd=project, env=test.environment, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True, check=False)
+
+    built = run(build)
+    assert built.returncode == 0, built
+    for seed in range(test.seed, test.seed + SEED_COUNT):
+        ended = run(chaos.replace('--chaos', f'--chaos --seed {seed} -o json'))
+        assert ended.returncode == 0, ended.stderr + ended.stdout
+        verdict = json.loads(ended.stdout)
+        assert len(verdict['sequence']) >= 4 and verdict['faults']['repeat'] >= 3, verdict
+        assert (verdict['faults']['replay'] > 0) == ('--code' in words), verdict
+        assert verdict['differing'] == []
+
+    plant_mistake(project, words.split()[0])
+    if words == 'c':
+        assert run(build).returncode == 0
+    ended = run(chaos.replace('--chaos', '--chaos --seed 7'))
+    assert ended.returncode != 0 and 'Differing:   charge' in ended.stdout, ended
+
+    if words == 'python':
+        guide = pathlib.Path(ROOT, 'docs/guides/chaos.md').read_text()
+        shown_test, shown_verdict = re.findall(r'```(?:python|text)\n(.*?)```', guide, re.S)
+        assert shown_test in (project / 'tests/test_order.py').read_text()
+        assert shown_verdict in re.sub(r'under the key .*', 'under the key KEY', ended.stdout)
