@@ -42,6 +42,7 @@ sim_test(seeds_all_workloads seeds --seeds 3 --from 1 --with all)
 # A batch of 200 or more also checks that every kind of fault occurs.
 sim_test(seeds_from_31 search --seeds 260 --from 31)
 sim_test(seeds_from_291 search --seeds 260 --from 291)
+sim_test(seeds_chaos search --seeds 12 --from 1 --chaos --with functions)
 sim_test(seeds_formation search --seeds 300 --formation)
 add_test(NAME sim_seeds_from_551 CONFIGURATIONS long COMMAND sim --seeds 250 --from 551)
 set_tests_properties(sim_seeds_from_551 PROPERTIES LABELS long TIMEOUT 3600)

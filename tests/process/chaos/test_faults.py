@@ -16,7 +16,8 @@ ORDER = [{name: {'call': name}} for name in ('reserve', 'charge', 'ship')]
 
 
 def worker(handler='echo {}'):
-    return f'''pawl run --type reserve,charge,ship,refund --concurrency 4 -- sh -c '
+    """It has one slot, which a discarded report must free."""
+    return f'''pawl run --type reserve,charge,ship,refund -- sh -c '
         echo $PAWL_TYPE $PAWL_ATTEMPT >>books; {handler}' &
     '''
 
@@ -114,7 +115,9 @@ def test_a_lost_run_fails(test):
         nodes=$(cat "$data"/n?.pid)
         stop() {
             kill -STOP $nodes
-            for pid in $nodes; do until_true "! grep -q '^State:.[^T]' /proc/$pid/task/*/status"; done
+            for pid in $nodes; do
+                until_true "! grep -q '^State:.[^T]' /proc/$pid/task/*/status"
+            done
         }
         pawl wf start order --id kept --wait
         mkdir earlier later; stop; cp -a "$data"/n[123] earlier; kill -CONT $nodes

@@ -29,8 +29,8 @@ def test_a_function(test, mistake, faults):
 @pytest.mark.slow
 @pytest.mark.parametrize('mistake', MISTAKES)
 def test_it_passes_without_chaos(test, mistake):
-    outcome = test.pawl_ok('dev', '--', 'sh', '-c', '"$@" && pawl wf count status = completed', 'sh',
-                           *SHOP, mistake)
+    outcome = test.pawl_ok('dev', '--', 'sh', '-c', '"$@" && pawl wf count status = completed',
+                           'sh', *SHOP, mistake)
     assert outcome.out == '2\n'
 
 
