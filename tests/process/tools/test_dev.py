@@ -182,12 +182,13 @@ def case_killed(test):
     """It cannot clean up then; whoever comes next does."""
     _begin(test)
     Dev(test).ready().end(signal.SIGKILL)
-    left = os.listdir(test.path('tmp'))
+    [left] = os.listdir(test.path('tmp'))
+    stale = test.write(f'tmp/{left}/stale', '')
     test.check('its context is left', _contexts(test) == {'dev': True}, _contexts(test))
     dev = Dev(test).ready()
     _say_hello(test)
     test.check('the next one takes its place', _contexts(test) == {'dev': True} and
-               not set(left) & set(os.listdir(test.path('tmp'))))
+               os.listdir(test.path('tmp')) == [left] and not os.path.exists(stale))
     dev.end()
 
 
