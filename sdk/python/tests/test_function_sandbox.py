@@ -57,6 +57,38 @@ def test_a_wait_without_an_end_is_an_error():
         box.start("flow").result()
 
 
+@pytest.mark.parametrize("cancels", [False, True])
+def test_a_lost_wait_that_takes_a_signal_is_reported(caplog, cancels):
+    async def flow(ctx, _):
+        lost = asyncio.ensure_future(go())
+        await asyncio.wait([lost], timeout=1)
+        if cancels:
+            lost.cancel()
+        return await asyncio.gather(go(timeout=60), go(timeout=60))
+
+    with sandbox(flow) as box:
+        run = box.start("flow")
+        box.skip(timedelta(seconds=2))
+        run.signal(go, 1)
+        assert run.result() == [1 if cancels else None, None]
+    assert caplog.text.count("to an earlier wait") == (not cancels)
+
+
+@pytest.mark.parametrize("options", [{}, {"retries": 0}, {"at_most_once": True}])
+def test_a_timeout_of_all_attempts_is_explained(caplog, options):
+    slow = pawl.step("slow", timeout=1, **options)
+
+    async def flow(ctx, _):
+        try:
+            await slow(None)
+        except pawl.StepFailed as error:
+            return error.type
+
+    with sandbox(flow, mocks={slow: failing(type="timeout", effect="none")}) as box:
+        assert box.start("flow").result() == "timeout"
+    assert caplog.text.count("covers all attempts together") == (not options)
+
+
 def test_a_retry_policy_sets_the_delays():
     slow = pawl.step("slow", retry=pawl.Retry(retries=4, delay=10, factor=3, max_delay=100))
 

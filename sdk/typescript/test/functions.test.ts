@@ -175,6 +175,23 @@ test('a retry policy sets the delays and the number of attempts', async () => {
   expect([await run.result(), times]).toEqual(['flaky', [0, 1000, 4000, 9000]]);
 });
 
+test.each([
+  [{}, [expect.stringContaining('covers all attempts together')]],
+  [{ retry: { retries: 0 } }, []],
+  [{ atMostOnce: true }, []],
+])('a timeout of all attempts is explained (%j)', async (options, expected) => {
+  const slow = step('slow', { timeoutMs: 1000, ...options });
+  const { run, box } = await start(
+    async () => {
+      await go();
+      return slow(1).catch((error: StepFailedError) => error.type);
+    },
+    { steps: [slow], mocks: { slow: () => box.sleep(DAY) } },
+  );
+  await run.signal(go);
+  expect([await run.result(), warnings]).toEqual(['timeout', expected]);
+});
+
 test('a step that times out is compensated if its outcome is unknown', async () => {
   const slow = step('slow', { timeoutMs: 1000, compensate: undo, compensateUnknown: true });
   const { run, box, names } = await start(

@@ -53,6 +53,8 @@ export interface OperationOptions {
   pauseOnError?: boolean | undefined;
   /** Whether `ctx.compensate` reverses its work. */
   isReversible?: boolean;
+  /** Whether one timeout covers all attempts, because the step has no retry policy. */
+  hasTotalTimeout?: boolean;
 }
 
 /**
@@ -459,10 +461,14 @@ export class Execution {
   }
 
   #fail(id: number, problem: Problem): StepFailedError {
-    const { name, wait } = this.#take(id);
+    const { name, wait, options } = this.#take(id);
     this.effects?.noteNoResult(id);
 
     const error = new StepFailedError(name, problem);
+    if (options.hasTotalTimeout && error.type === 'timeout') {
+      const advice = 'its timeoutMs covers all attempts together; add retry to limit each attempt';
+      this.warnOnce(`the timeout of ${name}`, advice);
+    }
     this.conclusion.noteError(error, wait.promise);
     wait.reject(error);
     return error;

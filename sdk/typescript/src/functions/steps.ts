@@ -103,8 +103,9 @@ export function membersOf(name: string, options: InlineStepOptions): Json {
 
 /** Returns the options that the SDK implements itself. */
 export function handlingOf(options: InlineStepOptions): OperationOptions {
-  const { compensate, waitForStopMs, pauseOnError } = options;
+  const { compensate, waitForStopMs, pauseOnError, timeoutMs, retry, atMostOnce } = options;
   return {
+    hasTotalTimeout: timeoutMs !== undefined && !retry && !atMostOnce,
     isReversible: compensate !== undefined,
     waitForStopMs: waitForStopMs === undefined ? undefined : milliseconds(waitForStopMs, 1),
     pauseOnError,

@@ -58,6 +58,7 @@ class Checks:
         self._function_name = function_name
         self._warnings = warnings
         self._check_served = check_served
+        self._has_warned_of_wait = False
 
     def check_declaration(self, operation: Operation[Any]) -> None:
         _check_result(operation.declaration._result_type, operation.name)
@@ -69,6 +70,21 @@ class Checks:
             f"{operation.source} starts it concurrently and without an input, so a replay in "
             "another order would run the wrong closures; pass what differs as input=",
         )
+
+    def warn_of_earlier_wait(self, earlier: Operation[Any]) -> None:
+        if self._has_warned_of_wait:
+            return
+        self._has_warned_of_wait = True
+        self.warn(f"has given the signal {earlier.name} to an earlier wait ({earlier.source}) "
+                  "while a later one is open; cancel a wait that has lost a race, or pass timeout=")
+
+    def check_timeout(self, operation: Operation[Any]) -> None:
+        """Explain why a step that has timed out got no further attempt."""
+        use = operation.use or {}
+        is_limited = use.get("kind") in ("step", "inline") and "timeoutMs" in use
+        if is_limited and not ("retry" in use or "retries" in use or use.get("atMostOnce")):
+            self.warn(f"has a timeout in {operation.name} ({operation.source}), whose timeout= "
+                      "covers all attempts together; add retries= to limit each attempt")
 
     def warn_of_dropped(self, operations: Iterable[Operation[Any]]) -> None:
         dropped = [f"{each.name} ({each.source})" for each in operations if _has_effect(each)]

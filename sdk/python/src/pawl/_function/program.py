@@ -42,7 +42,8 @@ from pawl._values.sets import has_sets, with_sorted_sets
 _CONVERSION_ERRORS = (ValueError, TypeError, LookupError, AttributeError, ArithmeticError)
 _MESSAGE_CHARACTERS_MAX = 256
 _MALFORMED = object()
-_Waiter = tuple["asyncio.Future[Any]", Operation[Any], Callable[[Any], None]]
+# The last member identifies the input during which the wait started.
+_Waiter = tuple["asyncio.Future[Any]", Operation[Any], Callable[[Any], None], str]
 
 
 class _Continuation(BaseException):
@@ -205,7 +206,7 @@ class Program:
         assert self._root
         self._is_cancelled, self.is_finished = True, False
         ended = self.operations.forget_all()
-        waiters = [future for queue in self._waiters.values() for future, _, _ in queue]
+        waiters = [future for queue in self._waiters.values() for future, *_ in queue]
 
         # A task that got the error twice, here and from its parent, could not clean up.
         for task in (self._root, *self._running_handlers):
@@ -230,7 +231,9 @@ class Program:
             return
 
         if queue:
-            _, _, resume = queue[0]
+            _, operation, resume, since = queue[0]
+            if since != queue[-1][3] and not self.is_replaying:
+                self.checks.warn_of_earlier_wait(operation)
             resume(data)
             return
         task = self.loop.create_task(self._handle(input, data), context=self._variables.copy())
@@ -493,10 +496,13 @@ class Program:
         if input["input"] == "cancel":
             future.cancel()
         elif input["input"] == "error":
+            error = StepFailed(operation.name, input["error"])
+            if error.type == "timeout" and not self.is_replaying:
+                self.checks.check_timeout(operation)
+
             pauses = "pauseOnError" in (operation.use or {}) and not self.is_replaying
             if pauses or input["error"].get("type") == CODE_ERROR_TYPE:
                 raise Uncaught(input["id"])
-            error = StepFailed(operation.name, input["error"])
             self._delivered_error = error, input["id"]
             self._uncompensated.add(error)
             future.set_exception(error)
@@ -525,7 +531,7 @@ class Program:
         if type in self._handlers:
             self.loop.reject(f"{type} has a handler, so the function cannot also await it")
         future = self.loop.create_future()
-        waiter = future, operation, self._late_work.bind(future.set_result)
+        waiter = future, operation, self._late_work.bind(future.set_result), self._place
         queue = self._waiters.setdefault(type, collections.deque())
         queue.append(waiter)
         try:
