@@ -203,7 +203,7 @@ static enum pawl_error oauth_read(const struct reader *reader, struct bytes map)
     if (member_of(map, "refreshToken").size == 0)
         TRY(document_require(document, map, "'oauth'", "clientSecret"));
 
-    TRY(document_member(document, map, "tokenUrl", &url));
+    TRY(text_or_secret_read(reader, member_of(map, "tokenUrl"), KEY("tokenUrl"), &url));
     if (!is_http_url(document->arena, url))
         return document_fail(document, member_of(map, "tokenUrl"),
                              "'tokenUrl' must be like https://HOST/token");
@@ -252,7 +252,7 @@ static enum pawl_error session_read(const struct reader *reader, struct bytes ma
     TRY(document_keys(document, map, "'login'",
                       NAMES("post", "body", "form", "token", "header", "cookie")));
     TRY(document_require(document, map, "'login'", "post"));
-    TRY(document_member(document, map, "post", &path));
+    TRY(text_or_secret_read(reader, member_of(map, "post"), KEY("post"), &path));
     if (path[0] != '/' && !is_http_url(document->arena, path))
         return document_fail(document, member_of(map, "post"),
                              "'post' must be a path under 'url', such as /login, or a URL");

@@ -322,7 +322,7 @@ enum pawl_error body_set(struct call *call, struct request *request, struct byte
     const char *const header = request_find_header(request, "content-type")->value;
     const struct bytes type = bytes_of(header, strlen(header));
     request->has_body = true;
-    if (value_map_is_true(call->arguments, KEY("embedFiles")))
+    if (request->embeds_files)
         return files_embed(call, request, value, type);
     TRY(embedded_absence_check(call, value));
 
@@ -416,6 +416,7 @@ enum pawl_error body_attach_files(struct call *call, struct request *request)
     const struct bytes file = value_map_part(call->arguments, KEY("file"));
     const struct bytes files = value_map_part(call->arguments, KEY("files"));
     const bool has_body = value_kind_of(value_map_part(call->arguments, KEY("body"))) != VALUE_NULL;
+    request->embeds_files = value_map_is_true(call->arguments, KEY("embedFiles"));
 
     if (file.size > 0 && (files.size > 0 || has_body))
         return call_refuse(call, "configuration",

@@ -13,7 +13,8 @@
 MUST_USE enum pawl_error body_set(struct call *call, struct request *request, struct bytes value,
                                   struct bytes fields);
 /* Adds the step's argument `file` as the body, or its `files` as fields of a multipart form. Call
- * this after the step's headers are added, and before body_set adds the form's other fields. */
+ * this after the step's headers are added, and before body_set adds the form's other fields or
+ * embeds files. */
 MUST_USE enum pawl_error body_attach_files(struct call *call, struct request *request);
 
 #endif

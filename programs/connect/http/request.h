@@ -43,6 +43,7 @@ struct request {
     size_t header_count, header_capacity;
     size_t own_count; /* the first of them are the definition's */
     bool has_body;
+    bool embeds_files; /* never true of the requests for a step's login */
     struct bytes body;
     struct stream *stream;     /* instead of `body`, or NULL */
     const char *stream_sha256; /* in hexadecimal; NULL or empty: unknown */

@@ -78,7 +78,8 @@ def case_each_login_is_cached_and_renewed(test):
         'refresh': {'oauth': {**oauth, 'refreshToken': ENV}},
         'bearer': {'login': {**session, 'token': '.data.session'}},
         'header': {'login': {**session, 'token': '.data.session', 'header': 'X-Session'}},
-        'cookie': {'login': {'post': '/token', 'form': {'password': ENV}, 'cookie': 'sid'}},
+        'cookie': {'login': {'post': {'file': test.write('post', stub.at('/token'))},
+                             'form': {'password': ENV}, 'cookie': 'sid'}},
         'google': {'serviceAccount': {'file': 'google.json'}, 'scopes': ['a', 'b'],
                    'subject': 'ada@example.com'}}
     shop = connect(test, {name: {'url': stub.at(''), **login} for name, login in logins.items()})
@@ -88,7 +89,10 @@ def case_each_login_is_cached_and_renewed(test):
         stub.asked.clear()
         for is_expired in (False, False, True):
             issuer.token = None if is_expired else issuer.token
-            headers[name] = shop.result(call(name, 'post', '/orders'))['headers']
+            # An argument for the step's body must not apply to that of its login.
+            order = call(name, 'post', '/orders', body=[{'$base64': 'YQ=='}], embedFiles=True)
+            headers[name] = shop.result(order)['headers']
+            assert stub.asked[-1].body == '["YQ=="]'
             assert 'issued-token' not in history(shop)
         assert [one.path for one in stub.asked] == [
             '/token', '/orders', '/orders', '/orders', '/token', '/orders'], name
