@@ -132,7 +132,8 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_RECEIPT:
         return wf_receipt(decide);
     case CMD_SERVE_RECORD:
-        return wf_serve_record(decide);
+        return decide->command->verb == VERB_SERVE ? wf_login_record(decide)
+                                                   : wf_serve_record(decide);
     case CMD_QUOTA:
         return wf_allot(decide);
     case CMD_CENSUS:

@@ -15,9 +15,8 @@ struct login_record {
 /* Replaces the version that was read last with `value`, or only reads if `value` is empty. Returns
  * PAWL_E_CONFLICT if another connector has written since, PAWL_E_TIMEOUT if a later attempt can
  * succeed, and PAWL_E_UNSUPPORTED if the cluster does not store the record. */
-MUST_USE enum pawl_error login_record_exchange(struct connector *connector,
-                                               struct login_record *record, struct bytes value,
-                                               struct pawl_diag *diag);
+MUST_USE enum pawl_error login_record_exchange(struct call *call, struct login_record *record,
+                                               struct bytes value, struct pawl_diag *diag);
 
 /* Records why the type takes no steps, or with "", that it takes them. Returns false if a later
  * attempt can succeed. */

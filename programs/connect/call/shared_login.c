@@ -46,8 +46,7 @@ static enum pawl_error tokens_read(struct shared_login *login, struct login_toke
 {
     struct arena *arena = &login->call->arena;
     *tokens_out = (struct login_tokens){0};
-    TRY(login_record_exchange(login->call->connector, &login->record, bytes_of(NULL, 0),
-                              &login->diag));
+    TRY(login_record_exchange(login->call, &login->record, bytes_of(NULL, 0), &login->diag));
     const struct bytes box = value_map_binary(buffer_bytes(&login->record.value), KEY("secretbox"));
     if (box.size <= OVERHEAD_BYTES)
         return PAWL_OK;
@@ -85,7 +84,7 @@ static enum pawl_error tokens_write(struct shared_login *login, uint64_t holder)
     const struct bytes value = arena_take(arena, &packed);
     if (value.data == NULL)
         return PAWL_E_NO_MEMORY;
-    return login_record_exchange(login->call->connector, &login->record, value, &login->diag);
+    return login_record_exchange(login->call, &login->record, value, &login->diag);
 }
 
 static bool can_try_again(enum pawl_error error)

@@ -1,11 +1,13 @@
 """A refresh token that the service replaces at each use."""
 import json
+import shutil
 import threading
 import urllib.parse
 
 import pytest
 from cluster import wait_until
 from connector import http, only
+from machines import Site
 from named_services import call, connect, history, serve
 
 
@@ -27,8 +29,8 @@ class Books:
         test.defer(self.may_answer.set)
         self.authorize()
         self.resource = {'url': self.stub.at(''), 'oauth': {
-            'tokenUrl': self.stub.at('/token'), 'clientId': 'shop',
-            'refreshToken': {'file': 'refresh'}}}
+            'tokenUrl': {'file': test.write('token-url', self.stub.at('/token')), 'public': True},
+            'clientId': 'shop', 'refreshToken': {'file': 'refresh'}}}
 
     def authorize(self):
         self.test.write('refresh', f'refresh-token-{self.count}')
@@ -158,3 +160,62 @@ def case_a_token_that_arrives_during_an_outage_is_stored_afterwards(test):
     books.access = None
     shop.result(call('b', 'get', '/invoices'))
     assert (books.count, books.reused) == (2, [])
+
+
+@pytest.mark.slow
+def case_three_machines_share_a_login_until_a_restore_loses_it(test):
+    books = Books(test)
+    site = Site(test, 3, namespaces={'default': {'resources': {'api': {'a': books.resource}}}})
+    first, *others = machines = site.start()
+    first.deploy('default', 'read', {'fork': {'branches': [
+        {f'b{number}': call('a', 'get', '/invoices')[0]['only']} for number in range(30)]}})
+
+    def expire_and_read(machine):
+        count, books.access = books.count, None
+        machine.pawl('wf', 'start', 'read', '--wait')
+        assert (books.count, books.reused) == (count + 1, [])
+
+    def restore(*running):
+        for machine in running:
+            machine.program.terminate()
+        for machine in running:
+            machine.program.wait()
+        shutil.rmtree(first.data)
+        test.pawl_ok('backup', 'restore', test.path('backup'), '--data', first.data,
+                     '--config', site.file, '--name', first.name)
+        test.environment['PAWL_CONNECTION'] = str(first.data / 'pawl.sock')
+        first.start()
+        wait_until('the node', lambda: first.pawl('wf', 'count'))
+
+    expire_and_read(first)
+    for stopped, running in zip(machines, [*others, first], strict=True):
+        stopped.stop()
+        expire_and_read(running)
+        stopped.start().wait_ready()
+
+    first.pawl('backup', 'create', test.path('backup'))
+    restore(*machines)
+    expire_and_read(first)
+
+    # That refresh has used the token of the backup.
+    restore(first)
+    test.pawl_ok('wf', 'start', 'read', '--id', 'late')
+    assert_loss_is_explained_and_repaired(test, books, 'late')
+
+
+@pytest.mark.slow
+def case_a_step_warns_when_its_login_displaces_another(test):
+    stub = serve(test, {'/token': lambda _: (200, {}, {'access_token': 'access-token'}),
+                        '/': lambda _: (200, {}, {})})
+    test.environment['PAWL_SECRET_TOKEN'] = 'refresh-token-0'
+    shop = connect(test, {}, '--allow', '127.0.0.1', types=('http',))
+    read = http('get', {'uri': stub.at('/'), 'authentication': {'oauth2': {
+        'authority': stub.at(''), 'endpoints': {'token': '/token'}, 'grant': 'refresh_token',
+        'client': {'id': 'client-${ $item }'},
+        'subject': {'token': '${ $secrets.token }', 'type': 'refresh_token'}}}})
+    tasks = only({'for': {'in': '${ . }'}, 'do': only(read)})
+
+    shop.result(tasks, list(range(256)), {'secrets': ['token']})
+    assert 'stored logins' not in shop.connector.log()
+    shop.result(tasks, [256], {'secrets': ['token']})
+    assert 'deleted the oldest one of http' in history(shop)

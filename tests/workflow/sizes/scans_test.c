@@ -358,11 +358,11 @@ static void the_serve_record_is_replaced_only_at_its_current_version(void **stat
 }
 
 /* Returns whether the record exists afterwards. */
-static bool login_exchange(const char *owner, uint32_t number, struct bytes value)
+static bool login_exchange(const char *owner, const char *type, uint32_t number, struct bytes value)
 {
     const struct msg_serve_record record = {.value = value,
                                             .namespace_name = bytes_string(owner),
-                                            .type = BYTES_LITERAL("api.books"),
+                                            .type = bytes_string(type),
                                             .name = bytes_of(&number, sizeof number)};
     const struct command command = {
         .kind = CMD_SERVE_RECORD, .verb = VERB_SERVE, .serve_record = record};
@@ -371,16 +371,22 @@ static bool login_exchange(const char *owner, uint32_t number, struct bytes valu
     return integer_at(driven.decision.answer, "version") != 0;
 }
 
-static void a_namespace_keeps_its_newest_login_records(void **state)
+static void a_full_namespace_evicts_a_login_of_the_type_that_has_the_most(void **state)
 {
     (void)state;
-    assert_true(login_exchange("other", 0, value_empty_map));
-    for (uint32_t i = 0; i < LOGIN_RECORDS_MAX + 2; i++)
-        assert_true(login_exchange("shop", i, value_empty_map));
+    assert_true(login_exchange("other", "api.books", 1, value_empty_map));
+    assert_true(login_exchange("shop", "api.idle", 0, value_empty_map));
+    for (uint32_t i = 1; i < LOGIN_RECORDS_MAX + 2; i++) {
+        assert_true(login_exchange("shop", "api.books", i, value_empty_map));
+        const struct bytes type =
+            value_map_string(driven.decision.answer, BYTES_LITERAL("evictedType"));
+        assert_int_equal(bytes_equal(type, BYTES_LITERAL("api.books")), i >= LOGIN_RECORDS_MAX);
+    }
 
-    for (uint32_t i = 0; i < LOGIN_RECORDS_MAX + 2; i++)
-        assert_int_equal(login_exchange("shop", i, bytes_of(NULL, 0)), i >= 2);
-    assert_true(login_exchange("other", 0, bytes_of(NULL, 0)));
+    for (uint32_t i = 1; i < LOGIN_RECORDS_MAX + 2; i++)
+        assert_int_equal(login_exchange("shop", "api.books", i, bytes_of(NULL, 0)), i > 2);
+    assert_true(login_exchange("shop", "api.idle", 0, bytes_of(NULL, 0)));
+    assert_true(login_exchange("other", "api.books", 1, bytes_of(NULL, 0)));
 }
 
 int main(void)
@@ -395,7 +401,7 @@ int main(void)
         TEST(pieces_of_large_headers_are_bounded_and_omit_no_run),
         TEST(a_dry_run_counts_each_run_once_over_all_pages),
         TEST(the_serve_record_is_replaced_only_at_its_current_version),
-        TEST(a_namespace_keeps_its_newest_login_records),
+        TEST(a_full_namespace_evicts_a_login_of_the_type_that_has_the_most),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

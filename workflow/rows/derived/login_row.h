@@ -5,7 +5,7 @@
 #include "workflow/rows/changes.h"
 
 enum login_row_kind {
-    LOGIN_ROW_INDEX = 'i',   /* the keys of a namespace's other rows, the newest first */
+    LOGIN_ROW_INDEX = 'i',   /* the key and step type of each other row, the newest first */
     LOGIN_ROW_PROBLEM = 'p', /* by step type: a version in 8 bytes, and a string */
     LOGIN_ROW_TOKENS = 't',  /* by name: a version in 8 bytes, and a value */
 };
