@@ -5,5 +5,7 @@
 #define PAWL_PROTO_FILES_GUARD_H
 
 #define FILES_GUARD "this step uses files, so upgrade its connector"
+/* The same for `store` and the other arguments that a connector of 0.5.0 would ignore. */
+#define RESULTS_GUARD "this step needs pawl 0.6, so upgrade its connector"
 
 #endif

@@ -5,18 +5,24 @@
 #include "programs/connect/call/values.h"
 #include "proto/text/callback_token.h"
 
+static bool is_http(const char *type)
+{
+    return strcmp(type, "http") == 0 || strcmp(type, "openapi") == 0;
+}
+
+/* A migration leaves the arguments as they are, and puts the new filter into the assignment. */
 struct bytes result_filter(const struct call *call)
 {
-    const char *type = pawl_task_type(call->task);
+    const struct bytes assigned = bytes_string(assignment_output_filter(call->task));
 
-    if (strcmp(type, "http") == 0 || strcmp(type, "openapi") == 0)
+    if (assigned.size == 0 && is_http(pawl_task_type(call->task)))
         return value_map_string(call->arguments, KEY("outputFilter"));
-    return bytes_string(assignment_output_filter(call->task));
+    return assigned;
 }
 
 static const char *remedy_of(const char *type)
 {
-    const bool can_store = strcmp(type, "http") == 0 || strcmp(type, "pawl.file.read") == 0 ||
+    const bool can_store = is_http(type) || strcmp(type, "pawl.file.read") == 0 ||
                            bytes_have_prefix(bytes_string(type), KEY("api."));
     return can_store ? ", or move a list into a file with 'store'" : "";
 }

@@ -210,7 +210,8 @@ static enum pawl_error secret_read(const struct filling *filling, struct bytes w
     if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY || head.count == 0 ||
         value_take(&cursor, &part) != PAWL_OK || !value_string(part, &name))
         return diag_fail(filling->diag, PAWL_E_INVALID, "a secret without a name");
-    if (bytes_equal(name, BYTES_LITERAL(FILES_GUARD))) {
+    if (bytes_equal(name, BYTES_LITERAL(FILES_GUARD)) ||
+        bytes_equal(name, BYTES_LITERAL(RESULTS_GUARD))) {
         *value_out = value_null;
         return PAWL_OK;
     }

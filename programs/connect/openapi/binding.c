@@ -327,6 +327,7 @@ enum pawl_error binding_request(struct call *call, struct bytes operation, struc
     struct binding binding = {
         .call = call, .operation = operation, .given = given, .request = request_out};
     *request_out = (struct request){0};
+    TRY(body_attach_files(call, request_out));
     return binding_finish(&binding);
 }
 

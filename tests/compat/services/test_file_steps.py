@@ -1,17 +1,17 @@
-"""A connector before 0.5.0 would ignore the arguments for files, so it must fail such a step."""
+"""A connector would ignore newer arguments for files, so it must fail such a step."""
 
 import json
 from pathlib import Path
 
 import pytest
 from cluster import Test
-from releases import WITH_SERVICES, Programs, Release
+from releases import RELEASES, WITH_SERVICES, Programs, Release
 from stub import Stub
 
-WITHOUT_FILES = [release for release in WITH_SERVICES if not release.has_files]
+WITHOUT_STORE = [release for release in WITH_SERVICES if release in RELEASES[:5]]  # up to 0.5.0
 
 
-@pytest.mark.parametrize('release', WITHOUT_FILES, ids=str)
+@pytest.mark.parametrize('release', WITHOUT_STORE, ids=str)
 def test_a_released_connector_sends_nothing(test: Test, today: Programs, release: Release) -> None:
     stub, marker = Stub({'/': lambda _: (200, {}, {})}), Path(test.path('ran'))
     test.defer(stub.close)
@@ -21,9 +21,19 @@ def test_a_released_connector_sends_nothing(test: Test, today: Programs, release
                             {'output': 'file'}, {'output': 'xml'})),
              *({'run': {'shell': {'command': f'touch {marker}'}, **more}}
                for more in ({'inputs': {'a': {'text': 'a'}}}, {'outputs': ['a']}))]
+    types = ['http', 'shell']
+    if release.has_files:
+        file, types = {'file': {'text': '[]'}}, ['http', 'openapi', 'pawl.file.read']
+        tasks = [*({'call': 'http', 'with': {**request, **more}}
+                   for more in ({'store': '.'}, {'embedFiles': True, 'body': {}},
+                                {'output': 'xml', 'localNames': True})),
+                 {'call': 'openapi',
+                  'with': {'document': {'endpoint': stub.at('/')}, 'operationId': 'a', **file}},
+                 *({'call': 'pawl.file.read', 'with': {**file, **more}}
+                   for more in ({'format': 'base64'}, {'format': 'json', 'store': '.'}))]
     test.cluster(1).form()
     release.programs().use(test)
-    test.spawn('connector', test.words('connect', 'http', 'shell', '--allow', '127.0.0.1'))
+    test.spawn('connector', test.words('connect', *types, '--allow', '127.0.0.1'))
     today.use(test)
 
     for number, task in enumerate(tasks):

@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 import yaml
-from cluster import ROOT
+from cluster import ROOT, wait_until
 from connector import Shop, http, only
 from named_services import history, serve
 from stored_files import StoredFiles
 from stub import raw
 
-TYPES = ('http', 'shell', 'pawl.file.rows', 'pawl.file.read', 'pawl.file.write')
+TYPES = ('http', 'openapi', 'shell', 'pawl.file.rows', 'pawl.file.read', 'pawl.file.write')
 
 
 def start(test, answers):
@@ -61,24 +61,55 @@ def case_every_kind_of_step_reduces_a_large_result(test):
     assert shop.result(only({**call('api.own', a=1), 'output': {'as': 'keys'}})) == ['a']
 
 
-def case_a_migration_gives_a_waiting_step_the_new_filter(test):
+@pytest.mark.parametrize('state', ['waiting', 'incident', 'failed'])
+@pytest.mark.parametrize('kind', ['api.crm', 'http'])
+def case_a_migration_gives_a_step_the_new_filter(test, kind, state):
     service = serve(test, {'/': lambda _: (200, {}, 'x' * 1_100_000)})
     resources = test.write('resources.yaml', json.dumps({'api': {'crm': {'url': service.at('')}}}))
+    task = http('get', service.at('/')) if kind == 'http' else call(kind, method='get', path='/')
     test.cluster(1).form()
+    connect = test.words('connect', kind, '--allow', '127.0.0.1', '--resources', resources)
 
-    def deploy(version, **more):
-        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'fetch', 'version': version}
-        tasks = only({**call('api.crm', method='get', path='/'), **more})
+    def deploy(version, output):
+        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'fetch', 'version': version,
+                'metadata': {'pawl': {'defaults': 'safe'}} if state == 'incident' else {}}
+        tasks = only({**task, 'output': {'as': output}})
         test.pawl_ok('def', 'deploy', test.write('fetch.json',
                                                  json.dumps({'document': head, 'do': tasks})))
 
-    deploy('1.0.0')
+    deploy('1.0.0', '[.]')
     test.pawl_ok('wf', 'start', 'fetch', '--id', 'one')
-    deploy('1.0.1', output={'as': {'size': '${ length }'}})
+    if state != 'waiting':
+        test.spawn('connector', connect)
+        wait_until('the failure', lambda: 'step-failed' in test.pawl_ok('wf', 'history', 'one').out)
+
+    deploy('1.0.1', {'size': '${ length }'})
     test.pawl_ok('wf', 'migrate', 'one', '--to', '1.0.1')
-    test.spawn('connector', test.words('connect', '--resources', resources))
+    if state == 'waiting':
+        test.spawn('connector', connect)
+    else:
+        test.pawl_ok('wf', 'retry', 'one')
 
     assert test.pawl_ok('-o', 'json', 'wf', 'result', 'one').json == {'size': 1_100_000}
+
+
+def case_an_openapi_call_takes_and_gives_files(test):
+    shop, service, files = start(test, {'/': raw(b'<p:a><b>1</b><b>2</b></p:a>', 'text/xml')})
+    body = {'required': True, 'content': {'application/json': {'schema': {'type': 'object'}}}}
+    service.answers['/api'] = lambda _: (200, {}, {
+        'openapi': '3.0.0', 'paths': {'/': {'post': {'operationId': 'add', 'requestBody': body}}}})
+    file = files.put('a.txt', b'bytes')
+
+    def add(**more):
+        return shop.result(only(call('openapi', document={'endpoint': service.at('/api')},
+                                     operationId='add', **more)))
+
+    result = add(file=file, output='xml', localNames=True, store='.a.b')
+    assert (service.asked[-1].raw, files.read(result['a']['b'])) == (b'bytes', b'"1"\n"2"\n')
+    add(parameters={'scan': {'$base64': file}}, embedFiles=True)
+    assert json.loads(service.asked[-1].body) == {'scan': 'Ynl0ZXM='}
+    add(parameters={'ticket': 17}, files={'scan': file})
+    assert sorted(re.findall(rb'\r\n\r\n(\w+)', service.asked[-1].raw)) == [b'17', b'bytes']
 
 
 def case_pages_of_whole_posts_are_reduced_and_each_post_is_updated(test):

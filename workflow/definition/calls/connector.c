@@ -2,6 +2,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "proto/text/files_guard.h"
 #include "workflow/definition/calls/argument_map.h"
 #include "workflow/definition/calls/shape.h"
 #include "workflow/definition/read/compile.h"
@@ -139,7 +140,9 @@ SHAPE(http, .takes = SHAPE_MAP,
 SHAPE(openapi, .takes = SHAPE_MAP,
       FIELDS(NEEDED("document", resource), NEEDED("operationId", text),
              MAYBE("parameters", members), MAYBE("authentication", authentication),
-             MAYBE("output", output), MAYBE("redirect", truth)));
+             MAYBE("output", output), MAYBE("redirect", truth), MAYBE("file", computed_map),
+             MAYBE("files", computed_map), MAYBE("embedFiles", truth), MAYBE("store", text),
+             MAYBE("localNames", truth)));
 
 SHAPE(host, .takes = SHAPE_HOST);
 SHAPE(port, .takes = SHAPE_PORT);
@@ -333,6 +336,8 @@ static bool has_large_result_arguments(const struct connector *connector, struct
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
         if (node_get(node, keys[i], &part))
             return true;
+    if (connector->arguments == &openapi)
+        return node_get(node, "file", &part) || node_get(node, "files", &part);
     return (connector->arguments == &file_write && node_get(node, "exact", &part)) ||
            bytes_equal(value_map_string(node, BYTES_LITERAL("format")), BYTES_LITERAL("base64"));
 }
@@ -358,8 +363,11 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
     TRY(error);
     if (connector->arguments == &shell || connector->arguments == &script)
         TRY(argument_map_translate(compile, type, node, arguments));
-    if (!is_file_step && has_file_arguments(node))
-        TRY(compile_files_guard(compile, arguments));
+    /* Every release of pawl.file.write rejects an argument that it does not know. */
+    if (connector->arguments != &file_write && has_large_result_arguments(connector, node))
+        TRY(compile_files_guard(compile, BYTES_LITERAL(RESULTS_GUARD), arguments));
+    else if (!is_file_step && has_file_arguments(node))
+        TRY(compile_files_guard(compile, BYTES_LITERAL(FILES_GUARD), arguments));
     *template_out = arguments;
     return compile_secret_places(compile, arguments);
 }

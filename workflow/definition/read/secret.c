@@ -1,7 +1,6 @@
 #include "workflow/definition/read/secret.h"
 
 #include "proto/reasons/reasons.h"
-#include "proto/text/files_guard.h"
 #include "workflow/definition/read/compile.h"
 
 #define VARIABLE "$secrets"
@@ -185,10 +184,11 @@ enum pawl_error compile_argument_add(struct compile *compile, const char *key, s
     return PAWL_OK;
 }
 
-enum pawl_error compile_files_guard(struct compile *compile, struct template *arguments)
+enum pawl_error compile_files_guard(struct compile *compile, struct bytes name,
+                                    struct template *arguments)
 {
     struct template guard;
-    TRY(secret_make(compile, &BYTES_LITERAL(FILES_GUARD), 1, &guard));
+    TRY(secret_make(compile, &name, 1, &guard));
     TRY(compile_argument_add(compile, "requires", value_null, arguments));
 
     /* The parts are a copy that was just made. */

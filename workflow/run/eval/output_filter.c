@@ -108,7 +108,7 @@ static enum pawl_error program_of(struct decide *decide, const struct task *task
 enum pawl_error wf_output_filter_assign(struct decide *decide, const struct task *task,
                                         struct step_row *step)
 {
-    if (decide->context->level < LEVEL_LARGE_RESULTS || task_calls_http(task))
+    if (decide->context->level < LEVEL_LARGE_RESULTS)
         return PAWL_OK;
 
     TRY(program_of(decide, task, &step->output_filter));

@@ -18,7 +18,7 @@ bool wf_output_filter_applies(const struct task *task);
 /* Adds the program to `step` or to `arguments`, if the task has one. */
 MUST_USE enum pawl_error wf_output_filter_offer(struct decide *decide, const struct task *task,
                                                 struct step_row *step, struct bytes *arguments);
-/* Sets the program of `step` alone, as after a migration. */
+/* Sets the program of `step` alone, as after a migration. It overrides one in the arguments. */
 MUST_USE enum pawl_error wf_output_filter_assign(struct decide *decide, const struct task *task,
                                                  struct step_row *step);
 /* Returns the output in `result` if the connector has applied the program, otherwise an empty
