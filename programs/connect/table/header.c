@@ -117,8 +117,10 @@ static enum doubt_level rival_level(const struct sample *sample, size_t header, 
         return DOUBT_NONE;
     if (count_in_row(sample, header, CELL_LABEL) == 1) /* "Account:;Main" */
         return DOUBT_STRONG;
-    if (at == header + 1)
-        return starts_block(sample, at) || heads_values(sample, at) ? DOUBT_STRONG : DOUBT_NONE;
+    if (at == header + 1 && starts_block(sample, at))
+        return DOUBT_STRONG;
+    if (at == header + 1) /* "Ann,unknown" above mail addresses */
+        return heads_values(sample, at) ? DOUBT_SLIGHT : DOUBT_NONE;
     if (!starts_block(sample, at))
         return DOUBT_NONE;
 
@@ -132,10 +134,11 @@ struct doubt header_rival_doubt(const struct sample *sample, size_t header)
     const uint32_t width = width_of(sample);
     const size_t next = header + 1, headed_count = headed_number_count(sample, next);
     if (headed_count > 0) {
-        /* In a full row of a wider table, one word for a number is more likely "pending". */
-        const bool is_like_data = headed_count == 1 && width > TITLE_CELLS_MAX &&
-                                  sample->rows[header].size.filled == width &&
-                                  sample->rows[next].size.filled == width;
+        /* In a full row, one word for a number is more likely "pending". */
+        const bool is_like_data =
+            headed_count == 1 &&
+            (width > TITLE_CELLS_MAX || rival_level(sample, header, next) != DOUBT_STRONG) &&
+            sample->rows[header].size.filled == width && sample->rows[next].size.filled == width;
         return doubt_of(sample, is_like_data ? DOUBT_SLIGHT : DOUBT_STRONG, next, next);
     }
 

@@ -210,7 +210,8 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
         {"name,,\nAnn,,\nBo,left,ask\nCy,,", "line 3 has more cells than lines 1 to 2"},
         {"Report;Staff\nYear;2024\n\nid;name\n1;Ann", "line 4 looks like a second header"},
         {"Report:;Staff\nBy:;Bob\nname;city\nAnn;Rome", "line 3 looks like a second header"},
-        {"Report;Staff\nname;mail\nAnn;a@b.c\nBob;\nEve;e@b.c", "line 2 looks like a second"},
+        {"Report:;Staff\nname;age\nAnn;3\nBob;4", "line 2 looks like a second header"},
+        {"Report;Staff\n\nname;age\nAnn;3\nBob;4", "line 3 looks like a second header"},
         {"1,Ann\n2,Bob", "looks like data"},
         {"ann@example.com\nbob@example.com", "looks like data"},
         {"name\nSmith, Ann\nJones, Bob", "line 2 may or may not be the header"},
@@ -241,6 +242,9 @@ static void test_a_layout_that_clean_files_have_too_gives_a_warning(void **state
                  {"name,,\nAnn,left,ask\nBo,,", 1, "skipped line 1,"},
                  {"name,team,age\nAnn,A,unknown\nBo,B,3\nCy,C,4", 3, "line 2 was read as a row"},
                  {"name,team\nAnn,A\n,\nBo,B\nCy,C", 3, "line 4 was read as a row"},
+                 {"name,zip\nAnn,SW1A\nBo,12345\nCy,54321", 3, "line 2 was read as a row"},
+                 {"key,value\nname,Ann\nage,3\nrooms,4", 3, "line 2 was read as a row"},
+                 {"name;mail\nAnn;unknown\nBo;b@b.c\nCy;c@b.c", 3, "line 2 was read as a row"},
                  {"Report is not ready yet", 0, "\"Report is not ready yet\" may be a message"}};
 
     FOR_EACH (at, cases) {
