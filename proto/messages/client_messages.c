@@ -573,7 +573,7 @@ static const struct field handout_fields[] = {
     FIELD(struct msg_handout, has_completed_before, 25, FIELD_BOOL,
           .meaning = "without a key, in an earlier attempt of a try"),
     FIELD(struct msg_handout, empty_segment, 26, FIELD_U8,
-          .meaning = "of its path: 1 an inner one, 2 the last"),
+          .meaning = "of its path: 1 an inner one, 2 the last, 3 possibly the last"),
 };
 SCHEMA_LOOPS(handout)
 const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);

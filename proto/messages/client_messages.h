@@ -546,7 +546,12 @@ struct msg_compact {
 };
 
 /* Where an expression has left a segment of an HTTP path empty. The numbers are stored. */
-enum empty_segment { EMPTY_SEGMENT_NONE = 0, EMPTY_SEGMENT_INNER = 1, EMPTY_SEGMENT_LAST = 2 };
+enum empty_segment {
+    EMPTY_SEGMENT_NONE = 0,
+    EMPTY_SEGMENT_INNER = 1,
+    EMPTY_SEGMENT_LAST = 2,
+    EMPTY_SEGMENT_POSSIBLE = 3, /* the final slash comes from data, so an ID may be missing */
+};
 
 struct msg_handout {
     struct msg_fence fence;

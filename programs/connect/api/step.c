@@ -128,7 +128,6 @@ static enum pawl_error endpoint_make(struct call *call, const struct api *api,
                                call_quote(call, path), path.data[i]);
 
     buffer_append(&joined, api->url, strlen(api->url));
-    buffer_append(&joined, "/", api->has_final_slash && !has_argument(call, "path"));
     buffer_append(&joined, path.data, path.size);
     *endpoint_out = arena_take(&call->arena, &joined);
     return endpoint_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
@@ -269,6 +268,16 @@ static void repetition_note(struct call *call, const struct api *api, const stru
                   pawl_task_workflow_id(call->task));
 }
 
+/* Definitions rely on the removal of the slash, and only the service knows whether it matters. */
+static void final_slash_note(struct call *call, const struct api *api)
+{
+    if (api->has_final_slash && !has_argument(call, "path") && !has_argument(call, "operation"))
+        call_warn(call,
+                  "the 'url' of %s ends with a slash, which a step without 'path' does not send; "
+                  "set 'path: /' if the service needs it, and otherwise remove it from the 'url'",
+                  api->type);
+}
+
 enum pawl_error api_run(struct call *call, const struct api *api, struct buffer *output)
 {
     struct credentials credentials;
@@ -285,6 +294,7 @@ enum pawl_error api_run(struct call *call, const struct api *api, struct buffer 
                                         : path_request(call, api, &request));
     TRY(credentials_check(call, &credentials, &request));
     TRY(repetition_check(call, api, &request));
+    final_slash_note(call, api);
 
     call->is_resource = true;
     const enum pawl_error error = http_send(call, &request, bytes_of(NULL, 0), output);

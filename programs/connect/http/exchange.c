@@ -694,7 +694,9 @@ static enum pawl_error write_confirm(struct call *call, const struct request *gi
         asks_for_login || (!is_success && assignment_is_compensation(call->task));
     if (!call->is_unconfirmed || !is_success)
         return error;
-    return call_refuse(call, "communication", "%s %s is redirected to the login page %s",
+    return call_refuse(call, "communication",
+                       "%s %s is redirected to the login page %s; if that page confirms the "
+                       "request, set 'redirect: true'",
                        given->method, request_place(call, given),
                        request_place(call, &(struct request){.uri = last->uri}));
 }

@@ -151,14 +151,20 @@ static enum pawl_error empty_segment_check(struct call *call, const struct reque
 {
     const enum empty_segment empty =
         call->task != NULL ? assignment_empty_segment(call->task) : EMPTY_SEGMENT_NONE;
-    if (empty == EMPTY_SEGMENT_LAST && strcmp(request->method, "DELETE") == 0)
+    const bool is_delete = strcmp(request->method, "DELETE") == 0;
+    if (empty == EMPTY_SEGMENT_LAST && is_delete)
         return call_refuse(call, "configuration",
                            "the value at the end of the path is empty, so DELETE %s would address "
                            "the whole collection; no request was sent; check the ID, or write that "
                            "path without an expression",
                            request_place(call, request));
 
-    if (empty != EMPTY_SEGMENT_NONE)
+    if (empty == EMPTY_SEGMENT_POSSIBLE && is_delete)
+        call_warn(call,
+                  "the computed path of DELETE %s ends with a slash, as it does if an ID is empty; "
+                  "join the path and the ID in the calling task, which then rejects an empty ID",
+                  request_place(call, request));
+    if (empty == EMPTY_SEGMENT_INNER || empty == EMPTY_SEGMENT_LAST)
         call_warn(call,
                   "a value in the path of %s %s is empty, which can select another resource; check "
                   "the ID, or if it is optional, choose the whole path with 'if'",
@@ -166,8 +172,27 @@ static enum pawl_error empty_segment_check(struct call *call, const struct reque
     return PAWL_OK;
 }
 
+/* `query` omits a null and an empty list, so the URI does not show those. */
+static bool has_empty_parameter(const struct call *call, const char *uri)
+{
+    struct value_cursor rest = members_of(value_map_part(call->arguments, KEY("query")));
+    for (struct bytes name, value; member_next(&rest, &name, &value);)
+        if (value_kind_of(value) == VALUE_NULL ||
+            (value_kind_of(value) == VALUE_ARRAY && element_count(value) == 0))
+            return true;
+
+    const char *query = strchr(uri, '?');
+    return query != NULL && (strstr(query, "=&") != NULL || query[strlen(query) - 1] == '=');
+}
+
 enum pawl_error request_path_check(struct call *call, const struct request *request)
 {
+    if (strcmp(request->method, "DELETE") == 0 && has_empty_parameter(call, request->uri))
+        call_warn(call,
+                  "a query parameter of DELETE %s is null or empty, which can select more than you "
+                  "meant; check its value, or leave it out of the query",
+                  request_place(call, request));
+
     if (!url_has_dot_segment(request->uri))
         return empty_segment_check(call, request);
     return call_refuse(call, "configuration",

@@ -143,11 +143,13 @@ def case_a_file_is_no_login_page(test):
     for path in (*files, *pages):
         outcome = shop.run(call('drive', 'post', '/to', query={'Location': path}))
         assert (outcome.code == 0) == (path in files), path
+    assert "set 'redirect: true'" in history(shop)
+    shop.result(call('drive', 'post', '/to', query={'Location': '/LoginView'}, redirect=True))
 
 
 @pytest.mark.shared
 def case_only_a_declared_setting_is_public(test):
-    stub = serve(test, {'/v1/': echo, '/v1/orders': lambda asked: (
+    stub = serve(test, {'/v1': echo, '/v1/': echo, '/v1/orders': lambda asked: (
         200, {'Link': stub.at('/v1/orders?page=2')}, [asked.headers.get('account'), asked.query])})
     url = {'file': test.write('url', stub.at('/v1/'))}
     account = {'file': test.write('account', 'acct_12345678'), 'public': True}
@@ -164,8 +166,9 @@ def case_only_a_declared_setting_is_public(test):
         assert stub.at('/v1') not in history(shop)
 
     root = only({'call': 'api.open', 'with': {'method': 'post', 'redact': True}})
-    assert shop.result(root)['target'] == '/v1/'
-    assert SECRET not in history(shop)
+    assert shop.result(root)['target'] == '/v1'
+    assert SECRET not in history(shop) and "set 'path: /'" in warnings_of(shop)[0]
+    assert shop.result(call('open', 'post', '/'))['target'] == '/v1/' and not warnings_of(shop)
 
 
 @pytest.mark.shared
@@ -173,7 +176,7 @@ def case_an_empty_id_deletes_nothing(test):
     stub = serve(test, dict.fromkeys(('/users/', '/users/7/', '/users//tags'), echo))
     test.environment['PAWL_SECRET_BASE'] = stub.at('')
     shop = connect(test, {'crm': {'url': stub.at('')}}, '--allow', '127.0.0.1', types=('http',))
-    data = {'id': '', 'rest': '7/', 'link': 'users/7/', 'base': stub.at('')}
+    data = {'id': '', 'rest': '7/', 'link': 'users/7/', 'path': '/users/', 'base': stub.at('')}
 
     for tasks in (*(call('crm', 'delete', path) for path in (
                       '/users/${ .id | @uri }', '/users/${ .id }/?a=/b', '/${ .id }',
@@ -185,11 +188,22 @@ def case_an_empty_id_deletes_nothing(test):
     assert not stub.asked
 
     for method, path, count in (
-            ('delete', '/users/', 0), ('delete', '/users/${ .rest }', 0),
-            ('delete', '${ .base }/${ .link }', 0), ('delete', '/users/${ .id }/tags', 1),
+            ('delete', '/users/', 0), ('delete', '/users/${ .rest }', 1),
+            ('delete', '${ .base }/${ .link }', 1), ('delete', '/users/${ .id }/tags', 1),
+            ('delete', '${ .path }', 1), ('get', '${ .path }', 0), ('delete', '/users/${ 7 }/', 0),
             ('get', '/users/${ .id }', 1)):
         shop.result(call('crm', method, path), data)
         assert len(warnings_of(shop)) == count, path
+
+    for task, count in (({'call': 'api.crm'}, 1), (http('delete', stub.at('/users/')), 0),
+                        (http('delete', {'uri': stub.at('/users/')}), 0),
+                        (http('delete', '${ $secrets.base }/users/'), 0)):
+        shop.result(only(task), {'method': 'delete', 'path': '/users/'}, {'secrets': ['base']})
+        assert len(warnings_of(shop)) == count, task
+
+    for value in (None, '', [], 'YQ=='):
+        shop.result(call('crm', 'delete', '/users/', query={'id': value}))
+        assert len(warnings_of(shop)) == (0 if value else 1), value
 
 
 @pytest.mark.parametrize('is_compensation', [False, True])

@@ -9,7 +9,7 @@
 
 /* ---- an empty value in a path ---- */
 
-/* Returns NULL unless the template is a map that has the member. */
+/* Returns the template itself if it is all literal, and NULL if the member can only be data. */
 static const struct template *template_member(const struct template *map, struct bytes key)
 {
     while (map != NULL && map->kind == TEMPLATE_WITHIN)
@@ -18,11 +18,16 @@ static const struct template *template_member(const struct template *map, struct
     for (size_t i = 0; map != NULL && map->kind == TEMPLATE_MAP && i < map->count; i++)
         if (bytes_equal(map->keys[i], key))
             return &map->parts[i];
-    return NULL;
+    return map != NULL && map->kind == TEMPLATE_VALUE ? map : NULL;
 }
 
 static void template_outline(const struct template *template, struct buffer *out)
 {
+    struct bytes text;
+    if (template->kind == TEMPLATE_VALUE && value_string(template->value, &text)) {
+        buffer_append(out, text.data, text.size);
+        return;
+    }
     if (template->kind == TEMPLATE_EXPRESSION) {
         expression_outline(template->expression, out);
         return;
@@ -96,6 +101,11 @@ static enum empty_segment segments_compare(struct bytes outline, struct bytes pa
     return bytes_equal(outline, path) ? found : EMPTY_SEGMENT_NONE;
 }
 
+static bool ends_with(struct bytes text, char last)
+{
+    return text.size > 0 && text.data[text.size - 1] == (uint8_t)last;
+}
+
 enum pawl_error wf_empty_segment_find(struct decide *decide, const struct template *with,
                                       struct bytes arguments, struct step_row *step)
 {
@@ -107,20 +117,24 @@ enum pawl_error wf_empty_segment_find(struct decide *decide, const struct templa
         template = template_member(template, BYTES_LITERAL("uri"));
         value = value_map_part(value, BYTES_LITERAL("uri"));
     }
-    if (template == NULL || template->kind == TEMPLATE_VALUE ||
+    if ((template != NULL && template->kind == TEMPLATE_VALUE) ||
         decide->context->level < LEVEL_CONNECTOR_FACTS)
         return PAWL_OK;
 
     const size_t begin = decide->scratch->size;
-    template_outline(template, decide->scratch);
+    if (template != NULL)
+        template_outline(template, decide->scratch);
     const size_t size = decide->scratch->size - begin;
     rendered_append(value, decide->scratch);
     buffer_append(decide->scratch, "?", 1); /* so that there is always something to take */
     TRY(wf_scratch_take(decide, begin, &both));
 
-    step->empty_segment =
-        (uint8_t)segments_compare(without_query(bytes_of(both.data, size)),
-                                  without_query(bytes_of(both.data + size, both.size - size)));
+    const struct bytes outline = without_query(bytes_of(both.data, size));
+    const struct bytes path = without_query(bytes_of(both.data + size, both.size - size));
+    step->empty_segment = (uint8_t)segments_compare(outline, path);
+    if (step->empty_segment == EMPTY_SEGMENT_NONE && ends_with(path, '/') &&
+        !ends_with(outline, '/'))
+        step->empty_segment = EMPTY_SEGMENT_POSSIBLE;
     return PAWL_OK;
 }
 
