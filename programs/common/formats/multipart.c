@@ -148,10 +148,12 @@ bool multipart_has_boundary(struct bytes body)
     return bytes_have_prefix(preamble_skip(body), BYTES_LITERAL("--"));
 }
 
-/* A form without fields has only the last boundary. */
+/* A form without fields has only the last boundary. One that has lost its line feeds, as with
+ * `curl -d @FILE`, has the semicolon of a Content-Disposition, which no boundary has. */
 static bool is_empty_form(struct bytes body)
 {
     return body.size > strlen("----") && memchr(body.data, '\n', body.size) == NULL &&
+           memchr(body.data, ';', body.size) == NULL &&
            bytes_equal(rest_of(body, body.size - 2), BYTES_LITERAL("--"));
 }
 

@@ -181,6 +181,8 @@ static void test_multipart_is_rejected_with_its_cause(void **state)
         {PART("name=a\r\nContent-Transfer-Encoding: base64", "eA==") END, "plain UTF-8"},
         {PART("id=a", "x") END, "no name"},
         {"--b\nContent-Disposition: form-data; name=a\n\nx\n--b--\n", "CR LF"},
+        {"--b\rContent-Disposition: form-data; name=a\r\rx\r--b--\r", "CR LF"},
+        {"--bContent-Disposition: form-data; name=ax--b--", "CR LF"},
         {TEXT "--bb\r\n" END, "malformed"},
         {formatted("%s" END, repeated(TEXT, 1000)), NULL},
         {formatted("%s" END, repeated(TEXT, 1001)), "LIMIT: it has more than 1000"}};
