@@ -154,6 +154,27 @@ static void ignored_query_note(struct endpoint *endpoint)
                   endpoint->path);
 }
 
+/* A sender may tell equal bodies apart by a header. To count it unasked would change the identity
+ * of deliveries that an earlier release has accepted. Only a token proves headers. */
+static void ignored_header_note(struct endpoint *endpoint, const struct post *post)
+{
+    const bool has_key = post_header(post, "idempotency-key").size > 0;
+    const bool has_name =
+        endpoint->body == BODY_FILE && post_header(post, "content-disposition").size > 0;
+    if (endpoint->scheme.kind != SCHEME_TOKEN || (!has_key && !has_name))
+        return;
+
+    bool uses_body = false;
+    for (size_t i = 0; i < endpoint->rule_count; i++)
+        uses_body |= !endpoint->rules[i].has_request_id && !endpoint->rules[i].is_reply;
+    if (uses_body && !atomic_exchange(&endpoint->has_logged_header, true))
+        log_print("warn",
+                  "at %s, equal bodies take effect once, whatever their %s; to tell them apart, "
+                  "give the action requestId: '${ $delivery.id } ${ %s }'",
+                  endpoint->path, has_key ? "Idempotency-Key" : "file name",
+                  has_key ? "$delivery.headers[\"idempotency-key\"]" : ".name");
+}
+
 /* Frees `content`. If it has a value, that is the body: a string as it is, otherwise as JSON. */
 static enum MHD_Result reply_queue(struct MHD_Connection *handle, struct reply reply,
                                    struct buffer *content)
@@ -319,6 +340,8 @@ static enum MHD_Result request_answer(struct server *server, struct connection *
     reply_note(connection->endpoint, reply, diag.text);
     if (reply.verdict == VERDICT_ACCEPTED && post.query.size > 0)
         ignored_query_note(connection->endpoint);
+    if (reply.verdict == VERDICT_ACCEPTED)
+        ignored_header_note(connection->endpoint, &post);
     return reply_queue(handle, reply, &content);
 }
 

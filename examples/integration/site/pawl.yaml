@@ -3,7 +3,8 @@ namespaces:
     definitions: [ workflows ]
     resources:
       api:
-        crm: { url: https://crm.example.com/v2, key: { env: CRM_KEY } }
+        # A variable is a secret unless it is public. Responses may then link to this address.
+        crm: { url: { env: CRM_URL, public: true }, key: { env: CRM_KEY } }
         renderer: { url: https://gotenberg.example.com }
         archive:
           url: https://archive.example.com
@@ -29,5 +30,6 @@ namespaces:
           verify: { scheme: token, secret: { env: UPLOAD_TOKEN } }
           body: file
           maxBodySize: 32MiB
-          start: { definition: archive-file }
+          # Equal bytes under another name are another delivery.
+          start: { definition: archive-file, requestId: '${ $delivery.id } ${ .name }' }
           await: 30s

@@ -144,6 +144,7 @@ static enum pawl_error request_id_read(const struct reading *reading, struct byt
     if (node.size > 0) {
         const struct expression *alone = NULL;
         TRY(value_compile(reading, node, "", &alone));
+        rule->has_request_id = true;
         rule->is_identified_by_query = reads_query(alone);
     }
     return members_append(reading, action, NAMES("requestId"), true, code);

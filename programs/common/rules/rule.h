@@ -32,9 +32,10 @@ struct in_rule {
     bool is_definition_fixed; /* no message can change the definition or its version */
     enum pawl_on_conflict on_conflict;
     enum pawl_on_reuse on_reuse;
-    uint64_t ttl_ms;             /* 0: the default */
-    uint64_t wait_ms;            /* of a signal, for its workflow to start */
-    uint32_t await_ms;           /* of a start, for its run's result; 0: the sender gets none */
+    uint64_t ttl_ms;   /* 0: the default */
+    uint64_t wait_ms;  /* of a signal, for its workflow to start */
+    uint32_t await_ms; /* of a start, for its run's result; 0: the sender gets none */
+    bool has_request_id;
     bool is_identified_by_query; /* `requestId` or `split` reads the message's `query` */
     bool is_reply; /* built like a start, whose input goes to the sender and not to the cluster */
     bool acknowledges[TARGET_STATE_COUNT];

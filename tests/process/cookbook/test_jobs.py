@@ -49,7 +49,7 @@ class Office:
         test.environment.update(
             CRM_KEY=SECRET, UPLOAD_TOKEN=SECRET, AWS_ACCESS_KEY_ID='AKIDEXAMPLE',
             AWS_SECRET_ACCESS_KEY=SECRET, BOOKS_URL=self.database.url(),
-            CHAT_URL=self.stub.at('/chat/T0/B0/unguessable'))
+            CRM_URL=self.stub.at('/crm'), CHAT_URL=self.stub.at('/chat/T0/B0/unguessable'))
         [self.machine] = Site(test, namespaces={'office': self.settings()}).start()
         test.pawl_ok('--connection', self.machine.data / 'pawl.sock', 'def', 'deploy',
                      *EXAMPLE.glob('workflows/*.yaml'), *JOBS.glob('*.yaml'))
@@ -59,8 +59,8 @@ class Office:
         office = yaml.safe_load((EXAMPLE / 'pawl.yaml').read_text())['namespaces']['office']
         del office['definitions']
         resources = office['resources']
-        for name, service in resources['api'].items():
-            service['url'] = at(f'/{name}')
+        for name in ('renderer', 'archive'):
+            resources['api'][name]['url'] = at(f'/{name}')
         resources['mail']['office'].update(url=self.mail.listen('smtp', None), tls=False)
         resources['model']['vision']['url'] = self.model.url
         resources['api'].update(

@@ -4,6 +4,7 @@ import contextlib
 import hmac
 import json
 import os
+import re
 import select
 import shutil
 import signal
@@ -16,6 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from cluster import ROOT, STALL_S, listens, wait_until
 from hooks import Hooks, Signer
+from stored_files import StoredFiles
 
 ECHO = '''document: { dsl: '1.0.3', namespace: default, name: echo, version: '1.0.0' }
 do: [ { same: { set: '${ . }' } } ]
@@ -277,6 +279,28 @@ def test_only_a_token_makes_the_query_part_of_a_delivery(test):
     wait_until('the warning', lambda: '/ignored ignores the query' in hooks.log())
     wait_until('the other one', lambda: 'no signature covers the query at /signed' in hooks.log())
     assert hooks.log().count('differ only in it') == 2
+
+
+@pytest.mark.shared
+@pytest.mark.parametrize(('header', 'settings'), [
+    ('idempotency-key', {}), ('content-disposition', {'body': 'file'})])
+def test_the_log_names_a_request_id_that_tells_equal_bodies_apart(test, header, settings):
+    cluster(test)
+    StoredFiles(test)
+    values = [f'attachment; filename={name}' for name in 'aba']
+
+    def deliver(**more):
+        start = {'definition': 'echo', 'input': f'${{ $delivery.headers["{header}"] }}', **more}
+        hooks = serve(test, [rule('/ask', start=start, **settings, **{'await': '1m'})],
+                      *PATIENT).start()
+        answers = [hooks.send('/ask', '{}', {**TOKEN, header: value}).response().text
+                   for value in values]
+        return answers, re.findall("requestId: '(.*)'", hooks.log().replace('\\', ''))
+
+    answers, [advice] = deliver()
+    assert answers == values[:1] * 3
+    assert deliver(requestId=advice) == (values, [])
+    assert len(started(test)) == 3
 
 
 @pytest.mark.shared
