@@ -21,7 +21,8 @@ file(GLOB language CONFIGURE_DEPENDS ${docs}/reference/language/*.md)
 set(guides authoring.md human-tasks.md models.md repairing.md searching.md)
 list(TRANSFORM guides PREPEND ${docs}/guides/)
 embed(reference_pages ${language} ${guides}
-  ${docs}/reference/connector-steps.md ${docs}/reference/repairs.md)
+  ${docs}/reference/connector-steps.md ${docs}/reference/repairs.md
+  ${docs}/reference/sql-steps.md)
 embed(cookbook_pages ${docs}/guides/patterns.md)
 
 pawl_room(gateway

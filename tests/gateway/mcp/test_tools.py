@@ -162,7 +162,8 @@ def test_the_manual_is_current(test):
     docs = pathlib.Path(ROOT, 'docs')
     guides = [docs / 'guides' / f'{name}.md'
               for name in ('authoring', 'human-tasks', 'models', 'repairing', 'searching')]
-    guides += [docs / 'reference' / f'{name}.md' for name in ('connector-steps', 'repairs')]
+    guides += [docs / 'reference' / f'{name}.md'
+               for name in ('connector-steps', 'repairs', 'sql-steps')]
     pages = {path.stem: path for path in (*docs.glob('reference/language/*.md'), *guides)}
     schema = mcp.tools()['read_reference']['inputSchema']['properties']['page']
     assert set(schema['enum']) == pages.keys()
