@@ -42,7 +42,8 @@ from pawl._values.sets import has_sets, with_sorted_sets
 _CONVERSION_ERRORS = (ValueError, TypeError, LookupError, AttributeError, ArithmeticError)
 _MESSAGE_CHARACTERS_MAX = 256
 _MALFORMED = object()
-_Waiter = tuple["asyncio.Future[Any]", Operation[Any], Callable[[Any], None]]
+# The last member identifies the input during which the wait started.
+_Waiter = tuple["asyncio.Future[Any]", Operation[Any], Callable[[Any], None], str]
 
 
 class _Continuation(BaseException):
@@ -205,7 +206,7 @@ class Program:
         assert self._root
         self._is_cancelled, self.is_finished = True, False
         ended = self.operations.forget_all()
-        waiters = [future for queue in self._waiters.values() for future, _, _ in queue]
+        waiters = [future for queue in self._waiters.values() for future, *_ in queue]
 
         # A task that got the error twice, here and from its parent, could not clean up.
         for task in (self._root, *self._running_handlers):
@@ -230,7 +231,9 @@ class Program:
             return
 
         if queue:
-            _, _, resume = queue[0]
+            _, operation, resume, since = queue[0]
+            if since != queue[-1][3] and not self.is_replaying:
+                self.checks.warn_of_earlier_wait(operation)
             resume(data)
             return
         task = self.loop.create_task(self._handle(input, data), context=self._variables.copy())
@@ -361,6 +364,13 @@ class Program:
             else:
                 raise described
 
+    def _unread_members(self) -> Json:
+        """Name the first unread error, for the cluster to list."""
+        if self.rules is Rules.FIRST or not self.loop.unread_errors:
+            return {}
+        error = leaves(next(iter(self.loop.unread_errors.values())))[0]
+        return {"unread": error.step if isinstance(error, StepFailed) else "branch"}
+
     def _send_end(self, error: BaseException | None) -> None:
         assert self._root
         function = self._function
@@ -370,14 +380,15 @@ class Program:
         elif isinstance(error, _Continuation):
             input = error.input() if callable(error.input) else error.input
             value = self._sent(input, function._input_type, f"the next input of {function.name}")
-            self.operations.send({"command": "continue", "value": value}, input)
+            command = {"command": "continue", "value": value}
+            self.operations.send(command | self._unread_members(), input)
         elif error:
             self.operations.send({"command": "fail", "error": problem_of(leaves(error)[0])})
         else:
             output = self._root.result()
             value = self._sent(output, function._output_type, f"the output of {function.name}")
             command = {"command": "return", "value": value, **self._losers.members()}
-            self.operations.send(command, output)
+            self.operations.send(command | self._unread_members(), output)
 
     def _check_failure(self, group: BaseException) -> None:
         """Raise an error unless the function means to fail its run."""
@@ -426,6 +437,8 @@ class Program:
             complete = functools.partial(self._complete, operation, future)
             finish = complete if is_compensation else self._late_work.bind(complete)
             id = self.operations.start(command, Open(finish, operation))
+            if is_compensation:
+                self._late_work.note_open(future)
             timeout_ms = deadline and deadline - self.loop.now_ms
             result = await self._await_operation(id, operation, future, timeout_ms)
             if is_compensation:
@@ -483,10 +496,13 @@ class Program:
         if input["input"] == "cancel":
             future.cancel()
         elif input["input"] == "error":
+            error = StepFailed(operation.name, input["error"])
+            if error.type == "timeout" and not self.is_replaying:
+                self.checks.check_timeout(operation)
+
             pauses = "pauseOnError" in (operation.use or {}) and not self.is_replaying
             if pauses or input["error"].get("type") == CODE_ERROR_TYPE:
                 raise Uncaught(input["id"])
-            error = StepFailed(operation.name, input["error"])
             self._delivered_error = error, input["id"]
             self._uncompensated.add(error)
             future.set_exception(error)
@@ -515,7 +531,7 @@ class Program:
         if type in self._handlers:
             self.loop.reject(f"{type} has a handler, so the function cannot also await it")
         future = self.loop.create_future()
-        waiter = future, operation, self._late_work.bind(future.set_result)
+        waiter = future, operation, self._late_work.bind(future.set_result), self._place
         queue = self._waiters.setdefault(type, collections.deque())
         queue.append(waiter)
         try:
