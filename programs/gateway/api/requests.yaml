@@ -179,8 +179,8 @@ components:
       properties:
         field: {type: string}
         changedAt: {type: string, format: date-time}
-        before: {description: The previous value., nullable: true}
-        after: {description: The new value., nullable: true}
+        before: {description: The previous value.}
+        after: {description: The new value.}
         byOperator: {type: boolean, description: Present if an operator edited the data.}
       example: {field: total, changedAt: '2026-12-01T10:00:00.000Z', before: 900, after: 700}
     RequestDetails:

@@ -1,4 +1,4 @@
-import type { Overlay } from '../../diagram/overlay';
+import type { Heat, Overlay } from '../../diagram/overlay';
 import { formatNumber, taskName } from '../../lib/format';
 import { blockAt } from '../model/read';
 import type { Figure, State } from './Canvas';
@@ -20,11 +20,12 @@ export function statesOf({ places }: Design, overlay: Overlay): Map<string, Stat
   return states;
 }
 
-/** Returns the number of runs in each block, or the highest heat of its tasks. */
+/** Returns the number of runs in each block, or the heat of its call or else of its hottest task. */
 export function figuresOf({ places }: Design, { runs = {}, heat = {} }: Overlay) {
   const figures = new Map<string, Figure[]>();
-  const hottestLast = Object.entries(heat).sort(([, a], [, b]) => a.value - b.value);
-  for (const [pointer, { label, value }] of hottestLast)
+  const rank = ([pointer, { value }]: [string, Heat]) => (places.has(taskName(pointer)) ? 2 : value);
+  const bestLast = Object.entries(heat).sort((a, b) => rank(a) - rank(b));
+  for (const [pointer, { label, value }] of bestLast)
     figures.set(blockAt(pointer, places) ?? '', [{ text: label, tone: 'neutral', heat: value }]);
 
   // A run counts in every task around it, so each block has its total at one task.

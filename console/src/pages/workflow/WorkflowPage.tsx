@@ -4,7 +4,7 @@ import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
 import { useApi } from '../../api/queries';
 import { isCode, lineOf } from '../../code/code';
-import { displayValue } from '../../lib/json';
+import { displayValue, valueAt } from '../../lib/json';
 import { BlocksContext, GeneratedTasksChoice, useBlocks } from '../../process/context';
 import { fieldLabel, outcomeText } from '../../process/names';
 import { definitionLink, searchLink, workflowLink } from '../../shell/links';
@@ -151,6 +151,8 @@ function RunView({ state }: { state: RunState }) {
   const definition = useDefinition(namespace, workflow.definition, version);
   const document = definition.data?.definition;
   const blocks = useBlocks(document);
+  // A scheduled process, or one that was started without its form, has an outcome too.
+  const outcome = blocks ? { outcome: valueAt(workflow.output, 'outcome') } : workflow.request?.outcome;
   const [dialog, setDialog] = useState<OpenDialog & { opened: RunState }>();
   const open = (wanted: OpenDialog) => setDialog({ ...wanted, opened: state });
   const close = () => setDialog(undefined);
@@ -164,7 +166,7 @@ function RunView({ state }: { state: RunState }) {
           title={workflow.request?.title ?? workflow.workflowId}
           badges={
             <>
-              <StatusBadge status={status} outcome={outcomeText(workflow.request?.outcome)} />
+              <StatusBadge status={status} outcome={outcomeText(outcome)} />
               {hasIncident(workflow) && <Badge tone="danger">Incident</Badge>}
             </>
           }
