@@ -43,10 +43,17 @@ WORKERS: dict[str, list[object]] = {
     'typescript': ['node', HERE / 'code_worker.mjs'],
     'python': ['/usr/bin/python3', HERE / 'code_worker.py'],
 }
-RIVALS = {'typescript': ('restate', 3), 'python': ('dbos', 10)}
+COMPILED = ('go', 'java')  # scripts/build-sdks builds their workers, with today's SDKs only
+RIVALS = {
+    'typescript': ('restate', 3),
+    'python': ('dbos', 10),
+    'go': ('typescript', 1),
+    'java': ('typescript', 1),
+}
 PARTS = ('rate', 'latency', 'costs')
 GROWTH_MAX = 12
-MEMORY_MB_MAX = 200
+# The limit of a JVM is the heap in its command.
+MEMORY_MB_MAX = {'typescript': 200, 'python': 200, 'go': 150}
 READS_PERCENT_MAX = 2
 # The length of the run whose log entries are counted, and the entries that it may need besides.
 COUNTED_STEPS, EXTRA_ENTRIES_MAX = 30, 2
@@ -101,7 +108,8 @@ def race(options: argparse.Namespace, languages: list[str], concurrency: int) ->
         language: partial(measure_rate, options, language, concurrency) for language in languages
     }
     for each in languages if concurrency == 1 and options.runs else ():
-        systems[f'released {each}'] = partial(measure_rate, options, each, 1, last_release())
+        if each not in COMPILED:
+            systems[f'released {each}'] = partial(measure_rate, options, each, 1, last_release())
     if 'typescript' in languages and bench_restate.is_installed():
         build('restate_steps')
         words = ('--concurrency', concurrency, '--payload', options.payload)
@@ -187,7 +195,7 @@ def describe(options: argparse.Namespace, figures: Figures) -> str:
         rows.append((name, text, f'goal: {goal}, {"met" if is_met else "MISSED"}'))
 
     for name, (rival, goal) in RIVALS.items():
-        if rates.get(rival):
+        if name in rates and rates.get(rival):
             ratio = rates[name] / rates[rival]
             add_goal(name, f'{ratio:.2f} x {rival}', f'at least {goal}', ratio >= goal)
     if {'typescript', 'restate'} <= figures['single'].keys():
@@ -206,7 +214,10 @@ def describe(options: argparse.Namespace, figures: Figures) -> str:
             add_goal(name, text, f'at most {GROWTH_MAX}', ratio <= GROWTH_MAX)
     for name, size in figures['memory_mb'].items():
         text = f'{size:.0f} MB with {options.sleepers} sleeping runs'
-        add_goal(name, text, f'under {MEMORY_MB_MAX}', size < MEMORY_MB_MAX)
+        if limit := MEMORY_MB_MAX.get(name):
+            add_goal(name, text, f'under {limit}', size < limit)
+        else:
+            rows.append((name, text, ''))
     return table(rows)
 
 
@@ -226,6 +237,8 @@ def main(options: argparse.Namespace) -> None:
     languages = options.languages or list(WORKERS)
     if 'typescript' in languages:
         run('node', ROOT / 'sdk' / 'typescript' / 'build.js')
+    if any(each in COMPILED for each in languages):
+        run(ROOT / 'scripts' / 'build-sdks')
 
     loaded, single, costed = (languages if options.only in (None, part) else [] for part in PARTS)
     growing = costed if options.length else []

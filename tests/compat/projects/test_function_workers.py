@@ -42,7 +42,7 @@ await new pawl.Worker({ workflows: [relay] }).run();
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize('language', peers.LANGUAGES)
+@pytest.mark.parametrize('language', sorted(set(peers.LANGUAGES) - set(peers.SEQUENTIAL)))
 @pytest.mark.parametrize('release', FIRST_RULES, ids=str)
 def test_both_sdks_take_the_turns_of_an_old_run_alternately(today, release, language):
     with peers.interpreter(language, release.build()) as old, peers.interpreter(language) as new:

@@ -8,6 +8,7 @@ import pytest
 from conformance import histories, peers
 from conformance.harness import Fault, Run
 from conformance.scenarios import MINUTE, SMALL, Scenario, op, sleep, step, wide
+from conformance.sequential import languages_of, scenario_in
 
 
 def slow(*values):
@@ -27,13 +28,12 @@ def play(request, workers):
     return play
 
 
-@pytest.mark.parametrize('language', peers.LANGUAGES)
-@pytest.mark.parametrize(('name', 'fault'), [
-    (name, fault) if fault is Fault.EVICTION or name == 'saga' else slow(name, fault)
-    for name in SMALL for fault in Fault
+@pytest.mark.parametrize(('name', 'fault', 'language'), [
+    (pytest.param if fault is Fault.EVICTION or name == 'saga' else slow)(name, fault, language)
+    for name in SMALL for fault in Fault for language in languages_of(name)
 ], ids=str)
 def test_a_fault_at_every_turn_changes_nothing(play, name, fault, language):
-    scenario = SMALL[name]
+    scenario = scenario_in(language, name)
     run = play(language, scenario, fault)
     assert run.outcome == scenario.outcome, run.warnings
 
@@ -44,9 +44,12 @@ def test_a_fault_at_every_turn_changes_nothing(play, name, fault, language):
             assert label in line and 'main' in line
 
 
-@pytest.mark.parametrize('language', peers.LANGUAGES)
 @pytest.mark.parametrize('ending', [[], [op('continue', sleep(1))]], ids=['return', 'continue'])
-@pytest.mark.parametrize('failure', [step('bad'), op('crash')], ids=['step', 'crash'])
+@pytest.mark.parametrize(('failure', 'language'), [
+    pytest.param(failure, each, id=f'{failure["op"]}-{each}')
+    for failure in (step('bad'), op('crash')) for each in peers.LANGUAGES
+    if failure['op'] == 'step' or each not in peers.SEQUENTIAL  # A future runs no code.
+])
 def test_an_unread_error_is_reported(play, failure, ending, language):
     program = [op('start', failure, name='x'), sleep(MINUTE), *ending]
     run = play(language, Scenario(program, None), Fault.EVICTION)
@@ -76,8 +79,9 @@ def check_cancelled(scenario, outcome):
 ])
 @pytest.mark.parametrize('fault', [Fault.EVICTION, slow(Fault.CARRIED_TURN)], ids=str)
 def test_a_cancel_at_every_turn_leaves_nothing_owed(play, name, fault):
-    scenario, found = SMALL[name], []
-    for language in peers.LANGUAGES:
+    found = {}  # by program
+    for language in languages_of(name):
+        scenario = scenario_in(language, name)
         runs = [play(language, scenario, fault, cancel_at=point)
                 for point in range(play(language, scenario, fault).points)]
         outcomes = [run.outcome for run in runs if run.is_cancelled]
@@ -86,10 +90,8 @@ def test_a_cancel_at_every_turn_leaves_nothing_owed(play, name, fault):
             check_cancelled(scenario, outcome)
 
         # An SDK may need more turns than another one for the same progress.
-        found.append([dataclasses.astuple(outcome) for outcome, _ in itertools.groupby(outcomes)])
-
-    for first, second in itertools.pairwise(found):
-        assert first == second
+        own = [dataclasses.astuple(outcome) for outcome, _ in itertools.groupby(outcomes)]
+        assert own == found.setdefault(str(scenario.program), own), language
 
 
 @pytest.mark.parametrize('language', peers.LANGUAGES)
@@ -98,7 +100,7 @@ def test_a_cancel_at_every_turn_leaves_nothing_owed(play, name, fault):
     *(slow(name, 1100) for name in wide(0)),
 ])
 def test_size_pauses_nothing(play, name, count, language):
-    scenario = wide(count)[name]
+    scenario = scenario_in(language, name, count)
     run = play(language, scenario)
     assert run.outcome == scenario.outcome, run.warnings
 

@@ -7,8 +7,11 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 FOLDER = ROOT / 'tests/sdk/functions'
-INTERPRETERS = {'python': [sys.executable, '-B', FOLDER / 'interpreter.py'],
-                'typescript': ['node', FOLDER / 'interpreter.mjs']}
+INTERPRETERS = {
+    'python': [sys.executable, '-B', FOLDER / 'interpreter.py'],
+    'typescript': ['node', FOLDER / 'interpreter.mjs'],
+}
+SEQUENTIAL = ('go', 'java')  # Their functions have one thread of control.
 LANGUAGES = [each for each in os.environ.get('PAWL_SDKS', ','.join(INTERPRETERS)).split(',')
              if each in INTERPRETERS]
 
