@@ -3,7 +3,7 @@
 //
 // A [Client] starts, inspects and repairs workflows. A [Worker] executes their steps with the
 // handlers that [Handle] registers. By default, both read PAWL_URL, PAWL_NAMESPACE, and PAWL_TOKEN
-// or PAWL_TOKEN_FILE.
+// or PAWL_TOKEN_FILE. Package [pawl.example/pawl/workflow] writes a workflow as a function.
 //
 // A number that is decoded into an interface value is a [encoding/json.Number], so 64-bit integers
 // keep their value.

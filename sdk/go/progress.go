@@ -120,7 +120,7 @@ func (s StepInfo) Save(ctx context.Context, value any) error {
 	}
 	r.mu.Unlock()
 	if r.session != nil {
-		if failure := r.session.save(ctx, request); failure != nil {
+		if failure := r.session.persist(ctx, "/checkpoint", request, nil); failure != nil {
 			return failure
 		}
 	}
@@ -130,12 +130,13 @@ func (s StepInfo) Save(ctx context.Context, value any) error {
 	return nil
 }
 
-func (s *session) save(ctx context.Context, request any) *Error {
+// persist repeats a request about a held step while it may still succeed.
+func (s *session) persist(ctx context.Context, route string, request, out any) *Error {
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 	body, _ := encode(request)
 	for retries := s.gateways.retries(); ; {
-		failure := s.gateways.send(ctx, s.post("/checkpoint", body, defaultLease/2), nil)
+		failure := s.gateways.send(ctx, s.post(route, body, defaultLease/2), out)
 		if failure == nil || !failure.Retryable || ctx.Err() != nil || s.open.Err() != nil {
 			return failure
 		}

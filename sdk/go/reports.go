@@ -99,7 +99,7 @@ func (s *session) reportSingly(ctx context.Context) {
 func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Error) {
 	size := 0
 	for _, t := range batch {
-		size += len(t.value) + reportBytesTypical
+		size += len(t.value) + len(t.turn) + reportBytesTypical
 	}
 	body := append(make([]byte, 0, size), `{"reports":[`...)
 	for _, t := range batch {
@@ -110,7 +110,8 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 	var response reportsResponse
 	request.isValid = func() bool { return response.answers(batch) }
 	if failure := s.gateways.send(ctx, request, &response); failure != nil {
-		if isRejection(failure) && len(batch) == 1 && s.dropEffect(batch[0]) {
+		if isRejection(failure) && len(batch) == 1 &&
+			(s.dropTurn(batch[0], failure) || s.dropEffect(batch[0])) {
 			return s.sendReports(ctx, batch)
 		}
 		s.noteReportFailure(ctx, batch, failure)
@@ -123,6 +124,7 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 		if response.Results[i].Retryable {
 			again = append(again, t)
 		} else {
+			s.settle(t, response.Results[i].Turn == "accepted")
 			s.release(t)
 		}
 	}

@@ -78,6 +78,12 @@ func (a *assignment) scanMember(s *scanner, name []byte) {
 		a.Traceparent = s.string()
 	case "step":
 		a.Number = int(s.integer())
+	case "operation":
+		a.Operation = int(s.integer())
+	case "rules":
+		a.Rules = int(s.integer())
+	case "now":
+		a.Now = s.integer()
 	case "timeoutMs":
 		timeout := s.integer()
 		a.TimeoutMs = &timeout
@@ -90,6 +96,7 @@ type reportResult struct {
 	Fence     string `json:"fence"`
 	Code      string `json:"code"`
 	Retryable bool   `json:"retryable"`
+	Turn      string `json:"turn"`
 }
 
 type reportsResponse struct {
@@ -120,6 +127,8 @@ func (r *reportsResponse) scan(s *scanner) {
 					result.Fence = s.string()
 				case "code":
 					result.Code = s.string()
+				case "turn":
+					result.Turn = s.string()
 				case "retryable":
 					result.Retryable = string(s.raw()) == "true"
 				default:

@@ -32,7 +32,7 @@ func agree[Response any, Pointer interface {
 
 func TestTheScannerAgreesWithEncodingJSON(t *testing.T) {
 	timeout := int64(1) << 60
-	step := &assignment{Number: 3, TimeoutMs: &timeout, StepInfo: StepInfo{
+	step := &assignment{Number: 3, Operation: 4, Rules: 2, Now: 5, TimeoutMs: &timeout, StepInfo: StepInfo{
 		Attempt: 2, Deadline: time.Unix(1e9, 5e6).UTC(),
 	}}
 	// A string field that StepInfo gains fails this test until the scanner reads it.

@@ -67,6 +67,9 @@ func newSession(owner *service, token string, values context.Context) *session {
 	for stepType := range owner.handlers {
 		request.Types = append(request.Types, stepType)
 	}
+	if owner.functions != nil {
+		request.Types = append(request.Types, owner.functions.Types()...)
+	}
 	sort.Strings(request.Types)
 	s := &session{
 		tasks: tasks{
@@ -200,6 +203,7 @@ func (s *session) finish(serving context.Context, isRejected bool) {
 	isRejected = s.open.Err() != nil
 	s.close()
 	s.group.Wait()
+	s.abandonTurns()
 	if !isRejected {
 		s.leave()
 	}

@@ -53,6 +53,10 @@ type assignment struct {
 	Input     json.RawMessage `json:"input"`
 	TimeoutMs *int64          `json:"timeoutMs"`
 	Saved     json.RawMessage `json:"checkpoint"`
+	// Only the steps of functions have these.
+	Operation int   `json:"operation"`
+	Rules     int   `json:"rules"`
+	Now       int64 `json:"now"`
 }
 
 func typed[Input, Output any](

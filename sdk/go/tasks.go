@@ -36,6 +36,9 @@ type task struct {
 	isReplaced bool               // the gateway has rejected its first report
 	isDetached atomic.Bool        // the handler has called Detach
 	reports    reporter
+	received   time.Time
+	isTurn     bool   // it resumes a function, and needs no slot
+	turn       []byte // of the report, until its verdict
 }
 
 // appendPlain appends a JSON string that needs no escapes.
@@ -53,6 +56,9 @@ func (t *task) appendReport(text []byte) []byte {
 		text = append(append(text, `,"output":`...), t.value...)
 	} else if t.outcome == failed {
 		text = append(append(text, `,"error":`...), t.value...)
+	}
+	if t.turn != nil {
+		text = append(append(text, `,"turn":`...), t.turn...)
 	}
 	return append(text, '}')
 }
@@ -75,17 +81,19 @@ type tasks struct {
 	held map[string]*task
 	// released has the fences released since the current poll was sent, whose response may still
 	// contain them.
-	released   map[string]bool
-	waiting    []*task
-	starting   []*task // counted as running; each is about to get a goroutine
-	hasSpare   bool    // a goroutine has been started, and has not taken its task yet
-	unsent     []*task
-	gathered   chan struct{} // see expectReports
-	aside      []*task       // reports that a proxy has rejected
-	delayed    int           // the held tasks with isDelayed
-	running    int
-	leaseUntil time.Time
-	draining   bool
+	released     map[string]bool
+	waiting      []*task
+	waitingTurns []*task
+	starting     []*task // counted as running; each is about to get a goroutine
+	hasSpare     bool    // a goroutine has been started, and has not taken its task yet
+	unsent       []*task
+	gathered     chan struct{} // see expectReports
+	aside        []*task       // reports that a proxy has rejected
+	delayed      int           // the held tasks with isDelayed
+	running      int
+	runningTurns int // counted as running, but not as busy
+	leaseUntil   time.Time
+	draining     bool
 }
 
 func notify(channel chan struct{}) {
@@ -113,7 +121,18 @@ func (ts *tasks) beginPoll() (fences []string, slots int) {
 }
 
 // slots is the concurrency less the handlers of other sessions. The caller holds the lock.
-func (ts *tasks) slots() int { return ts.options.Concurrency - int(ts.busy.Load()) + ts.running }
+func (ts *tasks) slots() int {
+	return ts.options.Concurrency - int(ts.busy.Load()) + ts.running - ts.runningTurns
+}
+
+// countRunning notes that a task starts or stops running. The caller holds the lock.
+func (ts *tasks) countRunning(t *task, change int) {
+	if ts.running += change; t.isTurn {
+		ts.runningTurns += change
+	} else {
+		ts.busy.Add(int64(change))
+	}
+}
 
 func (ts *tasks) holdsSteps() bool {
 	ts.mu.Lock()
@@ -150,18 +169,23 @@ func (ts *tasks) endPoll(steps []*assignment, revokedFences []string, leaseUntil
 			ts.end(t, revoked, nil)
 		}
 	}
+	now := time.Now()
 	for _, step := range steps {
 		if ts.held[step.Fence] != nil || ts.released[step.Fence] {
 			continue
 		}
-		t := &task{assignment: step}
+		t := &task{assignment: step, received: now}
 		t.reports.session, t.reports.number, t.reports.received = ts.session, step.Number, step.Saved
 		step.reporter = &t.reports
 		if step.TimeoutMs != nil && *step.TimeoutMs < 1<<40 {
 			t.expires = time.Now().Add(time.Duration(*step.TimeoutMs) * time.Millisecond)
 		}
 		ts.held[step.Fence] = t
-		ts.waiting = append(ts.waiting, t)
+		if t.isTurn = ts.host != nil && ts.handlers[t.Type] == nil; t.isTurn {
+			ts.waitingTurns = append(ts.waitingTurns, t)
+		} else {
+			ts.waiting = append(ts.waiting, t)
+		}
 	}
 	ts.leaseUntil = leaseUntil
 	ts.advance()
@@ -169,24 +193,29 @@ func (ts *tasks) endPoll(steps []*assignment, revokedFences []string, leaseUntil
 
 // advance starts or returns the steps that wait. The caller holds the lock.
 func (ts *tasks) advance() {
-	for len(ts.waiting) > 0 {
-		t, now := ts.waiting[0], time.Now()
+	ts.waitingTurns, ts.waiting = ts.advanceQueue(ts.waitingTurns), ts.advanceQueue(ts.waiting)
+}
+
+// advanceQueue returns the steps that still wait.
+func (ts *tasks) advanceQueue(queue []*task) []*task {
+	for len(queue) > 0 {
+		t, now := queue[0], time.Now()
 		switch {
 		case t.outcome != "":
 		case ts.draining || (!t.expires.IsZero() && now.After(t.expires)):
 			ts.end(t, returned, nil)
-		case now.After(ts.leaseUntil) || ts.running >= ts.slots():
-			return
+		case now.After(ts.leaseUntil) || (!t.isTurn && ts.running-ts.runningTurns >= ts.slots()):
+			return queue
 		default:
 			t.ctx, t.cancel = context.WithCancel(ts.values)
-			ts.running++
-			ts.busy.Add(1)
+			ts.countRunning(t, 1)
 			ts.starting = append(ts.starting, t)
 			ts.keepSpare()
 		}
-		ts.waiting[0] = nil
-		ts.waiting = ts.waiting[1:]
+		queue[0] = nil
+		queue = queue[1:]
 	}
+	return queue
 }
 
 // keepSpare starts the goroutine of the next task. Each goroutine starts its successor before it
@@ -229,15 +258,23 @@ func (ts *tasks) execute() {
 		ctx, release = context.WithDeadline(ctx, t.expires)
 		defer release()
 	}
-	var value []byte
+	var value, turn []byte
 	err := errExited
-	defer func() { ts.conclude(t, value, err) }()
+	defer func() { ts.conclude(t, value, turn, err) }()
+	if t.isTurn {
+		value = []byte("null")
+		turn, err = ts.session.takeTurn(ctx, t)
+		return
+	}
 	t.detached = &t.isDetached
 	value, err = ts.handlers[t.Type](ctx, Step[json.RawMessage]{t.Input, t.StepInfo})
+	if err == nil {
+		turn = ts.carry(t, value)
+	}
 }
 
 // conclude ends a task whose handler has returned.
-func (ts *tasks) conclude(t *task, value []byte, err error) {
+func (ts *tasks) conclude(t *task, value, turn []byte, err error) {
 	outcome := completed
 	if err != nil {
 		failure := AsStepError(err)
@@ -259,8 +296,10 @@ func (ts *tasks) conclude(t *task, value []byte, err error) {
 	if (t.cancelled == revoked && outcome != completed) || (t.cancelled != "" && err != nil) {
 		outcome = t.cancelled
 	}
-	ts.running--
-	ts.busy.Add(-1)
+	if t.turn = turn; turn != nil && ts.session.open.Err() != nil {
+		ts.settle(t, false) // no verdict will arrive
+	}
+	ts.countRunning(t, -1)
 	ts.end(t, outcome, value)
 	ts.advance()
 	notify(ts.changed)
@@ -275,6 +314,9 @@ var errExited = errors.New("the handler exited its goroutine")
 
 // end queues the report of a task. The caller holds the lock.
 func (ts *tasks) end(t *task, outcome string, value []byte) {
+	if outcome == revoked && t.Rules != 0 && !t.isTurn {
+		outcome, value = t.stoppedReport()
+	}
 	if t.outcome = outcome; outcome == revoked {
 		ts.release(t)
 		return
@@ -289,6 +331,7 @@ func (ts *tasks) release(t *task) {
 	if t.isDelayed {
 		ts.delayed--
 	}
+	ts.settle(t, false)
 	delete(ts.held, t.Fence)
 	ts.released[t.Fence] = true
 	notify(ts.changed)
@@ -300,7 +343,7 @@ func (ts *tasks) takeReports() []*task {
 	defer ts.mu.Unlock()
 	count, size := 0, 0
 	for _, t := range ts.unsent {
-		size += len(t.value)
+		size += len(t.value) + len(t.turn)
 		isFull := count == reportsMax || (count >= largeReportsMax && size > smallBatchBytes)
 		if isFull || (count > 0 && size > reportBytesMax) {
 			notify(ts.reportable)

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"pawl.example/pawl/internal/bridge"
 )
 
 const concurrencyMax = 4096
@@ -25,6 +27,12 @@ type WorkerOptions struct {
 	Name, Version string
 	// Logf receives connection problems and the failures of steps. The default is [log.Printf].
 	Logf func(format string, args ...any)
+	// CacheSize is the number of suspended workflow functions that the worker keeps, each with one
+	// goroutine. It replays the others when they resume. The default is 2,000; -1 keeps none.
+	CacheSize int
+	// StallTimeout is how long a workflow function may compute or block between two waits, before
+	// its run gets an incident. The default is 10 seconds.
+	StallTimeout time.Duration
 }
 
 // Worker executes the steps of workflows.
@@ -32,6 +40,7 @@ type Worker struct {
 	options    WorkerOptions
 	handlers   map[string]Handler
 	middleware []Middleware
+	functions  bridge.Functions // nil without any
 	latest     atomic.Pointer[service]
 }
 
@@ -78,9 +87,10 @@ func (w *Worker) Run(ctx context.Context) error {
 	for stepType, handler := range w.handlers {
 		s.handlers[stepType] = withMiddleware(handler, w.middleware)
 	}
+	s.functions = w.functions
 	w.latest.Store(s)
 	var err error
-	if len(w.handlers) == 0 {
+	if len(w.handlers) == 0 && w.functions == nil {
 		err = invalid("the worker has no handler; call Handle first")
 	} else if w.options.Concurrency < 1 || w.options.Concurrency > concurrencyMax {
 		err = invalid(fmt.Sprintf("Concurrency must be from 1 to %d", concurrencyMax))
@@ -129,11 +139,13 @@ const (
 // service is one call of [Worker.Run]. The cluster identifies a worker by its credential, so each
 // token has a session of its own. One session takes steps, and earlier ones finish theirs.
 type service struct {
-	options  WorkerOptions
-	handlers map[string]Handler // with their middleware
-	gateways *gateways
-	polls    retries      // of the session that takes steps
-	busy     atomic.Int64 // the running handlers of all sessions
+	options   WorkerOptions
+	handlers  map[string]Handler // with their middleware
+	functions bridge.Functions
+	host      bridge.Host // nil without functions
+	gateways  *gateways
+	polls     retries      // of the session that takes steps
+	busy      atomic.Int64 // the running handlers of all sessions
 
 	healthMu sync.Mutex
 	state    WorkerState
@@ -178,6 +190,13 @@ func (s *service) run(ctx context.Context) error {
 		return err
 	}
 	defer s.gateways.closeIdle()
+	if s.functions != nil {
+		if err := s.deploy(ctx); err != nil || ctx.Err() != nil {
+			return err
+		}
+		s.host = s.functions.Open()
+		defer s.host.Close()
+	}
 	s.polls = s.gateways.retries()
 	token, failure := s.gateways.tokens.get(ctx)
 	if failure != nil && ctx.Err() == nil {

@@ -26,10 +26,12 @@ type Workflow struct {
 	Existing bool
 
 	client *Client
+	// canContinue means that the run is a function's, whose messages must reach its continuations.
+	canContinue bool
 }
 
 func (w *Workflow) path() string {
-	if w.Run != "" {
+	if w.Run != "" && !w.canContinue {
 		return "runs/" + segment(w.Run)
 	}
 	return "workflows/" + segment(w.ID)
@@ -51,7 +53,7 @@ func (w *Workflow) post(action string, body any) call {
 // returns the output. If the workflow fails, the [*Error] has the code "WORKFLOW_FAILED" and the
 // workflow's Problem.
 func Result[Output any](ctx context.Context, w *Workflow) (output Output, err error) {
-	request := w.call("result", http.MethodGet, "/result")
+	request := (&Workflow{ID: w.ID, Run: w.Run}).call("result", http.MethodGet, "/result")
 	request.wait, request.persistent = longPoll, true
 	if w.WaitThroughIncidents {
 		request.query = queryOf("waitThroughIncidents", "true")
@@ -124,7 +126,23 @@ func SignalAndWait[Reply any](
 	ctx context.Context, w *Workflow, event api.CloudEvent, opts ...CallOption,
 ) (reply Reply, err error) {
 	request := w.post("signals", &event)
-	request.operation, request.members = "signal-and-wait", receiptMembers
+	request.operation = "signal-and-wait"
+	return awaitReply[Reply](ctx, w, request, opts)
+}
+
+// SignalWithStartAndWait is [Workflow.SignalWithStart], and then waits like [SignalAndWait].
+func SignalWithStartAndWait[Reply any](
+	ctx context.Context, w *Workflow, r api.SignalWithStartRequest, opts ...CallOption,
+) (Reply, error) {
+	request := (&Workflow{ID: w.ID}).post("signal-with-start", &r)
+	request.operation = "signal-with-start-and-wait"
+	return awaitReply[Reply](ctx, w, request, opts)
+}
+
+func awaitReply[Reply any](
+	ctx context.Context, w *Workflow, request call, opts []CallOption,
+) (reply Reply, err error) {
+	request.members = receiptMembers
 	request.query, request.wait = queryOf("reply", "true"), longPoll
 	for _, option := range opts {
 		option(&request)

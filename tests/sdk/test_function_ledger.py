@@ -4,12 +4,13 @@ import json
 
 import pytest
 
-from cluster import SHIPPED, wait_until
+from cluster import ROOT, SHIPPED, wait_until
 from code_programs import HERE, Programs
 
 # Each takes the path of the ledger and the size of its cache. test_functions.py covers Python.
 WORKERS = {
     'typescript': ['node', HERE / 'random_function.mjs'],
+    'go': [f'{ROOT}/build/sdk/go-functions'],
 }
 
 

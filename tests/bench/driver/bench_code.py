@@ -42,6 +42,7 @@ HERE = ROOT / 'tests' / 'bench' / 'sdk'
 WORKERS: dict[str, list[object]] = {
     'typescript': ['node', HERE / 'code_worker.mjs'],
     'python': ['/usr/bin/python3', HERE / 'code_worker.py'],
+    'go': [ROOT / 'build' / 'sdk' / 'go-bench', 'code'],
 }
 COMPILED = ('go', 'java')  # scripts/build-sdks builds their workers, with today's SDKs only
 RIVALS = {

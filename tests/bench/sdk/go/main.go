@@ -1,5 +1,7 @@
 // Command bench is the Go worker and client of scripts/bench sdk. Without arguments it is the
 // worker. Usage of the client: bench CONCURRENCY WARM_UP_SECONDS SECONDS < DOCUMENTS
+//
+// As `bench code SLEEPERS`, it is the worker of scripts/bench code.
 package main
 
 import (
@@ -71,6 +73,9 @@ func codecMicroseconds(documents []payload) float64 {
 func main() {
 	if len(os.Args) == 1 {
 		log.Fatal(work())
+	}
+	if os.Args[1] == "code" {
+		log.Fatal(serveFunctions(number(2)))
 	}
 	client, err := pawl.NewClient(pawl.ClientOptions{})
 	if err != nil {

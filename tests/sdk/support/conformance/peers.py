@@ -10,6 +10,7 @@ FOLDER = ROOT / 'tests/sdk/functions'
 INTERPRETERS = {
     'python': [sys.executable, '-B', FOLDER / 'interpreter.py'],
     'typescript': ['node', FOLDER / 'interpreter.mjs'],
+    'go': [ROOT / 'build/sdk/go-functions'],
 }
 SEQUENTIAL = ('go', 'java')  # Their functions have one thread of control.
 LANGUAGES = [each for each in os.environ.get('PAWL_SDKS', ','.join(INTERPRETERS)).split(',')

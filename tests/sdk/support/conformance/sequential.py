@@ -17,7 +17,8 @@ from conformance.scenarios import (
 )
 
 # Only a concurrent branch, or a closure without an input, can make these mistakes.
-IMPOSSIBLE = ('late-work', 'inline-steps-without-inputs')
+IMPOSSIBLE = ('late-work', 'late-work-during-the-compensation', 'late-work-of-the-function',
+              'late-work-of-a-handler', 'inline-steps-without-inputs')
 
 _RACE = op('race', branches=[[sleep(HOUR)], [sleep(MINUTE)]])
 _TIMEOUT = op('timeout', sleep(HOUR), ms=MINUTE)
@@ -39,6 +40,8 @@ PROGRAMS = {
         op('shield', step('debit'), parallel([step('credit')])), op('await', name='x')],
     'clean-up-of-a-branch-crashes': [
         op('start', sleep(HOUR), name='x'), guarded(sleep(HOUR), then=[step('a'), op('crash')])],
+    'branch-left-running': [
+        op('start', hold('a'), name='x'), op('start', sleep(HOUR), name='y'), sleep(MINUTE)],
     'committed-loser': [op('start', step('a', compensate=True), name='x'), _RACE, op('commit')],
 }
 

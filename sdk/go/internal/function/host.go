@@ -1,0 +1,294 @@
+package function
+
+import (
+	"container/list"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"pawl.example/pawl"
+	"pawl.example/pawl/internal/bridge"
+)
+
+const (
+	longRunTurns = 10_000
+	// How long the result of a step waits for the verdict on the turn that started the step.
+	verdictWait = 50 * time.Millisecond
+)
+
+var errRules = &defect{"the run has rules that this SDK does not implement; functions in Go need " +
+	"cluster version 14, and replay only the runs that Go has started"}
+
+// Options configures a [Host].
+type Options struct {
+	CacheSize    int
+	StallTimeout time.Duration
+	Logf         func(format string, args ...any)
+	// IsStrict means that the code cannot have changed, so a replay must repeat every value.
+	IsStrict bool
+}
+
+// Host implements [bridge.Host].
+type Host struct {
+	registry *Registry
+	options  Options
+
+	mu       sync.Mutex
+	capacity int
+	runs     map[string]*entry
+	cache    list.List         // the entries without an owner, least recently used first
+	inFlight map[string]*entry // by the fence of the report that owns them
+}
+
+// entry is a run that the host knows. Only its owner uses the journal.
+type entry struct {
+	run      string
+	journal  *journal
+	cached   *list.Element // nil while it has an owner
+	released chan struct{} // created by the first goroutine that waits
+	lastID   int           // the highest operation when it was last released
+}
+
+// NewHost returns a host with an empty cache.
+func NewHost(registry *Registry, options Options) *Host {
+	return &Host{
+		registry: registry, options: options, capacity: options.CacheSize,
+		runs: map[string]*entry{}, inFlight: map[string]*entry{},
+	}
+}
+
+func (en *entry) discard() {
+	if en.journal != nil {
+		en.journal.execution.discard()
+		en.journal = nil
+	}
+}
+
+// Turn implements [bridge.Host].
+func (h *Host) Turn(
+	ctx context.Context, step bridge.Assignment, read bridge.TurnReader,
+) ([]byte, error) {
+	en, err := h.acquire(ctx, step.Run)
+	if err != nil {
+		return nil, stepErrorOf(err)
+	}
+
+	turn, err := h.resume(en, step, read)
+	if h.handOver(en, step.Fence, turn, err); err != nil {
+		return nil, stepErrorOf(err)
+	}
+	return turn, nil
+}
+
+func stepErrorOf(err error) *pawl.StepError {
+	failure := &pawl.StepError{Detail: err.Error(), Effect: pawl.EffectNone}
+	if errors.As(err, new(*defect)) {
+		failure.Title, failure.NonRetryable = "Error in workflow code", true
+	}
+	return failure
+}
+
+func (h *Host) resume(en *entry, step bridge.Assignment, read bridge.TurnReader) ([]byte, error) {
+	var request struct {
+		Turn, Inline int
+		Fence        string
+		Inputs       []*Event
+	}
+	if err := json.Unmarshal(step.Input, &request); err != nil {
+		return nil, err
+	}
+	if step.Rules < bridge.Rules || request.Inline != 0 {
+		return nil, errRules
+	}
+
+	if j := en.journal; j == nil || (j.turn == request.Turn && j.fence != request.Fence) {
+		en.discard()
+		en.journal = h.newJournal(step.Type)
+	}
+
+	// The cache holds only accepted turns, so the recorded ones continue it.
+	j := en.journal
+	for count := request.Turn; j.turn < count; {
+		var page struct {
+			Turns []Turn
+			Count int
+		}
+		if err := read(j.turn, &page); err != nil {
+			return nil, fmt.Errorf("cannot read turn %d: %w", j.turn+1, err)
+		}
+		if len(page.Turns) == 0 {
+			return nil, fmt.Errorf("the history is missing turn %d", j.turn+1)
+		}
+		if err := j.replay(page.Turns); err != nil {
+			return nil, err
+		}
+		if page.Count > count {
+			count = page.Count
+		}
+	}
+	return j.next(request.Inputs, false)
+}
+
+func (h *Host) newJournal(stepType string) *journal {
+	served := h.registry.served[stepType]
+	execution := newExecution(served.definition, served.version, &h.options)
+	return &journal{execution: execution, signals: []string{}}
+}
+
+// Replay checks that the function of a step type repeats a run's turns. It runs no step.
+func (h *Host) Replay(stepType string, turns []Turn) error {
+	j := h.newJournal(stepType)
+	defer j.execution.discard()
+	return j.replay(turns)
+}
+
+// Carry implements [bridge.Host].
+func (h *Host) Carry(step bridge.Assignment, output []byte, atMs int64) []byte {
+	en := h.acquireCached(step)
+	if en == nil {
+		return nil
+	}
+
+	var turn []byte
+	var err error // A turn step meets the same defect, and reports it.
+	if len(en.journal.unsent) == 0 {
+		result := Event{Input: "result", Identity: Identity{ID: step.Operation}, Value: output, At: atMs}
+		turn, err = en.journal.next([]*Event{&result}, true)
+	}
+	h.handOver(en, step.Fence, turn, err)
+	return turn
+}
+
+// Settle implements [bridge.Host].
+func (h *Host) Settle(fence string, isAccepted bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	en := h.inFlight[fence]
+	if en == nil {
+		return
+	}
+
+	delete(h.inFlight, fence)
+	if isAccepted {
+		en.journal.accept(fence)
+	} else {
+		en.discard()
+	}
+	h.release(en)
+}
+
+// Close implements [bridge.Host]. A function that is running ends when its owner releases it.
+func (h *Host) Close() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.capacity = 0
+	for fence, en := range h.inFlight {
+		delete(h.inFlight, fence)
+		h.release(en)
+	}
+	h.evict()
+}
+
+// acquire waits until the caller owns a run's entry.
+func (h *Host) acquire(ctx context.Context, run string) (*entry, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for ctx.Err() == nil {
+		en := h.runs[run]
+		if en == nil {
+			h.runs[run] = &entry{run: run}
+			return h.runs[run], nil
+		}
+		if h.take(en) {
+			return en, nil
+		}
+		h.awaitRelease(ctx, en)
+	}
+	return nil, ctx.Err()
+}
+
+// acquireCached returns nil unless the function of a step is cached and idle.
+func (h *Host) acquireCached(step bridge.Assignment) *entry {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if en := h.runs[step.Run]; en != nil && en.cached == nil && en.lastID < step.Operation {
+		// The assignment has overtaken the verdict on the turn that started it.
+		ctx, cancel := context.WithTimeout(context.Background(), verdictWait)
+		defer cancel()
+		h.awaitRelease(ctx, en)
+	}
+
+	if en := h.runs[step.Run]; en != nil && h.take(en) {
+		return en
+	}
+	return nil
+}
+
+// handOver passes an entry to the report that has its turn, or else releases it.
+func (h *Host) handOver(en *entry, fence string, turn []byte, err error) {
+	if err != nil {
+		en.discard()
+	} else if turn != nil && en.journal.turn == longRunTurns {
+		h.options.Logf("pawl: run %s has %d turns, which slows its replay; use ContinueWith",
+			en.run, longRunTurns)
+	}
+
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if turn != nil {
+		h.inFlight[fence] = en
+	} else {
+		h.release(en)
+	}
+}
+
+// The caller of the remaining methods holds the lock.
+
+func (h *Host) take(en *entry) bool {
+	if en.cached == nil {
+		return false
+	}
+	h.cache.Remove(en.cached)
+	en.cached = nil
+	return true
+}
+
+func (h *Host) awaitRelease(ctx context.Context, en *entry) {
+	if en.released == nil {
+		en.released = make(chan struct{})
+	}
+	released := en.released
+
+	h.mu.Unlock()
+	defer h.mu.Lock()
+	select {
+	case <-released:
+	case <-ctx.Done():
+	}
+}
+
+func (h *Host) release(en *entry) {
+	if en.released != nil {
+		close(en.released)
+		en.released = nil
+	}
+	if en.journal == nil || !en.journal.isReusable() {
+		en.discard()
+		delete(h.runs, en.run)
+		return
+	}
+
+	en.cached, en.lastID = h.cache.PushBack(en), en.journal.execution.lastID
+	h.evict()
+}
+
+func (h *Host) evict() {
+	for h.cache.Len() > 0 && h.cache.Len() > h.capacity {
+		oldest := h.cache.Remove(h.cache.Front()).(*entry)
+		oldest.discard()
+		delete(h.runs, oldest.run)
+	}
+}

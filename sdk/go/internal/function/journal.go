@@ -1,0 +1,166 @@
+package function
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sort"
+
+	"pawl.example/pawl/internal/bridge"
+)
+
+const (
+	commandsMax   = 512
+	stateBytesMax = 16_384
+	turnBytesMax  = 900_000
+)
+
+// journal is an execution, and its position among the turns of its run.
+type journal struct {
+	execution *Execution
+	turn      int // the last accepted one
+	fence     string
+	unsent    []*Event
+	// isAhead means that the execution has gone beyond the last turn, and must be discarded.
+	isAhead bool
+
+	// What the cluster has. Each is nil if it is not known, as after a replay.
+	signals []string
+	state   json.RawMessage
+
+	// timers counts, by deadline, the changed timers of the replayed input less the recorded ones.
+	timers map[int64]int
+}
+
+// draft is a turn that is being written.
+type draft struct {
+	events   []byte // each is followed by a comma
+	commands int
+	signals  []string
+	state    json.RawMessage
+	uncaught uncaught
+}
+
+// accept notes that the cluster has accepted the next turn.
+func (j *journal) accept(fence string) { j.turn, j.fence = j.turn+1, fence }
+
+// isReusable reports whether the journal can take another turn.
+func (j *journal) isReusable() bool {
+	return !j.isAhead && (j.execution.phase != finished || len(j.unsent) > 0)
+}
+
+// next delivers inputs, and returns the next turn, or nil if the function wants none of them. isOwn
+// means that the input is the result in the same report.
+func (j *journal) next(inputs []*Event, isOwn bool) ([]byte, error) {
+	e := j.execution
+	d := draft{signals: e.signalTypes()}
+	j.pack(&d)
+
+	for _, input := range inputs {
+		if len(j.unsent) > 0 {
+			break
+		}
+		if !e.wants(input) {
+			continue
+		}
+
+		var err error
+		if input.Error != nil && e.open[input.ID].PauseOnError {
+			err = uncaught(input.ID)
+		} else {
+			j.unsent, err = e.deliver(input)
+		}
+		if err != nil {
+			// The inputs before a defect still count. The next turn then starts with the defect.
+			if j.isAhead = true; !errors.As(err, &d.uncaught) && len(d.events) == 0 {
+				return nil, err
+			}
+			return j.text(&d), nil
+		}
+
+		before := d.signals
+		d.addInput(input, isOwn)
+		d.signals, d.state = e.signalTypes(), e.state
+		j.pack(&d)
+		if !containsAll(before, d.signals) {
+			break // An older signal of a newly wanted type must not be overtaken.
+		}
+	}
+
+	if len(d.events) == 0 {
+		return nil, nil
+	}
+	return j.text(&d), nil
+}
+
+func containsAll(sorted, wanted []string) bool {
+	for _, each := range wanted {
+		if at := sort.SearchStrings(sorted, each); at == len(sorted) || sorted[at] != each {
+			return false
+		}
+	}
+	return true
+}
+
+// marshal encodes the SDK's own values, which cannot fail.
+func marshal(value any) []byte {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return text
+}
+
+func (d *draft) addInput(input *Event, isOwn bool) {
+	reference := struct {
+		Input  string `json:"input"`
+		ID     int    `json:"id,omitempty"`
+		Signal string `json:"signal,omitempty"`
+		At     int64  `json:"at,omitempty"`
+	}{Input: input.Input, ID: input.ID, Signal: input.Signal}
+	if isOwn {
+		reference.At = input.At
+	}
+	d.events = append(append(d.events, marshal(&reference)...), ',')
+}
+
+// pack moves commands into a turn while it has space. The first command always fits.
+func (j *journal) pack(d *draft) {
+	for ; len(j.unsent) > 0; j.unsent = j.unsent[1:] {
+		text := marshal(j.unsent[0])
+		if d.commands == commandsMax || (d.commands > 0 && len(d.events)+len(text) > turnBytesMax) {
+			return
+		}
+		d.events = append(append(d.events, text...), ',')
+		d.commands++
+	}
+	j.unsent = nil // An empty slice would keep the commands alive.
+}
+
+func (j *journal) text(d *draft) []byte {
+	text := fmt.Appendf(make([]byte, 0, len(d.events)+96), `{"number":%d,"previous":%q,"events":[%s]`,
+		j.turn+1, j.fence, bytes.TrimSuffix(d.events, []byte(",")))
+
+	if j.signals == nil || len(j.signals) != len(d.signals) || !containsAll(j.signals, d.signals) {
+		j.signals, text = d.signals, fmt.Appendf(text, `,"signals":%s`, marshal(d.signals))
+	}
+	if d.state != nil && !bytes.Equal(d.state, j.state) {
+		if j.state = d.state; len(d.state) > stateBytesMax {
+			text = fmt.Appendf(text, `,"oversizedState":%d`, len(d.state))
+		} else {
+			text = fmt.Appendf(text, `,"state":%s`, []byte(d.state))
+		}
+	}
+
+	if j.turn == 0 {
+		text = fmt.Appendf(text, `,"rules":%d`, bridge.Rules)
+	}
+	if len(j.unsent) > 0 {
+		text = append(text, `,"more":true`...)
+	}
+	if d.uncaught != 0 {
+		text = fmt.Appendf(text, `,"uncaught":%d`, int(d.uncaught))
+	}
+	return append(text, '}')
+}

@@ -1,0 +1,112 @@
+// Package function is the untyped runtime behind package workflow. It implements the protocol of
+// docs/reference/functions.md in three layers:
+//
+//   - An Execution is one call of a function, on its own goroutine. It turns inputs into commands.
+//   - A journal packs those into turns, and replays recorded turns.
+//   - A Host caches journals, and serves a worker's turn steps.
+package function
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"pawl.example/pawl/api"
+)
+
+// The errors that package workflow exports.
+var (
+	ErrCancelled = errors.New("workflow: cancelled")
+	ErrTimeout   = errors.New("workflow: timed out")
+	ErrContinued = errors.New("workflow: the function continues in a new run")
+)
+
+// Event is a command or an input. Times are milliseconds by the cluster clock.
+type Event struct {
+	Command string `json:"command,omitempty"`
+	Input   string `json:"input,omitempty"`
+
+	Identity
+	Arguments json.RawMessage `json:"arguments,omitempty"`
+	Correlate json.RawMessage `json:"correlate,omitempty"`
+
+	Source            string          `json:"source,omitempty"`
+	Until             int64           `json:"until,omitempty"`
+	TimeoutMs         int64           `json:"timeoutMs,omitempty"`
+	Retry             any             `json:"retry,omitempty"`
+	Compensate        string          `json:"compensate,omitempty"`
+	CompensateUnknown bool            `json:"compensateUnknown,omitempty"`
+	AtMostOnce        bool            `json:"atMostOnce,omitempty"`
+	Detach            bool            `json:"detach,omitempty"`
+	Version           string          `json:"version,omitempty"`
+	Values            json.RawMessage `json:"values,omitempty"`
+	Message           string          `json:"message,omitempty"`
+	Losers            []int           `json:"losers,omitempty"`
+	Unread            string          `json:"unread,omitempty"`
+
+	Value     json.RawMessage    `json:"value,omitempty"`
+	Error     *api.WorkflowError `json:"error,omitempty"`
+	At        int64              `json:"at,omitempty"`
+	Run       string             `json:"run,omitempty"`
+	StartedBy string             `json:"startedBy,omitempty"`
+
+	isWithdrawn bool // the input that caused this command has also cancelled it
+}
+
+// Identity has the members of a command that must be equal in a replay.
+type Identity struct {
+	ID         int    `json:"id,omitempty"`
+	Name       string `json:"name,omitempty"`
+	Type       string `json:"type,omitempty"`
+	Call       string `json:"call,omitempty"`
+	Workflow   string `json:"workflow,omitempty"`
+	WorkflowID string `json:"workflowId,omitempty"`
+	Operation  int    `json:"operation,omitempty"`
+	Signal     string `json:"signal,omitempty"`
+}
+
+// Turn is a turn that the cluster has accepted.
+type Turn struct {
+	Number int
+	Fence  string
+	Events []*Event
+	More   bool
+	Rules  int
+}
+
+// Failure is the error of an operation whose retries are over.
+type Failure struct {
+	Name    string
+	Problem api.WorkflowError
+
+	id, order int
+}
+
+func (f *Failure) Error() string {
+	return f.Name + " failed: " + firstOf(f.Problem.Detail, f.Problem.Title, f.Problem.Type)
+}
+
+// defect is a mistake in a function, or a difference from its history. It opens an incident.
+type defect struct{ text string }
+
+func (d *defect) Error() string { return d.text }
+
+func defectAt(source, format string, args ...any) *defect {
+	return &defect{source + ": " + fmt.Sprintf(format, args...)}
+}
+
+// uncaught is the ID of an operation whose error goes to an operator instead of the function.
+type uncaught int
+
+func (id uncaught) Error() string {
+	return fmt.Sprintf("the function does not handle the error of operation %d", int(id))
+}
+
+func firstOf(texts ...string) string {
+	for _, text := range texts {
+		if text != "" {
+			return text
+		}
+	}
+	return ""
+}

@@ -1,0 +1,203 @@
+package function
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+
+	"pawl.example/pawl/internal/bridge"
+)
+
+const shownBytesMax = 200
+
+// replay returns a defect unless the function repeats the recorded commands.
+func (j *journal) replay(turns []Turn) error {
+	j.execution.isReplaying.Store(true)
+	j.signals, j.state, j.execution.state = nil, nil, nil
+
+	for _, turn := range turns {
+		if turn.Number != j.turn+1 {
+			return fmt.Errorf("the history is missing turn %d", j.turn+1)
+		}
+		if turn.Number == 1 && turn.Rules != bridge.Rules {
+			return errRules
+		}
+
+		for _, event := range turn.Events {
+			replay := j.replayCommand
+			if event.Command == "" {
+				replay = j.replayInput
+			}
+			if err := replay(event); err != nil {
+				return err
+			}
+		}
+		if !turn.More && len(j.unsent) > 0 {
+			return j.mismatch(j.unsent[0], &Event{})
+		}
+		j.accept(turn.Fence)
+	}
+
+	j.execution.isReplaying.Store(false)
+	return nil
+}
+
+func (j *journal) replayInput(input *Event) (err error) {
+	if len(j.unsent) > 0 {
+		return j.mismatch(j.unsent[0], &Event{})
+	}
+	if !j.execution.wants(input) {
+		what := strings.TrimSpace(input.Input + " " + input.Type)
+		return j.difference("", "the function no longer waits for the "+what+" that it received")
+	}
+
+	j.timers = nil
+	if j.unsent, err = j.execution.deliver(input); errors.As(err, new(uncaught)) {
+		return j.difference("", err.Error()+" any more")
+	}
+	return err
+}
+
+func (j *journal) replayCommand(recorded *Event) error {
+	if len(j.unsent) == 0 {
+		return j.mismatch(&Event{}, recorded)
+	}
+
+	now := j.unsent[0]
+	j.unsent = j.unsent[1:]
+	if !isRepeated(now, recorded) || (j.execution.options.IsStrict && !isExact(now, recorded)) {
+		return j.mismatch(now, recorded)
+	}
+	if now.Until == recorded.Until {
+		return nil
+	}
+
+	// A release can change durations. If timers have only swapped theirs, they come from a loop
+	// over a map, and each would wake the wrong item.
+	if j.timers == nil {
+		j.timers = map[int64]int{}
+	}
+	for until, change := range map[int64]int{now.Until: 1, recorded.Until: -1} {
+		if j.timers[until] += change; j.timers[until] == 0 {
+			delete(j.timers, until)
+		}
+	}
+	if len(j.timers) == 0 {
+		return j.difference(now.Source, "the function now starts its timers in another order")
+	}
+	return nil
+}
+
+func isAnswer(event *Event) bool { return event.Command == "reply" || event.Command == "reject" }
+
+func isRepeated(now, recorded *Event) bool {
+	isSameKind := now.Command == recorded.Command || (isAnswer(now) && isAnswer(recorded))
+	return isSameKind && now.Identity == recorded.Identity &&
+		isSameData(comparedData(now), comparedData(recorded))
+}
+
+// isExact compares what only a change of the code may alter.
+func isExact(now, recorded *Event) bool {
+	return now.Command == recorded.Command && now.Until == recorded.Until &&
+		isSameData(now.Value, recorded.Value) && isSameData(now.Values, recorded.Values)
+}
+
+// comparedData includes the arguments of a human task other than its form. Otherwise, a loop over a
+// map could take a decision for that of another item.
+func comparedData(command *Event) json.RawMessage {
+	switch command.Command {
+	case "listen":
+		return command.Correlate
+	case "human":
+		members, _ := Decode[map[string]any](command.Arguments)
+		delete(members, "form")
+		return marshal(members)
+	default:
+		return command.Arguments
+	}
+}
+
+// isSameData ignores the order of members, the spelling of numbers, and members that are null.
+func isSameData(first, second json.RawMessage) bool {
+	if bytes.Equal(first, second) {
+		return true
+	}
+	one, _ := Decode[any](first)
+	other, _ := Decode[any](second)
+	return isSameValue(one, other)
+}
+
+func isSameValue(first, second any) bool {
+	switch one := first.(type) {
+	case []any:
+		other, isSame := second.([]any)
+		isSame = isSame && len(one) == len(other)
+		for i := range one {
+			isSame = isSame && isSameValue(one[i], other[i])
+		}
+		return isSame
+	case map[string]any:
+		other, isSame := second.(map[string]any)
+		for key, value := range one {
+			isSame = isSame && isSameValue(value, other[key])
+		}
+		for key, value := range other {
+			isSame = isSame && (value == nil || one[key] != nil)
+		}
+		return isSame
+	case json.Number:
+		other, isNumber := second.(json.Number)
+		a, _ := one.Float64()
+		b, _ := other.Float64()
+		// Large integers can differ although they round to the same float64.
+		mayRound := math.Abs(a) >= 1<<53 && !strings.ContainsAny(string(one+other), ".eE")
+		return isNumber && (one == other || (a == b && !mayRound))
+	default:
+		return first == second
+	}
+}
+
+// details returns what a message shows of a command.
+func details(command *Event) string {
+	if command.Until != 0 {
+		return fmt.Sprint("until ", command.Until)
+	}
+	data := firstOf(string(comparedData(command)), string(command.Value), string(command.Values))
+	return strings.TrimSpace(command.WorkflowID + " " + data)
+}
+
+// shown returns a command as a call, with the part of its details that differs from the other's.
+func shown(command, other *Event) string {
+	if command.Command == "" {
+		return "nothing"
+	}
+
+	text, others, common := details(command), details(other), 0
+	for common < len(text) && common < len(others) && text[common] == others[common] {
+		common++
+	}
+	if common > shownBytesMax/2 {
+		text = "..." + text[common-shownBytesMax/2:]
+	}
+	if len(text) > shownBytesMax {
+		text = text[:shownBytesMax] + "..."
+	}
+	return firstOf(command.Name, command.Command) + "(" + text + ")"
+}
+
+func (j *journal) mismatch(now, recorded *Event) error {
+	text := fmt.Sprintf("the function now does %s, but the history has %s",
+		shown(now, recorded), shown(recorded, now))
+	if recorded.Source != "" {
+		text += " from " + recorded.Source
+	}
+	return j.difference(now.Source, text)
+}
+
+func (j *journal) difference(source, text string) error {
+	return defectAt(firstOf(source, j.execution.source), "in turn %d, %s; restore the code or make "+
+		"it deterministic (a range over a map is not), and retry", j.turn+1, text)
+}

@@ -1,0 +1,152 @@
+package workflow_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"pawl.example/pawl"
+	"pawl.example/pawl/api"
+	"pawl.example/pawl/pawltest"
+	"pawl.example/pawl/workflow"
+	"pawl.example/pawl/workflow/workflowtest"
+)
+
+var (
+	background = context.Background()
+	counter    = workflow.Function[int, int]{Name: "counter", Version: "1.0.0+build"}
+)
+
+// count continues in a new run after each update.
+func count(ctx *workflow.Context, sum int) (int, error) {
+	ctx.Expose(func() any { return sum })
+	added := add.Next(ctx)
+	if first, err := ctx.First(added, left.Next(ctx)); first != added {
+		return sum, err
+	}
+
+	if request, _ := added.Get(); request.Data < 0 {
+		request.Reject("too low")
+	} else {
+		sum += request.Data
+		request.Reply(sum)
+	}
+	return 0, ctx.ContinueWith(sum)
+}
+
+func TestAClientFollowsAnEntity(t *testing.T) {
+	namespace := pawltest.Namespace(t)
+	worker := pawl.NewWorker(pawl.WorkerOptions{Connection: namespace.Connection})
+	counter.Handle(worker, count)
+	workflowtest.Serve(t, worker)
+
+	run, err := counter.Start(background, namespace.Client, 10, api.StartRequest{})
+	equal(t, "<nil>", err)
+	reply, err := add.Send(background, run, 5)
+	equal(t, "15 <nil>", reply, err)
+	var rejected *workflow.RejectedError
+	if _, err = add.Send(background, run, -1); !errors.As(err, &rejected) {
+		t.Fatal(err)
+	}
+	state, err := workflow.State[int](background, run)
+	equal(t, "too low 15 <nil>", rejected.Message, state, err)
+
+	again := api.SignalWithStartRequest{Definition: counter.Name, Input: 100}
+	equal(t, "<nil>", left.SendWithStart(background, run, 0, again))
+	output, err := counter.Result(background, run)
+	equal(t, "15 <nil>", output, err)
+
+	reply, err = add.SendWithStart(background, run, 1, again)
+	equal(t, "101 <nil>", reply, err)
+	output, err = counter.Result(background, run)
+	equal(t, "15 <nil>", output, err)
+}
+
+func TestATurnNeedsNoSlotAndARevokedStepConfirmsItsStop(t *testing.T) {
+	namespace, started := pawltest.Namespace(t), make(chan bool, 64)
+	long := workflow.Step[int, int]{Type: "long", WaitForStop: time.Hour}
+	options := pawl.WorkerOptions{Connection: namespace.Connection, Concurrency: 1}
+
+	worker := newWorker(options, subject, func(ctx *workflow.Context) (any, error) {
+		step := long.Start(ctx, 0)
+		_ = left.Next(ctx).Wait()
+		step.Cancel()
+		return []bool{step.Done(), errors.Is(step.Wait(), workflow.ErrCancelled)}, ctx.Err()
+	})
+	long.Handle(worker, func(ctx context.Context, _ pawl.Step[int]) (int, error) {
+		started <- true
+		<-ctx.Done()
+		return 0, ctx.Err()
+	})
+	workflowtest.Serve(t, worker)
+
+	run, err := subject.Start(background, namespace.Client, workflow.None{}, api.StartRequest{})
+	equal(t, "<nil>", err)
+	<-started
+	equal(t, "<nil>", left.Send(background, run, 0))
+	output, err := subject.Result(background, run)
+	equal(t, "[false true] <nil>", output, err)
+}
+
+func TestOversizedValuesAreErrors(t *testing.T) {
+	namespace := pawltest.Namespace(t)
+	options := pawl.WorkerOptions{Connection: namespace.Connection, Logf: new(lines).Logf}
+	workflowtest.Serve(t, newWorker(options, subject, func(ctx *workflow.Context) (any, error) {
+		ctx.Expose(func() any { return strings.Repeat("x", 16<<10) })
+		_ = work.Start(ctx, "a").Wait()
+		return work.Start(ctx, strings.Repeat("x", 12<<20)).Get()
+	}))
+
+	_, err := subject.Execute(background, namespace.Client, workflow.None{}, api.StartRequest{WorkflowID: "w"})
+	contains(t, err, incident)
+	t.Log(err)
+	_, err = workflow.State[string](background, namespace.Client.Workflow("w"))
+	contains(t, err, "LIMIT")
+}
+
+func TestTheCacheIsBoundedAndOpenRunsReplay(t *testing.T) {
+	namespace := pawltest.Namespace(t)
+	release := func(f workflow.Function[workflow.None, any], input string, hours ...int) *pawl.Worker {
+		options := pawl.WorkerOptions{Connection: namespace.Connection, CacheSize: 2}
+		return newWorker(options, f, func(ctx *workflow.Context) (any, error) {
+			_ = work.Start(ctx, input+ctx.Version()).Wait()
+			for _, each := range hours {
+				ctx.After(time.Duration(each) * time.Hour)
+			}
+			ctx.Expose(func() any { return true })
+			return left.Next(ctx).Get()
+		})
+	}
+
+	t.Run("serve", func(t *testing.T) {
+		workflowtest.Serve(t, release(subject, "a", 1, 2))
+		for i := 0; i < 5; i++ {
+			run, err := subject.Start(background, namespace.Client, workflow.None{}, api.StartRequest{})
+			equal(t, "<nil>", err)
+			eventually(t, "the wait", func() bool {
+				isWaiting, _ := workflow.State[bool](background, run)
+				return isWaiting
+			})
+		}
+		awaitFunctions(t, 2)
+	})
+
+	newer, both := subject, subject
+	newer.Version, both.Version, both.Also = "2.0.0", "2.0.0", []string{"1.0.0"}
+	for want, worker := range map[string]*pawl.Worker{
+		"5 <nil>":                 release(both, "a", 2, 3),
+		`now does work("b1.0.0")`: release(subject, "b", 1, 2),
+		"timers in another order": release(subject, "a", 2, 1),
+		"no function serves":      release(newer, "a", 1, 2),
+	} {
+		contains(t, fmt.Sprint(workflowtest.ReplayOpenRuns(background, namespace.Client, worker)), want)
+	}
+	awaitFunctions(t, 0)
+
+	changed := subject
+	changed.CleanUp = time.Second
+	contains(t, release(changed, "a").Run(background), "1.0.0")
+}

@@ -1,0 +1,85 @@
+package workflow
+
+import (
+	"encoding/json"
+	"time"
+
+	"pawl.example/pawl"
+	"pawl.example/pawl/internal/function"
+)
+
+// Function declares a workflow that is written as code.
+type Function[Input, Output any] struct {
+	// Name and Version identify the definition. A version never changes its operations.
+	Name, Version string
+	// Also lists older versions whose runs the same code serves; see [Context.Version].
+	Also []string
+	// Schedule starts the function periodically.
+	Schedule *Schedule
+	// FailOn reports whether a returned error fails the run, as a [*pawl.StepError] does. Other
+	// errors pause the run with an incident.
+	FailOn func(error) bool
+	// Calls lists the steps that the definition must describe: connector calls, and steps that have
+	// Arguments or whose compensation has options.
+	Calls []AnyStep
+	// Secrets names the secrets in the Arguments of those steps.
+	Secrets []string
+	// CleanUp is how long the function may take after a cancel. The default is five minutes.
+	CleanUp time.Duration
+
+	_ struct{}
+}
+
+// Schedule has either Cron or Every.
+type Schedule struct {
+	Cron string
+	// TimeZone applies to Cron. The default is UTC.
+	TimeZone string
+	Every    time.Duration
+	// Overlap is "allow", which is the default, or "skip" to omit a start while a run is open.
+	Overlap string
+	// CatchUp is how late a run may start. The default is a minute.
+	CatchUp time.Duration
+	// Input is a struct or a map.
+	Input any
+
+	_ struct{}
+}
+
+// Handle registers the function's code. Call it before [pawl.Worker.Run], which deploys the
+// function. It panics if the declaration is invalid, or the worker already serves its version.
+func (f Function[Input, Output]) Handle(
+	worker *pawl.Worker, code func(ctx *Context, input Input) (Output, error),
+) {
+	if _, err := f.Definition("default"); err != nil {
+		panic("pawl: " + err.Error())
+	}
+
+	calls := map[string]string{}
+	for _, step := range f.Calls {
+		text, _ := function.Encode(step.describe().call()) // Definition has encoded it.
+		calls[step.describe().name] = string(text)
+	}
+
+	body := func(e *function.Execution, data json.RawMessage) (any, error) {
+		input, err := function.Decode[Input](data)
+		if err != nil {
+			e.Abort("the input is invalid: %v; correct the function's type and retry, or cancel the run", err)
+		}
+		output, err := code(&Context{execution: e, calls: calls}, input)
+		return &output, err
+	}
+
+	// With the method value f.document, Go 1.19 leaves the receiver on this stack.
+	document := func(namespace, version string) ([]byte, error) { return f.document(namespace, version) }
+	source, _ := function.Caller()
+	function.Register(worker, &function.Definition{
+		Name: f.Name, Version: f.Version, Also: f.Also, Source: source,
+		Document: document, Body: body, FailOn: f.FailOn,
+	})
+}
+
+// Child declares the latest version of the function as a child workflow.
+func (f Function[Input, Output]) Child() Child[Input, Output] {
+	return Child[Input, Output]{Definition: f.Name}
+}

@@ -1,0 +1,198 @@
+package workflowtest
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"pawl.example/pawl"
+	"pawl.example/pawl/api"
+	"pawl.example/pawl/internal/function"
+	"pawl.example/pawl/workflow"
+)
+
+// advancesMax ends the wait for a run that never finishes, such as an endless loop with a sleep.
+const advancesMax = 10_000
+
+// Run addresses the newest run of a workflow in a sandbox. A call without an error result fails the
+// test if the engine rejects it.
+type Run[Output any] struct {
+	ID string
+
+	box *Sandbox
+}
+
+// Start starts a function under a workflow ID, and runs it until it waits.
+func Start[Input, Output any](
+	box *Sandbox, f workflow.Function[Input, Output], id string, input Input,
+) *Run[Output] {
+	box.t.Helper()
+	box.check(box.act(object{
+		"request": "start", "definition": f.Name, "version": f.Version, "workflowId": id,
+		"input": box.encode(&input),
+	}, nil))
+	return Workflow[Output](box, id)
+}
+
+// Workflow addresses a workflow that has started in another way, such as a child.
+func Workflow[Output any](box *Sandbox, id string) *Run[Output] {
+	return &Run[Output]{ID: id, box: box}
+}
+
+// Signal sends a signal.
+func Signal[Data, Output any](run *Run[Output], signal workflow.Signal[Data], data Data) {
+	box := run.box
+	box.t.Helper()
+	event := object{"type": signal.Type, "data": box.encode(&data)}
+	box.check(box.act(object{"request": "signal", "workflowId": run.ID, "event": event}, nil))
+}
+
+// Update sends an update, and skips time until its reply or a [*workflow.RejectedError].
+func Update[Data, Reply, Output any](
+	run *Run[Output], update workflow.Update[Data, Reply], data Data,
+) (reply Reply, err error) {
+	run.box.t.Helper()
+	text, err := run.box.update(run.ID, object{"type": update.Type, "data": run.box.encode(&data)})
+
+	var failure *pawl.Error
+	if errors.As(err, &failure) && failure.Reason() == "signal-rejected" {
+		err = &workflow.RejectedError{Message: failure.Message}
+	}
+	if err != nil {
+		return reply, err
+	}
+	return function.Decode[Reply](text)
+}
+
+// State returns what the function has exposed.
+func State[Value, Output any](run *Run[Output]) Value {
+	run.box.t.Helper()
+	shown := run.box.show(run.ID)
+	value, err := function.DecodeState[Value](shown.State, shown.OversizedState)
+	run.box.check(err)
+	return value
+}
+
+// Result skips time until the run has finished. The error is a [*pawl.Error] with the code
+// "WORKFLOW_FAILED" or "INCIDENT_OPEN", or "TIMEOUT" if the run cannot finish by itself.
+func (run *Run[Output]) Result() (output Output, err error) {
+	run.box.t.Helper()
+	text, err := run.box.result(run.ID)
+	if err != nil {
+		return output, err
+	}
+	return function.Decode[Output](text)
+}
+
+// Status returns the current status of the run.
+func (run *Run[Output]) Status() api.WorkflowStatus {
+	run.box.t.Helper()
+	return run.box.show(run.ID).Status
+}
+
+// Cancel cancels the run.
+func (run *Run[Output]) Cancel() {
+	run.box.t.Helper()
+	run.box.control(run.ID, object{"action": "cancel"})
+}
+
+// Retry retries the step or the turn of an incident.
+func (run *Run[Output]) Retry() {
+	run.box.t.Helper()
+	run.box.control(run.ID, object{"action": "retry"})
+}
+
+// Skip gives the step of an incident this result.
+func (run *Run[Output]) Skip(output any) {
+	run.box.t.Helper()
+	run.box.control(run.ID, object{"action": "skip", "output": run.box.encode(output)})
+}
+
+func (box *Sandbox) control(id string, request object) {
+	box.t.Helper()
+	request["request"], request["workflowId"] = "control", id
+	box.check(box.act(request, nil))
+}
+
+type shownRun struct {
+	Status         api.WorkflowStatus
+	State          json.RawMessage
+	OversizedState int64
+}
+
+func (box *Sandbox) show(id string) (shown shownRun) {
+	box.t.Helper()
+	box.check(box.ask(object{"request": "show", "workflowId": id}, &shown))
+	return shown
+}
+
+func (box *Sandbox) update(id string, event object) (json.RawMessage, error) {
+	box.t.Helper()
+	var sent struct{ Run, ID, Source json.RawMessage }
+	request := object{"request": "signal", "workflowId": id, "event": event, "reply": true}
+	if err := box.act(request, &sent); err != nil {
+		return nil, err
+	}
+
+	var answer struct {
+		Replied bool
+		Reply   json.RawMessage
+	}
+	request = object{"request": "reply", "run": sent.Run, "id": sent.ID, "source": sent.Source}
+	err := box.await(id, request, &answer, func() bool { return answer.Replied })
+	return answer.Reply, err
+}
+
+func (box *Sandbox) result(id string) (json.RawMessage, error) {
+	box.t.Helper()
+	var result struct {
+		Status string
+		Output json.RawMessage
+		Fault  api.WorkflowError
+	}
+	err := box.await(id, object{"request": "result", "workflowId": id}, &result, func() bool {
+		s := result.Status
+		return s == "completed" || s == "faulted" || s == "cancelled" || s == "terminated"
+	})
+	if err != nil || result.Status == "completed" {
+		return result.Output, err
+	}
+
+	message := fmt.Sprintf("%s is %s: %s", id, result.Status, result.Fault.Detail)
+	return nil, &pawl.Error{
+		Code: "WORKFLOW_FAILED", Message: strings.TrimSuffix(message, ": "),
+		Outcome: pawl.OutcomeNone, Problem: &result.Fault,
+	}
+}
+
+// await skips time, and repeats a request, until its answer is final.
+func (box *Sandbox) await(id string, request object, answer any, isFinal func() bool) error {
+	box.t.Helper()
+	for count := 0; ; count++ {
+		if err := box.ask(request, answer); err != nil || isFinal() {
+			return err
+		}
+
+		var why struct {
+			Waits []struct {
+				Says     string
+				Incident json.RawMessage
+			}
+		}
+		box.check(box.ask(object{"request": "why", "workflowId": id}, &why))
+
+		failure := &pawl.Error{
+			Code: "TIMEOUT", Message: id + " does not get further by itself:", Outcome: pawl.OutcomeNone,
+		}
+		for _, wait := range why.Waits {
+			if failure.Message += "\n" + wait.Says; wait.Incident != nil {
+				failure.Code, failure.Message = "INCIDENT_OPEN", id+": "+wait.Says
+				return failure
+			}
+		}
+		if count == advancesMax || !box.advance(0) {
+			return failure
+		}
+	}
+}
