@@ -43,7 +43,7 @@ func TestAClientFollowsAnEntity(t *testing.T) {
 	counter.Handle(worker, count)
 	workflowtest.Serve(t, worker)
 
-	run, err := counter.Start(background, namespace.Client, 10, api.StartRequest{})
+	run, err := counter.Start(background, namespace.Client, 10, api.StartRequest{WorkflowID: "c"})
 	equal(t, "<nil>", err)
 	reply, err := add.Send(background, run, 5)
 	equal(t, "15 <nil>", reply, err)
@@ -97,12 +97,11 @@ func TestOversizedValuesAreErrors(t *testing.T) {
 	workflowtest.Serve(t, newWorker(options, subject, func(ctx *workflow.Context) (any, error) {
 		ctx.Expose(func() any { return strings.Repeat("x", 16<<10) })
 		_ = work.Start(ctx, "a").Wait()
-		return work.Start(ctx, strings.Repeat("x", 12<<20)).Get()
+		return work.Start(ctx, strings.Repeat("x", 8<<20)).Get()
 	}))
 
 	_, err := subject.Execute(background, namespace.Client, workflow.None{}, api.StartRequest{WorkflowID: "w"})
-	contains(t, err, incident)
-	t.Log(err)
+	contains(t, err, incident, "the turn was rejected")
 	_, err = workflow.State[string](background, namespace.Client.Workflow("w"))
 	contains(t, err, "LIMIT")
 }

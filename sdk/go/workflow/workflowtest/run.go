@@ -106,13 +106,44 @@ func (run *Run[Output]) Retry() {
 // Skip gives the step of an incident this result.
 func (run *Run[Output]) Skip(output any) {
 	run.box.t.Helper()
-	run.box.control(run.ID, object{"action": "skip", "output": run.box.encode(output)})
+	run.box.control(run.ID, object{
+		"action": "skip", "task": run.box.failedTask(run.ID), "output": run.box.encode(output),
+	})
 }
 
 func (box *Sandbox) control(id string, request object) {
 	box.t.Helper()
 	request["request"], request["workflowId"] = "control", id
 	box.check(box.act(request, nil))
+}
+
+// wait is one reason why a run is not finished.
+type wait struct {
+	Says, Task string
+	Items      []int
+	Incident   json.RawMessage
+}
+
+func (box *Sandbox) why(id string) []wait {
+	var why struct{ Waits []wait }
+	box.check(box.ask(object{"request": "why", "workflowId": id}, &why))
+	return why.Waits
+}
+
+// failedTask names the operation of the first incident, because others can be open too.
+func (box *Sandbox) failedTask(id string) string {
+	box.t.Helper()
+	for _, each := range box.why(id) {
+		if each.Incident == nil {
+			continue
+		}
+		for _, item := range each.Items {
+			each.Task += fmt.Sprintf("[%d]", item)
+		}
+		return each.Task
+	}
+	box.t.Fatalf("%s has no incident; to skip time, call Skip of the sandbox", id)
+	return ""
 }
 
 type shownRun struct {
@@ -174,18 +205,10 @@ func (box *Sandbox) await(id string, request object, answer any, isFinal func() 
 			return err
 		}
 
-		var why struct {
-			Waits []struct {
-				Says     string
-				Incident json.RawMessage
-			}
-		}
-		box.check(box.ask(object{"request": "why", "workflowId": id}, &why))
-
 		failure := &pawl.Error{
 			Code: "TIMEOUT", Message: id + " does not get further by itself:", Outcome: pawl.OutcomeNone,
 		}
-		for _, wait := range why.Waits {
+		for _, wait := range box.why(id) {
 			if failure.Message += "\n" + wait.Says; wait.Incident != nil {
 				failure.Code, failure.Message = "INCIDENT_OPEN", id+": "+wait.Says
 				return failure
