@@ -54,10 +54,6 @@ func (e *Execution) noteCleanUpError(detail string) {
 
 func (e *Execution) cancelRun() {
 	e.IsCancelled = true
-	for _, f := range e.unread {
-		f.isDismissed = f.isDismissed || !f.isShielded
-	}
-
 	for _, f := range append(inOrder(e.open), e.listening()...) {
 		if !f.isShielded && f.timed == nil { // A timer ends with its future.
 			e.interrupt(f, ErrCancelled)

@@ -188,7 +188,7 @@ class Run:
             return
 
         self._effects.append(label)
-        if self._fault is Fault.CARRIED_TURN and step['type'] == 'work':
+        if self._fault is Fault.CARRIED_TURN and step['type'] != 'undo':
             worker, report = self._call('carry', step, output=label, at=self._now)
             self._decide(worker, report, self._report(report))
         else:
