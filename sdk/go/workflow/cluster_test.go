@@ -1,9 +1,12 @@
 package workflow_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -91,13 +94,30 @@ func TestATurnNeedsNoSlotAndARevokedStepConfirmsItsStop(t *testing.T) {
 	equal(t, "[false true] <nil>", output, err)
 }
 
+// padding makes a request with the word "huge" too large. Encoding such a value would take seconds
+// under the race detector.
+type padding struct{}
+
+func (padding) RoundTrip(request *http.Request) (*http.Response, error) {
+	if request = request.Clone(request.Context()); request.ContentLength > 0 {
+		body, _ := io.ReadAll(request.Body)
+		if bytes.Contains(body, []byte("huge")) {
+			body = append(body, bytes.Repeat([]byte(" "), 8<<20)...)
+		}
+		request.Body, request.GetBody = io.NopCloser(bytes.NewReader(body)), nil
+		request.ContentLength = int64(len(body))
+	}
+	return http.DefaultTransport.RoundTrip(request)
+}
+
 func TestOversizedValuesAreErrors(t *testing.T) {
 	namespace := pawltest.Namespace(t)
 	options := pawl.WorkerOptions{Connection: namespace.Connection, Logf: new(lines).Logf}
+	options.HTTPClient = &http.Client{Transport: padding{}}
 	workflowtest.Serve(t, newWorker(options, subject, func(ctx *workflow.Context) (any, error) {
 		ctx.Expose(func() any { return strings.Repeat("x", 16<<10) })
 		_ = work.Start(ctx, "a").Wait()
-		return work.Start(ctx, strings.Repeat("x", 8<<20)).Get()
+		return work.Start(ctx, "huge").Get()
 	}))
 
 	_, err := subject.Execute(background, namespace.Client, workflow.None{}, api.StartRequest{WorkflowID: "w"})
