@@ -83,6 +83,7 @@ type stepDescription struct {
 	arguments                     map[string]any
 }
 
+//lint:ignore U1000 It implements StepFor, which the linter misses in generic code.
 func (Step[Input, Output]) takesInput(Input) {}
 
 func (s Step[Input, Output]) describe() stepDescription {

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	framesMax    = 48
+	framesMax    = 64
 	dumpBytesMax = 64 << 20
 )
 
@@ -53,7 +53,11 @@ func frameAt(counter uintptr) frame {
 // started, it returns the line of that panic instead.
 func Caller() (source string, isPanicking bool) {
 	var counters [framesMax]uintptr
-	for _, counter := range counters[:runtime.Callers(2, counters[:])] {
+	return callerIn(counters[:runtime.Callers(2, counters[:])])
+}
+
+func callerIn(stack []uintptr) (source string, isPanicking bool) {
+	for _, counter := range stack {
 		if found := frameAt(counter); found.isPanic {
 			source, isPanicking = "", true
 		} else if source == "" {
@@ -74,20 +78,6 @@ func traceback() (text string) {
 		}
 	}
 	return text
-}
-
-// goroutineID reads the header of a stack trace, as net/http does. Go has no other way to tell
-// that a context is used by another goroutine, which may be that of another run.
-func goroutineID() (id uint64) {
-	var header [32]byte
-	runtime.Stack(header[:], false)
-	for _, digit := range header[len("goroutine "):] {
-		if digit < '0' || digit > '9' {
-			break
-		}
-		id = id*10 + uint64(digit-'0')
-	}
-	return id
 }
 
 // dumping serialises the dumps of all goroutines, which are large.
