@@ -298,7 +298,7 @@ def _added_in_0_4(session, test):
     session.run('secret rotate {}', site.file)
     site.secret.unlink()
     session.run('cluster standby missing', code=3)
-    session.run('init {} --lang go --code', test.path('project'), code=2)
+    session.run('init {} --lang c --code', test.path('project'), code=2)
 
 
 def _added_in_0_5(session, test):

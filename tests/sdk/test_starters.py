@@ -30,7 +30,9 @@ def start(test, project, name, script):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize('words', ['python', 'ts', 'go', 'java', 'python --code', 'ts --code'])
+@pytest.mark.parametrize('words', [
+    'python', 'ts', 'go', 'java', 'python --code', 'ts --code', 'go --code',
+])
 def test_the_readme(test, words):
     project, (dev, worker, order, tests) = create_project(test, words)
     assert {'*.pawl', '/secrets/'} <= set((project / '.gitignore').read_text().split())
@@ -53,7 +55,7 @@ def test_the_readme(test, words):
     assert '{"shippedTo":"1 Main St"}' in run(order)
     assert 'PAWL_EXISTS' in run(f'! {order}')
     assert len(banner.read_text().splitlines()) == 5
-    if words == 'go':
+    if words.startswith('go'):
         assert run('gofmt -l *.go && go vet . 2>/dev/null') == ''
 
 
@@ -63,7 +65,7 @@ def test_init_replaces_no_file(test):
     (project / 'worker.py').write_text('mine')
     refused = test.pawl('init', project)
     assert refused.code == 4 and 'worker.py exists' in refused.err and 'hint' not in refused.err
-    assert test.pawl('init', project, '--lang', 'go', '--code').code == 2
+    assert test.pawl('init', project, '--lang', 'c', '--code').code == 2
     assert [path.read_text() for path in project.iterdir()] == ['mine']
 
     (project / 'worker.py').rename(project / 'workflows')  # a failure half way

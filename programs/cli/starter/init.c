@@ -24,7 +24,7 @@ static const struct language {
      "python3 -m venv .venv && .venv/bin/pip install -q -r requirements.txt",
      ".venv/bin/python worker.py", ".venv/bin/pytest"},
     {"ts", "ts-code", "typescript", "npm install", "npm start", "npm test"},
-    {"go", NULL, "go", "go build -o worker", "./worker", "go test"},
+    {"go", "go-code", "go", "go build -o worker", "./worker", "go test"},
     {"java", NULL, "java", "mvn -q compile dependency:copy-dependencies",
      "java -cp 'target/classes:target/dependency/*' app.Orders", "mvn test"},
     {"c", NULL, NULL, "cmake -B build && cmake --build build", "build/worker",
@@ -228,7 +228,7 @@ enum exit_code starter_init(const struct arguments *arguments)
         if (strcmp(languages[i].name, wanted) == 0)
             starter.language = &languages[i];
     if (starter.is_code && starter.language->code_layer == NULL)
-        mistake = "--code needs --lang python or --lang ts";
+        mistake = "this language has no workflows as code; omit --code, or choose another --lang";
     if (starter.directory[0] == '\0')
         mistake = "the directory's name is empty";
     if (mistake != NULL) {

@@ -220,7 +220,8 @@ class Driver:
     inline = turn
 
     def carry(self, step, output, at):
-        job = Job(self, step | {'now': at})
+        # With its own type, an inline step would run its closure again.
+        job = Job(self, step | {'now': at, 'type': 'work', 'input': output})
         self._host.submit([job])
         job.on_result(job, job.encode_report('completed', output=output))
         return self._report_of(job)

@@ -18,7 +18,7 @@ type block []json.RawMessage
 type instruction struct {
 	Op, Label, Name, Type, ID, Key                string
 	Compensate, WaitForStop, PauseOnError, Detach bool
-	Ms, TimeoutMs                                 time.Duration
+	Ms, TimeoutMs                                 int
 	Count, Size, Bytes                            int
 	Data                                          any
 	Values                                        object
@@ -117,7 +117,7 @@ func (m *machine) execute(in instruction, index int) (err error) {
 	return err
 }
 
-func (m *machine) branch(instructions block, index int, timeoutMs time.Duration) workflow.AnyFuture {
+func (m *machine) branch(instructions block, index, timeoutMs int) workflow.AnyFuture {
 	if len(instructions) != 1 {
 		log.Fatalf("the branch %s is not one operation", instructions)
 	}
@@ -130,7 +130,7 @@ func (m *machine) branch(instructions block, index int, timeoutMs time.Duration)
 
 func timed[Value any](in instruction, future *workflow.Future[Value]) workflow.AnyFuture {
 	if in.TimeoutMs != 0 {
-		return future.WithTimeout(in.TimeoutMs * time.Millisecond)
+		return future.WithTimeout(time.Duration(in.TimeoutMs) * time.Millisecond)
 	}
 	return future
 }
@@ -150,7 +150,7 @@ func (m *machine) start(in instruction) workflow.AnyFuture {
 		}
 		return timed(in, step.Start(m.ctx, in.Label))
 	case "sleep":
-		return timed(in, m.ctx.After(in.Ms*time.Millisecond))
+		return timed(in, m.ctx.After(time.Duration(in.Ms)*time.Millisecond))
 	case "receive":
 		return timed(in, workflow.Signal[any]{Type: in.Type}.Next(m.ctx))
 	case "listen":
