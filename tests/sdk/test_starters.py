@@ -8,12 +8,9 @@ import subprocess
 
 import pytest
 
-from cluster import ROOT, wait_until
+from cluster import wait_until
+from starters import create_project
 
-# Only the project's copy has the SDK; other artifacts are those that scripts/build-java downloaded.
-MAVEN_SETTINGS = '''<settings><localRepository>{}</localRepository><mirrors><mirror>
-<id>cache</id><mirrorOf>*,!pawl-sdk</mirrorOf><url>file://{}/.m2/repository</url>
-</mirror></mirrors></settings>'''
 TWO_PASSED = {'python': '2 passed', 'ts': r'pass [12]\n.*fail 0', 'go': r'(?s)(--- PASS.*){2}',
               'java': 'Tests run: 2, Failures: 0'}
 
@@ -33,22 +30,12 @@ def start(test, project, name, script):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize('words', ['python', 'ts', 'go', 'java', 'python --code', 'ts --code'])
+@pytest.mark.parametrize('words', [
+    'python', 'ts', 'go', 'java', 'python --code', 'ts --code', 'go --code',
+])
 def test_the_readme(test, words):
-    project = pathlib.Path(test.path('My Orders'))
-    test.pawl_ok('init', project, '--lang', *words.split())
+    project, (dev, worker, order, tests) = create_project(test, words)
     assert {'*.pawl', '/secrets/'} <= set((project / '.gitignore').read_text().split())
-    settings = test.write('settings.xml',
-                          MAVEN_SETTINGS.format(test.path('m2'), os.environ['HOME']))
-    (project / '.mvn').mkdir()
-    (project / '.mvn/maven.config').write_text(f'--settings={settings}\n--batch-mode\n')
-    test.environment.update(
-        HOME=os.environ['HOME'], TMPDIR=test.directory, npm_config_offline='1', GOPROXY='off',
-        GOFLAGS='-buildvcs=false -trimpath -v', PIP_NO_INDEX='1', PIP_COMPILE='0',
-        PIP_FIND_LINKS=f'{ROOT}/build/tools/wheels', JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1',
-        PATH=f'{os.path.dirname(test.pawl_path)}:{os.environ["PATH"]}')
-    dev, worker, order, tests = re.findall(r'```sh\n(.*?)\n```',
-                                           (project / 'README.md').read_text(), re.S)
 
     def run(script):
         shell, log = start(test, project, 'command', script)
@@ -68,7 +55,7 @@ def test_the_readme(test, words):
     assert '{"shippedTo":"1 Main St"}' in run(order)
     assert 'PAWL_EXISTS' in run(f'! {order}')
     assert len(banner.read_text().splitlines()) == 5
-    if words == 'go':
+    if words.startswith('go'):
         assert run('gofmt -l *.go && go vet . 2>/dev/null') == ''
 
 
@@ -78,7 +65,7 @@ def test_init_replaces_no_file(test):
     (project / 'worker.py').write_text('mine')
     refused = test.pawl('init', project)
     assert refused.code == 4 and 'worker.py exists' in refused.err and 'hint' not in refused.err
-    assert test.pawl('init', project, '--lang', 'go', '--code').code == 2
+    assert test.pawl('init', project, '--lang', 'c', '--code').code == 2
     assert [path.read_text() for path in project.iterdir()] == ['mine']
 
     (project / 'worker.py').rename(project / 'workflows')  # a failure half way
