@@ -11,7 +11,7 @@ add_subdirectory(cluster)
 add_subdirectory(http)
 
 pawl_room(node
-  FOLDERS storage rivals daemon offline .
+  FOLDERS storage rivals chaos daemon offline .
   ROOMS backup cluster host http replica store_lmdb log wire
   LIBRARIES PkgConfig::SODIUM Threads::Threads)
 target_compile_definitions(pawl_node PUBLIC PAWL_VERSION="${PROJECT_VERSION}")

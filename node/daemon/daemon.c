@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "node/chaos/chaos_link.h"
 #include "node/cluster/newcomer.h"
 #include "node/cluster/peers.h"
-#include "node/daemon/chaos_link.h"
 #include "node/daemon/crash_notes.h"
 #include "node/daemon/gather.h"
 #include "node/daemon/health.h"

@@ -13,7 +13,7 @@
 #include "node/replica/base/ports.h"
 #include "node/replica/io/jobs.h"
 #include "proto/base/limits.h"
-#include "proto/messages/chaos_note.h"
+#include "proto/chaos/chaos_note.h"
 #include "proto/messages/peer_messages.h"
 
 struct replica;
@@ -45,8 +45,8 @@ struct defects_port {
     void (*report)(void *self, enum defect_event event, const struct suspect *suspect);
 };
 
-/* Chooses the faults of a chaos test. Unlike the other ports, it may block the loop, which is one of
- * those faults. `ask` is NULL in any other cluster. */
+/* Chooses the faults of a chaos test. Unlike the other ports, it may block the loop, which is one
+ * of those faults. `ask` is NULL in any other cluster. */
 struct chaos_port {
     void *self;
     enum report_fate (*ask)(void *self, const struct chaos_note *note);

@@ -19,7 +19,7 @@ struct dev_command {
     struct egress egress;
 };
 
-/* `node_count` is that of --nodes, or 0, and gets the default of --chaos. Returns PAWL_E_INVALID. */
+/* `node_count` is from --nodes, or 0, and gets the default of --chaos. Returns PAWL_E_INVALID. */
 MUST_USE enum pawl_error dev_command_read(struct dev_command *command,
                                           const struct arguments *arguments, uint32_t *node_count,
                                           struct pawl_diag *diag);

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "programs/common/exec/gateway_command.h"
-#include "proto/messages/chaos_note.h"
+#include "proto/chaos/chaos_note.h"
 
 /* ---- the profile ---- */
 
@@ -53,8 +53,8 @@ static enum pawl_error formation_prepare(struct dev_profile *profile, struct paw
     return PAWL_OK;
 }
 
-/* The port follows from the key, so that the URL lasts as long as the token. It lies above the ports
- * of nodes, and below those of outgoing connections. */
+/* The port follows from the key, so that the URL lasts as long as the token. It lies above the
+ * ports of nodes, and below those of outgoing connections. */
 static bool own_port_reserve(struct dev_profile *profile)
 {
     enum { FIRST = 30000, COUNT = 2000 };

@@ -95,7 +95,8 @@ static void begin_hosts(struct sim *sim)
 
 static void begin(struct sim *sim, uint64_t seed, const struct mix *mix, bool is_traced)
 {
-    *sim = (struct sim){.seed = seed, .timing = mix->timing, .has_chaos = mix->has_chaos, .is_traced = is_traced};
+    *sim = (struct sim){
+        .seed = seed, .timing = mix->timing, .has_chaos = mix->has_chaos, .is_traced = is_traced};
     random_seed(&sim->root, seed);
     sim->plan = plan_draw(&sim->root, mix);
     for (int i = 0; i < WORKLOAD_COUNT; i++) {

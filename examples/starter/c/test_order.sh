@@ -5,9 +5,9 @@ set -eu
 export PAWL_CONNECTION="$PAWL_TEST_CONNECTION"
 
 log=$(mktemp)
-trap 'cat "$log"; rm "$log"' EXIT
 "$1" 2>"$log" &
 worker=$!
+trap 'kill $worker 2>/dev/null || true; cat "$log"; rm "$log"' EXIT
 
 echo 'An order ships.'
 pawl wf start order -i '{"item": "book", "amount": 20, "address": "1 Main St"}' --wait |
@@ -22,3 +22,4 @@ pawl wf start order -i '{"item": "book", "amount": 20}' --wait 2>&1 | grep 'no a
 echo 'The worker stops cleanly.'
 kill "$worker"
 wait "$worker"
+worker=

@@ -2,9 +2,9 @@
 
 #include "node/replica/base/guard.h"
 #include "node/replica/base/partition.h"
+#include "node/replica/chaos/injection.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/defects.h"
-#include "node/replica/requests/injection.h"
 #include "node/replica/requests/pressure.h"
 #include "node/replica/requests/timers.h"
 #include "node/replica/requests/undeploys.h"

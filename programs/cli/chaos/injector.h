@@ -1,4 +1,4 @@
-/* The thread that answers the nodes' notes (proto/messages/chaos_note.h) and strikes processes.
+/* The thread that answers the nodes' notes (proto/chaos/chaos_note.h) and strikes processes.
  *
  * A node fault strikes the node that has sent the note, which is the leader. The supervisor of
  * `pawl dev` restarts killed processes, as it always does. */

@@ -67,7 +67,7 @@ static void broken_set(struct ledger_step *step, bool is_broken)
     step->is_broken = is_broken;
 }
 
-/* Only a second report proves a repetition: the engine spares a step whose run is being cancelled. */
+/* Only a second report proves a repetition: the engine spares a step during a cancel. */
 static void repetition_record(struct ledger *ledger, struct ledger_step *step,
                               const struct chaos_note *note)
 {

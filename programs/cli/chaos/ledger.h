@@ -1,5 +1,5 @@
-/* Records the runs and the reports of a chaos test outside the cluster, and decides the fate of each
- * report. It uses no clock and no randomness.
+/* Records the runs and the reports of a chaos test outside the cluster, and decides the fate of
+ * each report. It uses no clock and no randomness.
  *
  * 1. The first success under each idempotency key is lost, so the step is delivered again.
  * 2. Each turn of a function is discarded once, so the worker has to replay the earlier turns.
@@ -9,7 +9,7 @@
 
 #include "programs/cli/chaos/faults.h"
 #include "proto/base/arena.h"
-#include "proto/messages/chaos_note.h"
+#include "proto/chaos/chaos_note.h"
 
 struct ledger_run {
     struct id128 id;

@@ -1,8 +1,8 @@
 /* Runs a user's command under a process that leaves none of the command's descendants behind.
  *
  * The warden adopts every orphan below it, also one in another session. It ends them all when the
- * command exits, and when this process dies, even by SIGKILL. The command stays in the process group
- * of this process, so it can use the terminal. */
+ * command exits, and when this process dies, even by SIGKILL. The command stays in the process
+ * group of this process, so it can use the terminal. */
 #ifndef PAWL_CLI_PROCESS_WARDEN_H
 #define PAWL_CLI_PROCESS_WARDEN_H
 

@@ -21,7 +21,7 @@ struct watch *watch_new(const struct arguments *arguments, const char *connectio
  * returns, and starts a thread. */
 MUST_USE enum pawl_error watch_set(struct watch *watch, struct config *config,
                                    struct pawl_diag *diag);
-/* Returns PAWL_E_INVALID if a file cannot be deployed, and PAWL_E_NOT_READY if one has yet to be. */
+/* Returns PAWL_E_INVALID if a file cannot be deployed, and PAWL_E_NOT_READY if one is pending. */
 MUST_USE enum pawl_error watch_check(struct watch *watch, struct pawl_diag *diag);
 /* Prints the names of the deployed definitions, without a line break. */
 void watch_summary_print(struct watch *watch);

@@ -2,6 +2,7 @@
 of the case, in the case's own network namespace."""
 import select
 import socket
+import sys
 
 import pytest
 
@@ -68,6 +69,29 @@ def test_the_default_connector_is_restricted(test):
     chaos(test, 'pawl def deploy workflows/*; pawl wf start allowed --wait\n' + failed('real'),
           '--faults', 'repeat', '--allow', name)
     assert (len(allowed.asked), len(real.asked)) == (2, 0)
+
+
+def test_no_connector_runs_where_it_cannot_be_restricted(test):
+    # A process can have only one seccomp listener, and a container manager may hold it.
+    with_listener = '''import ctypes, os, sys
+ALLOW, NOTIFY = 0x7fff0000, 0x7fc00000
+library = ctypes.CDLL('libseccomp.so.2')
+library.seccomp_init.restype = ctypes.c_void_p
+rules = ctypes.c_void_p(library.seccomp_init(ALLOW))
+library.seccomp_rule_add(rules, NOTIFY, library.seccomp_syscall_resolve_name(b'acct'), 0)
+assert library.seccomp_load(rules) == 0
+os.set_inheritable(library.seccomp_notify_fd(rules), True)
+os.execv(sys.argv[1], sys.argv[1:])'''
+    real, real_url = bank(test, ADDRESSES['http'])
+    project(test, {'real': post(real_url)})
+
+    dev = test.spawn('dev', [sys.executable, '-c', with_listener, *test.words(*dev_words(
+        test, 'pawl wf start real; pawl wf start sample -i {} --wait; pawl auth ls', '--chaos',
+        '--faults', 'repeat'))])
+
+    assert dev.wait() == 0, dev.log()
+    assert 'connectors and scripts do not run' in dev.log()
+    assert 'serve.stats' in dev.log() and 'serve.connect' not in dev.log() and not real.asked
 
 
 def test_every_kind_of_connector_is_restricted(test):

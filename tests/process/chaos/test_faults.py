@@ -25,8 +25,8 @@ def worker(handler='echo {}'):
 @pytest.mark.quick
 def test_every_fault_strikes_one_order(test):
     project(test, {'order': ORDER})
-    outcome = test.pawl_ok(*dev_words(test, worker() + 'pawl wf start order --wait >&2', '--chaos'),
-                           deadline_s=400)
+    script = worker() + 'pawl wf start order --wait --timeout 5m >&2'
+    outcome = test.pawl_ok(*dev_words(test, script, '--chaos'), deadline_s=400)
 
     assert lines_of(test, 'books') == [
         f'{name} {attempt}' for name in ('reserve', 'charge', 'ship') for attempt in (1, 2)]
@@ -75,6 +75,7 @@ def test_correct_workflows_pass(test):
         cancelled-charge) touch held; until [ -e released ]; do sleep 0.1; done;;
         limited-ship) echo $$; exit;;
         esac; echo {}''') + '''
+        pawl limit set ship breaker.failures=1 breaker.wait=1h
         pawl wf start once --id once --wait; mv books once; pawl wf delete once
         for again in 1 2; do pawl wf start limited --id limited --wait; done
         pawl wf start declined --id declined --wait || true; rm books

@@ -1,4 +1,4 @@
-#include "node/daemon/chaos_link.h"
+#include "node/chaos/chaos_link.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "node/replica/requests/injection.h"
+#include "node/replica/chaos/injection.h"
 
 #include <assert.h>
 

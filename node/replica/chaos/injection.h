@@ -3,8 +3,8 @@
  *
  * A fault replaces a report by a command that an ordinary cluster also decides, and the worker gets
  * the answer that it would get there. So every guarantee still holds. */
-#ifndef PAWL_NODE_REPLICA_REQUESTS_INJECTION_H
-#define PAWL_NODE_REPLICA_REQUESTS_INJECTION_H
+#ifndef PAWL_NODE_REPLICA_CHAOS_INJECTION_H
+#define PAWL_NODE_REPLICA_CHAOS_INJECTION_H
 
 #include "workflow/engine.h"
 

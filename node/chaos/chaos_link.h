@@ -1,9 +1,9 @@
-/* A node's end of the dialogue with `pawl dev --chaos` (proto/messages/chaos_note.h).
+/* A node's end of the dialogue with `pawl dev --chaos` (proto/chaos/chaos_note.h).
  *
  * A node obeys only a socket on which its own parent process listens. No setting, variable or
  * request can therefore enable faults under `pawl serve` or a service manager. */
-#ifndef PAWL_NODE_DAEMON_CHAOS_LINK_H
-#define PAWL_NODE_DAEMON_CHAOS_LINK_H
+#ifndef PAWL_NODE_CHAOS_LINK_H
+#define PAWL_NODE_CHAOS_LINK_H
 
 #include "node/replica/replica.h"
 
