@@ -18,7 +18,7 @@ from machine import Machine
 pytestmark = [pytest.mark.integration, pytest.mark.slow,
               pytest.mark.skipif(os.geteuid() != 0, reason='needs root for namespaces')]
 
-# The script needs the supervisor for chmod, and for /etc/passwd once that is replaced.
+# The script needs the supervisor for chmod, and a new sandbox once /etc/passwd is replaced.
 SORT = """
 document: {dsl: '1.0.3', namespace: lab, name: sort, version: '1.0.0'}
 do:
@@ -95,8 +95,9 @@ def lab(test: Test) -> Iterator[Lab]:
 
 
 def check_reloads(lab: Lab) -> None:
-    def processes() -> set[str]:
-        return set(lab.first.pids('pawl.service'))
+    def started_parts() -> list[str]:
+        journal = lab.first.run('journalctl --sync; journalctl --unit pawl')
+        return re.findall(r'part=(\S+) .* msg=started', journal)
 
     lab.write('/etc/pawl', ports={'http': 8080})
     with pytest.raises(Failed):
@@ -108,10 +109,11 @@ def check_reloads(lab: Lab) -> None:
     lab.first.run('systemctl reload pawl')
     assert '90d' in lab.first.run('pawl -n lab retention ls')
 
-    before = processes()
+    before = started_parts()
     lab.first.run("sed -i '' /etc/passwd /etc/hosts; systemctl reload pawl")
     lab.check_job()
-    assert before <= processes()
+    assert 'connect/lab' in before
+    assert set(started_parts()[len(before):]) & set(before) <= {'scripts/lab'}
 
 
 def check_watchdog(machine: Booted) -> None:
