@@ -3,12 +3,10 @@
  * The purchase order is the example of docs/guides/designer.md.
  */
 
-import type { Locator, Page } from '@playwright/test';
-import type { Schemas } from '../src/api/client';
-import { test as base, expect, expectAccessible, logIn } from './fixtures';
+import { expect, expectAccessible } from './fixtures';
 import { addField, field, group, problems, result, screenshot, type } from './support/analyst';
 import { addInside, addNamed, canvas, card, cards, choose, insert } from './support/blocks';
-import { startOffice, type Office } from './support/office';
+import { addColumn, answer, begin, deploy, step, testIn } from './support/company';
 import { button } from './support/pages';
 
 const API = '/v1/namespaces/trading';
@@ -20,68 +18,10 @@ const CONTRACTS = ['North', 'South', 'West'].map((customer, at) => ({
   fee: `${at + 1}00.10`,
 }));
 
-type Colleague = (name: string, permission: string, ...groups: string[]) => Promise<Page>;
-
-const test = base.extend<{ office: Office; colleague: Colleague }>({
-  office: async ({ cluster }, use) => {
-    const office = await startOffice(cluster, 'trading', { '/expiring': { contracts: CONTRACTS } });
-    await use(office);
-    await office.stop();
-  },
-  colleague: async ({ browser, cluster }, use) => {
-    const pages: Page[] = [];
-    await use(async (name, permission, ...groups) => {
-      const body = { name, permissions: [`trading/${permission}`], groups };
-      const made = await cluster.api<Schemas['NewCredential']>('POST', '/v1/credentials', body);
-      const page = await browser.newPage({ baseURL: cluster.url });
-      pages.push(page);
-      await logIn(page, cluster.url, made.token);
-      return page;
-    });
-    for (const page of pages) await page.close();
-  },
-});
+const test = testIn('trading', { '/expiring': { contracts: CONTRACTS } });
 
 test.use({ timezoneId: 'Europe/Berlin', viewport: { width: 1440, height: 800 } });
 test.describe.configure({ timeout: 900_000 });
-
-const step = (page: Page, name: string, body: () => Promise<void>) =>
-  test.step(name, async () => {
-    await body();
-    await screenshot(page, name);
-  });
-
-async function addColumn(list: Locator, label: string, kind: string): Promise<Locator> {
-  await type(list, 'New column', label);
-  await choose(group(list, `Field ${label}`), 'Type', kind);
-  return group(list, `Field ${label}`);
-}
-
-async function begin(page: Page, name: string, start: string): Promise<void> {
-  await page.goto('/n/trading/designer');
-  await type(page, 'Name', name);
-  await choose(page, 'Started by', start);
-}
-
-async function deploy(page: Page, ...warnings: RegExp[]): Promise<void> {
-  await expect(problems(page)).toHaveText('No problems');
-  await button(page, 'Deploy').click();
-  await expect(page.getByRole('dialog').getByText(/: No /)).toHaveText(warnings);
-  await button(page, 'Deploy 1.0.0').click();
-  await expect(page.getByRole('dialog')).toContainText('Deployed');
-  await page.keyboard.press('Escape');
-}
-
-async function answer(page: Page, title: string, label: string, reason?: string): Promise<void> {
-  await expect(async () => {
-    await page.goto('/inbox');
-    await page.getByRole('link', { name: title }).click({ timeout: 5000 });
-  }).toPass();
-  if (reason) await page.getByLabel('Reason').fill(reason);
-  await screenshot(page, `task-${title}-${label}`);
-  await button(page, label).click();
-  await expect(button(page, label)).toBeHidden();
-}
 
 test('a purchase order is built from blocks, corrected, approved twice and sent', async ({
   page,
@@ -89,7 +29,7 @@ test('a purchase order is built from blocks, corrected, approved twice and sent'
   colleague,
 }) => {
   await step(page, 'order-fields', async () => {
-    await begin(page, 'Purchase order', 'An employee, with a form');
+    await begin(page, 'trading', 'Purchase order', 'An employee, with a form');
     await addField(page, 'Supplier', 'Email address');
     const lines = await addField(page, 'Lines', 'List');
     await addColumn(lines, 'Item', 'Text');
@@ -137,6 +77,10 @@ test('a purchase order is built from blocks, corrected, approved twice and sent'
       'Lines',
       'Total',
       'Level',
+      'Requester',
+      'Reference',
+      'Requester’s address',
+      'Link to the request',
     ]);
     await button(page, 'Add “Send back”').click();
     await addNamed(page, 'Choice', 'Large order');
@@ -252,7 +196,7 @@ test('a scheduled renewal is built from blocks, and one rejection ends one contr
   colleague,
 }) => {
   await step(page, 'renewal-schedule', async () => {
-    await begin(page, 'Contract renewal', 'A schedule');
+    await begin(page, 'trading', 'Contract renewal', 'A schedule');
     await choose(page, 'Repeat', 'Every year');
     await choose(page, 'In', 'September');
     await choose(page, 'On', 'Day 3');

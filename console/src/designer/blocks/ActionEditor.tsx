@@ -1,19 +1,38 @@
 // What a step calls, and which fields its result fills.
 import { Button } from '../../ui';
+import { hasBody, hasFile, sentField } from '../model/bodies';
 import { callsFor } from '../model/palette';
 import type { Action, Results } from '../model/process';
 import { useEditing, useOffered } from './context';
-import { ChoiceField, RemoveButton, TemplateField, TextField, without } from './controls';
+import {
+  CheckList,
+  Toggle,
+  ChoiceField,
+  RemoveButton,
+  TemplateField,
+  TextField,
+  without,
+} from './controls';
 import { TARGETS } from './words';
 
 const METHODS = ['get', 'post', 'put', 'patch', 'delete'];
 
 type Values = Record<string, string>;
 
-function ValuesEditor({ values, onChange }: { values: Values; onChange: (next: Values) => void }) {
+function ValuesEditor(props: { values: Values; nests: boolean; onChange: (next: Values) => void }) {
+  const { values, nests, onChange } = props;
   const offered = useOffered();
   const add = (name: string, value: string) =>
     name !== '' && onChange({ ...values, [name]: values[name] ?? value });
+  const send = (chosen: string) => {
+    const field = offered.find(({ ref }) => ref === chosen)?.field;
+    if (!field) return;
+
+    const { key, name = key } = field;
+    const stem = name.replace('.', '_');
+    const isTaken = stem in values && values[stem] !== `{${chosen}}`;
+    add(isTaken ? chosen.replaceAll('.', '_') : stem, `{${chosen}}`);
+  };
   return (
     <>
       {Object.entries(values).map(([name, value]) => (
@@ -31,11 +50,11 @@ function ValuesEditor({ values, onChange }: { values: Values; onChange: (next: V
           label="Send a field"
           value=""
           options={offered.map(({ ref, name }) => [ref, name])}
-          onChange={(ref) => add(ref.split('.').slice(1).join('_'), `{${ref}}`)}
+          onChange={send}
         />
         <TextField
           label="Send another value"
-          placeholder="Its name"
+          placeholder={nests ? 'Its name, or payee.email' : 'Its name'}
           value=""
           onChange={(name) => add(name.trim(), '')}
         />
@@ -46,8 +65,10 @@ function ValuesEditor({ values, onChange }: { values: Values; onChange: (next: V
 
 export function ActionEditor(props: { action: Action; onChange: (action: Action) => void }) {
   const { action, onChange } = props;
-  const { stepTypes } = useEditing();
-  const offered = useOffered(action.type === 'mail' ? action.table : undefined);
+  const { stepTypes, records } = useEditing();
+  const offered = useOffered(
+    ...(action.type === 'mail' ? [action.table, ...(action.attachments ?? [])] : []),
+  );
   const change = (more: object) => onChange({ ...action, ...more });
   const [label, prefix] = TARGETS[action.type];
   const known = callsFor(action.type, stepTypes).map((call) => call.slice(prefix.length));
@@ -71,15 +92,27 @@ export function ActionEditor(props: { action: Action; onChange: (action: Action)
           />
           <TemplateField
             label="Path"
-            placeholder="/orders"
+            hint="It follows the address of the service, and begins with /."
             value={action.path}
             onChange={(path) => change({ path })}
           />
         </>
       )}
       {'values' in action && (
-        <ValuesEditor values={action.values} onChange={(values) => change({ values })} />
+        <ValuesEditor
+          values={action.values}
+          nests={action.type === 'service' && hasBody(action)}
+          onChange={(values) => change({ values })}
+        />
       )}
+      {action.type === 'service' &&
+        Object.values(action.values).some((value) => hasFile(sentField(value, records))) && (
+          <Toggle
+            label="Send a form upload instead of JSON"
+            value={action.multipart}
+            onChange={(multipart) => change({ multipart })}
+          />
+        )}
       {action.type === 'sql' && (
         <>
           <TextField
@@ -125,6 +158,14 @@ export function ActionEditor(props: { action: Action; onChange: (action: Action)
             value={action.text}
             onChange={(text) => change({ text })}
           />
+          <CheckList
+            label="Attachments"
+            value={action.attachments ?? []}
+            options={offered
+              .filter(({ field }) => hasFile(field))
+              .map(({ ref, name }) => [ref, name])}
+            onChange={(refs) => change({ attachments: refs.length > 0 ? refs : undefined })}
+          />
           {(lists.length > 0 || action.table) && (
             <ChoiceField
               label="Table below the text"
@@ -152,7 +193,7 @@ export function ResultsEditor({ results, isSql, onChange }: ResultsProps) {
     <>
       {Object.entries(results).map(([key, path]) => {
         const { label = key, columns } = writable.find((field) => field.key === key) ?? {};
-        const names = columns?.map((column) => column.key).join(', ');
+        const names = columns?.map((column) => column.name ?? column.key).join(', ');
         const hint = names && `Each item is read by these names: ${names}.`;
         return (
           <div key={key} className="part-row">
@@ -178,7 +219,9 @@ export function ResultsEditor({ results, isSql, onChange }: ResultsProps) {
         hint={free.length === 0 && 'Add fields under Start.'}
         value=""
         options={free.map(({ key, label }) => [key, label])}
-        onChange={(key) => onChange({ ...results, [key]: key })}
+        onChange={(key) =>
+          onChange({ ...results, [key]: free.find((field) => field.key === key)?.name ?? key })
+        }
       />
     </>
   );

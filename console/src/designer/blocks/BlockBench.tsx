@@ -15,6 +15,8 @@ import {
   useTextSize,
   useUndoKeys,
 } from '../frame';
+import { adopt } from '../model/adopt';
+import { LINK, usesFact } from '../model/facts';
 import { newBlock, PALETTE, type Offered } from '../model/palette';
 import { isComputed, REQUEST, type Block, type Process } from '../model/process';
 import { remember } from '../model/read';
@@ -40,6 +42,7 @@ import { useTestRun } from '../testing/useTestRun';
 import { Toolbar } from '../Toolbar';
 import type { OpenDraft } from '../useDraft';
 import { useLint } from '../useLint';
+import { Adoption } from './Adoption';
 import { BlockInspector } from './BlockInspector';
 import { Canvas, type Gestures } from './Canvas';
 import { designOf, EditingContext, namedFields } from './context';
@@ -78,8 +81,16 @@ const slugOf = (title: string) =>
     .slice(0, NAME_MAX)
     .replace(/-$/, '');
 
+/** The cluster does not know the address of its console, so the first link saves it. */
+const withOrigin = (process: Process): Process =>
+  process.origin === undefined && usesFact(process, LINK)
+    ? { ...process, origin: location.origin }
+    : process;
+
 export function BlockBench(props: OpenDraft & { process: Process }) {
-  const { editor, save, process } = props;
+  const { editor, save, process: stored } = props;
+  // The text keeps an older format until the first edit.
+  const process = useMemo(() => adopt(stored), [stored]);
   const snapshot = useStore(editor.store);
   const { source, good, graph } = snapshot;
   const draft = useStore(props.draft);
@@ -98,7 +109,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
   useUndoKeys(editor);
 
   const design = useMemo(() => designOf(process), [process]);
-  const own = useMemo(() => designProblems(design), [design]);
+  const own = useMemo(() => designProblems(design, stored), [design, stored]);
   const isComplete = !hasErrors(own);
   const lint = withOwn(useLint(editor, source), own, design);
   const run = useTestRun(good, setup, isTesting && isComplete, trialOf);
@@ -114,7 +125,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
     attempts.attempt(() => {
       // A deployed task shows no further field unless the analyst checks it.
       const isNew = (id: string) => !draft.basedOn || undeployed.current.has(id);
-      const next = showDefaults(edited, showingDefaults(design, edited).filter(isNew));
+      const next = showDefaults(withOrigin(edited), showingDefaults(design, edited).filter(isNew));
       const value = write(next, base);
       editor.replaceSource((old) => remember(rewrite(old, value), next));
     });
@@ -218,7 +229,9 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
               onSelect={select}
               gestures={gestures}
             />
-            <Notices editor={editor} source={source} text={text} attempts={attempts} />
+            <Notices editor={editor} source={source} text={text} attempts={attempts}>
+              <Adoption stored={stored} onAdopt={() => edit(process)} />
+            </Notices>
             {isTesting && isComplete && (
               <TestOutcome run={run} titlesOf={titlesOf} fields={outputFields(process)} />
             )}

@@ -1,6 +1,6 @@
 import { KindIcon } from '../../diagram/KindIcon';
 import { Button, Notice } from '../../ui';
-import { BRANCHES, newAction, newBlock, offerOf } from '../model/palette';
+import { BRANCHES, newAction, newBlock, offerOf, withBranch } from '../model/palette';
 import {
   REQUEST,
   type Action,
@@ -12,7 +12,7 @@ import {
 } from '../model/process';
 import { allBlocks, replaceBlock, type Place, type Slot } from '../model/tree';
 import { ActionEditor, ResultsEditor } from './ActionEditor';
-import { backExit, BranchEditor, ValueField } from './BranchEditor';
+import { backExit, BranchEditor, ConditionEditor, ValueField } from './BranchEditor';
 import { useEditing, useOffered, type Editing } from './context';
 import {
   CheckList,
@@ -43,7 +43,7 @@ function ShownFields({ block, change }: Props<Ask>) {
   const onPage = fields.filter(({ key }) => request?.sees.includes(key));
   const offered = useOffered(...block.show).filter(({ ref, field }) => {
     const isOnPage = onPage.some(({ key }) => ref === `${REQUEST}.${key}`);
-    const isShowable = !field.key.includes('.') || field.key.endsWith('.reason');
+    const isShowable = !field.key.includes('.') || field.key.endsWith('.reason') || field.source;
     return block.show.includes(ref) || (isShowable && !isOnPage);
   });
   return (
@@ -174,7 +174,7 @@ function EachSettings({ block, change }: Props<Each>) {
     <>
       <ChoiceField
         label="List"
-        hint="Its columns are the fields of each item. An exit inside ends only that item."
+        hint="Its columns are the fields of each item. A stopped item no longer counts."
         value={block.list}
         options={lists.map(({ key, label }) => [key, label])}
         onChange={(list) => change({ list })}
@@ -190,6 +190,17 @@ function EachSettings({ block, change }: Props<Each>) {
         value={block.final}
         onChange={(final) => change({ final })}
       />
+      <Toggle
+        label="It also runs for items that were stopped earlier"
+        value={block.withStopped}
+        onChange={(withStopped) => change({ withStopped })}
+      />
+      <Section title="End early when" isOpen={block.until !== undefined}>
+        <ConditionEditor
+          when={block.until ?? { tests: [] }}
+          onChange={(until) => change({ until: until.tests.length > 0 ? until : undefined })}
+        />
+      </Section>
     </>
   );
 }
@@ -242,6 +253,7 @@ function additionsTo(place: Place, editing: Editing): Record<string, Branch | fa
     on: 'answer',
     label: 'Send back',
     needsReason: true,
+    refuses: true,
     blocks: [],
     exit,
   };
@@ -272,16 +284,12 @@ function branchName({ on, label }: Branch, at: number): string {
   return on === 'answer' ? `Answer ${label}` : label;
 }
 
-// Answers and cases come before what ends the waiting, and "Otherwise" stays last.
-const rankOf = ({ on }: Branch) => ['time', 'reminder', 'otherwise'].indexOf(on);
-const sorted = (branches: Branch[]) => branches.toSorted((a, b) => rankOf(a) - rankOf(b));
-
 function Branches({ place, onAdd }: { place: Place; onAdd: (slot: Slot) => void }) {
   const editing = useEditing();
   const { block } = place;
   const { branches, kind } = block;
   const set = (next: Branch[]) =>
-    editing.edit(replaceBlock(editing.process, { ...block, branches: sorted(next) }));
+    editing.edit(replaceBlock(editing.process, { ...block, branches: next }));
   const additions = Object.entries(additionsTo(place, editing));
   if (additions.length === 0) return null;
 
@@ -312,7 +320,7 @@ function Branches({ place, onAdd }: { place: Place; onAdd: (slot: Slot) => void 
         {additions.map(
           ([text, branch]) =>
             branch && (
-              <Button key={text} small onClick={() => set([...branches, branch])}>
+              <Button key={text} small onClick={() => set(withBranch(branches, branch))}>
                 {text}
               </Button>
             ),

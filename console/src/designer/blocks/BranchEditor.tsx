@@ -4,7 +4,7 @@ import { Button } from '../../ui';
 import { isAtMostOnce } from '../model/calls';
 import {
   isAsked,
-  isNumeric,
+  isOrdered,
   REQUEST,
   type Block,
   type Branch,
@@ -15,6 +15,7 @@ import {
   type Test,
   type Time,
 } from '../model/process';
+import { keysOf } from '../model/reversals';
 import { CORRECTION_DAYS } from '../model/stages';
 import { ownBlocks, type Place } from '../model/tree';
 import { ResultsEditor } from './ActionEditor';
@@ -38,8 +39,8 @@ const DOUBT_HINT = 'With this exit, a call that may have taken effect is not ret
 
 function comparisonsFor(field?: Field): Comparison[] {
   if (field?.type === 'list' || field?.type === 'file') return ['filled', 'empty'];
-  const isOrdered = field && (isNumeric(field) || field.type === 'date');
-  const order = isOrdered ? (['>', '>=', '<', '<='] as const) : [];
+  if (field?.type === 'choices') return ['has', 'filled', 'empty'];
+  const order = field && isOrdered(field) ? (['>', '>=', '<', '<='] as const) : [];
   return [...order, '=', '!=', 'empty', 'filled'];
 }
 
@@ -56,7 +57,7 @@ export function ValueField(props: {
   return <TemplateField {...rest} placeholder={field?.type === 'date' ? '2030-12-31' : ''} />;
 }
 
-function ConditionEditor(props: { when: Condition; onChange: (when: Condition) => void }) {
+export function ConditionEditor(props: { when: Condition; onChange: (when: Condition) => void }) {
   const { when, onChange } = props;
   const offered = useOffered(...when.tests.map(({ field }) => field));
   const fieldOf = (ref: string) => offered.find((each) => each.ref === ref)?.field;
@@ -124,14 +125,21 @@ function ConditionEditor(props: { when: Condition; onChange: (when: Condition) =
 function TimeEditor(props: { time: Time; isRepeated: boolean; onChange: (time: Time) => void }) {
   const { time, isRepeated, onChange } = props;
   const dates = useOffered(time.from).filter(({ field }) => field.type === 'date');
+  const clocks = useOffered(time.at).filter(({ field }) => field.type === 'time');
+  const clock = time.at ? '' : ', 09:00';
   const sign = time.amount < 0 ? -1 : 1;
   const origins = dates.flatMap(({ ref, name }) => [
-    [`+${ref}`, `After ${name}, 09:00`] as const,
-    [`-${ref}`, `Before ${name}, 09:00`] as const,
+    [`+${ref}`, `After ${name}${clock}`] as const,
+    [`-${ref}`, `Before ${name}${clock}`] as const,
   ]);
   const setOrigin = (origin: string) => {
     const amount = origin.startsWith('-') ? -Math.abs(time.amount) || -1 : Math.abs(time.amount);
-    onChange({ ...time, amount, from: origin.slice(1) || undefined });
+    onChange({
+      ...time,
+      amount,
+      from: origin.slice(1) || undefined,
+      at: origin ? time.at : undefined,
+    });
   };
   return (
     <div className="part-row">
@@ -152,6 +160,14 @@ function TimeEditor(props: { time: Time; isRepeated: boolean; onChange: (time: T
           value={time.from ? `${sign < 0 ? '-' : '+'}${time.from}` : ''}
           options={[['', 'From now'], ...origins]}
           onChange={setOrigin}
+        />
+      )}
+      {time.from && (clocks.length > 0 || time.at) && (
+        <ChoiceField
+          label="At"
+          value={time.at ?? ''}
+          options={[['', '09:00'], ...clocks.map(({ ref, name }) => [ref, name] as const)]}
+          onChange={(at) => onChange({ ...time, at: at || undefined })}
         />
       )}
     </div>
@@ -187,25 +203,33 @@ export function backExit(place: Place, writable: Field[], isRequest: boolean): E
 }
 
 function ExitEditor({ place, branch, onChange }: ExitProps) {
-  const { writable, process, availability } = useEditing();
+  const { writable, process, availability, reversals } = useEditing();
   const { id, branches } = place.block;
   const available = availability.blocks.get(id)?.exits[branches.indexOf(branch)];
   const { exit, label } = branch;
-  const whole = place.records.length > 1 ? 'this item' : 'the request';
+  const endsRequest = exit?.kind === 'back' ? undefined : exit?.endsRequest;
+  const isInLoop = place.records.length > 1;
+  const whole = isInLoop && !endsRequest ? 'this item' : 'the request';
+  const reversal = reversals.byBranch.get(branch);
+  const restored = writable.filter(({ key }) => reversal && keysOf(reversal).includes(key));
   const choose = (kind: Exit['kind'] | 'next') => {
     const outcome = (exit && 'outcome' in exit && exit.outcome) || label;
     if (kind === 'back') onChange({ kind, to: firstApproval(place) });
-    else onChange(kind === 'next' ? undefined : { kind, outcome });
+    else onChange(kind === 'next' ? undefined : { kind, outcome, endsRequest });
   };
   return (
     <>
       <ChoiceField
         label="Then"
+        hint={
+          restored.length > 0 && `This restores ${restored.map((each) => each.label).join(', ')}.`
+        }
         value={exit?.kind ?? 'next'}
         options={[
           ['next', 'Continue'],
           ['stop', `Stop: undo and end ${whole}`],
           ['finish', `Finish: end ${whole} without undoing`],
+          ['expire', `Expire: abandon ${whole} without undoing`],
           ['back', 'Send back to an earlier block'],
         ]}
         onChange={choose}
@@ -217,6 +241,13 @@ function ExitEditor({ place, branch, onChange }: ExitProps) {
             value={exit.outcome}
             onChange={(outcome) => onChange({ ...exit, outcome })}
           />
+          {isInLoop && (
+            <Toggle
+              label="It ends the whole request"
+              value={endsRequest}
+              onChange={(on) => onChange({ ...exit, endsRequest: on })}
+            />
+          )}
         </Offering>
       )}
       {exit?.kind === 'back' && (
@@ -227,6 +258,14 @@ function ExitEditor({ place, branch, onChange }: ExitProps) {
             value={exit.to}
             options={place.targets.map(({ id, title }) => [id, title])}
             onChange={(to) => onChange({ ...exit, to })}
+          />
+          <CheckList
+            label="These fields keep their values"
+            value={exit.keeps ?? []}
+            options={writable
+              .filter((field) => restored.includes(field) || exit.keeps?.includes(field.key))
+              .map((field) => [field.key, `Keep ${field.label}`])}
+            onChange={(keys) => onChange({ ...exit, keeps: keys.length > 0 ? keys : undefined })}
           />
           {(!process.schedule || exit.correct) && (
             <CheckList
@@ -290,6 +329,13 @@ export function BranchEditor({ place, branch, name, buttons, onChange, onAdd }: 
           onChange={(needsReason) => change({ needsReason })}
         />
       )}
+      {branch.on === 'answer' && place.block.kind === 'ask' && !place.block.requester && (
+        <Toggle
+          label="It refuses what the person sees"
+          value={branch.refuses}
+          onChange={(refuses) => change({ refuses })}
+        />
+      )}
       {branch.on === 'error' && (
         <NumberField
           label="Status"
@@ -303,7 +349,7 @@ export function BranchEditor({ place, branch, name, buttons, onChange, onAdd }: 
         <>
           <TextField
             label="Signal"
-            hint="A program sends a signal of this name to the workflow."
+            hint="A program sends a signal of this name. Give it the Reference in an earlier block."
             value={branch.signal}
             onChange={(signal) => change({ signal: signal.trim() })}
           />

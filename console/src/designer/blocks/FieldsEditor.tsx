@@ -1,17 +1,21 @@
 // The fields of the request, and the columns of its lists.
 import type { ReactNode } from 'react';
 import { Button } from '../../ui';
+import { isComparable } from '../model/check';
 import { respell } from '../model/formula';
 import {
   FIELD_TYPES,
   isAsked,
   isComputed,
   isNumeric,
+  isOrdered,
+  isScalar,
+  type Relation,
   type Field,
   type FieldType,
   type Table,
 } from '../model/process';
-import { newName } from '../model/tree';
+import { newName, stemOf } from '../model/tree';
 import { useEditing } from './context';
 import {
   CheckList,
@@ -23,6 +27,7 @@ import {
   Toggle,
   type Options,
 } from './controls';
+import { COMPARISONS } from './words';
 
 interface FieldProps {
   field: Field;
@@ -58,7 +63,7 @@ function TableEditor({ field, others, change, table }: FieldProps & { table: Tab
     if (!options) return <TextField {...props} />;
     return <ChoiceField {...props} options={options.map((each) => [each, each])} />;
   };
-  const usable = others.filter(({ type }) => type !== 'list' && type !== 'file');
+  const usable = others.filter(isScalar);
   return (
     <>
       <CheckList
@@ -127,11 +132,18 @@ function TableEditor({ field, others, change, table }: FieldProps & { table: Tab
 }
 
 function FormulaField({ field, others, change }: FieldProps) {
-  const names = others.flatMap(({ label, columns }) =>
-    columns
-      ? [`count(${label})`, ...columns.filter(isNumeric).map((c) => `sum(${label}.${c.label})`)]
-      : [label],
-  );
+  const lists = [...useEditing().records.values()].flat().filter(({ outcomes }) => outcomes);
+  const names = others.flatMap(({ key, label, columns }) => {
+    if (!columns) return [label];
+
+    const outcomes = lists.find((list) => list.key === key)?.outcomes ?? [];
+    return [
+      `count(${label})`,
+      ...outcomes.filter((each) => !/["{]/.test(each)).map((each) => `count(${label}, "${each}")`),
+      ...(outcomes.length > 0 ? [`count(all(${label}))`] : []),
+      ...columns.filter(isNumeric).map((column) => `sum(${label}.${column.label})`),
+    ];
+  });
   return (
     <TextField
       label="Formula"
@@ -143,15 +155,76 @@ function FormulaField({ field, others, change }: FieldProps) {
   );
 }
 
+function CompareField({ field, others, change }: FieldProps) {
+  const { compare } = field;
+  const relations: Relation[] = isOrdered(field) ? ['>=', '>', '<=', '<', '=', '!='] : ['=', '!='];
+  const options = others
+    .filter((other) => isComparable(field, other))
+    .flatMap(({ key, label }) =>
+      relations.map((is) => [`${is} ${key}`, `Only if it ${COMPARISONS[is]} ${label}`] as const),
+    );
+  const choose = (text: string) => {
+    const [is, key] = text.split(' ');
+    change({ compare: key ? { is: is as Relation, key } : undefined });
+  };
+  if (options.length === 0 && !compare) return null;
+  return (
+    <ChoiceField
+      label="Accept it"
+      value={compare ? `${compare.is} ${compare.key}` : ''}
+      options={[['', 'Always'], ...options]}
+      onChange={choose}
+    />
+  );
+}
+
+function OptionsEditor({ field: { options, optionsFrom, later }, change }: FieldProps) {
+  const columns = useEditing().process.fields.flatMap((list) =>
+    (list.columns ?? [])
+      .filter(isScalar)
+      .map(({ key, label }) => [`${list.key} ${key}`, `${list.label}.${label}`] as const),
+  );
+  const choose = (text: string) => {
+    const [list = '', column] = text.split(' ');
+    change({
+      optionsFrom: column ? { list, column } : undefined,
+      options: column ? undefined : [],
+    });
+  };
+  return (
+    <>
+      {(optionsFrom ?? (later && columns.length > 0)) && (
+        <ChoiceField
+          label="Options come from"
+          value={optionsFrom ? `${optionsFrom.list} ${optionsFrom.column}` : ''}
+          options={[['', 'A fixed list'], ...columns]}
+          onChange={choose}
+        />
+      )}
+      {options && (
+        <TextField
+          label="Options"
+          hint="Separate them with commas."
+          value={options.join(', ')}
+          onChange={(text) => change({ options: [...new Set(listOf(text))] })}
+        />
+      )}
+    </>
+  );
+}
+
 function FormOptions({ field, others, change }: FieldProps) {
   const { type, askIf } = field;
-  const unit = isNumeric(field) ? '' : type === 'list' ? ' number of items' : ' length';
-  const hasLimits = isNumeric(field) || ['list', 'text', 'paragraph'].includes(type);
-  const conditions = others.flatMap(({ key, label, type, options = [] }) =>
-    (type === 'boolean' ? ['Yes', 'No'] : options).map(
-      (value) => [`${key} ${value}`, `Only if ${label} is ${value}`] as const,
-    ),
-  );
+  const unit = isNumeric(field) ? '' : !isScalar(field) ? ' number of items' : ' length';
+  const hasLimits = isNumeric(field) || ['list', 'choices', 'text', 'paragraph'].includes(type);
+  const conditions = others
+    .filter(isAsked)
+    .filter(isScalar)
+    .flatMap(({ key, label, type, options = [] }) =>
+      (type === 'boolean' ? ['Yes', 'No'] : options).map(
+        (value) => [`${key} ${value}`, `Only if ${label} is ${value}`] as const,
+      ),
+    );
   const setCondition = (text: string) => {
     const [, key, value = ''] = /^(\w+) (.*)$/.exec(text) ?? [];
     change({ askIf: key ? { key, value } : undefined });
@@ -179,6 +252,7 @@ function FormOptions({ field, others, change }: FieldProps) {
             />
           </div>
         )}
+        <CompareField field={field} others={others} change={change} />
         <TextField
           label="Help"
           value={field.help ?? ''}
@@ -207,19 +281,29 @@ function FieldEditor(props: FieldProps & { noun: Noun; buttons: ReactNode }) {
     change({
       type,
       currency: type === 'money' ? (currencyIn(process.fields) ?? 'EUR') : undefined,
-      options: type === 'choice' ? [] : undefined,
+      options: type === 'choice' || type === 'choices' ? [] : undefined,
+      optionsFrom: undefined,
+      compare: undefined,
       columns: type === 'list' ? [] : undefined,
       min: undefined,
       max: undefined,
-      ...((type === 'list' || type === 'file') && { formula: undefined, table: undefined }),
+      ...(!isScalar({ ...field, type }) && {
+        searchable: undefined,
+        formula: undefined,
+        table: undefined,
+      }),
     });
   const setSource = (source: Source) =>
     change({
       later: source === 'later' || undefined,
+      ...((source === 'formula' || source === 'table') && {
+        compare: undefined,
+        searchable: undefined,
+      }),
       formula: source === 'formula' ? '' : undefined,
       table: source === 'table' ? { inputs: [], rows: [], otherwise: '' } : undefined,
     });
-  const isComputable = field.type !== 'list' && field.type !== 'file';
+  const isComputable = isScalar(field);
   return (
     <div className="part" role="group" aria-label={`Field ${field.label}`}>
       <div className="part-row">
@@ -255,17 +339,10 @@ function FieldEditor(props: FieldProps & { noun: Noun; buttons: ReactNode }) {
           />
         )}
       </div>
-      {field.options && (
-        <TextField
-          label="Options"
-          hint="Separate them with commas."
-          value={field.options.join(', ')}
-          onChange={(text) => change({ options: [...new Set(listOf(text))] })}
-        />
-      )}
+      {(field.options ?? field.optionsFrom) && <OptionsEditor {...props} />}
       {field.formula !== undefined && <FormulaField {...props} />}
       {field.table && <TableEditor {...props} table={field.table} />}
-      {!isComputed(field) && <FormOptions {...props} others={props.others.filter(isAsked)} />}
+      {!isComputed(field) && <FormOptions {...props} />}
       {field.columns && (
         <FieldsEditor
           noun="column"
@@ -289,7 +366,10 @@ export function FieldsEditor({ noun, fields, onChange }: FieldsProps) {
     // A column needs a name of its own only in its list, which keeps it that of the database.
     const key = newName({ ...process, fields }, label);
     const later = noun === 'field' && process.schedule && { later: true };
-    if (label !== '') onChange([...fields, { key, label, type: 'text', ...later }]);
+    const name = stemOf(label);
+    const isFree = name !== key && !fields.some((field) => (field.name ?? field.key) === name);
+    if (label !== '')
+      onChange([...fields, { key, ...(isFree && { name }), label, type: 'text', ...later }]);
   };
   return (
     <>

@@ -1,7 +1,8 @@
 // What belongs to the whole process: its name, its record, and how it starts.
 import { useMemo, useState } from 'react';
-import { isAsked, type Process, type Schedule } from '../model/process';
+import { isAsked, isComputed, isScalar, type Process, type Schedule } from '../model/process';
 import { MONTHS, nextTimes, WEEKDAYS } from '../model/schedule';
+import { ownBlocks } from '../model/tree';
 import { useEditing } from './context';
 import {
   CheckList,
@@ -123,7 +124,7 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
         <Section title="The page of a request">
           <TemplateField
             label="Title of a request"
-            fields={readable.filter(({ field }) => isAsked(field))}
+            fields={readable.filter(({ field }) => isAsked(field) && !field.source)}
             value={request.title}
             onChange={(title) => change({ request: { ...request, title } })}
           />
@@ -143,8 +144,23 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
           <Toggle
             label="The requester can withdraw it, which undoes its steps"
             value={request.mayWithdraw}
-            onChange={(mayWithdraw) => change({ request: { ...request, mayWithdraw } })}
+            onChange={(mayWithdraw) =>
+              change({ request: { ...request, mayWithdraw, withdrawUntil: undefined } })
+            }
           />
+          {request.mayWithdraw && (
+            <ChoiceField
+              label="Withdrawal ends"
+              value={request.withdrawUntil ?? ''}
+              options={[
+                ['', 'When the request ends'],
+                ...ownBlocks(process.blocks)
+                  .filter(({ kind }) => kind !== 'custom')
+                  .map(({ id, title }) => [id, `When ${title} starts`] as const),
+              ]}
+              onChange={(id) => change({ request: { ...request, withdrawUntil: id || undefined } })}
+            />
+          )}
         </Section>
       )}
       <Section title="Settings">
@@ -153,6 +169,29 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
           value={process.outcome}
           onChange={(outcome) => change({ outcome })}
         />
+        <CheckList
+          label="Operators can search"
+          value={fields.filter(({ searchable }) => searchable).map(({ key }) => key)}
+          options={fields
+            .filter((field) => isScalar(field) && !isComputed(field))
+            .map(({ key, label }) => [key, `By ${label}`])}
+          onChange={(keys) =>
+            change({
+              fields: fields.map((field) => ({
+                ...field,
+                searchable: keys.includes(field.key) || undefined,
+              })),
+            })
+          }
+        />
+        {process.origin !== undefined && (
+          <TextField
+            label="Address of the console"
+            hint="Links to a request begin with it."
+            value={process.origin}
+            onChange={(text) => change({ origin: text.trim().replace(/\/$/, '') })}
+          />
+        )}
         <ChoiceField
           label="Time zone"
           hint="For the schedule, dates and working days."

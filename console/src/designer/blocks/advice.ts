@@ -1,6 +1,6 @@
 // The linter's findings in terms of blocks. The linter advises a change of the YAML, for which the
 // inspector has a control. Each sentence is built from the finding's reason and values.
-import type { Field } from '../model/process';
+import { REQUEST, type Field } from '../model/process';
 import { blockAt } from '../model/read';
 import { fieldAt } from '../model/tree';
 import type { Problem } from '../useLint';
@@ -47,7 +47,8 @@ const SENTENCES: Partial<Record<string, string>> = {
   'no-timeout': 'It may wait forever. Add a deadline.',
   'repeated-compensation':
     'It does the same as the undo of an earlier block, so a cancelled request would do it twice.',
-  'write-in-round': 'It runs again after "Send back". Give it an undo, or allow it to repeat.',
+  'write-in-round':
+    'It runs again after "Send back". Allow it to repeat if its work is to stay, or else give it an undo.',
 };
 
 const withColumns = (fields: Field[]): Field[] =>
@@ -101,6 +102,8 @@ export function adviceFor(problem: Problem, design: Design): Advice {
   const { reason = '', task = '' } = problem;
   const values = problem.values as Values;
   switch (reason) {
+    case 'blocked-task':
+      return values.blocker === `${REQUEST}-0` ? { message: 'No request reaches the end.' } : {};
     case 'covered-branch':
       return coveredRow(values, design);
     case 'discarded-item-results': {

@@ -1,6 +1,7 @@
 import { createContext, useContext } from 'react';
 import { availabilityOf, type Availability, type Available } from '../model/availability';
 import type { Field, Process, Ref } from '../model/process';
+import { reversalsOf, type Reversals } from '../model/reversals';
 import { placesOf, recordsOf, type Place, type Records } from '../model/tree';
 
 /** A process with what is derived from it. */
@@ -8,13 +9,15 @@ export interface Design {
   process: Process;
   records: Records;
   places: Map<string, Place>;
+  reversals: Reversals;
   availability: Availability;
 }
 
 export function designOf(process: Process): Design {
   const records = recordsOf(process);
-  const availability = availabilityOf(process, records);
-  return { process, records, places: placesOf(process), availability };
+  const reversals = reversalsOf(process, records);
+  const availability = availabilityOf(process, records, reversals);
+  return { process, records, places: placesOf(process), reversals, availability };
 }
 
 /** A field that a block can read, under a name that no other field there has. */

@@ -9,6 +9,7 @@ import {
   each,
   field,
   group,
+  keeping,
   later,
   lookup,
   mail,
@@ -39,11 +40,15 @@ const FIELDS = [
 ];
 const withBlocks = (...blocks: Block[]) => processOf(FIELDS, blocks, 'Done');
 const namesOf = (refs: Iterable<string> = []) =>
-  [...refs].map((ref) => ref.replace('request.', '')).join(' ');
+  [...refs]
+    .map((ref) => ref.replace('request.', ''))
+    .filter((name) => !name.startsWith('request'))
+    .join(' ');
 
 const HERE = person('here');
 const QUOTE = lookup('quote', ['price']);
 const RETURN = person('check', {}, answer('No', back('here')));
+const KEEP = person('check', {}, answer('No', keeping('here', 'price')));
 
 test.each<[string, Block[], string]>([
   ['before a result', [HERE, QUOTE], 'lines'],
@@ -61,12 +66,12 @@ test.each<[string, Block[], string]>([
     'lines price g.answer gross',
   ],
   ['in a round that clears', [HERE, QUOTE, RETURN], 'lines'],
-  ['in a round that keeps', [HERE, update('u', { price: '1' }), RETURN], 'lines price gross'],
+  ['in a round that keeps', [HERE, update('u', { price: '1' }), KEEP], 'lines price gross'],
   ['in a loop', [each('e', 'lines', HERE, lookup('l', ['note']))], 'lines e.item'],
   [
     'in a second loop',
     [each('d', 'lines', lookup('l', ['note'])), each('e', 'lines', HERE)],
-    'lines e.item e.note',
+    'lines e.item e.outcome.earlier e.note',
   ],
 ])('a menu offers what can have a value %s', (_, blocks, expected) => {
   const { availability } = designOf(withBlocks(...blocks));

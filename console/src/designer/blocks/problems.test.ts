@@ -242,6 +242,7 @@ test('a block that a custom task cuts off is reported', () => {
   });
   expect(problemsOf(withBlocks(failing, PAY))).toMatchObject([
     { reason: 'blocked-task', task: 'pay' },
+    { reason: 'blocked-task', place: 'Start' },
   ]);
 });
 

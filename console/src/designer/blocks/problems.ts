@@ -1,5 +1,8 @@
 // The design errors and the linter's findings, each at its block.
-import { mistakesOf } from '../model/check';
+import { adoptionNotes } from '../model/adopt';
+import { mistakesOf, type Mistake } from '../model/check';
+import { approvalWarnings } from '../model/decisions/approvals';
+import { alwaysUndone, lostEntries } from '../model/decisions/futile';
 import { blockAt } from '../model/read';
 import type { Lint, Problem } from '../useLint';
 import { adviceFor, FORBIDDEN } from './advice';
@@ -7,16 +10,27 @@ import type { Design } from './context';
 
 const START = 'Start';
 
-export const designProblems = ({ process, places }: Design): Problem[] =>
-  mistakesOf(process).map(({ block, message }) => ({
-    severity: 'error',
-    message,
-    detail: message,
-    place: places.get(block ?? '')?.block.title ?? START,
-    task: block,
-    from: 0,
-    to: 0,
-  }));
+const NOT_ADOPTED = 'It still follows older rules. Adopt the newer ones above the canvas.';
+
+/** `stored` is the process as the text has it, which may be of an older format. */
+export function designProblems(design: Design, stored = design.process): Problem[] {
+  const problems = (severity: Problem['severity'], mistakes: Mistake[]) =>
+    mistakes.map(({ block, message }) => ({
+      severity,
+      message,
+      detail: message,
+      place: design.places.get(block ?? '')?.block.title ?? START,
+      task: block,
+      from: 0,
+      to: 0,
+    }));
+
+  const errors = [...mistakesOf(design.process), ...alwaysUndone(design)];
+  if (errors.length > 0) return problems('error', errors);
+
+  const outdated = adoptionNotes(stored).length > 0 ? [{ message: NOT_ADOPTED }] : [];
+  return problems('warning', [...outdated, ...approvalWarnings(design), ...lostEntries(design)]);
+}
 
 export const hasErrors = (problems: Problem[]) =>
   problems.some(({ severity }) => severity === 'error');
@@ -42,7 +56,7 @@ export function withOwn(lint: Lint, own: Problem[], design: Design): Lint {
   // What the linter says about an incomplete process only repeats its errors, in terms of YAML.
   if (hasErrors(own)) return { ...lint, problems: own, isCurrent: true };
 
-  const problems = lint.problems.map((problem) => atItsBlock(problem, design));
+  const problems = [...lint.problems.map((problem) => atItsBlock(problem, design)), ...own];
 
   // One card stands for several tasks, whose findings can have the same sentence.
   const distinct = new Map(problems.map((each) => [`${each.task} ${each.message}`, each]));

@@ -1,7 +1,9 @@
 // The scenario of a test run, from what the analyst has chosen for each block.
 import { fieldsOf } from '../../forms/schema';
 import { isObject, tryParseJson } from '../../lib/json';
+import { ADDRESS_INPUT, startFields } from '../model/facts';
 import {
+  isOrdered,
   isAsked,
   isNumeric,
   type Block,
@@ -37,7 +39,10 @@ function exampleOf(field: Field, setup: TestSetup): unknown {
     email: 'someone@example.com',
     date: new Date(Date.parse(startOf(setup)) + EXAMPLE_DATE_MS).toISOString().slice(0, 10),
     boolean: true,
+    time: '09:00',
+    person: 'approver',
     choice: field.options?.[0],
+    choices: field.options?.slice(0, min) ?? [],
     file: {
       $file: `default/${'0'.repeat(64)}`,
       name: 'example.pdf',
@@ -48,8 +53,22 @@ function exampleOf(field: Field, setup: TestSetup): unknown {
   return examples[type] ?? 'Example'.padEnd(min, '.').slice(0, max);
 }
 
+/** Moves an example away from that of another field, if the two must not be equal. */
+function comparedExample(field: Field, setup: TestSetup): unknown {
+  const example = exampleOf(field, setup);
+  const { is = '=' } = field.compare ?? {};
+  if (is === '=' || is === '<=' || is === '>=') return example;
+  if (!isOrdered(field))
+    return field.options?.[1] ?? (typeof example === 'string' && `other.${example}`);
+
+  const step = is === '<' ? -1 : 1;
+  if (field.type === 'time') return step < 0 ? '08:00' : '10:00';
+  if (typeof example === 'number') return example + step;
+  return new Date(Date.parse(String(example)) + step * 86_400_000).toISOString().slice(0, 10);
+}
+
 export function examplesOf(fields: Field[], setup: TestSetup): Data {
-  const all = Object.fromEntries(fields.map((field) => [field.key, exampleOf(field, setup)]));
+  const all = Object.fromEntries(fields.map((field) => [field.key, comparedExample(field, setup)]));
   const isShown = ({ askIf }: Field) =>
     !askIf ||
     !(askIf.key in all) ||
@@ -87,9 +106,25 @@ export function dataOf(text: string | undefined): Data | undefined {
   return isObject(value) ? value : undefined;
 }
 
-export const inputOf = ({ process }: Design, setup: TestSetup) =>
-  (setup.input !== EMPTY_SETUP.input && dataOf(setup.input)) ||
-  examplesOf(process.fields.filter(isAsked), setup);
+export function inputOf({ process }: Design, setup: TestSetup): Data {
+  const fields = startFields(process);
+  const entered = setup.input !== EMPTY_SETUP.input && dataOf(setup.input);
+  const missing = entered ? fields.filter((field) => field === ADDRESS_INPUT) : fields;
+  return { ...examplesOf(missing, setup), ...entered };
+}
+
+/** Gives the columns of lists the names by which a result has them. */
+function withOuterNames(data: Data, fields: Field[], isItem = false): Data {
+  const members = fields.map(({ key, name = key, columns }) => {
+    const value = data[key];
+    const items =
+      columns &&
+      Array.isArray(value) &&
+      value.map((item: Data | null) => withOuterNames(item ?? {}, columns, true));
+    return [isItem ? name : key, items || value] as const;
+  });
+  return Object.fromEntries(members.filter(([, value]) => value !== undefined));
+}
 
 /** Describes the record at the end of a run, to show it as the page of a request does. */
 export const outputFields = (process: Process) =>
@@ -119,7 +154,10 @@ function formOutput(fields: Field[], answer: Data, setup: TestSetup, entered?: D
     fields.filter(({ askIf }) => !askIf),
     setup,
   );
-  return `\${ ${JSON.stringify(examples)} + (${filled}) + ${JSON.stringify(answer)} }`;
+  const chosen = fields
+    .filter(({ optionsFrom, askIf }) => optionsFrom && !askIf)
+    .map(({ key, type }) => ` + {${key}: .choices.${key}[${type === 'choices' ? ':1' : '0'}]}`);
+  return `\${ ${JSON.stringify(examples)}${chosen.join('')} + (${filled}) + ${JSON.stringify(answer)} }`;
 }
 
 function responseOf(block: Block, turn: string, design: Design, setup: TestSetup): Data {
@@ -139,7 +177,7 @@ function responseOf(block: Block, turn: string, design: Design, setup: TestSetup
     return { after: 'PT1M', ...by, output: formOutput(fields, answer, setup, entered) };
   }
 
-  const data = entered ?? examplesOf(fields, setup);
+  const data = withOuterNames(entered ?? examplesOf(fields, setup), fields);
   const output = resultOf(block.results, data);
   if (block.action.type !== 'sql') return { after: 'PT1S', output };
   const list = fields.find(({ type }) => type === 'list');
@@ -155,7 +193,8 @@ export function eventOf(
   afterMs = 0,
 ): Data {
   const entered = dataOf(setup.turns?.[block.id]?.data);
-  const values = entered ?? examplesOf(fieldsWrittenBy(block, design), setup);
+  const fields = fieldsWrittenBy(block, design);
+  const values = withOuterNames(entered ?? examplesOf(fields, setup), fields);
   const data = resultOf(branch.results ?? {}, values);
   return { after: `PT${(afterMs + 500) / 1000}S`, with: { type: branch.signal, data } };
 }

@@ -3,7 +3,7 @@ import type { Kind } from '../../diagram/graph';
 import { capitalize, plural } from '../../lib/format';
 import { formatMoney } from '../../lib/numbers';
 import type { Offered } from '../model/palette';
-import type { Block, Branch, Comparison, Exit, Template, Time } from '../model/process';
+import type { Block, Branch, Comparison, Condition, Exit, Template, Time } from '../model/process';
 import { blockAt } from '../model/read';
 import { literalOf, partsOf } from '../model/values';
 import type { Design, Named } from './context';
@@ -40,6 +40,7 @@ export const COMPARISONS: Record<Comparison, string> = {
   '>=': 'is at least',
   '<': 'is below',
   '<=': 'is at most',
+  has: 'includes',
   empty: 'is empty',
   filled: 'is not empty',
 };
@@ -85,9 +86,10 @@ export function branchWords(branch: Branch, fields: Named[]): string {
     const words = timeWords(branch.time, fields);
     return branch.time.from ? capitalize(words) : `After ${words}`;
   }
-  if (branch.on !== 'case') return branch.label;
+  return branch.on === 'case' ? conditionWords(branch.when, fields) : branch.label;
+}
 
-  const { any, tests } = branch.when;
+function conditionWords({ any, tests }: Condition, fields: Named[]): string {
   const words = tests.map(({ field, is, value }) => {
     const other = is === 'empty' || is === 'filled' ? '' : ` ${valueWords(field, value, fields)}`;
     return `${nameOf(field, fields)} ${COMPARISONS[is]}${other}`;
@@ -96,8 +98,10 @@ export function branchWords(branch: Branch, fields: Named[]): string {
 }
 
 export function exitWords(exit: Exit, { places }: Design, fields: Named[]): string {
-  if (exit.kind !== 'back')
-    return `${exit.kind === 'stop' ? 'Stop' : 'Finish'}: ${plainText(exit.outcome, fields)}`;
+  if (exit.kind !== 'back') {
+    const whole = exit.endsRequest ? ' the request' : '';
+    return `${capitalize(exit.kind)}${whole}: ${plainText(exit.outcome, fields)}`;
+  }
   const target = places.get(exit.to)?.block.title ?? 'a removed block';
   return `${exit.correct ? 'Correct, then back' : 'Back'} to ${target}`;
 }
@@ -120,7 +124,8 @@ export function summaryOf(block: Block, { places, records }: Design, fields: Nam
     case 'each':
       return (
         (labelOf(block.list) ?? '') +
-        ((block.atATime ?? 1) > 1 ? `, ${block.atATime} at a time` : '')
+        ((block.atATime ?? 1) > 1 ? `, ${block.atATime} at a time` : '') +
+        (block.until ? `, until ${conditionWords(block.until, fields)}` : '')
       );
     case 'set':
       return Object.keys(block.values).map(labelOf).join(', ');

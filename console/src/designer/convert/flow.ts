@@ -81,7 +81,7 @@ function deadlineOf(at: Conversion, { task, deadline, overdue }: Waiting): Branc
 
   const branch = { ...BRANCHES.deadline, time: timeOf(at, after) };
   if (!deadline && !overdue) {
-    at.changes.add(`${at.place} no longer fails at its deadline. It undoes and ends the request.`);
+    at.changes.add(`${at.place} no longer fails at its deadline. It ends the request.`);
     return [branch];
   }
 
@@ -131,7 +131,7 @@ function waitingBlock(at: Conversion, waiting: Waiting): Block {
 
   const answers: Branch[] = [
     { on: 'answer', label: 'Approve', blocks: [] },
-    { on: 'answer', label: 'Reject', needsReason, ...rejectionOf(at, waiting) },
+    { on: 'answer', label: 'Reject', needsReason, refuses: true, ...rejectionOf(at, waiting) },
   ];
   return { ...ask, ...names, branches: [...answers, ...timers] };
 }

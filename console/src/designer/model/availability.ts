@@ -11,8 +11,9 @@ import {
   type Ref,
 } from './process';
 import { computedInOrder } from './record';
-import { clearedBy, stageOf } from './stages';
-import { allBlocks, hasAnswer, ownBlocks, writtenBy, type Records } from './tree';
+import type { Reversals } from './reversals';
+import { sendersTo, stageOf } from './stages';
+import { allBlocks, EARLIER_OUTCOME, hasAnswer, ownBlocks, writtenBy, type Records } from './tree';
 
 export type Available = ReadonlySet<Ref>;
 
@@ -33,6 +34,7 @@ export interface Availability {
 /** A record while its blocks are visited. The lists of keys omit its computed fields. */
 interface Scope {
   records: Records;
+  reversals: Reversals;
   record: string;
   blocks: Block[];
   /** The fields of the records around it. */
@@ -72,13 +74,16 @@ const storedIn = (branches: Branch[]) =>
   branches.flatMap(({ blocks }) => ownBlocks(blocks).flatMap((block) => storedBy(block)));
 
 /** Returns the keys that can still have a value from the previous round of a stage. */
-function keptBy(stage: Block[], scope: Scope): string[] {
-  const cleared = clearedBy(stage, scope.blocks, fieldsOf(scope));
+function keptBy(target: Block, stage: Block[], scope: Scope): string[] {
   const written = ownBlocks(stage).flatMap((block) => [
     ...writtenBy(block),
     ...block.branches.flatMap(({ exit }) => (exit?.kind === 'back' && exit.correct) || []),
   ]);
-  return written.filter((key) => !cleared.includes(key));
+  return sendersTo(target, stage).flatMap(({ branch }) => {
+    const restored = scope.reversals.byBranch.get(branch)?.keys ?? [];
+    const corrected = (branch.exit?.kind === 'back' && branch.exit.correct) || [];
+    return [...written.filter((key) => !restored.includes(key)), ...corrected];
+  });
 }
 
 function visitBranch(block: Block, at: number, before: string[], scope: Scope): string[] {
@@ -133,7 +138,7 @@ function visitList(blocks: Block[], before: string[], scope: Scope): string[] {
   let keys = before;
   for (const [index, block] of blocks.entries()) {
     if (scope.targets.has(block.id))
-      keys = union(keys, keptBy(stageOf(blocks.slice(index)), scope));
+      keys = union(keys, keptBy(block, stageOf(blocks.slice(index)), scope));
     keys = visitBlock(block, keys, scope);
 
     // A task that was written by hand can fill any field.
@@ -155,10 +160,15 @@ function visitRecord(scope: Scope): Available {
 function leftByLoops({ record, loops }: Scope): string[] {
   const at = loops.findIndex(({ id }) => id === record);
   const earlier = loops.filter(({ list }, index) => index < at && list === loops[at]?.list);
-  return earlier.flatMap(({ branches }) => storedIn(branches));
+  return earlier.flatMap(({ branches }) => [EARLIER_OUTCOME, ...storedIn(branches)]);
 }
 
-export function availabilityOf({ blocks }: Process, records: Records): Availability {
+export function availabilityOf(
+  process: Process,
+  records: Records,
+  reversals: Reversals,
+): Availability {
+  const { blocks } = process;
   const all = allBlocks(blocks);
   const exits = all.flatMap(({ branches }) => branches.map(({ exit }) => exit));
   const targets = new Set(exits.flatMap((exit) => (exit?.kind === 'back' ? exit.to : [])));
@@ -166,5 +176,8 @@ export function availabilityOf({ blocks }: Process, records: Records): Availabil
 
   const found: Availability['blocks'] = new Map();
   const request = { record: REQUEST, blocks, outer: new Set<Ref>() };
-  return { blocks: found, end: visitRecord({ ...request, records, targets, loops, found }) };
+  return {
+    blocks: found,
+    end: visitRecord({ ...request, records, reversals, targets, loops, found }),
+  };
 }

@@ -1,5 +1,8 @@
 // The tasks by which a block calls a person or a system, or waits.
+import { bodyArguments, filesOf, hasBody, sentValue } from './bodies';
+import { REQUESTER } from './facts';
 import {
+  isScalar,
   isAsked,
   isRead,
   REQUEST,
@@ -24,13 +27,16 @@ import {
   type Members,
   type Origin,
 } from './record';
-import { fieldAt, type Records } from './tree';
-import { escaped, readerOf, textOf, valueOf, type Reader } from './values';
+import type { Reversals } from './reversals';
+import { isCorrection } from './stages';
+import { fieldAt, ownBlocks, writtenBy, type Records } from './tree';
+import { escaped, readerOf, textOf, type Reader } from './values';
 
 /** Where a block is: `record` is the name of its own record, and `blocks` are that record's. */
 export interface Scope {
   process: Process;
   records: Records;
+  reversals: Reversals;
   record: string;
   blocks: Block[];
 }
@@ -45,12 +51,13 @@ export const mapValues = <T, U>(object: Record<string, T>, map: (value: T, key: 
 export const ownField = ({ records, record }: Scope, key: string) =>
   fieldAt(records, `${record}.${key}`);
 
-export function durationOf({ amount, unit, from }: Time, zone: string): string {
+export function durationOf({ amount, unit, from, at }: Time, zone: string): string {
   if (!from && unit !== 'working days')
     return unit === 'days' ? `P${amount}D` : `PT${amount}${unit === 'hours' ? 'H' : 'M'}`;
 
   const inZone = JSON.stringify(zone);
-  const start = from ? `$context.${from} | at_time("09:00"; ${inZone})` : 'now';
+  const clock = at ? `$context.${at} // "09:00"` : '"09:00"';
+  const start = from ? `$context.${from} | at_time(${clock}; ${inZone})` : 'now';
   const end = unit.endsWith('days')
     ? `add_${unit === 'days' ? '' : 'work'}days(${amount}; ${inZone}) | fromdate`
     : `fromdate + ${amount * (unit === 'hours' ? 3600 : 60)}`;
@@ -78,19 +85,20 @@ export function resultsJq(results: Results, origin: Origin, scope: Scope): Recor
 
 export const originOf = ({ type }: Action): Origin => (type === 'sql' ? 'sql' : 'service');
 
-function argumentsOf(action: Action, reader: Reader): Members {
-  const value = (template: string) => valueOf(template, reader);
+function argumentsOf(action: Action, reader: Reader, { format }: Process): Members {
+  const value = (template: string) => sentValue(template, reader);
   const text = (template: string) => textOf(template, reader);
   switch (action.type) {
     case 'worker':
       return mapValues(action.values, value);
     case 'service': {
       const { method, path, values } = action;
-      const place = method === 'get' || method === 'delete' ? 'query' : 'body';
+      const place = hasBody(action) ? 'body' : 'query';
+      const flat = Object.keys(values).length > 0 && { [place]: mapValues(values, value) };
       return {
         method,
         ...(path !== '' && { path: textOf(path, reader, '@uri') }),
-        ...(Object.keys(values).length > 0 && { [place]: mapValues(values, value) }),
+        ...(hasBody(action) && format !== 1 ? bodyArguments(action, reader) : flat),
       };
     }
     case 'sql': {
@@ -102,9 +110,9 @@ function argumentsOf(action: Action, reader: Reader): Members {
     case 'mail': {
       const list = action.table === undefined ? undefined : fieldAt(reader.records, action.table);
       const columns = list?.columns
-        ?.filter(({ type }) => type !== 'list' && type !== 'file')
-        .map(({ key, label, currency }) => ({
-          field: key,
+        ?.filter(isScalar)
+        .map(({ key, name = key, label, currency }) => ({
+          field: name,
           title: escaped(label),
           ...(currency && { currency }),
         }));
@@ -113,6 +121,7 @@ function argumentsOf(action: Action, reader: Reader): Members {
         subject: text(action.subject),
         text: text(action.text),
         ...(columns && { table: { rows: value(`{${action.table}}`), columns } }),
+        ...(action.attachments && { attachments: filesOf(action.attachments, reader) }),
       };
     }
   }
@@ -144,13 +153,15 @@ export function stepCall(block: Block & Step, scope: Scope): Members {
     },
   };
   const pawl = {
-    ...(undo && { compensate: { call: undo.call, with: argumentsOf(undo, undoReader) } }),
+    ...(undo && {
+      compensate: { call: undo.call, with: argumentsOf(undo, undoReader, scope.process) },
+    }),
     ...(action.type === 'mail' && { atMostOnce: false }),
     ...(isAtMostOnce(block) && { atMostOnce: true }),
   };
   return {
     call: action.call,
-    with: argumentsOf(action, reader),
+    with: argumentsOf(action, reader, scope.process),
     ...(Object.keys(pawl).length > 0 && { metadata: { pawl } }),
   };
 }
@@ -203,6 +214,58 @@ function exceptOf({ except }: Ask, { process, records }: Scope): unknown {
   return expression(`[${names.join(', ')}]`);
 }
 
+const DETAIL_LENGTH_MAX = 60;
+
+/** Without a title of its own, a task names what distinguishes it from others in the inbox. */
+function titleOf(block: Block & Ask, scope: Scope): string {
+  const { process, records, record, blocks } = scope;
+  const reader = readerOf(records);
+  const title = textOf(block.subject || block.title, reader);
+  if (block.subject || process.format === 1) return title;
+
+  const page = record === REQUEST ? process.request : undefined;
+  const isSeen = (key: string) =>
+    block.show.includes(`${record}.${key}`) || page?.sees.includes(key);
+
+  // Another branch may be changing a field that a block writes.
+  const detail = records
+    .get(record)
+    ?.find(
+      (field) =>
+        ['text', 'choice', 'person', 'email'].includes(field.type) &&
+        isAsked(field) &&
+        isRequired(field) &&
+        isSeen(field.key) &&
+        !ownBlocks(blocks).some((each) => writtenBy(each).includes(field.key)),
+    );
+  const { key } = detail ?? (page && !block.requester ? REQUESTER : {});
+  return key ? title + textOf(`: {${record}.${key}}`, reader, `.[:${DETAIL_LENGTH_MAX}]`) : title;
+}
+
+/** Returns what a form starts with: the entry of the previous round, or else the current value. */
+function prefillJq(block: Block, { key, columns }: Field, scope: Scope): string {
+  const { record, records, reversals } = scope;
+  const current = readerOf(records).jq(`${record}.${key}`);
+  const isRepeated = reversals.repeated.has(block.id) || isCorrection(block);
+  const value =
+    isRepeated && reversals.prefilled.has(key)
+      ? `($context.${record}.${key}_entry // [${current}])[0]`
+      : current;
+
+  const asked = columns?.filter(isAsked).map((column) => column.key);
+  return asked ? `${value} // [] | map({${asked.join(', ')}})` : value;
+}
+
+function choicesOf(fields: Field[], reader: Reader): Members {
+  const choices = fields.flatMap(({ key, optionsFrom }) => {
+    if (!optionsFrom) return [];
+    const items = reader.jq(`${REQUEST}.${optionsFrom.list}`);
+    const jq = `${items} // [] | map(.${optionsFrom.column} | values | tostring) | unique`;
+    return [[key, expression(jq)] as const];
+  });
+  return choices.length > 0 ? { choices: Object.fromEntries(choices) } : {};
+}
+
 export function askCall(block: Block & Ask, scope: Scope): Members {
   const reader = readerOf(scope.records);
   const texts = (templates: string[]) => templates.map((each) => textOf(each, reader));
@@ -211,28 +274,33 @@ export function askCall(block: Block & Ask, scope: Scope): Members {
 
   const shown: Members = {};
   const defaults: Members = {};
-  for (const ref of block.show) {
+  const edited = editedFields(block, scope);
+
+  // The cluster compares an entry with another member of the same form.
+  const compared = edited.flatMap(({ compare }) =>
+    compare ? `${scope.record}.${compare.key}` : [],
+  );
+  for (const ref of [...block.show, ...compared]) {
     const field = fieldAt(scope.records, ref);
     if (!field || block.fields.some((key) => ref === `${scope.record}.${key}`)) continue;
-    const name = ref.replace(`${REQUEST}.`, '').replaceAll('.', '_');
+    const name = compared.includes(ref)
+      ? field.key
+      : ref.replace(`${REQUEST}.`, '').replaceAll('.', '_');
     shown[name] = { ...shownSchema(field), readOnly: true };
     defaults[name] = expression(reader.jq(ref));
   }
-  for (const { key, columns } of editedFields(block, scope)) {
-    const asked = columns?.filter(isAsked).map((column) => column.key);
-    const rows = asked ? ` // [] | map({${asked.join(', ')}})` : '';
-    defaults[key] = expression(`$context.${scope.record}.${key}${rows}`);
-  }
+  for (const field of edited) defaults[field.key] = expression(prefillJq(block, field, scope));
 
   return {
     call: 'pawl.human',
     with: {
-      title: textOf(block.subject || block.title, reader),
+      title: titleOf(block, scope),
       ...(users.length > 0 && { users }),
       ...(block.groups.length > 0 && { groups: texts(block.groups) }),
       ...(except !== undefined && { except }),
       form: formOf(block, shown, scope),
       ...(Object.keys(defaults).length > 0 && { defaults }),
+      ...choicesOf(edited, reader),
     },
   };
 }

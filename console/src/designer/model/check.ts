@@ -1,11 +1,14 @@
 // The mistakes in the designer's forms: a missing setting, or a field of the wrong type or scope.
 // What a process does is the linter's business.
-import { FormulaError, formulaJq } from './formula';
+import { hasBody, hasFile, namesIn, sentField } from './bodies';
+import { LINK, usesFact } from './facts';
+import { checkFormula, FormulaError } from './formula';
 import {
   DONE,
   isAsked,
   isComputed,
   isNumeric,
+  isScalar,
   REQUEST,
   type Action,
   type Block,
@@ -18,6 +21,7 @@ import {
   type Time,
 } from './process';
 import { computedInOrder } from './record';
+import { SEARCHABLE_MAX } from './tasks';
 import {
   endingsOf,
   fieldAt,
@@ -70,7 +74,29 @@ function checkTable(field: Field, fields: Field[], report: Report): void {
   });
 }
 
-function checkFields(fields: Field[], zone: string, outer: Report): void {
+/** Fields of the same kind can be compared and copied. */
+export const kindOf = (field: Field) =>
+  isNumeric(field) ? 'number' : /date|time|boolean|list|file|choices/.exec(field.type)?.[0];
+
+/** The start form cannot compare with a field that it does not have. */
+export const isComparable = (field: Field, other: Field) =>
+  isScalar(field) &&
+  kindOf(other) === kindOf(field) &&
+  other.currency === field.currency &&
+  (isAsked(other) || !isAsked(field));
+
+function checkOptions(field: Field, { fields }: Process, report: Report): void {
+  const { type, options, optionsFrom } = field;
+  if (type !== 'choice' && type !== 'choices') return;
+  if (!optionsFrom) return options?.length ? undefined : report('List its options.');
+
+  const columns = fields.find(({ key }) => key === optionsFrom.list)?.columns;
+  if (!columns?.some((each) => each.key === optionsFrom.column && isScalar(each)))
+    report('Its options come from a column that was removed.');
+  if (!field.later) report('Its options come from a list, so a later block must fill it in.');
+}
+
+function checkFields(fields: Field[], process: Process, outer: Report): void {
   const twice = repeated(fields.map(({ label }) => label.toLowerCase()));
   if (twice !== undefined) outer(`Two fields are named "${twice}".`);
 
@@ -78,24 +104,28 @@ function checkFields(fields: Field[], zone: string, outer: Report): void {
   for (const field of fields) {
     const report = (message: string) => outer(`${field.label}: ${message}`);
     const { type, min = -Infinity, max = Infinity, askIf } = field;
-    if (type === 'choice' && !field.options?.length) report('List its options.');
+    checkOptions(field, process, report);
     if (type === 'list' && !field.columns?.length) report('Add its columns.');
     if (type === 'money' && !/^[A-Z]{3}$/.test(field.currency ?? ''))
       report('Enter its currency as three letters, such as EUR.');
     if (min > max) report('Its minimum is above its maximum.');
+
+    const limit = fields.find(({ key }) => key === field.compare?.key);
+    if (field.compare && (!limit || !isComparable(field, limit)))
+      report('It is compared with a field that was removed or does not fit.');
 
     const other = fields.find(({ key }) => key === askIf?.key);
     if (askIf && (!other || literalOf(other, askIf.value) === undefined))
       report('It is asked for on a condition that never holds.');
     if (isComputed(field) && !ordered.includes(field)) report('It is computed from itself.');
     try {
-      if (field.formula !== undefined) formulaJq(field, fields, zone);
+      if (field.formula !== undefined) checkFormula(field, fields, process.zone);
     } catch (error) {
       if (!(error instanceof FormulaError)) throw error;
       report(error.message);
     }
     checkTable(field, fields, report);
-    checkFields(field.columns ?? [], zone, report);
+    checkFields(field.columns ?? [], process, report);
   }
 }
 
@@ -126,8 +156,6 @@ function checkTemplate(template: Template, at: At, isText = true): void {
 function checkValue(field: Field, value: Template, at: At): void {
   const ref = onlyRef(value);
   const other = ref ? reach(ref, at) : undefined;
-  const kindOf = (each: Field) =>
-    isNumeric(each) ? 'number' : /date|boolean|list|file/.exec(each.type)?.[0];
   if (other && kindOf(other) !== kindOf(field))
     at.report(`${field.label} and ${other.label} have different types.`);
   else if (other?.currency && field.currency && other.currency !== field.currency)
@@ -140,11 +168,16 @@ function checkCondition({ tests }: Condition, at: At): void {
   if (tests.length === 0) at.report('A case has no condition.');
   for (const { field: ref, is, value } of tests) {
     const field = reach(ref, at);
-    if (field && is !== 'empty' && is !== 'filled') checkValue(field, value, at);
+    if (!field || is === 'empty' || is === 'filled') continue;
+
+    if ((is === 'has') !== (field.type === 'choices'))
+      at.report(`Choose a comparison that fits ${field.label}.`);
+    else checkValue(is === 'has' ? { ...field, type: 'choice' } : field, value, at);
   }
 }
 
-function checkTime({ amount, from }: Time, at: At): void {
+function checkTime({ amount, from, at: clock }: Time, at: At): void {
+  if (clock && reach(clock, at)?.type !== 'time') at.report('Choose a time of day.');
   if (from) reach(from, at);
   if (!Number.isInteger(amount) || (!from && amount < 1))
     at.report('Enter a whole, positive time.');
@@ -157,6 +190,35 @@ const CALLED: Record<Action['type'], string> = {
   worker: 'step type',
 };
 
+function checkBody(action: Action & { type: 'service' }, at: At): void {
+  const sent = Object.values(action.values).map((value) => sentField(value, at.checker.records));
+  if (!hasBody(action)) {
+    if (sent.some(hasFile)) at.report('A file can be sent only with POST, PUT or PATCH.');
+    return;
+  }
+
+  const names = Object.keys(action.values);
+  for (const name of names) {
+    if (namesIn(name).includes('')) at.report(`The name "${name}" has an empty part.`);
+    if (names.some((other) => other.startsWith(`${name}.`)))
+      at.report(`"${name}" cannot have both a value and members.`);
+  }
+
+  const isNested =
+    names.some((name) => namesIn(name).length > 1) || sent.some((each) => each?.columns);
+  if (action.multipart && sent.some(hasFile) && isNested)
+    at.report('A form upload cannot have lists or nested names.');
+}
+
+/** An undo that is the same for every request would reverse nothing, or everything. */
+function checkTarget(undo: Action, at: At): void {
+  if (undo.type !== 'service') return;
+
+  const hasField = [undo.path, ...Object.values(undo.values)].flatMap(refsIn).length > 0;
+  if (!hasField && (undo.method === 'delete' || undo.path.length <= 1))
+    at.report('Its undo has no target. Insert a field into its path, or send one.');
+}
+
 function checkAction(action: Action, at: At): void {
   if (!/^[\w-]+(\.[\w-]+)*$/.test(action.call))
     at.report(`Enter a valid name for the ${CALLED[action.type]}.`);
@@ -168,6 +230,7 @@ function checkAction(action: Action, at: At): void {
   if (action.type === 'service') {
     if (!/^(\/[^\s#\\]*)?$/.test(action.path)) at.report('Begin the path with /, without spaces.');
     checkTemplate(action.path, at);
+    checkBody(action, at);
   } else if (action.type === 'sql') {
     if (isBlank(action.sql)) at.report('Enter the statement.');
   } else if (action.type === 'mail') {
@@ -177,6 +240,8 @@ function checkAction(action: Action, at: At): void {
       at.report('A recipient is not an email address.');
     for (const text of [action.to, action.subject, action.text]) checkTemplate(text, at);
     if (action.table) reach(action.table, at);
+    if (action.attachments?.some((ref) => !hasFile(reach(ref, at))))
+      at.report('An attachment is not a file.');
   }
 }
 
@@ -201,6 +266,10 @@ function checkSettings(block: Block, at: At): void {
   } else if (block.kind === 'step') {
     checkAction(block.action, at);
     if (block.undo) checkAction(block.undo, at);
+    if (block.undo) checkTarget(block.undo, at);
+  } else if (block.kind === 'each' && block.until) {
+    checkCondition(block.until, at);
+    if ((block.atATime ?? 1) > 1) at.report('A loop that ends early must run one item at a time.');
   } else if (block.kind === 'set') {
     for (const value of Object.values(block.values)) checkTemplate(value, at, false);
   }
@@ -248,7 +317,14 @@ export function mistakesOf(process: Process): Mistake[] {
   const checker = { records, places: placesOf(process), mistakes };
   const report = (message: string) => void mistakes.push({ message });
   const at: At = { checker, records: [REQUEST], report };
-  checkFields(fields, process.zone, report);
+  checkFields(records.get(REQUEST)?.slice(0, fields.length) ?? [], process, report);
+
+  if (fields.filter(({ searchable }) => searchable).length > SEARCHABLE_MAX)
+    report(`At most ${SEARCHABLE_MAX} fields can be searchable.`);
+  if (request?.withdrawUntil && checker.places.get(request.withdrawUntil)?.records.length !== 1)
+    report('Withdrawal ends at a block that was removed or is inside a loop.');
+  if (usesFact(process, LINK) && !/^https?:\/\/[^\s?#]+$/.test(process.origin ?? ''))
+    report('Enter the address of the console, such as https://pawl.example.com.');
 
   for (const ref of refsIn(request?.title ?? ''))
     if (!fields.some((field) => ref === `${REQUEST}.${field.key}` && isAsked(field)))

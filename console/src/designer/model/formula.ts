@@ -57,6 +57,12 @@ export function inputsOf({ formula, table }: Field, fields: Field[]): string[] {
   return [...new Set([...named, ...(table?.inputs ?? [])])];
 }
 
+/** Like `inputsOf`, and also `LIST.COLUMN` for each column that the formula names. */
+export function inputPathsOf(field: Field, fields: Field[]): string[] {
+  const columns = tokensOf(field.formula ?? '', fields, 'key').filter(({ column }) => column);
+  return [...inputsOf(field, fields), ...columns.map((token) => nameOf(token, 'key'))];
+}
+
 export function parseFormula(text: string, fields: Field[]): Formula {
   const tokens = tokensOf(text, fields, 'key').filter((token) => token.text.trim() !== '');
   const take = (...texts: string[]) =>
@@ -173,20 +179,69 @@ function arithmetic(op: string, a: Fraction, b: Fraction): Fraction {
   return { kind, top, bottom: times(a.bottom, forA), currency };
 }
 
+export const COUNTING = 'select(.is_stopped | not)';
+
+/** Reads the arguments of sum and count: `List`, `all(List)`, or `List, "Outcome"`. */
+function itemsOf([first, outcome, more]: Formula[]) {
+  const isAll = first?.op === 'call' && first.name === 'all' && first.values.length === 1;
+  const list = isAll ? first.values[0] : first;
+  if (list?.op !== 'field' || more || (outcome && outcome.op !== 'text')) return {};
+
+  const { field, column } = list;
+  let filter = field.outcomes && !isAll ? COUNTING : undefined;
+  if (outcome?.op === 'text') filter = `select(.outcome == ${JSON.stringify(outcome.text)})`;
+  return { field, column, items: filter ? `(.${field.key} | map(${filter}))` : `.${field.key}` };
+}
+
+/** Throws a `FormulaError` if the formula selects an outcome that no item can get. */
+function checkOutcomes(formula: Formula): void {
+  if ('left' in formula) [formula.left, formula.right].forEach(checkOutcomes);
+  if (formula.op !== 'call') return;
+  formula.values.forEach(checkOutcomes);
+
+  const { field } = itemsOf(formula.values);
+  const [, outcome] = formula.values;
+  if (!field || outcome?.op !== 'text') return;
+
+  const { label, outcomes = [] } = field;
+  if (outcomes.some((each) => each === outcome.text || each.includes('{'))) return;
+  throw new FormulaError(
+    outcomes.length > 0
+      ? `No item of ${label} ends as "${outcome.text}". The outcomes are: ${outcomes.join(', ')}.`
+      : `The items of ${label} get outcomes only in a For each.`,
+  );
+}
+
+/** Throws a `FormulaError` with advice. Those of `formulaJq` are part of the stored format. */
+export function checkFormula(field: Field, fields: Field[], zone: string): void {
+  const tokens = tokensOf(field.formula ?? '', fields, 'key');
+  const list = tokens.find(
+    (token, at) => token.field?.columns && tokens[at + 1]?.text === '.',
+  )?.field;
+  if (list)
+    throw new FormulaError(
+      `${list.label} has no such column. To count an outcome, write count(${list.label}, "Done").`,
+    );
+
+  formulaJq(field, fields, zone);
+  checkOutcomes(parseFormula(field.formula ?? '', fields));
+}
+
 function call(name: string, values: Formula[], zone: string): Value {
   const [first, second] = values;
-  const { field, column } = first?.op === 'field' && !second ? first : {};
+  const { field, column, items } = itemsOf(values);
   const whole = (top: string): Fraction => ({ kind: 'number', top, bottom: 1n });
   if (name === 'sum') {
     if (!field || !column || !isNumeric(column))
       throw new FormulaError('Give sum a column of numbers, as in sum(Lines.Amount).');
     const each = scaled(column);
-    const tops = `.${field.key}[] | select(.${column.key} != null) | ${each.top}`;
+    const tops = `${items}[] | select(.${column.key} != null) | ${each.top}`;
     return { ...each, top: `(reduce (${tops}) as $n (0; (. + $n | exact)))` };
   }
   if (name === 'count') {
-    if (field?.type !== 'list') throw new FormulaError('Give count a list, as in count(Lines).');
-    return whole(`(.${field.key}${column ? ` | map(select(.${column.key}))` : ''} | length)`);
+    if (field?.type !== 'list' && field?.type !== 'choices')
+      throw new FormulaError('Give count a list, as in count(Lines).');
+    return whole(`(${items}${column ? ` | map(select(.${column.key}))` : ''} | length)`);
   }
   if (name === 'today' && !first)
     return { kind: 'date', jq: `(now | strftime("%F"; ${JSON.stringify(zone)}))` };
@@ -215,7 +270,7 @@ function compile(formula: Formula, zone: string): Value {
       return { kind: 'text', jq: JSON.stringify(formula.text) };
     case 'field': {
       const { field } = formula;
-      if (['list', 'file', 'boolean'].includes(field.type))
+      if (['list', 'file', 'boolean', 'choices'].includes(field.type))
         throw new FormulaError(`${field.label} is not a number, a date or a text.`);
       if (isNumeric(field)) return scaled(field);
       return { kind: field.type === 'date' ? 'date' : 'text', jq: `.${field.key}` };

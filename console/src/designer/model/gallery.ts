@@ -1,5 +1,6 @@
 // The business processes from which a draft can start. They name no people and no services, so
 // the designer asks for those before it deploys one.
+import { REQUESTER } from './facts';
 import { BRANCHES, PALETTE } from './palette';
 import { REQUEST, type Action, type Block, type Branch, type Field, type Process } from './process';
 
@@ -42,7 +43,7 @@ function approval(subject: string, ...more: Branch[]): Block {
 
 const AMOUNT: Field = { key: 'amount', label: 'Amount', type: 'money', currency: 'EUR' };
 const EMAIL: Field = { key: 'email', label: 'Email', type: 'email' };
-const EMPLOYEE: Field = { key: 'employee', label: 'Employee', type: 'text' };
+const EMPLOYEE = refOf(REQUESTER.key);
 const FIRST_DAY: Field = { key: 'firstDay', label: 'First day', type: 'date' };
 
 interface Entry extends Pick<Process, 'fields' | 'blocks' | 'outcome'> {
@@ -68,7 +69,11 @@ function complaint(server: string): Entry {
       { key: 'details', label: 'Details', type: 'paragraph', later: true },
     ],
     blocks: [
-      step('askCustomer', 'Ask the customer', toCustomer('Please tell us what happened.')),
+      step(
+        'askCustomer',
+        'Ask the customer',
+        toCustomer(`Please tell us what happened, and quote ${refOf('request.reference')}.`),
+      ),
       { kind: 'wait', id: 'reply', title: 'Reply', branches },
       approval(`Refund order ${refOf('order')}`),
       step('refund', 'Refund', service('post', '/refunds', 'order', 'amount')),
@@ -82,29 +87,33 @@ function expenseClaim(): Entry {
     {
       ...BRANCHES.case,
       when: { tests: [{ field: `${REQUEST}.amount`, is: '>', value: '500' }] },
-      blocks: [approval(`Expense of ${refOf('employee')}`)],
+      blocks: [approval(`Expense of ${EMPLOYEE}`)],
     },
     { on: 'otherwise', label: 'Otherwise', blocks: [] },
   ];
+  const values = { employee: EMPLOYEE, amount: refOf('amount') };
   return {
     name: 'expense-claim',
     summary: 'Pays an expense, and first asks for an approval if it is above 500.',
-    fields: [EMPLOYEE, { key: 'purpose', label: 'Purpose', type: 'text' }, AMOUNT],
+    fields: [{ key: 'purpose', label: 'Purpose', type: 'text' }, AMOUNT],
     blocks: [
       { kind: 'choice', id: 'largeAmount', title: 'Large amount', branches },
-      step('pay', 'Pay', service('post', '/payments', 'employee', 'amount')),
+      step('pay', 'Pay', { type: 'service', call: '', method: 'post', path: '/payments', values }),
     ],
     outcome: 'Paid',
   };
 }
 
 function leaveRequest(server: string): Entry {
-  const subject = `Leave for ${refOf('employee')}`;
+  const subject = `Leave for ${EMPLOYEE}`;
   const period = `From ${refOf('firstDay')} to ${refOf('lastDay')}.`;
   return {
     name: 'leave-request',
     summary: 'Asks a manager, reminds every three days, and notifies the personnel office.',
-    fields: [EMPLOYEE, FIRST_DAY, { key: 'lastDay', label: 'Last day', type: 'date' }],
+    fields: [
+      FIRST_DAY,
+      { key: 'lastDay', label: 'Last day', type: 'date', compare: { is: '>=', key: 'firstDay' } },
+    ],
     blocks: [
       approval(subject, reminder(mail(server, '', subject, 'Please decide in your inbox.'))),
       step('notify', 'Notify', mail(server, '', subject, period)),
@@ -117,13 +126,18 @@ function onboarding(server: string): Entry {
   const account = `/accounts/${refOf('login')}`;
   const time = { amount: 0, unit: 'days', from: `${REQUEST}.firstDay` } as const;
   const welcome = mail(server, refOf('email'), 'Welcome', `Your login is ${refOf('login')}.`);
+
+  // An account that no manager has approved must not stay.
+  const check = approval(`Onboard ${refOf('login')}`);
+  const exit = { kind: 'stop', outcome: 'Not approved in time' } as const;
+  const branches = check.branches.map((each) => (each.on === 'time' ? { ...each, exit } : each));
   return {
     name: 'onboarding',
     summary: 'Creates an account, deletes it unless a manager approves, and sends a welcome.',
     fields: [{ key: 'login', label: 'Login', type: 'text' }, EMAIL, FIRST_DAY],
     blocks: [
       step('account', 'Create the account', service('put', account), service('delete', account)),
-      approval(`Onboard ${refOf('login')}`),
+      { ...check, branches },
       {
         kind: 'wait',
         id: 'morning',

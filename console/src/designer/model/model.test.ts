@@ -241,7 +241,7 @@ test('only the block that was changed by hand becomes custom, and nothing is los
   expect(read(added)?.blocks.map(({ kind }) => kind)).toEqual(['custom', 'choice']);
 
   const broken = [
-    ['format: 1', 'format: 2'],
+    ['format: 2', 'format: 3'],
     ['request-result', 'result'],
     ['branches: []', 'branches: 1'],
     ['Europe/Berlin', 'Mars'],

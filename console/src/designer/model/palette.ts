@@ -13,7 +13,7 @@ export const BRANCHES = {
     label: 'Deadline',
     time: { amount: 7, unit: 'days' },
     blocks: [],
-    exit: stop('No answer in time'),
+    exit: { kind: 'expire', outcome: 'No answer in time' },
   },
   time: { on: 'time', label: 'Time is up', time: { amount: 1, unit: 'days' }, blocks: [] },
   reminder: { on: 'reminder', label: 'Reminder', time: { amount: 2, unit: 'days' }, blocks: [] },
@@ -29,6 +29,17 @@ export const BRANCHES = {
   case: { on: 'case', label: '', when: { tests: [] }, blocks: [] },
   branch: body(''),
 } satisfies Record<string, Branch>;
+
+/**
+ * Adds a branch before "Otherwise", or an answer before the deadline. Tasks are named by the position
+ * of their branch, so a deadline in which a run can wait keeps its place, and that run can migrate.
+ */
+export function withBranch(branches: Branch[], branch: Branch): Branch[] {
+  const last = branches.at(-1);
+  const isBare = last?.on === 'time' && last.blocks.length === 0 && last.exit?.kind !== 'back';
+  const staysLast = last?.on === 'otherwise' || (isBare && branch.on !== 'reminder');
+  return branches.toSpliced(branches.length - Number(staysLast), 0, branch);
+}
 
 const PREFIXES = { service: 'api.', sql: 'sql.', mail: 'mail.', worker: '' };
 
@@ -82,7 +93,14 @@ export const PALETTE = {
       except: ['requester'],
       branches: [
         { on: 'answer', label: 'Approve', blocks: [] },
-        { on: 'answer', label: 'Reject', needsReason: true, blocks: [], exit: stop('Rejected') },
+        {
+          on: 'answer',
+          label: 'Reject',
+          needsReason: true,
+          refuses: true,
+          blocks: [],
+          exit: stop('Rejected'),
+        },
         BRANCHES.deadline,
       ],
     }),

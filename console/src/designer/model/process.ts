@@ -17,8 +17,11 @@ export const FIELD_TYPES = {
   number: 'Number',
   money: 'Money',
   date: 'Date',
+  time: 'Time of day',
   boolean: 'Yes or no',
   choice: 'Choice',
+  choices: 'Several choices',
+  person: 'Person',
   file: 'File',
   list: 'List',
 };
@@ -34,10 +37,14 @@ export interface Table {
 export interface Field {
   /** Stays the same when the label changes. */
   key: string;
+  /** Its name for services and databases, if that name was not free as a key. */
+  name?: string;
   label: string;
   type: FieldType;
   currency?: string;
   options?: string[];
+  /** The options are the values in a column of one of the request's lists. */
+  optionsFrom?: { list: string; column: string };
   /** The record of each item of a list. */
   columns?: Field[];
   /** The start form does not ask for it. */
@@ -49,11 +56,20 @@ export interface Field {
   max?: number;
   /** A form asks for it only while another field of that form has this value. */
   askIf?: { key: string; value: string };
+  /** A form accepts it only in this relation to another field of its record. */
+  compare?: { is: Relation; key: string };
+  /** Operators can find a request by it. */
+  searchable?: boolean;
   formula?: string;
   table?: Table;
+  /** Only from `recordsOf`: the outcomes that loops can give to the items of this list. */
+  outcomes?: Template[];
+  /** Only from `recordsOf`: the expression for a value that is not stored under its key. */
+  source?: string;
 }
 
-export type Comparison = '=' | '!=' | '<' | '<=' | '>' | '>=' | 'empty' | 'filled';
+export type Relation = '=' | '!=' | '<' | '<=' | '>' | '>=';
+export type Comparison = Relation | 'has' | 'empty' | 'filled';
 
 export interface Test {
   field: Ref;
@@ -71,13 +87,18 @@ export interface Time {
   unit: 'minutes' | 'hours' | 'days' | 'working days';
   /** Counts from 09:00 on this date instead of from now. A negative amount is before it. */
   from?: Ref;
+  /** A time of day that replaces 09:00. */
+  at?: Ref;
 }
 
-/** Stop undoes the request or item and ends it. Finish ends it and keeps its effects. */
+/**
+ * Stop undoes the request or item and ends it. Finish and Expire end it and keep its effects. An
+ * item no longer counts after Stop and Expire.
+ */
 export type Exit =
-  | { kind: 'stop' | 'finish'; outcome: Template }
-  /** The requester corrects the fields in `correct` before the block `to` runs again. */
-  | { kind: 'back'; to: string; correct?: string[] };
+  | { kind: 'stop' | 'finish' | 'expire'; outcome: Template; endsRequest?: boolean }
+  /** Restores the fields except `keeps`, and the requester corrects `correct`. Then `to` runs. */
+  | { kind: 'back'; to: string; correct?: string[]; keeps?: string[] };
 
 /** By the key of a field in the block's own record, where its value is in a result. */
 export type Results = Record<string, string>;
@@ -86,7 +107,7 @@ export type Trigger =
   | { on: 'body' }
   | { on: 'case'; when: Condition }
   | { on: 'otherwise' }
-  | { on: 'answer'; needsReason?: boolean }
+  | { on: 'answer'; needsReason?: boolean; refuses?: boolean }
   | { on: 'error'; status?: number }
   | { on: 'time'; time: Time }
   | { on: 'signal'; signal: string; results?: Results }
@@ -96,10 +117,23 @@ export type Trigger =
 export type Branch = Trigger & { label: string; blocks: Block[]; exit?: Exit };
 
 export type Action = { call: string } & (
-  | { type: 'service'; method: string; path: Template; values: Record<string, Template> }
+  | {
+      type: 'service';
+      method: string;
+      path: Template;
+      values: Record<string, Template>;
+      multipart?: boolean;
+    }
   | { type: 'worker'; values: Record<string, Template> }
   | { type: 'sql'; sql: string; parameters: Template[] }
-  | { type: 'mail'; to: Template; subject: Template; text: Template; table?: Ref }
+  | {
+      type: 'mail';
+      to: Template;
+      subject: Template;
+      text: Template;
+      table?: Ref;
+      attachments?: Ref[];
+    }
 );
 
 export interface Ask {
@@ -132,6 +166,10 @@ export interface Each {
   atATime?: number;
   /** A later Stop does not undo a finished item. */
   final?: boolean;
+  /** It also runs for the items that an earlier loop has stopped. */
+  withStopped?: boolean;
+  /** Once this holds, the remaining items are stopped. */
+  until?: Condition;
 }
 
 type Settings =
@@ -161,23 +199,42 @@ export interface Schedule {
 }
 
 export interface Process {
+  /** Missing for the current format. `adopt` converts the old one. */
+  format?: 1;
   fields: Field[];
   blocks: Block[];
   /** The outcome of a request that reaches the end. */
   outcome: Template;
   zone: string;
   /** Offers the start form to employees. They see the fields with the keys in `sees`. */
-  request?: { title: Template; sees: string[]; hidesDecisions?: boolean; mayWithdraw?: boolean };
+  request?: {
+    title: Template;
+    sees: string[];
+    hidesDecisions?: boolean;
+    mayWithdraw?: boolean;
+    /** The ID of the block at whose start withdrawal ends. */
+    withdrawUntil?: string;
+  };
+  /** The address of the console, for links. */
+  origin?: string;
   schedule?: Schedule;
 }
 
 /** The answer of a block that took none of its exits, and the outcome of such an item. */
 export const DONE = 'Done';
+/** The outcome of an item whose loop has ended early. */
+export const NOT_NEEDED = 'Not needed';
+/** The outcomes of a correction that the requester does not submit. */
+export const GIVEN_UP = 'Withdrawn';
+export const NOT_CORRECTED = 'Not corrected in time';
 
 export const isComputed = ({ formula, table }: Field) =>
   formula !== undefined || table !== undefined;
 export const isAsked = (field: Field) => !field.later && !isComputed(field);
 export const isNumeric = ({ type }: Field) => ['integer', 'number', 'money'].includes(type);
+export const isOrdered = (field: Field) =>
+  isNumeric(field) || ['date', 'time'].includes(field.type);
+export const isScalar = ({ type }: Field) => !['list', 'file', 'choices'].includes(type);
 
 /** Reports whether the action is known to change nothing. A worker's step can do anything. */
 export const isRead = (action: Action) =>

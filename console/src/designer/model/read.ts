@@ -4,8 +4,9 @@ import { isObject, valueAt } from '../../lib/json';
 import { isEqual } from '../edit/changes';
 import { isDesigned, settingsOf } from './marker';
 import { REQUEST, type Block, type Process } from './process';
+import { BETWEEN_BLOCKS, type Task } from './tasks';
 import { allBlocks } from './tree';
-import { FORMAT, write, type Task } from './write';
+import { FORMAT, write } from './write';
 
 const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
@@ -35,7 +36,7 @@ function blocksOf(tasks: unknown): Block[] {
   return listOf(tasks).flatMap((item): Block | Block[] => {
     const [[name, body] = ['']] = Object.entries(item as Task);
     const settings = valueAt(body, 'metadata', 'designer') as Block | undefined;
-    if (name.endsWith('-exit')) return [];
+    if (name.endsWith('-exit') || BETWEEN_BLOCKS.test(name)) return [];
     if (name.endsWith('-stage')) return heldBy([item], name.replace(/stage$/, 'round'));
     if (!settings)
       return { kind: 'custom', id: name, title: name, branches: [], custom: item as Task };
@@ -64,9 +65,15 @@ function isUsable({ zone }: Process): boolean {
 }
 
 function readOrThrow(definition: unknown): Process | undefined {
-  const { format, ...settings } = settingsOf(definition) as Process & { format: unknown };
-  if (format !== FORMAT) return undefined;
-  const process = { ...settings, blocks: heldBy(valueAt(definition, 'do'), `${REQUEST}-0`) };
+  const { format, ...settings } = settingsOf(definition) as Omit<Process, 'format'> & {
+    format: unknown;
+  };
+  if (format !== FORMAT && format !== 1) return undefined;
+  const process: Process = {
+    ...settings,
+    ...(format === 1 && { format }),
+    blocks: heldBy(valueAt(definition, 'do'), `${REQUEST}-0`),
+  };
   const blocks = allBlocks(process.blocks);
   if (new Set(blocks.map(({ id }) => id)).size < blocks.length) return undefined;
 

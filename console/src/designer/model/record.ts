@@ -1,4 +1,5 @@
 // The fields of a record as JSON Schemas, and the expressions that store and compute them.
+import { ADDRESS_INPUT } from './facts';
 import { definitionsFor, FormulaError, formulaJq, inputsOf } from './formula';
 import { isAsked, isComputed, isNumeric, type Field, type FieldType } from './process';
 import { literalOf, tableJq } from './values';
@@ -13,8 +14,11 @@ const SCHEMAS: Record<FieldType, Members & { type: string }> = {
   number: { type: 'number', multipleOf: 0.0001 },
   money: { type: 'number', multipleOf: 0.01 },
   date: { type: 'string', format: 'date', pattern: '^\\d{4}-\\d\\d-\\d\\d$' },
+  time: { type: 'string', 'x-time': true, pattern: '^([01]\\d|2[0-3]):[0-5]\\d$' },
   boolean: { type: 'boolean' },
   choice: { type: 'string' },
+  choices: { type: 'array', uniqueItems: true },
+  person: { type: 'string', 'x-person': true, pattern: '\\S' },
   file: { type: 'object', format: 'file' },
   list: { type: 'array' },
 };
@@ -28,21 +32,26 @@ export function shownSchema(field: Field): Members {
     type,
     ...(format !== undefined && { format }),
     ...(field.type === 'money' && { 'x-currency': field.currency }),
+    ...(field.type === 'choices' && { items: { type: 'string' } }),
     ...(columns && { items: { type: 'object', properties: Object.fromEntries(columns) } }),
   };
 }
 
 function askedSchema(field: Field): Members {
-  const { type, optional, help, min, max } = field;
-  const suffix = isNumeric(field) ? 'imum' : type === 'list' ? 'Items' : 'Length';
+  const { type, optional, help, min, max, compare, options = [], optionsFrom } = field;
+  const hasItems = type === 'list' || type === 'choices';
+  const suffix = isNumeric(field) ? 'imum' : hasItems ? 'Items' : 'Length';
   const schema: Members = {
     title: field.label,
     ...(help && { description: help }),
     ...(!optional && (type === 'text' || type === 'paragraph') && { pattern: '\\S' }),
-    ...(!optional && type === 'list' && { minItems: 1 }),
+    ...(!optional && hasItems && { minItems: 1 }),
     ...SCHEMAS[type],
     ...(type === 'money' && { 'x-currency': field.currency }),
-    ...(type === 'choice' && { enum: [...(field.options ?? []), ...(optional ? [null] : [])] }),
+    ...(type === 'choice' && !optionsFrom && { enum: [...options, ...(optional ? [null] : [])] }),
+    ...(type === 'choices' && { items: optionsFrom ? { type: 'string' } : { enum: options } }),
+    ...(compare && { 'x-compare': [{ is: compare.is, field: compare.key }] }),
+    ...(field === ADDRESS_INPUT && { 'x-requester': 'email' }),
     ...(type === 'list' && { items: formSchema((field.columns ?? []).filter(isAsked)) }),
     ...(min !== undefined && { [`min${suffix}`]: min }),
     ...(max !== undefined && { [`max${suffix}`]: max }),
@@ -136,7 +145,8 @@ export const sqlName = (name: string) => name.toLowerCase().replace(/[^a-z\d]/g,
 /** Returns a filter that makes a whole record of an object from outside. */
 export function recordJq(fields: Field[], origin: Origin, zone: string): string {
   const members = fields.map((field) => {
-    const source = origin === 'sql' ? `."${sqlName(field.key)}"` : `.${field.key}`;
+    const name = origin === 'form' ? field.key : (field.name ?? field.key);
+    const source = origin === 'sql' ? `."${sqlName(name)}"` : `.${name}`;
     return `${field.key}: ${isAsked(field) ? storedJq(field, source, origin, zone) : 'null'}`;
   });
   return `{${members.join(', ')}}${computeJq(fields, zone)}`;
@@ -152,6 +162,8 @@ export function storedJq(field: Field, source: string, origin: Origin, zone: str
   else if (isNumeric(field)) convert = 'tonumber';
   else if (field.type === 'boolean') convert = 'if . == 1 or . == 0 then . == 1 else toboolean end';
   else if (field.type === 'date') convert = '.[:10]';
+  else if (field.type === 'time') convert = '.[:5]';
+  else if (field.type === 'choices') convert = 'map(tostring)';
   else if (field.type !== 'file') convert = 'tostring';
 
   const isNeeded = origin !== 'form' && !field.optional;

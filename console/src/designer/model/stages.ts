@@ -1,7 +1,15 @@
 // A stage is the run of blocks that repeats after "Send back". It follows from the exits, and is
 // not part of the tree.
-import type { Ask, Block, Branch, Field } from './process';
-import { hasAnswer, ownBlocks, writtenBy } from './tree';
+import {
+  GIVEN_UP,
+  NOT_CORRECTED,
+  type Ask,
+  type Block,
+  type Branch,
+  type Field,
+  type Process,
+} from './process';
+import { hasAnswer, ownBlocks, writtenBy, type Place } from './tree';
 
 export interface Sender {
   block: Block;
@@ -35,7 +43,15 @@ export function stageOf(list: Block[]): Block[] {
   return list.slice(0, length);
 }
 
-/** Returns the answers and results that must not count in the next round. */
+export function stageAt(target: string, process: Process, places: Map<string, Place>): Block[] {
+  const slot = places.get(target)?.slot;
+  if (!slot) return [];
+
+  const { blocks } = places.get(slot.block ?? '')?.block.branches[slot.branch] ?? process;
+  return stageOf(blocks.slice(slot.index));
+}
+
+/** Returns the answers and results that format 1 clears for the next round. */
 export function clearedBy(stage: Block[], all: Block[], fields: Field[]): string[] {
   const inside = ownBlocks(stage);
   const others = ownBlocks(all).filter((block) => !inside.includes(block));
@@ -49,16 +65,19 @@ export function clearedBy(stage: Block[], all: Block[], fields: Field[]): string
   return [...inside.filter(hasAnswer).map(({ id }) => id), ...results.map(({ key }) => key)];
 }
 
+export const isCorrection = ({ id }: Block) => /_correction\d+$/.test(id);
+
 export const CORRECTION_DAYS = 30;
 
 export function correctionOf(
   { block, branch, name }: Sender,
   record: string,
-  showsDecisions: boolean,
+  { request, format }: Process,
 ): Block & Ask {
+  const showsDecisions = request !== undefined && !request.hidesDecisions;
   // The page of a request has the reason among its decisions.
   const isShown = !showsDecisions && branch.on === 'answer' && branch.needsReason;
-  const stop = (outcome: string) => ({ blocks: [], exit: { kind: 'stop', outcome } as const });
+  const late = { kind: format === 1 ? 'stop' : 'expire', outcome: NOT_CORRECTED } as const;
   const time = { amount: CORRECTION_DAYS, unit: 'days' } as const;
   return {
     kind: 'ask',
@@ -73,8 +92,8 @@ export function correctionOf(
     fields: (branch.exit?.kind === 'back' && branch.exit.correct) || [],
     branches: [
       { on: 'answer', label: 'Submit again', blocks: [] },
-      { on: 'answer', label: 'Give up', ...stop('Withdrawn') },
-      { on: 'time', time, label: 'No answer', ...stop('Not corrected in time') },
+      { on: 'answer', label: 'Give up', blocks: [], exit: { kind: 'stop', outcome: GIVEN_UP } },
+      { on: 'time', time, label: 'No answer', blocks: [], exit: late },
     ],
   };
 }

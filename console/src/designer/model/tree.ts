@@ -1,5 +1,17 @@
 // Finds and changes the blocks of a process. A change returns a copy.
-import { DONE, REQUEST, type Block, type Branch, type Field, type Process } from './process';
+import { factsOf } from './facts';
+import {
+  DONE,
+  GIVEN_UP,
+  NOT_CORRECTED,
+  isRead,
+  NOT_NEEDED,
+  REQUEST,
+  type Block,
+  type Branch,
+  type Field,
+  type Process,
+} from './process';
 
 /** A position in the blocks of a branch, or without `block` in those of the process. */
 export interface Slot {
@@ -54,6 +66,16 @@ export const endingsOf = ({ branches }: Block): Branch[] =>
 
 export const hasAnswer = (block: Block) => block.kind === 'ask' || endingsOf(block).length > 0;
 
+export const isRefusal = (branch: Branch) =>
+  branch.on === 'answer' && (branch.refuses === true || branch.exit?.kind === 'stop');
+
+/** Reports whether a person other than the requester can refuse what the task shows. */
+export const isApproval = (block: Block) =>
+  block.kind === 'ask' && !block.requester && block.branches.some(isRefusal);
+
+export const changesSystem = (block: Block) =>
+  block.kind === 'step' && block.action.type !== 'mail' && !isRead(block.action);
+
 /** Returns the keys of the fields that the block itself writes. */
 export function writtenBy(block: Block): string[] {
   const received = block.branches.flatMap((branch) =>
@@ -84,21 +106,60 @@ function answerFields(block: Block): Field[] {
   ];
 }
 
-/** By the name of a record, its own fields and then the answers of its blocks. */
+/** Notes the outcomes of the items in each list that has a loop. */
+function withOutcomes(fields: Field[], blocks: Block[]): Field[] {
+  const all = ownBlocks(blocks).filter((block) => block.kind === 'each');
+  return fields.map((field) => {
+    const loops = all.filter(({ list }) => list === field.key);
+    if (loops.length === 0 || !field.columns) return field;
+
+    const inner = loops.flatMap(({ branches }) => branches[0]?.blocks ?? []);
+    const exits = ownBlocks(inner).flatMap(({ branches }) => branches.flatMap((b) => b.exit ?? []));
+    const named = exits.flatMap((exit) => {
+      if (exit.kind === 'back') return exit.correct ? [GIVEN_UP, NOT_CORRECTED] : [];
+      return exit.endsRequest ? [] : exit.outcome;
+    });
+    if (loops.some(({ until }) => until)) named.push(NOT_NEEDED);
+
+    const outcomes = [...new Set([DONE, ...named])];
+    return { ...field, outcomes, columns: withOutcomes(field.columns, inner) };
+  });
+}
+
+/** The outcome that the previous loop over the same list has given to an item. */
+export const EARLIER_OUTCOME = 'outcome.earlier';
+
+function earlierOutcome(loop: string, { outcomes = [] }: Field): Field {
+  const field = {
+    ...OUTCOME,
+    key: EARLIER_OUTCOME,
+    name: OUTCOME.key,
+    source: `$context.${loop}.outcome`,
+  };
+  const isFixed = outcomes.length > 0 && !outcomes.some((each) => each.includes('{'));
+  return isFixed ? { ...field, type: 'choice', options: outcomes } : field;
+}
+
+/**
+ * By the name of a record: its own fields, the answers of its blocks, and what pawl knows about it.
+ * Only the keys of its own fields have no dot.
+ */
 export type Records = Map<string, Field[]>;
 
 export function recordsOf(process: Process): Records {
   const records: Records = new Map();
-  const add = (name: string, fields: Field[], blocks: Block[]) => {
+  const add = (name: string, fields: Field[], blocks: Block[], facts: Field[]) => {
     const own = ownBlocks(blocks);
-    records.set(name, [...fields, ...own.filter(hasAnswer).flatMap(answerFields)]);
+    records.set(name, [...fields, ...own.filter(hasAnswer).flatMap(answerFields), ...facts]);
     for (const block of own) {
       if (block.kind !== 'each') continue;
       const list = fields.find(({ key }) => key === block.list);
-      add(block.id, list?.columns ?? [], block.branches[0]?.blocks ?? []);
+      const outcome = list ? [earlierOutcome(block.id, list)] : [];
+      add(block.id, list?.columns ?? [], block.branches[0]?.blocks ?? [], outcome);
     }
   };
-  add(REQUEST, process.fields, process.blocks);
+  const { format, fields, blocks } = process;
+  add(REQUEST, format === 1 ? fields : withOutcomes(fields, blocks), blocks, factsOf(process));
   return records;
 }
 
@@ -126,6 +187,9 @@ function mapLists(
   return { ...process, blocks: visit(process.blocks, undefined, 0) };
 }
 
+export const mapBlocks = (process: Process, change: (block: Block) => Block) =>
+  mapLists(process, (list) => list.map(change));
+
 export const replaceBlock = (process: Process, next: Block) =>
   mapLists(process, (list) => list.map((block) => (block.id === next.id ? next : block)));
 
@@ -151,9 +215,18 @@ export function moveBlock(process: Process, id: string, to: Slot): Process {
 // Names in the records, the forms and the paths of tasks, and the keywords of jq.
 export const RESERVED =
   `request requester outcome answer reason branches fork switch do try catch if then elif else end
-  as def reduce foreach label import include and or not true false null sum count days`.split(
-    /\s+/,
-  );
+  as def reduce foreach label import include and or not true false null sum count days all
+  withdrawable`.split(/\s+/);
+
+/** Returns the label as one word in camel case. */
+export function stemOf(label: string): string {
+  const plain = label.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+  const words = plain.match(/[a-z][a-z\d]*/g) ?? ['field'];
+  return words
+    .map((word, index) => (index > 0 ? word.charAt(0).toUpperCase() + word.slice(1) : word))
+    .join('')
+    .slice(0, 24);
+}
 
 /** Returns a name for a new field or block that nothing else in the process has. */
 export function newName(process: Process, label: string, taken: string[] = []): string {
@@ -162,21 +235,23 @@ export function newName(process: Process, label: string, taken: string[] = []): 
   const ids = allBlocks(process.blocks).map(({ id }) => id);
   const used = new Set([...RESERVED, ...taken, ...ids, ...keysOf(process.fields)]);
 
-  const plain = label.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
-  const words = plain.match(/[a-z][a-z\d]*/g) ?? ['field'];
-  const stem = words
-    .map((word, index) => (index > 0 ? word.charAt(0).toUpperCase() + word.slice(1) : word))
-    .join('')
-    .slice(0, 24);
+  const stem = stemOf(label);
   let name = stem;
   for (let count = 2; used.has(name); count++) name = `${stem}${count}`;
   return name;
 }
 
+const REFERRING = 'id to except field from at show table attachments withdrawUntil'.split(' ');
+
 /** Gives blocks other IDs, and updates what refers to them inside `value`. */
 export function withIds<T>(value: T, ids: Map<string, string>): T {
   const renamed = (id: string) => ids.get(id) ?? id;
-  const inRef = (ref: string) => ref.split('.').map(renamed).join('.');
+  // The third name, as in `request.requester.email`, is never that of a block.
+  const inRef = (ref: string) =>
+    ref
+      .split('.')
+      .map((name, at) => (at < 2 ? renamed(name) : name))
+      .join('.');
   const visit = (item: unknown, key: string): unknown => {
     if (Array.isArray(item)) return item.map((each) => visit(each, key));
     if (key === 'custom') return item;
@@ -187,8 +262,7 @@ export function withIds<T>(value: T, ids: Map<string, string>): T {
       return Object.fromEntries(entries.map(([k, each]) => [k, visit(each, isData ? '' : k)]));
     }
     if (typeof item !== 'string') return item;
-    if (['id', 'to', 'except', 'field', 'from', 'show'].includes(key) && /^[\w.]+$/.test(item))
-      return inRef(item);
+    if (REFERRING.includes(key) && /^[\w.]+$/.test(item)) return inRef(item);
     return item.replace(/\{(\w+\.[\w.]+)\}/g, (_, ref: string) => `{${inRef(ref)}}`);
   };
   return visit(value, '') as T;

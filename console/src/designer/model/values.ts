@@ -1,7 +1,9 @@
 // Templates, literals, conditions and decision tables as expressions.
+import { COUNTING } from './formula';
 import {
   isAsked,
   isNumeric,
+  isOrdered,
   type Condition,
   type Field,
   type Ref,
@@ -28,7 +30,9 @@ export function literalOf(field: Field, typed: string): string | number | boolea
   const text = typed.trim();
   if (isNumeric(field)) return NUMBER.test(text) ? Number(text) : undefined;
   if (field.type === 'boolean') return /^(yes|no)$/i.test(text) ? /^y/i.test(text) : undefined;
-  if (field.type === 'choice')
+  if (field.optionsFrom) return text;
+  if (field.type === 'time') return /^([01]\d|2[0-3]):[0-5]\d$/.test(text) ? text : undefined;
+  if (field.type === 'choice' || field.type === 'choices')
     return field.options?.find((option) => option.toLowerCase() === text.toLowerCase());
   if (field.type === 'date') return /^\d{4}-\d\d-\d\d$/.test(text) ? text : undefined;
   return field.type === 'list' || field.type === 'file' ? undefined : text;
@@ -40,9 +44,26 @@ export interface Reader {
   jq: (ref: Ref) => string;
 }
 
-export const readerOf = (records: Records): Reader => ({
+/** Maps a list that may not have been filled yet. */
+export const eachItemJq = (list: string, filter: string) =>
+  `(${list} | if . == null then null else map(${filter}) end)`;
+
+/** Returns the value without the items that no longer count. */
+function countingJq(field: Field | undefined, source: string): string {
+  if (!field?.outcomes) return source;
+
+  const inner = (field.columns ?? [])
+    .filter(({ outcomes }) => outcomes)
+    .map((column) => ` | . + {${column.key}: ${countingJq(column, `.${column.key}`)}}`);
+  return eachItemJq(source, COUNTING + inner.join(''));
+}
+
+export const readerOf = (records: Records, context = '$context'): Reader => ({
   records,
-  jq: (ref) => `$context.${ref}`,
+  jq(ref) {
+    const field = fieldAt(records, ref);
+    return field?.source ?? countingJq(field, `${context}.${ref}`);
+  },
 });
 
 /** Returns a filter that turns a value of the field into text for people. */
@@ -56,6 +77,8 @@ export function displayJq(field?: Field): string {
       );
     case 'boolean':
       return unlessEmpty('if . then "Yes" else "No" end');
+    case 'choices':
+      return '. // [] | join(", ")';
     case 'file':
       return '.name // ""';
     default:
@@ -81,6 +104,7 @@ export function valueOf(template: Template, reader: Reader, target?: Field): unk
   if (ref) return `\${ ${reader.jq(ref)} }`;
 
   const literal = target && refsIn(template).length === 0 ? literalOf(target, template) : undefined;
+  if (target?.type === 'choices') return [textOf(String(literal ?? template), reader)];
   if (literal !== undefined) return typeof literal === 'string' ? textOf(literal, reader) : literal;
   if (target) return textOf(template, reader);
   if (NUMBER.test(template) && String(Number(template)) === template) return Number(template);
@@ -95,12 +119,15 @@ export function conditionJq({ any, tests }: Condition, { records, jq }: Reader):
   const clauses = tests.map(({ field: ref, is, value }) => {
     const field = fieldAt(records, ref);
     if (is === 'empty' || is === 'filled') {
-      const blank = field?.type === 'list' ? '[]' : foldsCase(field) ? '""' : undefined;
+      const hasItems = field?.type === 'list' || field?.type === 'choices';
+      const blank = hasItems ? '[]' : foldsCase(field) ? '""' : undefined;
       const sign = is === 'empty' ? '==' : '!=';
       return blank ? `(${jq(ref)} // ${blank}) ${sign} ${blank}` : `${jq(ref)} ${sign} null`;
     }
     const other = onlyRef(value);
     const right = other ? jq(other) : JSON.stringify((field && literalOf(field, value)) ?? value);
+    if (is === 'has') return `(${jq(ref)} // [] | any(. == ${right}))`;
+
     const sides = [jq(ref), right].map((side) => (foldsCase(field) ? folded(side) : side));
     const comparison = sides.join(is === '=' ? ' == ' : ` ${is} `);
     // In jq, null is less than every number.
@@ -121,11 +148,10 @@ export function cellOf(field: Field, typed: string): Cell | undefined {
   const text = typed.trim();
   if (text === '') return { bounds: [] };
 
-  const isOrdered = isNumeric(field) || field.type === 'date';
-  const [, is, limit] = (isOrdered && /^([<>]=?)(.*)$/.exec(text)) || [];
-  const [, from, to] = (isOrdered && /^(.+) to (.+)$/.exec(text)) || [];
+  const [, is, limit] = (isOrdered(field) && /^([<>]=?)(.*)$/.exec(text)) || [];
+  const [, from, to] = (isOrdered(field) && /^(.+) to (.+)$/.exec(text)) || [];
   // "1,000" is neither a thousand nor the two numbers 1 and 0.
-  const texts = is ? [limit] : from ? [from, to] : text.split(isOrdered ? ', ' : ',');
+  const texts = is ? [limit] : from ? [from, to] : text.split(isOrdered(field) ? ', ' : ',');
   const values = texts.flatMap((each) => literalOf(field, each ?? '') ?? []);
   if (values.length < texts.length) return undefined;
 

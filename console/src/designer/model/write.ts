@@ -1,5 +1,5 @@
-// Turns a process into a definition. Format 1 freezes these encodings: `read` accepts a block only
-// if writing it again gives the same task.
+// Turns a process into a definition. A released format freezes its encodings: `read` accepts a
+// block only if writing it again gives the same task. Format 1 is written only for that purpose.
 //
 // Each block is one task, whose `metadata.designer` has the block's settings. The tasks that it
 // needs inside are named `ID-PART`, and `ID-N` holds the blocks of its branch N.
@@ -16,6 +16,7 @@ import {
   stepCall,
   type Scope,
 } from './calls';
+import { startFields } from './facts';
 import {
   DONE,
   isAsked,
@@ -23,46 +24,42 @@ import {
   REQUEST,
   type Block,
   type Branch,
+  type Exit,
   type Field,
   type Process,
 } from './process';
-import {
-  computeJq,
-  formSchema,
-  recordJq,
-  shownSchema,
-  withDefinitions,
-  type Members,
-} from './record';
+import { formSchema, recordJq, shownSchema, type Members } from './record';
+import { reversalsOf } from './reversals';
 import { cronOf } from './schedule';
+import { tidyJq } from './snapshots';
 import { clearedBy, correctionOf, senderName, sendersTo, stageOf } from './stages';
+import {
+  attributesTask,
+  ending,
+  endingEarly,
+  indexing,
+  preparing,
+  restoring,
+  saving,
+  storing,
+  task,
+  type Task,
+} from './tasks';
 import { allBlocks, endingsOf, hasAnswer, OUTCOME, ownBlocks, recordsOf, writtenBy } from './tree';
 import { conditionJq, escaped, readerOf, textOf, valueOf } from './values';
 
-export const FORMAT = 1;
+export const FORMAT = 2;
 
 const EXITS = 'https://pawl.dev/exits/';
 const TIMEOUT = 'https://serverlessworkflow.io/spec/1.0.0/errors/timeout';
-const STATUSES = { stop: 409, finish: 200, back: 303 };
+const STATUSES = { stop: 409, finish: 200, expire: 410, back: 303 };
 const SHARED = { pawl: { context: 'shared' } };
 
 /** A service refuses a request by these. A 409 can also mean that an earlier attempt is running. */
 const REFUSALS = [400, 402, 404, 410, 422];
 
-/** An item of a list of tasks: its name, with its body. */
-export type Task = Record<string, Members>;
-
-const task = (name: string, body: Members): Task => ({ [name]: body });
-
 const canUndo = (blocks: Block[]) =>
   allBlocks(blocks).some((block) => block.custom ?? (block.kind === 'step' && block.undo));
-
-/** Adds the output of a task to the record. Computed fields change in the same step. */
-function storing({ record, records, process }: Scope, written: string[]): Members {
-  const compute = computeJq(records.get(record) ?? [], process.zone, written);
-  const as = `$context + {${record}: ($context.${record} + .${compute})}`;
-  return { export: { as: withDefinitions(as) } };
-}
 
 function exitTask(block: Block, at: number, scope: Scope): Members | undefined {
   const exit = block.branches[at]?.exit;
@@ -70,15 +67,21 @@ function exitTask(block: Block, at: number, scope: Scope): Members | undefined {
   const [name, title] =
     exit.kind === 'back'
       ? [`${exit.to}-stage`, senderName(block, at)]
-      : [scope.record, textOf(exit.outcome, readerOf(scope.records))];
+      : [exit.endsRequest ? REQUEST : scope.record, textOf(exit.outcome, readerOf(scope.records))];
   return { raise: { error: { type: EXITS + name, status: STATUSES[exit.kind], title } } };
 }
 
 function branchTask(block: Block, at: number, scope: Scope): Members | undefined {
-  const blocks = block.branches[at]?.blocks ?? [];
+  const branch = block.branches[at];
+  if (!branch) return undefined;
+
+  // "Send back" restores the record at the end of its round.
+  const isBack = branch.exit?.kind === 'back';
+  const restored = isBack ? [] : restoring(`${block.id}-record-restore${at}`, branch, scope);
+  const tasks = [...restored, ...listTasks(branch.blocks, scope)];
   const exit = exitTask(block, at, scope);
-  if (blocks.length === 0) return exit;
-  return { do: [...listTasks(blocks, scope), ...(exit ? [task(`${block.id}-exit`, exit)] : [])] };
+  if (tasks.length === 0) return exit;
+  return { do: [...tasks, ...(exit ? [task(`${block.id}-exit`, exit)] : [])] };
 }
 
 /** Takes the first branch whose condition holds. One without a condition is the default. */
@@ -212,13 +215,18 @@ function waiting(block: Block, scope: Scope): Task[] {
   const written = writtenBy(block);
   if (hasAnswer(block) || written.length > 0)
     Object.assign(Object.values(tasks.at(-1) ?? {})[0] ?? {}, storing(scope, written));
+  tasks.push(...indexing(id, written, scope));
 
   const answer = `$context.${scope.record}.${id}.answer`;
   const endings = endingsOf(block);
   const interrupted = branches.flatMap((each) => (endings.includes(each) ? [] : each.blocks));
   if (block.kind === 'group' && endings.length > 0 && canUndo(interrupted)) {
     const undo = { call: 'pawl.compensate', with: { scope: `${id}-block` } };
-    tasks.push(task(`${id}-undo`, { if: `${answer} != "${DONE}"`, ...undo }));
+    const expiring = endings
+      .filter(({ exit }) => exit?.kind === 'expire')
+      .map(({ label }) => label);
+    const tests = [DONE, ...expiring].map((label) => `${answer} != ${JSON.stringify(label)}`);
+    tasks.push(task(`${id}-undo`, { if: tests.join(' and '), ...undo }));
   }
   const cases = endings.map((branch): [Branch, string] => [
     branch,
@@ -230,18 +238,24 @@ function waiting(block: Block, scope: Scope): Task[] {
 /** Runs the blocks of a request or an item, and gives its record an outcome. */
 function scopeTask(outcome: string, scope: Scope): Task {
   const { record, blocks } = scope;
-  const ending = (value: string) => ({ set: { outcome: value }, ...storing(scope, []) });
-  const reached = ending(textOf(outcome, readerOf(scope.records)));
+  const reached = ending(textOf(outcome, readerOf(scope.records)), false, scope);
   const tasks = [...listTasks(blocks, scope), task(`${record}-exit`, reached)];
 
   // A correction can be given up, which is a Stop.
-  const exits = ownBlocks(blocks).flatMap(({ branches }) => branches.flatMap((b) => b.exit ?? []));
-  if (exits.every((exit) => exit.kind === 'back' && !exit.correct))
-    return task(`${record}-0`, { do: tasks });
+  const exitsOf = (list: Block[]) =>
+    list.flatMap(({ branches }) => branches.flatMap(({ exit }) => exit ?? []));
+  const endsRequest = (exit: Exit) => exit.kind !== 'back' && exit.endsRequest;
+  const isLeft =
+    exitsOf(ownBlocks(blocks)).some((exit) =>
+      exit.kind === 'back' ? exit.correct : !exit.endsRequest,
+    ) ||
+    (record === REQUEST && exitsOf(allBlocks(blocks)).some(endsRequest));
+  if (!isLeft) return task(`${record}-0`, { do: tasks });
 
+  const isStopped = expression(`$error.status != ${STATUSES.finish}`);
   const undo = { if: `$error.status == ${STATUSES.stop}`, call: 'pawl.compensate' };
   const handler = [
-    task(`${record}-outcome`, ending('${ $error.title }')),
+    task(`${record}-outcome`, ending('${ $error.title }', isStopped, scope)),
     ...(canUndo(blocks) ? [task(`${record}-undo`, undo)] : []),
   ];
   const errors = { with: { type: EXITS + record } };
@@ -255,7 +269,20 @@ function looping(block: Block & { kind: 'each' }, outer: Scope): Members {
   const { id, list, atATime = 1 } = block;
   const scope = { ...outer, record: id, blocks: block.branches[0]?.blocks ?? [] };
   const keys = ownField(outer, list)?.columns?.map(({ key }) => key) ?? [];
-  const tasks = [opening(id, `$item | {${keys.join(', ')}}`), scopeTask(DONE, scope)];
+  const isOld = outer.process.format === 1;
+  const item = isOld
+    ? `$item | {${keys.join(', ')}}`
+    : '{outcome: null, is_stopped: false} + $item';
+
+  // A stopped item passes through the loop, so that it keeps its place in the list.
+  const skip = task(`${id}-skip`, {
+    if: `$context.${id}.is_stopped == true`,
+    ...NOTHING,
+    then: 'exit',
+  });
+  const skips = isOld || block.withStopped ? [] : [skip];
+  const [before, after] = endingEarly(block, outer, scope);
+  const tasks = [opening(id, item), ...before, ...skips, scopeTask(DONE, scope), ...after];
   if (block.final) tasks.push(task(`${id}-final`, { call: 'pawl.commit' }));
   return {
     for: { in: `$context.${outer.record}.${list}` },
@@ -306,18 +333,22 @@ function bodyOf(block: Block, scope: Scope): Members {
 /** Drops the members that are undefined, which YAML cannot hold. */
 const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-function blockTask(block: Block, scope: Scope): Task {
-  if (block.custom) return block.custom as Task;
+/** An Update is a single task, so its attributes follow it. */
+const updateIndex = (block: Block, scope: Scope) =>
+  block.kind === 'set' ? indexing(block.id, writtenBy(block), scope) : [];
+
+function blockTasks(block: Block, scope: Scope): Task[] {
+  if (block.custom) return [block.custom as Task, ...updateIndex(block, scope)];
   const body = bodyOf(block, scope);
   const branches = block.branches.map((branch) => ({ ...branch, blocks: undefined }));
   const metadata = { ...(body.metadata as Members), designer: plain({ ...block, branches }) };
-  return task(`${block.id}-block`, { ...body, metadata });
+  return [task(`${block.id}-block`, { ...body, metadata }), ...updateIndex(block, scope)];
 }
 
 function stageTask(target: Block, stage: Block[], scope: Scope): Task {
   const { id } = target;
   const round = [
-    blockTask(target, scope),
+    ...blockTasks(target, scope),
     ...listTasks(stage.slice(1), scope),
     task(`${id}-exit`, { set: { returnedBy: null } }),
   ];
@@ -326,18 +357,23 @@ function stageTask(target: Block, stage: Block[], scope: Scope): Task {
     task(`${id}-back`, { set: { returnedBy: '${ $error.title }' } }),
   ];
 
-  const { request } = scope.process;
-  const showsDecisions = request !== undefined && !request.hidesDecisions;
-  const corrections = sendersTo(target, stage)
-    .filter(({ branch: { exit } }) => exit?.kind === 'back' && exit.correct)
-    .map((sender) =>
-      task(sender.name, {
-        if: `.returnedBy == "${sender.name}"`,
-        do: waiting(correctionOf(sender, scope.record, showsDecisions), scope),
-        output: { as: '$input' },
-      }),
-    );
-  const cleared = clearedBy(stage, scope.blocks, scope.records.get(scope.record) ?? []);
+  const { process, record, records } = scope;
+  const corrections = sendersTo(target, stage).flatMap((sender) => {
+    const { name, branch } = sender;
+    const tasks = restoring(`${name}-restore`, branch, scope);
+    if (branch.exit?.kind === 'back' && branch.exit.correct)
+      tasks.push(...waiting(correctionOf(sender, record, process), scope));
+
+    const body = { if: `.returnedBy == "${name}"`, do: tasks, output: { as: '$input' } };
+    return tasks.length > 0 ? task(name, body) : [];
+  });
+
+  // The answers outlast the correction, which can show the reason.
+  const answers = ownBlocks(stage)
+    .filter(hasAnswer)
+    .map((block) => block.id);
+  const cleared =
+    process.format === 1 ? clearedBy(stage, scope.blocks, records.get(record) ?? []) : answers;
   const set = expression(`{${cleared.map((key) => `${key}: null`).join(', ')}}`);
   const clear = task(`${id}-clear`, { set, ...storing(scope, cleared) });
 
@@ -347,7 +383,7 @@ function stageTask(target: Block, stage: Block[], scope: Scope): Task {
       task(`${id}-round`, { try: round, catch: { errors, do: handler } }),
       task(`${id}-returned`, {
         if: '.returnedBy != null',
-        do: [...corrections, clear],
+        do: [...corrections, clear, ...saving(`${id}-save-again`, target, scope)],
         then: `${id}-round`,
       }),
     ],
@@ -362,7 +398,8 @@ function listTasks(blocks: Block[], scope: Scope): Task[] {
   for (const [index, block] of blocks.entries()) {
     if (index < end) continue;
     const stage = targets.has(block.id) ? stageOf(blocks.slice(index)) : [];
-    tasks.push(stage.length > 0 ? stageTask(block, stage, scope) : blockTask(block, scope));
+    tasks.push(...preparing(block, scope));
+    tasks.push(...(stage.length > 0 ? [stageTask(block, stage, scope)] : blockTasks(block, scope)));
     end = index + stage.length;
   }
   return tasks;
@@ -386,7 +423,10 @@ function requestOf({ request, fields, blocks }: Process, scope: Scope): Members 
   return {
     ...(request.title !== '' && { title: textOf(request.title, ofInput) }),
     outcome: ['outcome'],
-    ...(seen.length > 0 && { record: REQUEST, fields: shownSchemas(seen, blocks) }),
+    ...((seen.length > 0 || request.withdrawUntil !== undefined) && {
+      record: REQUEST,
+      fields: shownSchemas(seen, blocks),
+    }),
     ...(!request.hidesDecisions && { decisions: true }),
     ...(request.mayWithdraw && { withdraw: true }),
   };
@@ -401,8 +441,13 @@ function merged(base: unknown, members: Members): Members {
 /** Returns `base` with the process in it. Its name, version and other settings stay. */
 export function write(process: Process, base: unknown): Members {
   const { fields, blocks, schedule, zone } = process;
-  const scope: Scope = { process, records: recordsOf(process), record: REQUEST, blocks };
-  const asked = fields.filter(isAsked);
+  const records = recordsOf(process);
+  const reversals = reversalsOf(process, records);
+  const scope: Scope = { process, records, reversals, record: REQUEST, blocks };
+  const asked = startFields(process);
+  const entered = fields.filter(isAsked).map(({ key }) => key);
+  const hasSnapshots = reversals.byBranch.size + reversals.prefilled.size > 0;
+  const tidy = hasSnapshots ? ` | ${tidyJq(records.get(REQUEST) ?? [])}` : '';
 
   const metadata = valueAt(base, 'document', 'metadata');
   const pawl = merged(valueAt(metadata, 'pawl'), {
@@ -410,7 +455,7 @@ export function write(process: Process, base: unknown): Members {
     request: requestOf(process, scope),
     schedule: schedule && { timeZone: zone, overlap: 'skip', catchUp: 'PT1H' },
   });
-  const designer = plain({ format: FORMAT, ...process, blocks: undefined });
+  const designer = plain({ ...process, format: process.format ?? FORMAT, blocks: undefined });
   return merged(base, {
     document: merged(valueAt(base, 'document'), { metadata: merged(metadata, { pawl, designer }) }),
     schedule: schedule && { cron: cronOf(schedule) },
@@ -418,8 +463,10 @@ export function write(process: Process, base: unknown): Members {
       asked.length > 0 || process.request ? { schema: { document: formSchema(asked) } } : undefined,
     do: [
       opening(REQUEST, recordJq(fields, 'form', zone)),
+      ...indexing(`${REQUEST}-open`, entered, scope),
       scopeTask(process.outcome, scope),
-      task(`${REQUEST}-result`, { set: expression(`$context.${REQUEST}`) }),
+      ...(process.format === 1 ? [] : [attributesTask(REQUEST, ['outcome'])]),
+      task(`${REQUEST}-result`, { set: expression(`$context.${REQUEST}${tidy}`) }),
     ],
   });
 }

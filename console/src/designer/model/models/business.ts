@@ -15,6 +15,7 @@ import {
   first,
   gives,
   group,
+  keeping,
   later,
   lookup,
   mail,
@@ -233,7 +234,7 @@ const tradeException: Model = {
           mail('broker', 'Please check the price.', { mayRepeat: true }),
           first(
             'reply',
-            signal('updated', { bid: 'bid' }, back('quote')),
+            signal('updated', { bid: 'bid' }, keeping('quote', 'bid')),
             signal(
               'cancel',
               {},
@@ -278,7 +279,7 @@ const alternative = (id: string) =>
   person(
     id,
     { requester: true, fields: ['model'] },
-    answer('Take this one', back('reserve')),
+    answer('Take this one', keeping('reserve', 'model')),
     answer('No, thanks', stop('No car')),
   );
 

@@ -71,6 +71,8 @@ export const back = (to: string, ...correct: string[]): Exit => ({
   ...(correct.length > 0 && { correct }),
 });
 
+export const keeping = (to: string, ...keeps: string[]): Exit => ({ kind: 'back', to, keeps });
+
 type Content = (Block | Exit)[];
 
 function held(label: string, content: Content) {
@@ -85,6 +87,11 @@ function timeOf(words: string): Time {
 
 export const answer = (label: string, ...content: Content): Branch => ({
   on: 'answer',
+  ...held(label, content),
+});
+export const refusal = (label: string, ...content: Content): Branch => ({
+  on: 'answer',
+  refuses: true,
   ...held(label, content),
 });
 export const after = (words: string, ...content: Content): Branch => ({

@@ -1,7 +1,8 @@
 // Twenty well-known processes need only the palette, pass lint, and run as their authors meant.
 import { describe, expect, test } from 'vitest';
+import { designOf } from '../../blocks/context';
+import { designProblems } from '../../blocks/problems';
 import { parseSource } from '../../edit/source';
-import { mistakesOf } from '../check';
 import { definitionOf, findingsOf, verdictsOf } from '../proof/engine';
 import { read } from '../read';
 import { render } from '../text';
@@ -47,7 +48,7 @@ describe.each(Object.entries(MODELS))('%s', (_, model) => {
   const definition = definitionOf(model.process);
 
   test('has no problems, and opens as the same blocks', () => {
-    expect(mistakesOf(model.process)).toEqual([]);
+    expect(designProblems(designOf(model.process))).toEqual([]);
     expect(findingsOf([definition])).toEqual([]);
     expect(read(parseSource(render(definition)).value)).toEqual(model.process);
   });

@@ -64,6 +64,7 @@ const FAULTS: Record<string, [RegExp, string]> = {
   'a round is not undone': [/(-undo-round":\{)"call":"pawl.compensate"/g, '$1"wait":"PT0S"'],
   'a group undoes too much': [/,"with":\{"scope":"b\d+-block"\}/g, ''],
   'an old answer counts': [/\bb\d+: null/g, 'n: $context.request.n'],
+  'a round is not restored': [/\(\.\w+_before \/\/ \{\}\)/g, '.'],
   'a total is not computed again': [/\+ \. \| \. \+ \{total:/g, '+ . | . // {total:'],
   'an undo gets other arguments': [/("call":"undo\.\w+","with":\{"seen":")\$/g, '$1x$'],
   'a branch falls through': [/\],"then":"exit"/g, ']'],

@@ -4,7 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pawlProgram } from '../../../diagram/samples';
+import { isEqual } from '../../edit/changes';
 import type { Process } from '../process';
+import { read } from '../read';
 import { render } from '../text';
 import { write } from '../write';
 
@@ -59,3 +61,12 @@ export const findingsOf = (definitions: unknown[]) =>
     ['def', 'lint', '--pedantic'],
     definitions.map((definition) => ({ definition, scenarios: {} })),
   );
+
+/** Returns whatever goes wrong when a process is read back, linted and run. */
+export function failuresOf(process: Process, scenario: object): string[] {
+  const definition = definitionOf(process);
+  const verdicts = verdictsOf([{ definition, scenarios: { only: scenario } }]);
+  const findings = [...findingsOf([definition]), ...verdicts.flatMap(({ failures }) => failures)];
+  const isSame = isEqual(read(definition), process);
+  return [...(isSame ? [] : ['it opens as other blocks']), ...findings.map(({ text }) => text)];
+}

@@ -68,6 +68,36 @@ const sendsBack = (block: Block, to: string) =>
     branches.some(({ exit }) => exit?.kind === 'back' && exit.to === to),
   );
 
+/** Returns the members of a record that "Send back" changes, given the blocks of its round. */
+function restored(now: Data, old: Data, blocks: Block[]): Data {
+  const members: Data = {};
+  const keysOf = (block: Block) => {
+    if (block.kind === 'ask') return block.fields;
+    return Object.keys(
+      block.kind === 'step' ? block.results : block.kind === 'set' ? block.values : {},
+    );
+  };
+  const lasting = blocks.filter((block) => block.kind === 'step' && !block.undo).flatMap(keysOf);
+  for (const key of blocks.flatMap(keysOf)) if (!lasting.includes(key)) members[key] = old[key];
+
+  const loops = blocks.filter(({ kind }) => kind === 'each');
+  const held = inside(loops.flatMap(({ branches }) => branches[0]?.blocks ?? []));
+  if (loops.length > 0)
+    members.items = (now.items as Data[]).map((item, at) => {
+      const before = (old.items as Data[])[at] ?? {};
+      const next = { ...item, ...restored(item, before, held) };
+      for (const key of ['outcome', 'is_stopped', ...answering(held)])
+        next[key] = before[key] ?? null;
+      return { ...next, total: Number(next.a) + Number(next.b) };
+    });
+  return members;
+}
+
+const answering = (blocks: Block[]) =>
+  blocks
+    .filter(({ kind, branches }) => !/choice|parallel|each/.test(kind) && branches.length > 0)
+    .map(({ id }) => id);
+
 export async function interpret(process: Process, dice: Dice): Promise<Story | undefined> {
   let [now, actions, serial] = [0, 0, 0];
   let timers: { at: number; fire: () => void }[] = [];
@@ -225,6 +255,7 @@ export async function interpret(process: Process, dice: Dice): Promise<Story | u
     const records = { ...outer.records, [name]: own };
     const outside = { record: outer.races.length };
     const thread = { ...outer, records, own, outside, scopes: [...outer.scopes, own] };
+    let isStopped = false;
     try {
       await list(blocks, thread, blocks);
       own.outcome = 'Done';
@@ -232,7 +263,9 @@ export async function interpret(process: Process, dice: Dice): Promise<Story | u
       if (!(error instanceof Leaving)) throw error;
       own.outcome = error.text;
       if (error.exit.kind === 'stop') undo(own);
+      isStopped = error.exit.kind !== 'finish';
     }
+    if (name !== 'request') own.is_stopped = isStopped;
     if (isFinal) undo(own, true);
   }
 
@@ -250,10 +283,8 @@ export async function interpret(process: Process, dice: Dice): Promise<Story | u
       const runs = block.branches.map((branch) => (inner: Thread) => take(branch, inner));
       await together(held, runs);
     } else if (block.kind === 'each') {
-      const isField = ([key]: [string, unknown]) => !/\d|outcome/.test(key);
-      const rows = thread.own.items as Data[];
-      const items = rows.map((row) => Object.fromEntries(Object.entries(row).filter(isField)));
-      const queue = [...items];
+      const items = (thread.own.items as Data[]).map((item) => ({ ...item }));
+      const queue = items.filter((item) => !item.is_stopped);
       const worker = async (inner: Thread) => {
         for (let item; (item = queue.shift());)
           await scope(block.id, item, block.branches[0]?.blocks ?? [], inner, block.final);
@@ -286,12 +317,8 @@ export async function interpret(process: Process, dice: Dice): Promise<Story | u
   async function stage([first, ...rest]: Block[], thread: Thread): Promise<void> {
     if (!first) return;
     const repeated = inside([first, ...rest]);
-    const others = inside(blocksOfRecord.get(thread.own) ?? []).filter(
-      (b) => !repeated.includes(b),
-    );
-    const receives = (block: Block) => block.kind === 'step' && 'receipt' in block.results;
     for (;;) {
-      const round = {};
+      const round = { ...thread.own };
       const outside = { ...thread.outside, [first.id]: thread.races.length };
       const inner = { ...thread, outside, scopes: [...thread.scopes, round] };
       try {
@@ -301,11 +328,10 @@ export async function interpret(process: Process, dice: Dice): Promise<Story | u
         const exit = error instanceof Leaving ? error.exit : undefined;
         if (exit?.kind !== 'back' || exit.to !== first.id) throw error;
         undo(round);
+        store(thread.own, restored(thread.own, round, repeated));
         if (exit.correct) await correct((error as Leaving).text, exit.correct, thread);
       }
-      for (const { id, kind, branches } of repeated)
-        if (!/choice|parallel|each/.test(kind) && branches.length > 0) thread.own[id] = null;
-      if (repeated.some(receives) && !others.some(receives)) thread.own.receipt = null;
+      for (const id of answering(repeated)) thread.own[id] = null;
     }
   }
 

@@ -1,0 +1,178 @@
+// The types of fields, and the values that leave the record.
+import { expect, test } from 'vitest';
+import { designOf } from '../blocks/context';
+import { scenarioOf } from '../blocks/trial';
+import { EMPTY_SETUP } from '../testing/setup';
+import { mistakesOf } from './check';
+import {
+  after,
+  answer,
+  back,
+  choice,
+  each,
+  field,
+  first,
+  gives,
+  lookup,
+  person,
+  processOf,
+  request,
+  service,
+  stop,
+  update,
+  when,
+} from './models/kit';
+import type { Action, Branch } from './process';
+import { failuresOf } from './proof/engine';
+
+const FILE = {
+  $file: `default/${'0'.repeat(64)}`,
+  name: 'a.pdf',
+  type: 'application/pdf',
+  size: 1,
+};
+const FILES = [
+  field('scan', 'file'),
+  field('extra', 'file', { optional: true }),
+  field('lines', 'list', {
+    columns: [field('days2', 'integer', { name: 'days' }), field('bill', 'file')],
+  }),
+];
+const EMBEDDED = { name: FILE.name, type: FILE.type, content: { $base64: FILE } };
+const calling = (action: object) =>
+  processOf(FILES, [service('send', { action: action as Action })], 'Done');
+const SCAN = { scan: '{request.scan}' };
+
+test.each<[string, object, object]>([
+  [
+    'nested names',
+    request('x', {
+      'payee.name': '{request.requester.name}',
+      'payee.bank.code': '7',
+      'odata\\.type': 'a',
+    }),
+    { body: { payee: { name: 'requester', bank: { code: 7 } }, 'odata.type': 'a' } },
+  ],
+  [
+    'files in JSON',
+    request('x', { ...SCAN, extra: '{request.extra}', lines: '{request.lines}' }),
+    {
+      embedFiles: true,
+      body: { scan: EMBEDDED, extra: null, lines: [{ days: 2, bill: EMBEDDED }] },
+    },
+  ],
+  [
+    'a form upload',
+    { ...request('x', { ...SCAN, kind: 'bill' }), multipart: true },
+    { body: { kind: 'bill' }, files: { scan: [FILE] } },
+  ],
+  [
+    'attachments',
+    {
+      type: 'mail',
+      call: 'mail.main',
+      to: 'a@example.com',
+      subject: 'Hi',
+      text: 'Hi',
+      attachments: FILES.map(({ key }) => `request.${key}`),
+    },
+    { attachments: [FILE, FILE] },
+  ],
+])('a call sends %s', (_, action, sent) => {
+  const input = { scan: FILE, lines: [{ days2: 2, bill: FILE }] };
+  expect(
+    failuresOf(calling(action), { input, steps: { send: { with: sent, output: {} } } }),
+  ).toEqual([]);
+});
+
+test.each<[string, object]>([
+  ['both a value and members', request('x', { payee: '1', 'payee.name': '2' })],
+  ['an empty part', request('x', { 'payee.': '1' })],
+  ['only with POST', request('x', SCAN, 'get')],
+  ['A form upload cannot', { ...request('x', { lines: '{request.lines}' }), multipart: true }],
+])('a body has an error: %s', (expected, action) => {
+  expect(mistakesOf(calling(action)).map(({ message }) => message)).toEqual([
+    expect.stringContaining(expected),
+  ]);
+});
+
+test('a choice from data offers the items that still count', () => {
+  const fields = [
+    field('offers', 'list', {
+      later: true,
+      columns: [field('vendor2', 'text', { name: 'vendor' })],
+    }),
+    field('winner', 'choice', { later: true, optionsFrom: { list: 'offers', column: 'vendor2' } }),
+  ];
+  const check = person('check', { show: ['e.vendor2'] }, answer('Yes'), answer('No', stop('No')));
+  const process = processOf(
+    fields,
+    [
+      lookup('find', ['offers']),
+      each('e', 'offers', check),
+      person('pick', { fields: ['winner'] }),
+    ],
+    'Done',
+  );
+  const picking = (winner: string) => {
+    const find = gives({ offers: [{ vendor: 'Yes' }, { vendor: 'No' }] });
+    const answers = ['Yes', 'No'].map((each) => ({
+      with: { title: `check: ${each}` },
+      output: { answer: each },
+    }));
+    return failuresOf(process, {
+      input: {},
+      steps: { find, check: answers, pick: gives({ winner }) },
+    });
+  };
+
+  expect(picking('Yes')).toEqual([]);
+  expect(picking('No')).toHaveLength(1);
+  expect(failuresOf(process, scenarioOf(designOf(process), EMPTY_SETUP))).toEqual([]);
+});
+
+test('a wait ends at a time of day, and a case tests one of several choices', () => {
+  const fields = [
+    field('day', 'date'),
+    field('hour', 'time'),
+    field('needs', 'choices', { options: ['Desk', 'Phone', 'Car'] }),
+  ];
+  const time = { amount: 0, unit: 'days', from: 'request.day', at: 'request.hour' };
+  const wait = first('w', { ...after('1 days'), time } as Branch);
+  const cases = choice('c', when('needs has Car', stop('Car')), when('needs has Phone', wait));
+  const scenario = {
+    now: '2027-01-08T08:00:00Z',
+    input: { day: '2027-01-08', hour: '14:30', needs: ['Desk', 'Phone'] },
+    expect: { took: 'PT5H30M', attributes: { outcome: 'Desk, Phone' } },
+  };
+  expect(failuresOf(processOf(fields, [cases], '{request.needs}'), scenario)).toEqual([]);
+});
+
+test('the attributes follow the searchable fields, also when those are restored', () => {
+  const fields = [
+    field('name', 'text', { searchable: true }),
+    field('order', 'text', { searchable: true, later: true }),
+  ];
+  const check = (id: string) =>
+    person(id, {}, answer('Yes'), answer('No', stop('No')), answer('Back', back('a')));
+  const process = processOf(
+    fields,
+    [check('a'), lookup('l', ['order']), update('u', { name: 'Bo' }), check('b')],
+    'Done',
+  );
+  const answering = (b: string, attributes: object) => {
+    const steps = {
+      a: ['Yes', 'No'].map((each) => gives({ answer: each })),
+      l: gives({ order: 'A7' }),
+      b: gives({ answer: b }),
+    };
+    return failuresOf(process, {
+      input: { name: 'é'.repeat(5000) },
+      steps,
+      expect: { attributes },
+    });
+  };
+
+  expect(answering('Yes', { name: 'Bo', order: 'A7', outcome: 'Done' })).toEqual([]);
+  expect(answering('Back', { name: 'é'.repeat(100), outcome: 'No' })).toEqual([]);
+});

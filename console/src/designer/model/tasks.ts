@@ -1,0 +1,122 @@
+// The tasks that keep the record: they store, save, restore and index its fields, and never wait.
+import { expression, ownField, type Scope } from './calls';
+import { NOT_NEEDED, REQUEST, type Block, type Branch, type Each } from './process';
+import { computeJq, withDefinitions, type Members } from './record';
+import { keysOf } from './reversals';
+import { restoreJq, saveJq } from './snapshots';
+import { conditionJq, readerOf } from './values';
+
+/** An item of a list of tasks: its name, with its body. */
+export type Task = Record<string, Members>;
+
+export const task = (name: string, body: Members): Task => ({ [name]: body });
+
+/** Matches the names of the tasks that format 2 puts between blocks. */
+export const BETWEEN_BLOCKS = /^\w+-record-(save|binding|index|restore\d+(-record-index)?)$/;
+
+// The attributes of a run have 4 KiB together, and a character has up to four bytes.
+export const SEARCHABLE_MAX = 8;
+const ATTRIBUTE_LENGTH_MAX = 100;
+
+function exporting({ record, records, process }: Scope, changed: string[], more = ''): Members {
+  const compute = computeJq(records.get(record) ?? [], process.zone, changed);
+  const as = `$context + {${record}: ($context.${record} + .${compute}${more})}`;
+  return { export: { as: withDefinitions(as) } };
+}
+
+/** Adds the output of a task to the record. Computed fields change in the same step. */
+export function storing(scope: Scope, written: string[]): Members {
+  // A new value replaces the entry of an earlier round.
+  const entries = written
+    .filter((key) => scope.reversals.prefilled.has(key))
+    .map((key) => ` | . + {${key}_entry: null}`);
+  return exporting(scope, written, entries.join(''));
+}
+
+const attributeOf = (key: string) =>
+  expression(
+    `[$context.${REQUEST}.${key}][0] | if type == "string" then .[:${ATTRIBUTE_LENGTH_MAX}] else . end`,
+  );
+
+export function attributesTask(name: string, keys: string[]): Task {
+  const attributes = Object.fromEntries(keys.map((key) => [key, attributeOf(key)]));
+  return task(`${name}-record-index`, { call: 'pawl.attributes', with: attributes });
+}
+
+/** Updates the attributes of the searchable fields among those that were written. */
+export function indexing(name: string, written: string[], scope: Scope): Task[] {
+  const keys = written.filter((key) => ownField(scope, key)?.searchable);
+  return scope.record === REQUEST && keys.length > 0 ? [attributesTask(name, keys)] : [];
+}
+
+/** Saves what a later exit or refusal restores to its value before the block. */
+export function saving(name: string, { id }: Block, scope: Scope): Task[] {
+  const parts = [...scope.reversals.byBranch.values()].filter(({ since }) => since === id);
+  if (parts.length === 0) return [];
+
+  const set = expression(`$context.${scope.record} | ${saveJq(id, parts)}`);
+  return [task(name, { set, ...exporting(scope, []) })];
+}
+
+export function restoring(name: string, branch: Branch, scope: Scope): Task[] {
+  const { record, records, process, reversals } = scope;
+  const reversal = reversals.byBranch.get(branch);
+  if (!reversal) return [];
+
+  const how = { since: reversal.since, zone: process.zone, prefilled: reversals.prefilled };
+  const jq = `$context.${record} | ${restoreJq(reversal, records.get(record) ?? [], how)}`;
+  return [
+    task(name, { set: expression(jq), ...exporting(scope, keysOf(reversal)) }),
+    ...indexing(name, reversal.keys, scope),
+  ];
+}
+
+/** Returns the tasks that precede a block. */
+export function preparing(block: Block, scope: Scope): Task[] {
+  const saved = saving(`${block.id}-record-save`, block, scope);
+  if (scope.process.request?.withdrawUntil !== block.id) return saved;
+
+  const binding = { set: { withdrawable: false }, ...exporting(scope, []) };
+  return [task(`${block.id}-record-binding`, binding), ...saved];
+}
+
+/**
+ * Returns the tasks before and after an item's blocks that end a loop early. The list changes only
+ * when its loop ends, so the condition reads a copy with the items that `ID_done` has collected.
+ */
+export function endingEarly(loop: Block & Each, outer: Scope, item: Scope): [Task[], Task[]] {
+  const { id, list, until } = loop;
+  if (!until) return [[], []];
+
+  const { record, records, process } = outer;
+  const done = `($context.${id}_done // {})`;
+  const pending = '(.value | if .is_stopped then . else . + {outcome: null} end)';
+  const items = `.${list} | to_entries | map(${done}[.key | tostring] // ${pending})`;
+  const compute = computeJq(records.get(record) ?? [], process.zone, [list]);
+  const copy = `$context + {${record}: ($context.${record} | . + {${list}: (${items})}${compute})}`;
+  const holds = `(${copy}) as $now | ${conditionJq(until, readerOf(records, '$now'))}`;
+
+  const noting = (jq: string) => ({
+    set: expression(jq),
+    export: { as: `$context + {${id}_done: .}` },
+  });
+  const skip = { ...ending(NOT_NEEDED, true, item), then: 'exit' };
+  return [
+    [
+      task(`${id}-first`, { if: '$index == 0', ...noting('{}') }),
+      task(`${id}-decided`, { if: withDefinitions(holds), ...skip }),
+    ],
+    [task(`${id}-counted`, noting(`${done} + {($index | tostring): $context.${id}}`))],
+  ];
+}
+
+/** Gives a request or an item its outcome. An item that was stopped earlier stays as it is. */
+export function ending(outcome: string, isStopped: boolean | string, scope: Scope): Members {
+  const { record, process } = scope;
+  if (record === REQUEST || process.format === 1)
+    return { set: { outcome }, ...exporting(scope, []) };
+
+  const item = `$context.${record}`;
+  const as = `$context + {${record}: (if ${item}.is_stopped then ${item} else ${item} + . end)}`;
+  return { set: { outcome, is_stopped: isStopped }, export: { as } };
+}
