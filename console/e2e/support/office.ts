@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { createServer as createTlsServer } from 'node:tls';
@@ -83,6 +83,7 @@ export async function startOffice(
       cwd,
       env: {
         PAWL_CONNECTION: cluster.connection,
+        PAWL_FILES: readFileSync(join(dirname(cluster.connection), 'parts/files.json'), 'utf8'),
         PAWL_SECRET_STAFF_TOKEN: TOKEN,
         COMPANY_KEY: TOKEN,
         SSL_CERT_FILE: join(cwd, 'cert'),

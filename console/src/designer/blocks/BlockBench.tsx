@@ -229,9 +229,8 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
               onSelect={select}
               gestures={gestures}
             />
-            <Notices editor={editor} source={source} text={text} attempts={attempts}>
-              <Adoption stored={stored} onAdopt={() => edit(process)} />
-            </Notices>
+            <Notices editor={editor} source={source} text={text} attempts={attempts} />
+            <Adoption stored={stored} onAdopt={() => edit(process)} />
             {isTesting && isComplete && (
               <TestOutcome run={run} titlesOf={titlesOf} fields={outputFields(process)} />
             )}

@@ -10,7 +10,7 @@ import type { Design } from './context';
 
 const START = 'Start';
 
-const NOT_ADOPTED = 'It still follows older rules. Adopt the newer ones above the canvas.';
+const NOT_ADOPTED = 'It still follows older rules. Edit it to adopt the newer ones.';
 
 /** `stored` is the process as the text has it, which may be of an older format. */
 export function designProblems(design: Design, stored = design.process): Problem[] {

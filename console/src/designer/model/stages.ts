@@ -9,7 +9,7 @@ import {
   type Field,
   type Process,
 } from './process';
-import { hasAnswer, ownBlocks, writtenBy, type Place } from './tree';
+import { allBlocks, hasAnswer, ownBlocks, writtenBy, type Place } from './tree';
 
 export interface Sender {
   block: Block;
@@ -72,11 +72,16 @@ export const CORRECTION_DAYS = 30;
 export function correctionOf(
   { block, branch, name }: Sender,
   record: string,
-  { request, format }: Process,
+  { request, format, blocks }: Process,
 ): Block & Ask {
   const showsDecisions = request !== undefined && !request.hidesDecisions;
   // The page of a request has the reason among its decisions.
   const isShown = !showsDecisions && branch.on === 'answer' && branch.needsReason;
+
+  // Giving up must not undo a request that can no longer be withdrawn.
+  const all = request?.withdrawUntil ? allBlocks(blocks) : [];
+  const isBinding = all.slice(0, all.indexOf(block) + 1).some(({ id }) => id === request?.withdrawUntil);
+  const givenUp = { kind: isBinding ? 'expire' : 'stop', outcome: GIVEN_UP } as const;
   const late = { kind: format === 1 ? 'stop' : 'expire', outcome: NOT_CORRECTED } as const;
   const time = { amount: CORRECTION_DAYS, unit: 'days' } as const;
   return {
@@ -92,7 +97,7 @@ export function correctionOf(
     fields: (branch.exit?.kind === 'back' && branch.exit.correct) || [],
     branches: [
       { on: 'answer', label: 'Submit again', blocks: [] },
-      { on: 'answer', label: 'Give up', blocks: [], exit: { kind: 'stop', outcome: GIVEN_UP } },
+      { on: 'answer', label: 'Give up', blocks: [], exit: givenUp },
       { on: 'time', time, label: 'No answer', blocks: [], exit: late },
     ],
   };

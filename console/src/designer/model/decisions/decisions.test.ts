@@ -240,6 +240,14 @@ test('a deadline that the analyst did not choose undoes nothing', () => {
   run([order, deciding('boss', [], [back('boss', 'nights')])], steps, 'Not corrected in time');
 });
 
+test.each([['boss', []], ['pay', ['api.company']]])('giving up undoes only while the request can be withdrawn, here until %s', (withdrawUntil, compensations) => {
+  const blocks = [service('order', UNDO), deciding('boss', [], [back('boss', 'nights')]), PAY];
+  const page = { title: '', sees: [], mayWithdraw: true, withdrawUntil };
+  const steps = { order: gives({}), boss: NO, boss_correction1: gives({ answer: 'Give up' }) };
+  const process = { ...processOf(FIELDS, blocks, 'Done'), request: page };
+  expect(failuresOf(process, { input: INPUT, steps, expect: { compensations } })).toEqual([]);
+});
+
 const CHANGED = 'warning at extend: It changes rent after "boss" has approved it, and "pay"';
 const LENIENT = deciding('boss', [], []);
 const PROPOSE = person('propose', { fields: ['code'] });

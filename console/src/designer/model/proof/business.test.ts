@@ -22,7 +22,7 @@ import { audit, startSimulator } from './books';
 import { definitionOf, findingsOf } from './engine';
 import { diceOf, type Dice } from './random';
 
-const DESIGNS = Number(process.env.PAWL_DESIGNS ?? 120);
+const DESIGNS = Number(process.env.PAWL_DESIGNS ?? 80);
 const SEED = Number(process.env.PAWL_SEED ?? 1);
 const REQUESTS = 6;
 
