@@ -152,11 +152,14 @@ type DefinitionWarning struct {
 // Deployment is a schema of the HTTP API.
 type Deployment struct {
 	// The same version was already deployed.
-	Existing  bool                `json:"existing"`
-	Name      string              `json:"name"`
-	Namespace string              `json:"namespace"`
-	Version   string              `json:"version"`
-	Warnings  []DefinitionWarning `json:"warnings"`
+	Existing bool `json:"existing"`
+	// The first 100 findings of lint, without the accepted ones.
+	Findings  []Finding `json:"findings,omitempty"`
+	Name      string    `json:"name"`
+	Namespace string    `json:"namespace"`
+	Version   string    `json:"version"`
+	// The warnings of the cluster. Lint also checks for those that have a position.
+	Warnings []DefinitionWarning `json:"warnings"`
 }
 
 // EventReceipt is a schema of the HTTP API.
@@ -279,6 +282,22 @@ type FileReference struct {
 	Size int64 `json:"size"`
 	// The media type.
 	Type string `json:"type"`
+}
+
+// Finding is a schema of the HTTP API.
+type Finding struct {
+	// The rule of a warning about data or control flow, such as "no-such-field".
+	Code string `json:"code,omitempty"`
+	// Starts at 1 and counts Unicode code points.
+	Column int64 `json:"column,omitempty"`
+	// Starts at 1. Absent if the finding has no position.
+	Line    int64  `json:"line,omitempty"`
+	Message string `json:"message"`
+	// The stable reason, such as "no-timeout".
+	Reason   string `json:"reason,omitempty"`
+	Severity string `json:"severity"`
+	// The values of the reason.
+	Values map[string]any `json:"values,omitempty"`
 }
 
 // FinishedStep is a schema of the HTTP API.
@@ -648,6 +667,8 @@ type RequestDecision struct {
 
 // RequestDetails is a schema of the HTTP API. A request, as far as the caller may see it.
 type RequestDetails struct {
+	// The changes of the declared fields, oldest first. A list omits it.
+	Changes []RequestFieldChange `json:"changes,omitempty"`
 	// The completed human tasks, oldest first. A list omits it.
 	Decisions  []RequestDecision `json:"decisions,omitempty"`
 	Definition string            `json:"definition"`
@@ -664,8 +685,21 @@ type RequestDetails struct {
 	Status      string          `json:"status"`
 	SubmittedAt *time.Time      `json:"submittedAt"`
 	Title       string          `json:"title"`
-	// The fields were too large, or earlier decisions are missing.
+	// The fields were too large, or earlier decisions or changes are missing.
 	Truncated bool `json:"truncated,omitempty"`
+}
+
+// RequestFieldChange is a schema of the HTTP API. It has neither "before" nor "after" if the
+// values were too large to record.
+type RequestFieldChange struct {
+	// The new value.
+	After json.RawMessage `json:"after,omitempty"`
+	// The previous value.
+	Before json.RawMessage `json:"before,omitempty"`
+	// Present if an operator edited the data.
+	ByOperator bool       `json:"byOperator,omitempty"`
+	ChangedAt  *time.Time `json:"changedAt"`
+	Field      string     `json:"field"`
 }
 
 // RetryRequest is a schema of the HTTP API.
@@ -710,12 +744,12 @@ type SetRequest struct {
 	Visit string `json:"visit,omitempty"`
 }
 
-// SetWarning is a schema of the HTTP API. New data does not reach the step, or a settlement
-// leaves a risk.
+// SetWarning is a schema of the HTTP API. New data does not reach the step, or a settlement or
+// a retry leaves a risk.
 type SetWarning struct {
 	Message string `json:"message"`
-	// "unknown-argument", "arguments-computed", "step-accepted", "not-compensated" or
-	// "attempt-started".
+	// "unknown-argument", "arguments-computed", "step-accepted", "not-compensated",
+	// "attempt-started" or "repeats-step".
 	Reason string `json:"reason"`
 }
 
@@ -834,7 +868,7 @@ type TaskMigration struct {
 type UnknownStep struct {
 	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
 	// the run continued without its branch. Otherwise "unfinished" for the clean-up of a cancelled
-	// function, or "dropped" for an operation that a function did not await.
+	// function, or "dropped" for work that a function has left undone.
 	Cause string `json:"cause,omitempty"`
 	// Its compensation ran, but possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`
@@ -1082,6 +1116,8 @@ type WorkflowSummary struct {
 	// Null while the run is open.
 	FinishedAt *time.Time `json:"finishedAt"`
 	Namespace  string     `json:"namespace"`
+	// With "details", the text of its outcome.
+	RequestOutcome string `json:"requestOutcome,omitempty"`
 	// With "details", the title of a request.
 	RequestTitle string `json:"requestTitle,omitempty"`
 	// With "details", the name of its requester.

@@ -80,12 +80,23 @@ class DefinitionWarning(TypedDict):
     column: int
 
 
+class Finding(TypedDict):
+    severity: Literal["error", "warning"]
+    message: str
+    code: NotRequired[str]
+    reason: NotRequired[str]
+    values: NotRequired[dict[str, Any]]
+    line: NotRequired[int]
+    column: NotRequired[int]
+
+
 class Deployment(TypedDict):
     namespace: str
     name: str
     version: str
     existing: bool
     warnings: list[DefinitionWarning]
+    findings: NotRequired[list[Finding]]
 
 
 class EventReceipt(TypedDict):
@@ -283,6 +294,14 @@ class RequestDecision(TypedDict):
     reason: NotRequired[str]
 
 
+class RequestFieldChange(TypedDict):
+    field: str
+    changedAt: str
+    before: NotRequired[Any]
+    after: NotRequired[Any]
+    byOperator: NotRequired[bool]
+
+
 class RequestDetails(TypedDict):
     id: str
     namespace: str
@@ -296,6 +315,7 @@ class RequestDetails(TypedDict):
     fields: NotRequired[Any]
     fieldSchemas: NotRequired[Any]
     decisions: NotRequired[list[RequestDecision]]
+    changes: NotRequired[list[RequestFieldChange]]
     truncated: NotRequired[bool]
 
 
@@ -492,4 +512,5 @@ class WorkflowSummary(TypedDict):
     errorMessage: NotRequired[str]
     requestTitle: NotRequired[str]
     requestedBy: NotRequired[str]
+    requestOutcome: NotRequired[str]
     unknownKeys: NotRequired[list[str]]

@@ -84,7 +84,13 @@ public final class Api {
 
   /** The schema Deployment. */
   public record Deployment(String namespace, String name, String version, boolean existing,
-      List<DefinitionWarning> warnings) {}
+      List<DefinitionWarning> warnings, @Nullable List<Finding> findings) {
+    /** Sets the components of later releases to null or false. */
+    public Deployment(String namespace, String name, String version, boolean existing,
+        List<DefinitionWarning> warnings) {
+      this(namespace, name, version, existing, warnings, null);
+    }
+  }
 
   /** The schema EventReceipt. */
   public record EventReceipt(String id, String source, boolean duplicate,
@@ -169,6 +175,11 @@ public final class Api {
 
   /** The schema FileReference. */
   public record FileReference(String $file, String name, String type, long size, String sha256) {}
+
+  /** The schema Finding. */
+  public record Finding(String severity, String message, @Nullable String code,
+      @Nullable String reason, @Nullable Map<String, Object> values, @Nullable Long line,
+      @Nullable Long column) {}
 
   /** The schema FinishedStep. */
   public record FinishedStep(String run, String workflowId, boolean repeated) {}
@@ -313,7 +324,21 @@ public final class Api {
   public record RequestDetails(String id, String namespace, String definition, String title,
       String status, Instant submittedAt, @Nullable Instant finishedAt, @Nullable Object outcome,
       @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
-      @Nullable List<RequestDecision> decisions, boolean truncated) {}
+      @Nullable List<RequestDecision> decisions, boolean truncated,
+      @Nullable List<RequestFieldChange> changes) {
+    /** Sets the components of later releases to null or false. */
+    public RequestDetails(String id, String namespace, String definition, String title,
+        String status, Instant submittedAt, @Nullable Instant finishedAt, @Nullable Object outcome,
+        @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
+        @Nullable List<RequestDecision> decisions, boolean truncated) {
+      this(id, namespace, definition, title, status, submittedAt, finishedAt, outcome, requestedBy,
+          fields, fieldSchemas, decisions, truncated, null);
+    }
+  }
+
+  /** The schema RequestFieldChange. */
+  public record RequestFieldChange(String field, Instant changedAt, @Nullable Object before,
+      @Nullable Object after, boolean byOperator) {}
 
   /** The schema SetWarning. */
   public record SetWarning(String reason, String message) {}
@@ -496,14 +521,24 @@ public final class Api {
       String version, String status, Instant startedAt, @Nullable Instant finishedAt,
       @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
       @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
-      @Nullable List<String> unknownKeys) {
+      @Nullable List<String> unknownKeys, @Nullable String requestOutcome) {
     /** Sets the components of later releases to null or false. */
     public WorkflowSummary(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
         @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
         @Nullable String errorMessage) {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
-          attributes, tasks, errorMessage, null, null, null);
+          attributes, tasks, errorMessage, null, null, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public WorkflowSummary(String namespace, String workflowId, String run, String definition,
+        String version, String status, Instant startedAt, @Nullable Instant finishedAt,
+        @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
+        @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
+        @Nullable List<String> unknownKeys) {
+      this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+          attributes, tasks, errorMessage, requestTitle, requestedBy, unknownKeys, null);
     }
   }
 }
