@@ -304,7 +304,7 @@ test('a scheduled renewal is built from blocks, and one rejection ends one contr
     await page.goto(`/n/trading/workflow?run=${run}`);
     await expect(card(page, 'Confirm')).toHaveAttribute('data-state', 'visited');
     await expect(page.getByRole('region', { name: 'Activity' })).toContainText(
-      /legal\s*decided by/,
+      /Legal\s*decided by/,
     );
     await expect(card(page, 'Reminder')).not.toHaveAttribute('data-state');
   });

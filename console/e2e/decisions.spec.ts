@@ -209,6 +209,7 @@ test('a rental pays what was approved, for an invoice that names its reference',
     await expect(field(renter, 'Last day')).toHaveAttribute('aria-invalid', 'true');
     await field(renter, 'Last day').fill('2040-03-07');
     await button(renter, 'Submit').click();
+    await renter.getByRole('link', { name: 'Rental' }).click();
     await expect(button(renter, /^Withdraw/)).toBeVisible();
   });
 
@@ -252,7 +253,10 @@ test('a rental pays what was approved, for an invoice that names its reference',
   ]);
 
   await step(renter, 'rental-paid', async () => {
-    const mail = office.mails.join().replaceAll('=\n', '').replaceAll('=3D', '=');
+    const mail = office.mails
+      .join()
+      .replace(/=(\n|$)/g, '')
+      .replaceAll('=3D', '=');
     expect(mail).toContain('renter@example.com');
     await renter.goto(/http:\S+/.exec(mail)?.[0] ?? 'about:blank');
     await expect(renter.getByRole('main')).toContainText('Paid');
@@ -279,6 +283,8 @@ test('a review publishes the document for which enough people voted', async ({
     await insert(page, 'Users', 'Reviewer (Reviews)');
     await addService(page, 'the process', 'Publish', '/documents', 'Document');
     await addUndo(page, '/documents/', 'Reference');
+    await addService(page, 'the process', 'Archive', '/archive', 'Document');
+    await field(page, 'Send a form upload instead of JSON').check();
     await addMail(page, 'Published');
     await field(group(page, 'Attachments'), 'Document').check();
     await addNamed(page, 'Form', 'Notice');
@@ -361,14 +367,21 @@ test('a review publishes the document for which enough people voted', async ({
   });
   expect(office.bodies).toEqual([
     { document: { name: 'final.txt', type: 'text/plain', content: btoa('final') } },
+    expect.stringMatching(/filename="final.txt".*\r\n\r\nfinal\r\n/s),
   ]);
   expect(office.mails).toEqual([expect.stringContaining(btoa('final'))]);
 });
 
 test('a draft of format 1 says what changes, and adopts that with its first edit', async ({
   page,
+  cluster,
 }) => {
   const file = readFileSync(join(ROOT, 'console/src/designer/model/released/claim.yaml'), 'utf8');
+  const api = '/v1/namespaces/default';
+  const request = { definition: 'claim', input: { rounds: 0, lines: [{ cost: 1 }, { cost: 2 }] } };
+  await cluster.api('POST', `${api}/definitions`, file);
+  const { id } = await cluster.api<{ id: string }>('POST', `${api}/requests`, request);
+
   await step(page, 'adoption', async () => {
     await openPlainTasks(page, 'default', file);
     await expect(page.getByText('Your first edit adopts newer rules')).toBeVisible();
@@ -379,4 +392,23 @@ test('a draft of format 1 says what changes, and adopts that with its first edit
   await expect(page.getByText('This draft has adopted newer rules')).toBeVisible();
   await expect(field(page, 'What changes')).toContainText('no longer counts');
   await expect(problems(page)).toHaveText('No problems');
+
+  // A request that waits inside the loop follows the new rules after its migration.
+  await button(page, 'Deploy').click();
+  await button(page, 'Deploy 1.1.0').click();
+  await expect(page.getByRole('dialog')).toContainText('Deployed');
+  await cluster.api('POST', `${api}/runs/${id}/migrate`, { version: '1.1.0' });
+
+  const data = ['No', 'Yes', 'No', 'Submit again', 'Yes', 'No'].map((label) => ({
+    answer: label,
+    reason: 'Why',
+  }));
+  for (const each of data) {
+    const { tasks } = await cluster.api<{ tasks: { id: string }[] }>('GET', `${api}/tasks`);
+    const task = tasks.find((open) => open.id.startsWith(id));
+    await cluster.api('POST', `${api}/tasks/${task?.id}/complete`, { data: each });
+  }
+  await page.goto(`/inbox?view=requests&namespace=default&request=${id}`);
+  await expect(page.getByRole('main')).toContainText(/total\D*1\.00/);
+  await cluster.api('POST', `${api}/runs/${id}/terminate`, {});
 });

@@ -63,7 +63,7 @@ export async function startOffice(
     const { method, url = '', headers } = request;
     requests.push(`${method} ${url}`);
     void text(request).then((body) => {
-      if (body) bodies.push(tryParseJson(body).value);
+      if (body) bodies.push(tryParseJson(body).value ?? body);
       const email = `employee-${/(\d+)\?/.exec(url)?.[1]}@example.com`;
       response
         .writeHead(headers.authorization === `Bearer ${TOKEN}` ? 200 : 401, {

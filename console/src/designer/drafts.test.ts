@@ -90,7 +90,10 @@ test('the drafts of blocks open as the same blocks', async () => {
     for (const [id, process] of Object.entries(blocks)) {
       const draft = readDraft(id);
       expect(draft).toMatchObject(JSON.parse(storage[`pawl.draft.${id}`] ?? '') as object);
-      expect(read(parseSource(draft?.file ?? '').value)).toEqual(process);
+
+      // A release does not mark the processes of its own format.
+      const opened = read(parseSource(draft?.file ?? '').value);
+      expect({ ...opened, format: undefined }).toEqual(process);
     }
   }
 });

@@ -48,7 +48,7 @@ const SENTENCES: Partial<Record<string, string>> = {
   'repeated-compensation':
     'It does the same as the undo of an earlier block, so a cancelled request would do it twice.',
   'write-in-round':
-    'It runs again after "Send back". Allow it to repeat if its work is to stay, or else give it an undo.',
+    'It runs again after "Send back". Allow it to repeat if its work must stay, or add an undo.',
 };
 
 const withColumns = (fields: Field[]): Field[] =>

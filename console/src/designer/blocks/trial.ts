@@ -88,7 +88,8 @@ export function fieldsWrittenBy(
 /** Returns what can happen at a block. The first is the default. */
 export function turnsOf(block: Block): string[] {
   const endings = endingsOf(block).filter(({ on }) => block.kind !== 'group' || on === 'signal');
-  const labels = endings.map(({ label }) => label);
+  const isLate = ({ on }: Branch) => Number(on === 'time');
+  const labels = endings.toSorted((a, b) => isLate(a) - isLate(b)).map(({ label }) => label);
   if (block.kind === 'wait') return labels;
   if (block.kind === 'group') return labels.length > 0 ? [SUCCEEDS, ...labels] : [];
   if (block.kind !== 'ask' && block.kind !== 'step') return [];
@@ -157,7 +158,8 @@ function formOutput(fields: Field[], answer: Data, setup: TestSetup, entered?: D
   const chosen = fields
     .filter(({ optionsFrom, askIf }) => optionsFrom && !askIf)
     .map(({ key, type }) => ` + {${key}: .choices.${key}[${type === 'choices' ? ':1' : '0'}]}`);
-  return `\${ ${JSON.stringify(examples)}${chosen.join('')} + (${filled}) + ${JSON.stringify(answer)} }`;
+  const blank = JSON.stringify(examples) + chosen.join('');
+  return `\${ ${blank} + (${filled}) + ${JSON.stringify(answer)} }`;
 }
 
 function responseOf(block: Block, turn: string, design: Design, setup: TestSetup): Data {

@@ -16,7 +16,7 @@ import { write } from './write';
 const source = parseSource(text);
 const old = read(source.value) as Process;
 
-test('a definition of format 1 opens as blocks, and is not deployed again without a warning', () => {
+test('a definition of format 1 opens as blocks, with a warning', () => {
   expect(old.format).toBe(1);
   expect(allBlocks(old.blocks).filter(({ custom }) => custom)).toEqual([]);
   expect(designProblems(designOf(adopt(old)), old)).toMatchObject([{ severity: 'warning' }]);

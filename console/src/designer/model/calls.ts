@@ -166,8 +166,20 @@ export function stepCall(block: Block & Step, scope: Scope): Members {
   };
 }
 
-const editedFields = ({ fields }: Ask, scope: Scope) =>
-  fields.flatMap((key) => ownField(scope, key) ?? []);
+const MIRRORED = { '=': '=', '!=': '!=', '<': '>', '<=': '>=', '>': '<', '>=': '<=' } as const;
+
+/** A form that changes only a start must still keep it before the end. */
+function editedFields({ fields }: Ask, scope: Scope): Field[] {
+  const others = scope.records
+    .get(scope.record)
+    ?.filter((each) => isAsked(each) && !fields.includes(each.key));
+  return fields.flatMap((key) => {
+    const field = ownField(scope, key);
+    const other = others?.find(({ compare }) => compare?.key === key);
+    if (!field || field.compare || !other?.compare) return field ?? [];
+    return { ...field, compare: { is: MIRRORED[other.compare.is], key: other.key } };
+  });
+}
 
 function formOf(block: Block & Ask, shown: Members, scope: Scope): Members {
   const form = formSchema(editedFields(block, scope));
@@ -223,9 +235,16 @@ function titleOf(block: Block & Ask, scope: Scope): string {
   const title = textOf(block.subject || block.title, reader);
   if (block.subject || process.format === 1) return title;
 
-  const page = record === REQUEST ? process.request : undefined;
-  const isSeen = (key: string) =>
-    block.show.includes(`${record}.${key}`) || page?.sees.includes(key);
+  // The page of a request lists the titles of its decisions, so it must have the field already.
+  const page = process.request;
+  const isOnPage = (key: string) => page?.sees.includes(key);
+  const isSeen = (key: string) => {
+    if (!page) return block.show.includes(`${record}.${key}`);
+    if (record === REQUEST) return isOnPage(key);
+    return ownBlocks(process.blocks).some(
+      (loop) => loop.kind === 'each' && loop.id === record && isOnPage(loop.list),
+    );
+  };
 
   // Another branch may be changing a field that a block writes.
   const detail = records
@@ -238,8 +257,12 @@ function titleOf(block: Block & Ask, scope: Scope): string {
         isSeen(field.key) &&
         !ownBlocks(blocks).some((each) => writtenBy(each).includes(field.key)),
     );
-  const { key } = detail ?? (page && !block.requester ? REQUESTER : {});
-  return key ? title + textOf(`: {${record}.${key}}`, reader, `.[:${DETAIL_LENGTH_MAX}]`) : title;
+  const details = [
+    ...(detail ? [`{${record}.${detail.key}}`] : []),
+    ...(page && !block.requester ? [`{${REQUEST}.${REQUESTER.key}}`] : []),
+  ];
+  if (details.length === 0) return title;
+  return `${title}: ${textOf(details.join(', '), reader, `.[:${DETAIL_LENGTH_MAX}]`)}`;
 }
 
 /** Returns what a form starts with: the entry of the previous round, or else the current value. */

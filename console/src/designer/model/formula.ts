@@ -179,7 +179,9 @@ function arithmetic(op: string, a: Fraction, b: Fraction): Fraction {
   return { kind, top, bottom: times(a.bottom, forA), currency };
 }
 
-export const COUNTING = 'select(.is_stopped | not)';
+/** Without the default, a run of format 1 could not migrate. */
+export const IS_STOPPED = '.is_stopped // false';
+export const COUNTING = `select(${IS_STOPPED} | not)`;
 
 /** Reads the arguments of sum and count: `List`, `all(List)`, or `List, "Outcome"`. */
 function itemsOf([first, outcome, more]: Formula[]) {

@@ -31,8 +31,8 @@ export const BRANCHES = {
 } satisfies Record<string, Branch>;
 
 /**
- * Adds a branch before "Otherwise", or an answer before the deadline. Tasks are named by the position
- * of their branch, so a deadline in which a run can wait keeps its place, and that run can migrate.
+ * Adds a branch before "Otherwise", or an answer before the deadline. Tasks are named by the
+ * position of their branch, so a deadline in which a run can wait keeps its place for migrations.
  */
 export function withBranch(branches: Branch[], branch: Branch): Branch[] {
   const last = branches.at(-1);

@@ -176,3 +176,30 @@ test('the attributes follow the searchable fields, also when those are restored'
   expect(answering('Yes', { name: 'Bo', order: 'A7', outcome: 'Done' })).toEqual([]);
   expect(answering('Back', { name: 'é'.repeat(100), outcome: 'No' })).toEqual([]);
 });
+
+test.each([
+  ['from', 5, 6],
+  ['to', 3, 2],
+])('a form that changes only "%s" compares it with the other field', (key, valid, invalid) => {
+  const fields = [
+    field('from', 'integer'),
+    field('to', 'integer', { compare: { is: '>=', key: 'from' } }),
+  ];
+  const process = processOf(fields, [person('edit', { fields: [key] })], 'Done');
+  const entering = (value: number) =>
+    failuresOf(process, { input: { from: 3, to: 5 }, steps: { edit: gives({ [key]: value }) } });
+
+  expect(entering(valid)).toEqual([]);
+  expect(entering(invalid)).toHaveLength(1);
+});
+
+test('the default title of a task has no field that the page of the request hides', () => {
+  const process = processOf(
+    [field('illness'), field('team')],
+    [person('a', { show: ['request.illness'] })],
+    'Done',
+  );
+  const steps = { a: { with: { title: 'a: Sales, requester' }, output: {} } };
+  const scenario = { input: { illness: 'Flu', team: 'Sales' }, steps };
+  expect(failuresOf({ ...process, request: { title: '', sees: ['team'] } }, scenario)).toEqual([]);
+});

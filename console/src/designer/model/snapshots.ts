@@ -12,8 +12,9 @@ export function saveJq(since: string, parts: Part[]): string {
   const keys = new Set(parts.flatMap((part) => part.keys));
   const lists = new Set(parts.flatMap((part) => Object.keys(part.lists)));
 
-  // An item has no outcome and no answers before its first loop.
-  const saved = `${since}_before: (. as $all | ${JSON.stringify([...keys])} | map({(.): $all[.]}) | add)`;
+  // The keys are data here, because an item has no outcome or answers before its first loop.
+  const values = `. as $all | ${JSON.stringify([...keys])} | map({(.): $all[.]}) | add`;
+  const saved = `${since}_before: (${values})`;
   const items = [...lists].map((key) => {
     const inner = parts.flatMap((part) => part.lists[key] ?? []);
     return `${key}: ${eachItemJq(`.${key}`, `. + ${saveJq(since, inner)}`)}`;

@@ -80,7 +80,9 @@ export function correctionOf(
 
   // Giving up must not undo a request that can no longer be withdrawn.
   const all = request?.withdrawUntil ? allBlocks(blocks) : [];
-  const isBinding = all.slice(0, all.indexOf(block) + 1).some(({ id }) => id === request?.withdrawUntil);
+  const isBinding = all
+    .slice(0, all.indexOf(block) + 1)
+    .some(({ id }) => id === request?.withdrawUntil);
   const givenUp = { kind: isBinding ? 'expire' : 'stop', outcome: GIVEN_UP } as const;
   const late = { kind: format === 1 ? 'stop' : 'expire', outcome: NOT_CORRECTED } as const;
   const time = { amount: CORRECTION_DAYS, unit: 'days' } as const;

@@ -1,5 +1,6 @@
 // The tasks that keep the record: they store, save, restore and index its fields, and never wait.
 import { expression, ownField, type Scope } from './calls';
+import { IS_STOPPED } from './formula';
 import { NOT_NEEDED, REQUEST, type Block, type Branch, type Each } from './process';
 import { computeJq, withDefinitions, type Members } from './record';
 import { keysOf } from './reversals';
@@ -33,10 +34,10 @@ export function storing(scope: Scope, written: string[]): Members {
   return exporting(scope, written, entries.join(''));
 }
 
-const attributeOf = (key: string) =>
-  expression(
-    `[$context.${REQUEST}.${key}][0] | if type == "string" then .[:${ATTRIBUTE_LENGTH_MAX}] else . end`,
-  );
+const SHORTENED = `if type == "string" then .[:${ATTRIBUTE_LENGTH_MAX}] else . end`;
+
+// An empty field removes its attribute. Inside a list, the linter does not require a value.
+const attributeOf = (key: string) => expression(`[$context.${REQUEST}.${key}][0] | ${SHORTENED}`);
 
 export function attributesTask(name: string, keys: string[]): Task {
   const attributes = Object.fromEntries(keys.map((key) => [key, attributeOf(key)]));
@@ -90,7 +91,7 @@ export function endingEarly(loop: Block & Each, outer: Scope, item: Scope): [Tas
 
   const { record, records, process } = outer;
   const done = `($context.${id}_done // {})`;
-  const pending = '(.value | if .is_stopped then . else . + {outcome: null} end)';
+  const pending = `(.value | if ${IS_STOPPED} then . else . + {outcome: null} end)`;
   const items = `.${list} | to_entries | map(${done}[.key | tostring] // ${pending})`;
   const compute = computeJq(records.get(record) ?? [], process.zone, [list]);
   const copy = `$context + {${record}: ($context.${record} | . + {${list}: (${items})}${compute})}`;
@@ -117,6 +118,7 @@ export function ending(outcome: string, isStopped: boolean | string, scope: Scop
     return { set: { outcome }, ...exporting(scope, []) };
 
   const item = `$context.${record}`;
-  const as = `$context + {${record}: (if ${item}.is_stopped then ${item} else ${item} + . end)}`;
+  const ended = `if ${item}${IS_STOPPED} then ${item} else ${item} + . end`;
+  const as = `$context + {${record}: (${ended})}`;
   return { set: { outcome, is_stopped: isStopped }, export: { as } };
 }

@@ -128,8 +128,8 @@ function warn(standing: Standing, step: Block, label: string, walk: Walk): void 
   else if (standing.is === 'unread')
     note(
       standing.by,
-      `${title(step.id)} runs even if every item is rejected. Count the outcomes in a formula and ` +
-        'test it in a Choice, or let a rejection end the whole request.',
+      `${title(step.id)} runs even if every item is rejected. Count the outcomes in a formula ` +
+        'and test it in a Choice, or let a rejection end the whole request.',
     );
 }
 
@@ -164,7 +164,7 @@ function updating(block: Block & { kind: 'set' }, before: State, walk: Walk): St
 
 // ---- answers ----
 
-/** Before the first approval or effect, there is no agreed state to which a refusal could return. */
+/** Before the first approval or effect, a refusal has no agreed state to return to. */
 function followsCommitment({ id }: Block, { places }: Walk): boolean {
   const blocks = [...places.values()].map(({ block }) => block);
   const earlier = blocks.slice(
@@ -327,7 +327,7 @@ function visitLoop(loop: Block & Each, outer: State, walk: Walk): State {
     );
   const counting = anyOf([done, ...finished.map(({ state }) => state)]);
 
-  // The people in the loop also approve what they see of the request. Their refusals end only items.
+  // The people in the loop also approve what they see of the request. A refusal ends an item.
   const after = new Map(
     updated(before, [...before.keys()], (all, key) => [
       ...all,

@@ -240,12 +240,31 @@ test('a deadline that the analyst did not choose undoes nothing', () => {
   run([order, deciding('boss', [], [back('boss', 'nights')])], steps, 'Not corrected in time');
 });
 
-test.each([['boss', []], ['pay', ['api.company']]])('giving up undoes only while the request can be withdrawn, here until %s', (withdrawUntil, compensations) => {
-  const blocks = [service('order', UNDO), deciding('boss', [], [back('boss', 'nights')]), PAY];
-  const page = { title: '', sees: [], mayWithdraw: true, withdrawUntil };
-  const steps = { order: gives({}), boss: NO, boss_correction1: gives({ answer: 'Give up' }) };
-  const process = { ...processOf(FIELDS, blocks, 'Done'), request: page };
-  expect(failuresOf(process, { input: INPUT, steps, expect: { compensations } })).toEqual([]);
+test.each([
+  ['boss', []],
+  ['pay', ['api.company']],
+])(
+  'giving up undoes only while the request can be withdrawn, here until %s',
+  (withdrawUntil, compensations) => {
+    const blocks = [service('order', UNDO), deciding('boss', [], [back('boss', 'nights')]), PAY];
+    const page = { title: '', sees: [], mayWithdraw: true, withdrawUntil };
+    const steps = { order: gives({}), boss: NO, boss_correction1: gives({ answer: 'Give up' }) };
+    const process = { ...processOf(FIELDS, blocks, 'Done'), request: page };
+    expect(failuresOf(process, { input: INPUT, steps, expect: { compensations } })).toEqual([]);
+  },
+);
+
+test('"Send back" restores a list of 1,000 items', () => {
+  const blocks = [
+    loop('e', {}, update('u', { agreed: 'Yes' })),
+    deciding('boss', [], [back('e', 'nights')]),
+  ];
+  const scenario = {
+    input: { ...INPUT, lines: Array(1000).fill({ cost: 1 }) },
+    steps: { boss: NO, boss_correction1: gives({ answer: 'Give up' }) },
+    expect: { attributes: { outcome: 'Withdrawn' } },
+  };
+  expect(failuresOf(processOf(FIELDS, blocks, 'Done'), scenario)).toEqual([]);
 });
 
 const CHANGED = 'warning at extend: It changes rent after "boss" has approved it, and "pay"';

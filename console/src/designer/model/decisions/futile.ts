@@ -86,7 +86,7 @@ export function lostEntries(subject: Subject): Mistake[] {
     place.block.branches.flatMap((branch) =>
       lostBy(place, branch, subject).map(({ label }) => ({
         block: place.block.id,
-        message: `"Send back" discards the new value of ${label}. Check it under "These fields keep their values".`,
+        message: `"Send back" discards the new value of ${label}. Check "Keep ${label}".`,
       })),
     ),
   );

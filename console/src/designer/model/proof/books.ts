@@ -100,7 +100,7 @@ function decide({ title, form, defaults = {} }: Task, books: Books, dice: Dice):
   return output;
 }
 
-/** Runs one request. Returns an entry for each amount that a service got: a complaint, or `valid`. */
+/** Runs one request. Returns a complaint, or `valid`, for each amount that a service got. */
 export async function audit(
   { send }: ReturnType<typeof startSimulator>,
   definition: string,
