@@ -996,6 +996,11 @@ $defs:
       authentication: { $ref: '#/$defs/authentication' }
       output: { $ref: '#/$defs/resultForm' }
       redirect: { type: boolean }
+      embedFiles: { description: 'If true, the JSON body can contain files.', type: boolean }
+      store: { description: The path of a list in the result that becomes a file., type: string }
+      localNames: { description: 'If true, XML names lose their prefixes.', type: boolean }
+      file: { description: A file as the body., $ref: '#/$defs/computedMap' }
+      files: { description: The files of a multipart form., $ref: '#/$defs/computedMap' }
   grpc:
     type: object
     required: [proto, service, method]
