@@ -30,14 +30,12 @@ export function recomputeJq(document: unknown): string {
 function editable(fields: Field[]): Field[] {
   return fields
     .filter((field) => !isComputed(field))
-    .map(({ key, label, type, currency, options, columns, ...field }) => ({
-      key,
-      label,
-      // The options of a choice from data exist only in its form.
-      type: type === 'choice' && !options?.length ? 'text' : type,
-      currency,
-      options,
-      optional: Boolean(field.optional || field.later || field.askIf),
+    .map(({ later, askIf, columns, ...field }) => ({
+      ...field,
+      // The limits apply to what people enter, and a service may have stored any value.
+      min: undefined,
+      max: undefined,
+      optional: Boolean(field.optional || later || askIf),
       columns: columns && editable(columns),
     }));
 }

@@ -23,7 +23,8 @@ export function statesOf({ places }: Design, overlay: Overlay): Map<string, Stat
 /** Returns the number of runs in each block, or the heat of its call or else of its hottest task. */
 export function figuresOf({ places }: Design, { runs = {}, heat = {} }: Overlay) {
   const figures = new Map<string, Figure[]>();
-  const rank = ([pointer, { value }]: [string, Heat]) => (places.has(taskName(pointer)) ? 2 : value);
+  const rank = ([pointer, { value }]: [string, Heat]) =>
+    places.has(taskName(pointer)) ? 2 : value;
   const bestLast = Object.entries(heat).sort((a, b) => rank(a) - rank(b));
   for (const [pointer, { label, value }] of bestLast)
     figures.set(blockAt(pointer, places) ?? '', [{ text: label, tone: 'neutral', heat: value }]);

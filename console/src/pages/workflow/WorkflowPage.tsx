@@ -152,7 +152,9 @@ function RunView({ state }: { state: RunState }) {
   const document = definition.data?.definition;
   const blocks = useBlocks(document);
   // A scheduled process, or one that was started without its form, has an outcome too.
-  const outcome = blocks ? { outcome: valueAt(workflow.output, 'outcome') } : workflow.request?.outcome;
+  const outcome = blocks
+    ? { outcome: valueAt(workflow.output, 'outcome') }
+    : workflow.request?.outcome;
   const [dialog, setDialog] = useState<OpenDialog & { opened: RunState }>();
   const open = (wanted: OpenDialog) => setDialog({ ...wanted, opened: state });
   const close = () => setDialog(undefined);

@@ -215,7 +215,7 @@ export function ControlDialog({
   const hasRecord = isSet && blocks !== undefined && isObject(valueAt(variables, 'request'));
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
-    variables: computed.variables as ControlBody['variables'],
+    variables: computed.variables,
     task: form.task,
     taskMap,
     incident: verdict ? asked.incident : pointedAt,
