@@ -219,14 +219,3 @@ func TestOnlyChosenErrorsFailTheRun(t *testing.T) {
 	failing.FailOn = func(err error) bool { return errors.Is(err, errEmpty) }
 	beginAs(t, failing, body).fails("is faulted: order: the cart is empty")
 }
-
-func TestADeepStackIsNoMisuse(t *testing.T) {
-	var descend func(ctx *workflow.Context, depth int) (any, error)
-	descend = func(ctx *workflow.Context, depth int) (any, error) {
-		if depth == 0 {
-			return work.Start(ctx, "a").Get()
-		}
-		return descend(ctx, depth-1)
-	}
-	begin(t, func(ctx *workflow.Context) (any, error) { return descend(ctx, 100) }).returns("a")
-}

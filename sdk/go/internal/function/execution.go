@@ -32,7 +32,6 @@ type Execution struct {
 	idle   chan struct{} // has room for one value, so the function never waits for the journal
 
 	// Any goroutine can read these.
-	signature   []uintptr // set before the function starts
 	goroutine   atomic.Uint64
 	defect      atomic.Pointer[defect] // the first one
 	isDiscarded atomic.Bool
@@ -161,21 +160,15 @@ func (e *Execution) run(start *Event) {
 		close(e.idle)
 	}()
 
-	sign(id, func() {
-		e.signature = signature()
-		e.conclude(e.definition.Body(e, start.Value))
-	})
+	e.conclude(e.definition.Body(e, start.Value))
 	e.phase = finished
 }
 
 // Enter checks that the caller may use the execution, and notes its line. After an error, the
 // caller must not touch the execution.
 func (e *Execution) Enter() error {
-	var counters [framesMax]uintptr
-	stack := counters[:runtime.Callers(2, counters[:])]
-	source, isPanicking := callerIn(stack)
-
-	if !isSigned(stack, e.signature) && goroutineID() != e.goroutine.Load() {
+	source, isPanicking := Caller()
+	if id := goroutineID(); id != e.goroutine.Load() {
 		found := defectAt(firstOf(source, e.definition.Source), "the context or a future is used "+
 			"outside its function's goroutine; start several operations and wait for their "+
 			"futures, or start child workflows")
@@ -183,7 +176,7 @@ func (e *Execution) Enter() error {
 			// The function may have finished, so that no turn can report this.
 			e.options.Logf("pawl: workflowId=%q run=%s: %v", e.WorkflowID, e.Run, found)
 		}
-		if caller, isFunction := executions.Load(goroutineID()); isFunction {
+		if caller, isFunction := executions.Load(id); isFunction {
 			// Its own run must not take the error for that of a step.
 			caller.(*Execution).defect.CompareAndSwap(nil, found)
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	framesMax    = 64
+	framesMax    = 48
 	dumpBytesMax = 64 << 20
 )
 
@@ -53,11 +53,7 @@ func frameAt(counter uintptr) frame {
 // started, it returns the line of that panic instead.
 func Caller() (source string, isPanicking bool) {
 	var counters [framesMax]uintptr
-	return callerIn(counters[:runtime.Callers(2, counters[:])])
-}
-
-func callerIn(stack []uintptr) (source string, isPanicking bool) {
-	for _, counter := range stack {
+	for _, counter := range counters[:runtime.Callers(2, counters[:])] {
 		if found := frameAt(counter); found.isPanic {
 			source, isPanicking = "", true
 		} else if source == "" {
@@ -78,6 +74,20 @@ func traceback() (text string) {
 		}
 	}
 	return text
+}
+
+// goroutineID reads the header of a stack trace, as net/http does. Go has no other way to tell
+// that a context is used by another goroutine, which may be that of another run.
+func goroutineID() (id uint64) {
+	var header [32]byte
+	runtime.Stack(header[:], false)
+	for _, digit := range header[len("goroutine "):] {
+		if digit < '0' || digit > '9' {
+			break
+		}
+		id = id*10 + uint64(digit-'0')
+	}
+	return id
 }
 
 // dumping serialises the dumps of all goroutines, which are large.
