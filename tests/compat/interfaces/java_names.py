@@ -37,7 +37,7 @@ def facts(listing: str) -> Iterator[str]:
 def main() -> None:
     folder = Path(sys.argv[1])
     classes = [path for path in folder.glob('*/target/classes/**/*.class')
-               if path.parent.name != 'internal']
+               if 'internal' not in path.relative_to(folder).parts]
     if not classes:
         sys.exit(f'{folder} is not built; run tests/compat/releases.py')
     listing = subprocess.check_output(

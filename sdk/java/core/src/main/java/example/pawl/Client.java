@@ -3,6 +3,7 @@ package example.pawl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Failures;
 import example.pawl.internal.FileCalls;
@@ -74,8 +75,10 @@ public final class Client implements AutoCloseable {
       Definition<I, O> definition, I input, StartOptions options) {
     Api.StartedWorkflow started =
         caller.call(startRequest("start", definition, input, options), Api.StartedWorkflow.class);
+    // Signals must reach the later runs of a function that continues.
+    String run = definition instanceof WorkflowFunction ? null : started.run();
     return new Workflow<>(
-        caller, started.workflowId(), started.run(), definition.outputType(), started, false);
+        caller, started.workflowId(), run, definition.outputType(), started, false);
   }
 
   public <I extends @Nullable Object, O extends @Nullable Object> O execute(

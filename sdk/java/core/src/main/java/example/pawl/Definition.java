@@ -1,5 +1,6 @@
 package example.pawl;
 
+import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Json;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ public abstract class Definition<I extends @Nullable Object, O extends @Nullable
   protected Definition(String name, @Nullable String version) {
     this.name = name;
     this.version = version;
-    this.outputType = Json.typeArguments(getClass(), Definition.class)[1];
+    Class<?> parent = this instanceof WorkflowFunction ? WorkflowFunction.class : Definition.class;
+    this.outputType = Json.typeArguments(getClass(), parent)[1];
   }
 
   /** For generated code: also checks the output against a {@link JsonShape}. */
@@ -44,7 +46,8 @@ public abstract class Definition<I extends @Nullable Object, O extends @Nullable
     return version;
   }
 
-  final Type outputType() {
+  /** Returns the type of the output. Only the SDK can interpret that of generated code. */
+  public final Type outputType() {
     return outputType;
   }
 }

@@ -1,5 +1,6 @@
 package example.pawl;
 
+import example.pawl.internal.Json;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,11 @@ public final class Event extends Options<Event> {
   @Override
   Event self() {
     return this;
+  }
+
+  /** Returns the members that are set as a JSON object, with the data as the codec writes it. */
+  public byte[] toJson(JsonCodec codec) {
+    return Json.write(body(codec));
   }
 
   /** Sets the payload. */

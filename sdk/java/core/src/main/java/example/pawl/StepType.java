@@ -1,5 +1,6 @@
 package example.pawl;
 
+import example.pawl.function.StepOptions;
 import example.pawl.internal.Json;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
@@ -11,15 +12,24 @@ import org.jspecify.annotations.Nullable;
 public abstract class StepType<I extends @Nullable Object, O extends @Nullable Object> {
   private final String name;
   private final Type inputType;
+  private final Type outputType = Json.typeArguments(getClass(), StepType.class)[1];
+  private final StepOptions options;
 
   protected StepType(String name) {
+    this(name, new StepOptions());
+  }
+
+  /** The options apply whenever a function starts a step of this type. */
+  protected StepType(String name, StepOptions options) {
     this.name = name;
+    this.options = options;
     this.inputType = Json.typeArguments(getClass(), StepType.class)[0];
   }
 
   /** For generated code: also checks the input against a {@link JsonShape}. */
   protected StepType(String name, String shape) {
     this.name = name;
+    this.options = new StepOptions();
     this.inputType = new Json.Shaped(Json.typeArguments(getClass(), StepType.class)[0], shape);
   }
 
@@ -27,7 +37,16 @@ public abstract class StepType<I extends @Nullable Object, O extends @Nullable O
     return name;
   }
 
-  final Type inputType() {
+  public final StepOptions options() {
+    return options;
+  }
+
+  public final Type outputType() {
+    return outputType;
+  }
+
+  /** Returns the type for {@link Step#input}. Only the SDK can interpret that of generated code. */
+  public final Type inputType() {
     return inputType;
   }
 }

@@ -1,6 +1,9 @@
 package example.pawl;
 
+import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Service;
+import example.pawl.internal.function.Host;
+import example.pawl.internal.function.Registry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadFactory;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the steps of workflows. Register the handlers and the middleware before it starts. */
@@ -28,15 +32,20 @@ public final class Worker implements AutoCloseable {
     /** The worker has not been started, or has stopped on request. */
     STOPPED,
     /** The connection is invalid, or the cluster has rejected the worker. */
-    FAILED
+    FAILED,
+    /** A function has computed or blocked for longer than the stall timeout. */
+    STALLED
   }
 
   private final Service.Settings settings;
+  private final Host.Settings hosting;
+  private final Registry functions = new Registry();
   private final Map<String, Middleware.Next> handlers = new TreeMap<>();
   private final List<Middleware> middleware = new ArrayList<>();
   private volatile @Nullable Service service;
 
-  private Worker(Service.Settings settings) {
+  private Worker(Service.Settings settings, Host.Settings hosting) {
+    this.hosting = hosting;
     this.settings = settings;
   }
 
@@ -56,15 +65,24 @@ public final class Worker implements AutoCloseable {
   /** Registers a handler that decodes the input itself, with {@link Step#input}. */
   public synchronized Worker handle(String type, Middleware.Next handler) {
     requireStopped();
-    if (handlers.putIfAbsent(type, handler) != null) {
+    if (functions.types().contains(type) || handlers.putIfAbsent(type, handler) != null) {
       throw new IllegalArgumentException("the step type " + type + " already has a handler");
     }
     return this;
   }
 
-  /** Returns the step types that have a handler. */
+  /** Registers functions, which the worker deploys when it starts. */
+  public synchronized Worker register(WorkflowFunction<?, ?>... added) {
+    requireStopped();
+    for (WorkflowFunction<?, ?> function : added) {
+      functions.add(function, handlers.keySet());
+    }
+    return this;
+  }
+
+  /** Returns the step types that have a handler, and NAME:VERSION for each function. */
   public synchronized List<String> stepTypes() {
-    return List.copyOf(handlers.keySet());
+    return Stream.concat(handlers.keySet().stream(), functions.types().stream()).toList();
   }
 
   /** Adds middleware to all handlers. The first is the outermost. */
@@ -83,21 +101,23 @@ public final class Worker implements AutoCloseable {
   /**
    * Serves steps in the background until {@link #close}, through any outage.
    *
-   * @throws PawlException if the connection has no valid URL or token
+   * @throws PawlException if the connection has no valid URL or token, or if the cluster rejects
+   *     the definition of a function
    */
   public synchronized Worker start() {
     requireStopped();
-    if (handlers.isEmpty()) {
+    if (stepTypes().isEmpty()) {
       throw new IllegalStateException("the worker has no handler; call handle first");
     }
     Map<String, Middleware.Next> byType = new HashMap<>(handlers);
+    Host host = new Host(functions, settings.connection().codec(), hosting);
     Middleware.Next chain = step -> byType.get(step.type()).call(step);
     for (int i = middleware.size() - 1; i >= 0; i--) {
       Middleware outer = middleware.get(i);
       Middleware.Next inner = chain;
       chain = step -> outer.around(step, inner);
     }
-    service = new Service(settings, stepTypes(), chain);
+    service = new Service(settings, stepTypes(), chain, host);
     service.start();
     return this;
   }
@@ -148,7 +168,8 @@ public final class Worker implements AutoCloseable {
   }
 
   public State state() {
-    return service == null ? State.STOPPED : service.state();
+    State state = service == null ? State.STOPPED : service.state();
+    return state == State.SERVING && service.isStalled() ? State.STALLED : state;
   }
 
   /**
@@ -167,6 +188,8 @@ public final class Worker implements AutoCloseable {
     private String version = "";
     private ThreadFactory threadFactory = task -> Service.thread("pawl-step", task);
     private boolean reusesThreads = true;
+    private int cacheSize = Host.Settings.DEFAULT.cacheSize();
+    private Duration stallTimeout = Host.Settings.DEFAULT.stallTimeout();
 
     private Builder() {}
 
@@ -220,10 +243,35 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Sets how many suspended functions keep their thread. The others are replayed when they
+     * resume. The default is 500, and 2,000 with the virtual threads of Java 21.
+     */
+    public Builder cacheSize(int value) {
+      if (value < 0) {
+        throw new IllegalArgumentException("the cache size must be 0 or more, not " + value);
+      }
+      cacheSize = value;
+      return this;
+    }
+
+    /**
+     * Sets how long a function may compute or block before the worker is STALLED. The default is 10
+     * seconds.
+     */
+    public Builder stallTimeout(Duration value) {
+      if (value.toMillis() < 1) {
+        throw new IllegalArgumentException("the stall timeout must be positive, not " + value);
+      }
+      stallTimeout = value;
+      return this;
+    }
+
     public Worker build() {
       return new Worker(
           new Service.Settings(
-              connection, concurrency, drainTimeout, name, version, threadFactory, reusesThreads));
+              connection, concurrency, drainTimeout, name, version, threadFactory, reusesThreads),
+          new Host.Settings(cacheSize, stallTimeout));
     }
   }
 }

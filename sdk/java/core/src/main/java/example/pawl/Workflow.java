@@ -1,10 +1,13 @@
 package example.pawl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.function.SignalType;
+import example.pawl.function.UpdateType;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Json;
 import example.pawl.internal.Pacer;
 import example.pawl.internal.Request;
+import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,6 +125,9 @@ public final class Workflow<O extends @Nullable Object> {
             .waitUntil(limit)
             .persistent()
             .query("waitThroughIncidents", waitsThroughIncidents ? true : null);
+    if (started != null) { // The ID may have a newer run that is no continuation of this one.
+      request.path("runs/" + Request.segment(started.run()) + "/result");
+    }
     Pacer pacer = new Pacer();
     while (true) {
       JsonNode result = caller.call(request);
@@ -173,6 +179,11 @@ public final class Workflow<O extends @Nullable Object> {
     return caller.call(signalRequest("signal", event), Api.EventReceipt.class);
   }
 
+  /** Sends a signal that has no data. */
+  public Api.EventReceipt signal(SignalType<@Nullable Void> signal) {
+    return signal(new Event(signal.name()));
+  }
+
   private Request signalRequest(String operation, Event event) {
     return event
         .applyTo(request(operation, "POST", "/signals", RECEIPT))
@@ -185,19 +196,21 @@ public final class Workflow<O extends @Nullable Object> {
    */
   public <I extends @Nullable Object> Api.EventReceipt signalWithStart(
       Definition<I, ?> definition, I input, Event event) {
-    Map<String, Object> body =
-        withDefinition(
-            new HashMap<>(Map.of("event", event.body(caller.codec()))),
-            definition,
-            input,
-            caller.codec());
+    return caller.call(
+        withStart(new HashMap<>(), definition, input, event), Api.EventReceipt.class);
+  }
+
+  private Request withStart(
+      Map<String, Object> body, Definition<?, ?> definition, @Nullable Object input, Event event) {
+    withDefinition(body, definition, input, caller.codec())
+        .put("event", event.body(caller.codec()));
     Request request =
         new Request(
             "signal-with-start",
             "POST",
             "workflows/" + Request.segment(id) + "/signal-with-start",
             RECEIPT);
-    return caller.call(event.applyTo(request).json(body), Api.EventReceipt.class);
+    return event.applyTo(request).json(body);
   }
 
   /**
@@ -207,8 +220,59 @@ public final class Workflow<O extends @Nullable Object> {
    * @throws PawlException CONFLICT if the run finishes first, or TIMEOUT
    */
   public <R> R signalAndWait(Event event, Class<R> replyType, Duration timeout) {
+    return awaitReply(signalRequest("signal-and-wait", event), replyType, timeout);
+  }
+
+  public <T extends @Nullable Object, R extends @Nullable Object> R update(
+      UpdateType<T, R> update, T data) {
+    return update(update, data, new UpdateOptions());
+  }
+
+  /**
+   * Sends an update to a function, and waits for its reply.
+   *
+   * @throws PawlException with the reason "signal-rejected" if the function rejects the update
+   */
+  public <T extends @Nullable Object, R extends @Nullable Object> R update(
+      UpdateType<T, R> update, T data, UpdateOptions options) {
+    Request request = signalRequest("signal-and-wait", new Event(update.name()).data(data));
+    return awaitReply(options.applyTo(request), update.replyType(), options.timeout);
+  }
+
+  public <I extends @Nullable Object, T extends @Nullable Object, R extends @Nullable Object>
+      R updateWithStart(Definition<I, ?> definition, I input, UpdateType<T, R> update, T data) {
+    return updateWithStart(definition, input, update, data, new UpdateOptions());
+  }
+
+  /** Sends an update, after starting the definition with the input if this ID has no open run. */
+  public <I extends @Nullable Object, T extends @Nullable Object, R extends @Nullable Object>
+      R updateWithStart(
+          Definition<I, ?> definition,
+          I input,
+          UpdateType<T, R> update,
+          T data,
+          UpdateOptions options) {
+    Request request =
+        withStart(
+            options.body(caller.codec()), definition, input, new Event(update.name()).data(data));
+    return awaitReply(options.applyTo(request), update.replyType(), options.timeout);
+  }
+
+  /**
+   * Returns what the function exposes, or null before it has exposed anything. It needs no worker.
+   *
+   * @throws PawlException LIMIT while the state exceeds 16 KiB
+   */
+  public <T> @Nullable T state(Class<T> type) {
+    Request request = request("state", "GET", "", MEMBERS);
+    JsonNode state = Values.stateOf(caller.call(request));
+    return state == null ? null : caller.payload(request, state, type);
+  }
+
+  private <R extends @Nullable Object> R awaitReply(
+      Request request, Type replyType, Duration timeout) {
     long limit = limitOf(timeout);
-    Request request = signalRequest("signal-and-wait", event).query("reply", true).waitUntil(limit);
+    request.query("reply", true).waitUntil(limit);
     Pacer pacer = new Pacer();
     JsonNode receipt = caller.call(request);
     try {

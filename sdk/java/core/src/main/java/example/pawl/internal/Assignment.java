@@ -27,6 +27,14 @@ final class Assignment {
   byte[] input = Json.NULL;
   byte @Nullable [] checkpoint;
 
+  /** The operation of a function that this step performs, or 0. */
+  long operation;
+
+  int rules = 1;
+
+  /** The cluster clock minus {@link Pacer#now}, for the steps of a function. */
+  long clockOffset;
+
   /** The answer to a poll. */
   record Poll(List<Assignment> steps, List<String> revoked, long leaseMs) {}
 
@@ -79,6 +87,9 @@ final class Assignment {
         case "step" -> step.number = parser.getLongValue();
         case "timeoutMs" ->
             step.expires = Pacer.now() + Math.min(parser.getLongValue(), Request.NO_LIMIT);
+        case "operation" -> step.operation = parser.getLongValue();
+        case "rules" -> step.rules = parser.getIntValue();
+        case "now" -> step.clockOffset = parser.getLongValue() - Pacer.now();
         case "input" -> step.input = Json.slice(parser, body);
         case "checkpoint" -> step.checkpoint = Json.slice(parser, body);
         default -> parser.skipChildren();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Builds errors, and the problems that report them to the cluster. */
 public final class Failures {
-  static final Logger LOG = System.getLogger("example.pawl");
+  public static final Logger LOG = System.getLogger("example.pawl");
   private static final int TEXT_BYTES_MAX = 8192;
   private static final int MESSAGE_BYTES_MAX = 2048;
   private static final int CAUSE_BYTES_MAX = 256;
@@ -67,7 +67,7 @@ public final class Failures {
     return (value & 0xC0) == 0x80;
   }
 
-  static String cut(String text, int bytesMax) {
+  public static String cut(String text, int bytesMax) {
     byte[] bytes = storable(text).getBytes(UTF_8);
     if (bytes.length <= bytesMax) {
       return new String(bytes, UTF_8);

@@ -41,7 +41,7 @@ public final class Json {
   private Json() {}
 
   /** Serialises a message of the protocol. */
-  public static byte[] write(Object message) {
+  public static byte[] write(@Nullable Object message) {
     try {
       return MAPPER.writeValueAsBytes(message);
     } catch (IOException e) {
@@ -50,7 +50,7 @@ public final class Json {
   }
 
   /** Serialises a value of the application; {@code what} names it in the error. */
-  static byte[] encode(JsonCodec codec, String what, @Nullable Object value) {
+  public static byte[] encode(JsonCodec codec, String what, @Nullable Object value) {
     try {
       return codec.write(value);
     } catch (IOException | RuntimeException | StackOverflowError e) {
@@ -62,7 +62,8 @@ public final class Json {
   public record Shaped(Type type, String shape) implements Type {}
 
   /** Decodes an input, an output or a reply. */
-  static @Nullable Object decode(JsonCodec codec, byte[] json, Type type) throws IOException {
+  public static @Nullable Object decode(JsonCodec codec, byte[] json, Type type)
+      throws IOException {
     if (type instanceof Shaped shaped) {
       return JsonShape.check("value", shaped.shape(), codec.read(json, shaped.type()));
     }

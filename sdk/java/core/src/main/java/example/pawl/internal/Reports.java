@@ -7,6 +7,7 @@ import example.pawl.Outcome;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.internal.Task.End;
+import example.pawl.internal.function.Defects;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,7 +63,7 @@ final class Reports {
       List<Task> batch = new ArrayList<>();
       int bytes = 0;
       while (!tasks.unsent.isEmpty()) {
-        bytes += tasks.unsent.peek().value.length;
+        bytes += tasks.unsent.peek().reportBytes();
         if (batch.size() == BATCH_MAX || !batch.isEmpty() && bytes > Tasks.REPORT_BYTES_MAX) {
           tasks.hasUnsent.signal();
           break;
@@ -143,7 +144,9 @@ final class Reports {
               session.post("reports", encode(batch), TIMEOUT_MS, 0),
               (headers, status, body) -> resultsOf(body, batch));
     } catch (AttemptException e) {
-      if (isRejection(e) && batch.size() == 1 && dropEffect(batch.get(0))) {
+      if (isRejection(e)
+          && batch.size() == 1
+          && (dropEffect(batch.get(0)) || dropCarriedTurn(batch.get(0)))) {
         send(batch);
         return;
       }
@@ -156,9 +159,11 @@ final class Reports {
     tasks.change(
         () -> {
           for (Task task : sent) {
-            if (each.next().path("retryable").asBoolean()) {
+            JsonNode result = each.next();
+            if (result.path("retryable").asBoolean()) {
               batch.add(task);
             } else {
+              task.decideTurn("accepted".equals(result.path("turn").textValue()));
               tasks.release(task);
             }
           }
@@ -178,6 +183,15 @@ final class Reports {
       return true;
     }
     return false;
+  }
+
+  /** An invalid turn must not cost the result of its step. Returns whether there was one. */
+  private boolean dropCarriedTurn(Task task) {
+    if (task.turn == null || task.isTurnStep) {
+      return false;
+    }
+    tasks.change(() -> task.decideTurn(false));
+    return true;
   }
 
   private static byte[] encode(List<Task> batch) {
@@ -227,12 +241,15 @@ final class Reports {
     } else if (batch.size() == 1 && !first.isReplaced) {
       String detail = "the handler's result was rejected: " + failure.getMessage();
       StepException replacement =
-          first.end == End.COMPLETED
-              ? Failures.undeliverable(detail)
-              : new StepException("runtime", detail).effect(StepEffect.UNKNOWN).nonRetryable();
+          first.isTurnStep
+              ? Defects.incident("the turn was rejected: " + failure.getMessage())
+              : first.end == End.COMPLETED
+                  ? Failures.undeliverable(detail)
+                  : new StepException("runtime", detail).effect(StepEffect.UNKNOWN).nonRetryable();
       first.logFailure(replacement);
       tasks.change(
           () -> {
+            first.decideTurn(false);
             first.end = End.FAILED;
             first.value = Json.write(Failures.problemOf(replacement));
             first.isReplaced = true;

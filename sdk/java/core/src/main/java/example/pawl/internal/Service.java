@@ -5,6 +5,8 @@ import example.pawl.Middleware;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
 import example.pawl.Worker.State;
+import example.pawl.internal.function.Deployment;
+import example.pawl.internal.function.Host;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -37,8 +39,11 @@ public final class Service {
       ThreadFactory threadFactory,
       boolean reusesThreads) {}
 
+  private static final long DEPLOY_PAUSE_MS = 1000;
+
   final Settings settings;
   final Middleware.Next handler;
+  final Host host;
 
   /** The members that all polls share. */
   final Map<String, Object> identity = new HashMap<>();
@@ -55,13 +60,15 @@ public final class Service {
   private final CountDownLatch ended = new CountDownLatch(1);
   private Gateways gateways;
   private String token;
+  private boolean isDeployed;
   private volatile boolean isStopping;
   private volatile State state = State.STARTING;
   private volatile @Nullable PawlException error;
 
-  public Service(Settings settings, List<String> types, Middleware.Next handler) {
+  public Service(Settings settings, List<String> types, Middleware.Next handler, Host host) {
     this.settings = settings;
     this.handler = handler;
+    this.host = host;
     identity.putAll(
         Map.of(
             "types",
@@ -108,6 +115,7 @@ public final class Service {
     try {
       gateways = new Gateways(settings.connection());
       token = gateways.tokens.get();
+      deploy();
     } catch (PawlException e) {
       error = e;
       end();
@@ -118,8 +126,32 @@ public final class Service {
     poller.start();
   }
 
+  /** Deploys the functions, unless there is an outage. Throws if the cluster rejects one. */
+  private void deploy() {
+    try {
+      Deployment.deploy(settings.connection(), host.registry());
+      isDeployed = true;
+    } catch (PawlException e) {
+      synchronized (this) {
+        if (isStopping) {
+          return;
+        }
+        if (!e.isRetryable()) {
+          throw e;
+        }
+        if (error == null) {
+          Failures.LOG.log(Level.WARNING, "cannot deploy, retrying: " + e.getMessage());
+        }
+        error = e;
+      }
+    }
+  }
+
   private void run() {
     try {
+      while (!isDeployed && !isStopping && Pacer.sleep(DEPLOY_PAUSE_MS)) {
+        deploy();
+      }
       while (token != null && !isStopping) {
         serve(new Session(this, gateways, token));
       }
@@ -130,6 +162,9 @@ public final class Service {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (PawlException e) {
+      Failures.LOG.log(Level.ERROR, "the worker has stopped: " + e.getMessage());
+      error = e;
     } finally {
       gateways.dropConnections();
       end();
@@ -172,6 +207,7 @@ public final class Service {
 
   private void end() {
     threads.shutdown();
+    host.close();
     state = error != null ? State.FAILED : State.STOPPED;
     ended.countDown();
   }
@@ -199,6 +235,10 @@ public final class Service {
 
   public State state() {
     return state;
+  }
+
+  public boolean isStalled() {
+    return host.isStalled();
   }
 
   public @Nullable PawlException error() {

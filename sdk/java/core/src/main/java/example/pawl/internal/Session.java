@@ -1,5 +1,6 @@
 package example.pawl.internal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import example.pawl.PawlException;
 import example.pawl.Worker;
 import java.lang.System.Logger.Level;
@@ -179,6 +180,7 @@ final class Session {
     for (Thread thread : threads) {
       thread.join();
     }
+    tasks.close();
     if (mayLeave) {
       leave();
     }
@@ -215,13 +217,22 @@ final class Session {
 
   /** Commits a checkpoint. */
   void save(Map<String, Object> request) throws AttemptException {
+    call("checkpoint", request, Responses::anyAnswer);
+  }
+
+  /** Returns a page of the turns of a function. */
+  JsonNode readTurns(Map<String, Object> request) throws AttemptException {
+    return call("turns", request, Responses.withMembers(List.of("turns", "count")));
+  }
+
+  private JsonNode call(
+      String route, Map<String, Object> request, Responses.Reader<JsonNode> reader)
+      throws AttemptException {
     Retries retries = gateways.retries();
     long deadline = Pacer.now() + SAVE_TIMEOUT_MS;
     while (true) {
       try {
-        gateways.send(
-            post("checkpoint", Json.write(request), DEFAULT_LEASE_MS / 2, 0), Responses::anyAnswer);
-        return;
+        return gateways.send(post(route, Json.write(request), DEFAULT_LEASE_MS / 2, 0), reader);
       } catch (AttemptException e) {
         long pause = retries.pauseAfter(e);
         if (!e.isRetryable || isClosed || Pacer.now() + pause > deadline || !Pacer.sleep(pause)) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import example.pawl.StepException;
+import example.pawl.internal.function.Host;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +48,31 @@ final class Task {
   /** The gateway has rejected the first report. */
   boolean isReplaced;
 
-  Task(Assignment step) {
+  /** A turn step needs no slot. */
+  final boolean isTurnStep;
+
+  /** The turn that the report carries, until the cluster has answered. */
+  Host.@Nullable Proposal turn;
+
+  Task(Assignment step, boolean isTurnStep) {
     this.step = step;
+    this.isTurnStep = isTurnStep;
+  }
+
+  /** A function may wait until this step has stopped, which any report tells the cluster. */
+  boolean reportsItsStop() {
+    return step.operation > 0 && step.rules > 1;
+  }
+
+  void decideTurn(boolean isAccepted) {
+    if (turn != null) {
+      turn.decide(isAccepted);
+      turn = null;
+    }
+  }
+
+  int reportBytes() {
+    return value.length + (turn == null ? 0 : turn.json().length);
   }
 
   void cancel(End reason) {
@@ -89,6 +113,10 @@ final class Task {
     if (end == End.COMPLETED || end == End.FAILED) {
       out.writeFieldName(end == End.COMPLETED ? "output" : "error");
       out.writeRawValue(new String(value, UTF_8));
+    }
+    if (turn != null) {
+      out.writeFieldName("turn");
+      out.writeRawValue(new String(turn.json(), UTF_8));
     }
     out.writeEndObject();
   }

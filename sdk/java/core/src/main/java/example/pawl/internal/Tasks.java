@@ -46,7 +46,9 @@ final class Tasks {
   private boolean hasSpare;
 
   private boolean isDraining;
+  private boolean isClosed;
   private int running;
+  private int runningTurns;
   private long leaseUntil;
 
   Tasks(Service service, Session session) {
@@ -112,7 +114,8 @@ final class Tasks {
 
   /** Returns the concurrency less the handlers of other sessions. */
   private int slots() {
-    return Math.max(0, service.settings.concurrency() - service.busy.get() + running);
+    return Math.max(
+        0, service.settings.concurrency() - service.busy.get() + running - runningTurns);
   }
 
   void endPoll(Assignment.Poll answer, long until) {
@@ -126,15 +129,19 @@ final class Tasks {
               }
               task.cancel(End.REVOKED);
               if (!task.hasStarted && task.end == null) {
-                end(task, End.REVOKED);
+                end(task, task.reportsItsStop() ? End.RETURNED : End.REVOKED);
               }
             }
           }
           for (Assignment step : answer.steps()) {
             if (!held.containsKey(step.fence) && !released.contains(step.fence)) {
-              Task task = new Task(step);
+              Task task = new Task(step, service.host.serves(step.type) && step.operation == 0);
               held.put(step.fence, task);
-              waiting.add(task);
+              if (task.isTurnStep) {
+                waiting.addFirst(task);
+              } else {
+                waiting.add(task);
+              }
             }
           }
           leaseUntil = until;
@@ -150,17 +157,25 @@ final class Tasks {
       if (task.end == null && (isDraining || now > task.step.expires)) {
         end(task, End.RETURNED);
       } else if (task.end == null) {
-        if (now > leaseUntil || running >= slots()) {
+        if (now > leaseUntil || !task.isTurnStep && running - runningTurns >= slots()) {
           break;
         }
         task.hasStarted = true;
-        running++;
-        service.busy.incrementAndGet();
+        count(task, 1);
         starting.add(task);
       }
       waiting.remove();
     }
     keepSpare();
+  }
+
+  private void count(Task task, int change) {
+    running += change;
+    if (task.isTurnStep) {
+      runningTurns += change;
+    } else {
+      service.busy.addAndGet(change);
+    }
   }
 
   /** Each thread starts its successor before it calls a handler, so quick handlers share a few. */
@@ -201,9 +216,9 @@ final class Tasks {
     Step step = new RunningStep(session, task, task.step.input);
     RunningStep.CURRENT.set(step);
     try {
-      Object output = service.handler.call(step);
-      task.value = task.isDetached ? Json.NULL : encode(output);
-      end = task.isDetached ? End.DETACHED : End.COMPLETED;
+      end = perform(task, step);
+    } catch (FunctionTask.NotStartedException e) {
+      end = End.RETURNED;
     } catch (Throwable e) { // An Error also fails only its step.
       task.value = Json.write(Failures.problemOf(e));
       if (task.cancelled == null) {
@@ -213,6 +228,22 @@ final class Tasks {
       RunningStep.CURRENT.set(null);
       conclude(task, end);
     }
+  }
+
+  private End perform(Task task, Step step) throws Exception {
+    FunctionTask function = new FunctionTask(service.host, session, task);
+    if (service.host.serves(step.type())) {
+      function.takeTurn();
+      return End.COMPLETED;
+    }
+
+    Object output = service.handler.call(step);
+    if (task.isDetached) {
+      return End.DETACHED;
+    }
+    task.value = encode(output);
+    function.carryTurn();
+    return End.COMPLETED;
   }
 
   private byte[] encode(@Nullable Object output) {
@@ -235,12 +266,15 @@ final class Tasks {
         () -> {
           task.thread = null;
           Thread.interrupted(); // A cancellation must not reach the thread's next step.
-          running--;
-          service.busy.decrementAndGet();
+          count(task, -1);
           // The result of a revoked step is still reported, as evidence of its effect.
           boolean isCancelled =
-              task.cancelled == End.REVOKED && end != End.COMPLETED
-                  || task.cancelled != null && end == End.FAILED;
+              task.cancelled == End.REVOKED
+                  ? end != End.COMPLETED && !task.reportsItsStop()
+                  : task.cancelled != null && end == End.FAILED;
+          if (isClosed) {
+            task.decideTurn(false);
+          }
           end(task, isCancelled ? task.cancelled : end);
           advance();
         });
@@ -260,6 +294,7 @@ final class Tasks {
 
   /** Deletes a task. The caller holds the lock. */
   void release(Task task) {
+    task.decideTurn(false);
     held.remove(task.step.fence);
     released.add(task.step.fence);
     changed.signalAll();
@@ -271,6 +306,17 @@ final class Tasks {
         () -> {
           isDraining = true;
           advance();
+        });
+  }
+
+  /** Abandons the unreported turns, because a later session may have to serve their runs. */
+  void close() {
+    change(
+        () -> {
+          isClosed = true;
+          held.values().stream()
+              .filter(task -> task.end != null)
+              .forEach(task -> task.decideTurn(false));
         });
   }
 

@@ -1,0 +1,54 @@
+package example.pawl.function;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.internal.function.Values;
+import java.time.Duration;
+
+/**
+ * Repeats a step after an exception or the statuses 408, 429 and 5xx, by default without a limit.
+ * Each method returns a changed copy.
+ */
+public final class Retry {
+  final ObjectNode members;
+
+  public Retry() {
+    this(Values.object());
+  }
+
+  private Retry(ObjectNode members) {
+    this.members = members;
+  }
+
+  /** Limits the number of attempts after the first one. */
+  public Retry retries(int value) {
+    if (value < 0) {
+      throw new IllegalArgumentException("retries must be 0 or more, not " + value);
+    }
+    return new Retry(members.deepCopy().put("retries", value));
+  }
+
+  /** Limits the time for all attempts. */
+  public Retry total(Duration value) {
+    return new Retry(members.deepCopy().put("totalMs", Values.positiveMs("total", value)));
+  }
+
+  /** Sets the first delay. The default is half a second. */
+  public Retry delay(Duration value) {
+    return new Retry(members.deepCopy().put("delayMs", value.toMillis()));
+  }
+
+  /** Sets the growth of the delay. The default is 2. */
+  public Retry factor(double value) {
+    return new Retry(members.deepCopy().put("factor", value));
+  }
+
+  /** Limits the delay. The default is one minute. */
+  public Retry maxDelay(Duration value) {
+    return new Retry(members.deepCopy().put("maxDelayMs", value.toMillis()));
+  }
+
+  /** Adds a random time of up to this length to each delay. */
+  public Retry jitter(Duration value) {
+    return new Retry(members.deepCopy().put("jitterMs", value.toMillis()));
+  }
+}

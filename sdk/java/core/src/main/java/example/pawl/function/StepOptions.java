@@ -1,0 +1,141 @@
+package example.pawl.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.StepType;
+import example.pawl.internal.function.Operation;
+import example.pawl.internal.function.Values;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The options with which a function starts a step. Each method returns a changed copy. */
+public final class StepOptions {
+  private final ObjectNode members;
+
+  public StepOptions() {
+    this(Values.object());
+  }
+
+  private StepOptions(ObjectNode members) {
+    this.members = members;
+  }
+
+  /** Sets the name in the history and among the function's calls. The default is the type. */
+  public StepOptions name(String value) {
+    return new StepOptions(members.deepCopy().put("name", value));
+  }
+
+  /** Replaces the default of ten attempts. */
+  public StepOptions retry(Retry value) {
+    return new StepOptions(members.deepCopy().set("retry", value.members));
+  }
+
+  /** Limits each attempt if the step has a {@link #retry}, and otherwise all attempts together. */
+  public StepOptions timeout(Duration value) {
+    return new StepOptions(
+        members.deepCopy().put("timeoutMs", Values.positiveMs("timeout", value)));
+  }
+
+  /** Never repeats a step that may have run. */
+  public StepOptions atMostOnce() {
+    return new StepOptions(members.deepCopy().put("atMostOnce", true));
+  }
+
+  /** Names the step that reverses this one. Its input is a {@link Completed}. */
+  public StepOptions compensate(StepType<?, ?> step) {
+    ObjectNode own =
+        Objects.requireNonNull(step, "declare the compensation before its step").options().members;
+    if (!own.deepCopy().remove(List.of("name", "with")).isEmpty()) {
+      throw new IllegalArgumentException(
+          "the compensation " + step.name() + " can have no options other than arguments");
+    }
+    return new StepOptions(
+        members.deepCopy().put("compensate", step.name()).set("compensateWith", own.get("with")));
+  }
+
+  /** Also compensates the step if its outcome is unknown, with null as its output. */
+  public StepOptions compensateUnknown() {
+    return new StepOptions(members.deepCopy().put("compensateUnknown", true));
+  }
+
+  /**
+   * Keeps the future of a cancelled step open until its handler has exited, for at most this long.
+   */
+  public StepOptions waitForStop(Duration value) {
+    return new StepOptions(
+        members.deepCopy().put("stopMs", Values.positiveMs("waitForStop", value)));
+  }
+
+  /** Pauses the run at the step when it fails, before any catch or finally block runs. */
+  public StepOptions pauseOnError() {
+    return new StepOptions(members.deepCopy().put("pauseOnError", true));
+  }
+
+  /** Sets the "with" template of a connector. List the step in {@link FunctionOptions#calls}. */
+  public StepOptions arguments(Map<String, ?> template) {
+    return new StepOptions(members.deepCopy().set("with", Values.sortedTree(template)));
+  }
+
+  StepOptions overriddenBy(StepOptions other) {
+    return new StepOptions(members.deepCopy().setAll(other.members));
+  }
+
+  String nameOf(StepType<?, ?> step) {
+    return members.path("name").asText(step.name());
+  }
+
+  Operation.Policy policy() {
+    return new Operation.Policy(
+        true,
+        members.has("compensate"),
+        members.has("pauseOnError"),
+        members.path("stopMs").asLong());
+  }
+
+  /**
+   * Returns the command without its arguments, or null if the function's calls must have the step
+   * and do not.
+   */
+  @Nullable ObjectNode command(StepType<?, ?> step, FunctionOptions function) {
+    String name = nameOf(step);
+    ObjectNode command = members.deepCopy();
+    JsonNode call = function.call(name);
+    if (call == null && !members.has("with") && !members.hasNonNull("compensateWith")) {
+      command
+          .retain("retry", "timeoutMs", "atMostOnce", "compensate", "compensateUnknown")
+          .put("type", step.name());
+    } else if (task(step).equals(call)) {
+      command.retain("retry", "timeoutMs").put("call", name);
+    } else {
+      return null;
+    }
+    return command.put("command", "step").put("name", name);
+  }
+
+  /** Returns the task that describes the step in the definition. */
+  JsonNode task(StepType<?, ?> step) {
+    ObjectNode task = members.deepCopy().retain("with").put("call", step.name());
+    ObjectNode settings = members.deepCopy().retain("atMostOnce");
+    if (members.has("compensate")) {
+      JsonNode template =
+          members.hasNonNull("compensateWith")
+              ? members.get("compensateWith")
+              : Values.object().put("input", "${ $input }").put("output", "${ $output }");
+      settings
+          .putObject("compensate")
+          .put("call", members.get("compensate").asText())
+          .set("with", template);
+    }
+    if (members.has("compensateUnknown")) {
+      settings.putArray("compensateOn").add("completed").add("unknown");
+    }
+
+    if (!settings.isEmpty()) {
+      task.putObject("metadata").set("pawl", settings);
+    }
+    return task;
+  }
+}

@@ -1,0 +1,33 @@
+package example.pawl.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.internal.function.Program;
+import org.jspecify.annotations.Nullable;
+
+/** An update that a function has received. Answer it once, or the end of the run rejects it. */
+public final class Update<T extends @Nullable Object, R extends @Nullable Object> {
+  private final Program program;
+  private final JsonNode signal;
+  private final T data;
+
+  Update(Program program, JsonNode signal, T data) {
+    this.program = program;
+    this.signal = signal;
+    this.data = data;
+  }
+
+  public T data() {
+    return data;
+  }
+
+  public void reply(R value) {
+    program.enter();
+    program.mailbox().reply(signal, value);
+  }
+
+  /** Fails the sender's call with the reason "signal-rejected". It reverses nothing. */
+  public void reject(String message) {
+    program.enter();
+    program.mailbox().reject(signal, message);
+  }
+}

@@ -1,0 +1,62 @@
+package example.pawl.internal.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A command, with its data as the function has passed it. */
+record Command(ObjectNode members, @Nullable Object passed) {
+  private static final List<String> IDENTITY =
+      List.of("id", "name", "type", "call", "workflow", "workflowId", "operation", "signal");
+  private static final List<String> DATA = List.of("arguments", "correlate");
+  private static final List<String> ALL_DATA =
+      List.of("arguments", "correlate", "until", "value", "values");
+  private static final int SHOWN_CHARACTERS_MAX = 200;
+
+  boolean repeats(JsonNode recorded, Execution.Checks checks) {
+    List<String> data = checks == Execution.Checks.SAME_CODE ? ALL_DATA : DATA;
+    return kindOf(members).equals(kindOf(recorded))
+        && IDENTITY.stream()
+            .allMatch(key -> Comparison.isEqual(members.path(key), recorded.path(key)))
+        && data.stream()
+            .allMatch(
+                key -> Comparison.repeats(dataOf(members, key), dataOf(recorded, key), passed));
+  }
+
+  private static String kindOf(JsonNode command) {
+    String kind = command.path("command").asText();
+    return "reject".equals(kind) ? "reply" : kind;
+  }
+
+  /** The form of a human task can change. Its other arguments tell it from its neighbours. */
+  private static JsonNode dataOf(JsonNode command, String key) {
+    return "human".equals(kindOf(command)) && command.get(key) instanceof ObjectNode task
+        ? task.deepCopy().without("form")
+        : command.path(key);
+  }
+
+  /** Returns a command as a call, with the part of its data that differs from the other one. */
+  static String shown(JsonNode command, JsonNode other) {
+    String data = textOf(command);
+    int common = Arrays.mismatch(data.toCharArray(), textOf(other).toCharArray());
+    int start = Math.max(0, common - SHOWN_CHARACTERS_MAX / 2);
+    int end = Math.min(data.length(), start + SHOWN_CHARACTERS_MAX);
+    return "%s(%s%s%s)"
+        .formatted(
+            command.path("name").asText(command.path("command").asText()),
+            start > 0 ? "..." : "",
+            data.substring(start, end),
+            end < data.length() ? "..." : "");
+  }
+
+  private static String textOf(JsonNode command) {
+    return Stream.concat(Stream.of("workflowId"), ALL_DATA.stream())
+        .filter(command::has)
+        .map(key -> dataOf(command, key).toString())
+        .collect(Collectors.joining(", "));
+  }
+}

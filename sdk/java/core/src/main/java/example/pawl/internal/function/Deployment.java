@@ -1,0 +1,71 @@
+package example.pawl.internal.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.Client;
+import example.pawl.Connection;
+import example.pawl.Outcome;
+import example.pawl.PawlException;
+import example.pawl.internal.Failures;
+import example.pawl.internal.Request;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Deploys the missing versions of a worker's functions, and compares the others with the code. */
+public final class Deployment {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private Deployment() {}
+
+  public static void deploy(Connection connection, Registry registry) {
+    if (registry.types().isEmpty()) {
+      return;
+    }
+    try (Client client = new Client(connection, TIMEOUT)) {
+      for (Code code : registry.functions()) {
+        JsonNode wanted = code.definition(client.namespace(), code.version(), connection.codec());
+        JsonNode deployed = fetch(client, code, "/versions/" + Request.segment(code.version()));
+        if (deployed == null) {
+          client.deploy(wanted.toString());
+        } else if (!Comparison.isEqual(wanted, deployed.path("definition"))) {
+          throw new PawlException(
+              "CONFLICT",
+              code.name()
+                  + " "
+                  + code.version()
+                  + " is already deployed with other options, or as another kind of workflow; it"
+                  + " was not changed; raise the version",
+              Outcome.NONE,
+              false,
+              null);
+        }
+      }
+      registry.functions().forEach(code -> checkLatest(client, code, registry));
+    }
+  }
+
+  private static void checkLatest(Client client, Code code, Registry registry) {
+    boolean isPrerelease = code.version().contains("-"); // It never becomes the latest version.
+    JsonNode latest = isPrerelease ? null : fetch(client, code, "");
+    String version = latest == null ? code.version() : latest.path("version").asText();
+    if (!registry.types().contains(Registry.typeOf(code.name(), version))) {
+      Failures.LOG.log(
+          Level.WARNING,
+          "new starts of %s use version %s, which this worker does not serve; to change that, run `pawl def withdraw` or `pawl def restore`"
+              .formatted(code.name(), version));
+    }
+  }
+
+  private static @Nullable JsonNode fetch(Client client, Code code, String suffix) {
+    try {
+      return Values.tree(
+          client.request(
+              "GET", "definitions/" + Request.segment(code.name()) + suffix, null, Object.class));
+    } catch (PawlException e) {
+      if ("NOT_FOUND".equals(e.code())) {
+        return null;
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package example.pawl.internal.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.StepException;
+import example.pawl.function.CancelledException;
+import example.pawl.function.StepFailedException;
+import example.pawl.internal.Failures;
+import java.io.IOException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the end of a function into its last command, and accounts for what it has left behind. */
+final class Ending {
+  private static final int LOSERS_MAX = 1024;
+
+  private record Continuation(
+      Error thrown, JsonNode input, @Nullable Object passed, String source) {}
+
+  private final Program program;
+  private @Nullable Continuation continuation;
+
+  Ending(Program program) {
+    this.program = program;
+  }
+
+  Error continueWith(@Nullable Object input) {
+    if (continuation != null) {
+      throw swallowedContinuation();
+    }
+    JsonNode json = program.encode(input);
+    try {
+      Values.decode(program.codec(), json, program.code().inputType());
+    } catch (IOException e) {
+      throw program.misuse("the next input does not have the function's type: " + e.getMessage());
+    }
+
+    continuation =
+        new Continuation(
+            new Program.Unwinding("the function is continuing in a new run"),
+            json,
+            input,
+            Defects.caller());
+    return continuation.thrown();
+  }
+
+  private Error swallowedContinuation() {
+    return program.abort(
+        Defects.at(
+            continuation.source(),
+            "the function has swallowed the error of ctx.continueWith; catch Exception instead of"
+                + " Throwable or Error"));
+  }
+
+  void conclude(@Nullable Object output, @Nullable Throwable error) {
+    if (continuation != null && error == null) {
+      throw swallowedContinuation();
+    }
+    boolean continues = continuation != null && error == continuation.thrown();
+    boolean isOrderly =
+        error == null
+            || continues
+            || error instanceof CancelledException && program.waits().isCancelled();
+    JsonNode problem = isOrderly ? null : problemOf(error);
+
+    program.mailbox().stopListening();
+    program.waits().awaitStops();
+    if (isOrderly && !program.isSilent()) {
+      checkOperations();
+      checkMessages(continues);
+    }
+    program.mailbox().rejectUnanswered();
+
+    Operations operations = program.operations();
+    if (problem != null) {
+      operations.send(Values.command("fail").set("error", problem), null);
+    } else if (program.waits().isCancelled()) {
+      operations.send(Values.command("return").putNull("value"), null);
+    } else if (continues) {
+      operations.send(
+          withUnreadError("continue").set("value", continuation.input()), continuation.passed());
+    } else {
+      ObjectNode command = withUnreadError("return").set("value", program.encode(output));
+      operations.losers.stream()
+          .limit(LOSERS_MAX)
+          .forEach(loser -> command.withArray("losers").add(loser.id));
+      operations.send(command, output);
+    }
+  }
+
+  private ObjectNode withUnreadError(String kind) {
+    ObjectNode command = Values.command(kind);
+    program.operations().unreadErrors.stream()
+        .findFirst()
+        .ifPresent(failed -> command.put("unread", failed.name));
+    return command;
+  }
+
+  /** Returns the error of the run, or fails the turn unless the function means to fail. */
+  private JsonNode problemOf(Throwable error) {
+    Code code = program.code();
+    if (!(error instanceof StepException)
+        && code.failures().stream().noneMatch(type -> type.isInstance(error))) {
+      Long id = program.operations().uncompensated.get(error);
+      if (id != null && program.isDelivering(id)) {
+        throw program.abort(new Program.Uncaught(id));
+      } else if (id != null) {
+        throw program.abort(
+            Defects.escaped(
+                error,
+                code.source(),
+                "; retry does not repeat the step, because the function has waited for something"
+                    + " else since: correct the function or cancel the run; with ctx.all or"
+                    + " pauseOnError, a run pauses at the step"));
+      } else if (!(error instanceof StepFailedException)) {
+        throw program.abort(Defects.escaped(error, code.source(), ""));
+      }
+    }
+
+    JsonNode members =
+        Values.tree(
+            error instanceof StepFailedException failed
+                ? failed.problem()
+                : Failures.problemOf(error));
+    ObjectNode problem = Values.object();
+    Stream.of("type", "status", "title", "detail")
+        .filter(members::hasNonNull)
+        .forEach(key -> problem.set(key, members.get(key)));
+    return problem;
+  }
+
+  private void checkOperations() {
+    Operations operations = program.operations();
+    for (Operations.Started failed : operations.unreadErrors) {
+      String text =
+          "the function ends with an unread error; call get or cancel on its future: "
+              + failed.error().getMessage();
+      if (program.waits().isCancelled()) { // The clean-up has failed.
+        throw program.abort(
+            program.isDelivering(failed.id)
+                ? new Program.Uncaught(failed.id)
+                : Defects.at(failed.source, text));
+      }
+      program.warn("error", failed.source, text);
+    }
+
+    for (Operations.Started open : operations.open()) {
+      if (open.policy.isWork()) {
+        program.warn(
+            "dropped",
+            open.source,
+            "the function ends while "
+                + open.name
+                + " is open, so it may not happen; call get or cancel on its future");
+      }
+    }
+    for (Operation loser : operations.committedLosers) {
+      program.warn(
+          "committed",
+          loser.source,
+          "the function never read the result of "
+              + loser.name
+              + ", and ctx.commit has discarded its compensation");
+    }
+  }
+
+  private void checkMessages(boolean continues) {
+    if (program.waits().isCancelled()) {
+      return;
+    }
+    for (Mailbox.Message message : program.mailbox().unread.values()) {
+      String text =
+          "the function has received a message "
+              + message.input().path("type").asText()
+              + ", but ends without reading it; take it while ctx.next(...).isDone()";
+      if (continues) {
+        throw program.abort(Defects.at(message.source(), text + ", and retry"));
+      }
+      program.warn("unread", message.source(), text);
+    }
+  }
+}

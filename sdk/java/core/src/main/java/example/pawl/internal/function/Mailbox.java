@@ -1,0 +1,204 @@
+package example.pawl.internal.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.internal.Failures;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Matches signals and updates with the waits of one call of a function. A wait that loses a race
+ * stops listening and returns its message, so a loop can start new waits in each iteration.
+ */
+public final class Mailbox {
+  private static final int REJECTION_BYTES_MAX = 256;
+
+  /** An input, with the line of the wait that has asked the engine for it. */
+  record Message(JsonNode input, long order, String source) {}
+
+  /** The messages that the engine has delivered, and the function has not taken. */
+  final Map<Long, Message> unread = new TreeMap<>();
+
+  private final Program program;
+  private final Map<String, Set<Wait>> listening = new TreeMap<>();
+
+  /** The unread messages that no wait holds, by type. */
+  private final Map<String, Queue<Message>> spare = new HashMap<>();
+
+  private final Set<JsonNode> unanswered = new LinkedHashSet<>();
+
+  Mailbox(Program program) {
+    this.program = program;
+  }
+
+  public Operation next(String type, boolean isUpdate, Operation.Decoder decoder) {
+    program.waits().throwPendingCancel();
+    Wait wait = new Wait(type, isUpdate, decoder);
+    wait.resume();
+    return wait;
+  }
+
+  Set<String> wanted() {
+    return Set.copyOf(listening.keySet());
+  }
+
+  List<Operation> open() {
+    return listening.values().stream().<Operation>flatMap(Set::stream).toList();
+  }
+
+  void receive(JsonNode input) {
+    Wait wait = listening.get(input.path("type").asText()).iterator().next();
+    Message message = new Message(input, program.nextOrder(), wait.source);
+    unread.put(message.order(), message);
+    wait.offer(message);
+  }
+
+  private void match(String type) {
+    Queue<Message> messages = spare.get(type);
+    while (messages != null && !messages.isEmpty() && listening.containsKey(type)) {
+      listening.get(type).iterator().next().offer(messages.remove());
+    }
+  }
+
+  public void reply(JsonNode signal, @Nullable Object value) {
+    noteAnswer(signal);
+    ObjectNode command = Values.command("reply").set("signal", signal);
+    program.operations().send(command.set("value", program.encode(value)), value);
+  }
+
+  public void reject(JsonNode signal, @Nullable String message) {
+    noteAnswer(signal);
+    sendRejection(signal, message == null || message.isEmpty() ? "rejected" : message);
+  }
+
+  private void noteAnswer(JsonNode signal) {
+    if (!unanswered.remove(signal)) {
+      throw program.misuse("the update already has an answer; call reply or reject once");
+    }
+  }
+
+  private void sendRejection(JsonNode signal, String message) {
+    ObjectNode command = Values.command("reject").set("signal", signal);
+    program
+        .operations()
+        .send(command.put("message", Failures.cut(message, REJECTION_BYTES_MAX)), null);
+  }
+
+  /** Leaves further messages with the engine, which passes them to a continuation. */
+  void stopListening() {
+    listening.clear();
+  }
+
+  void rejectUnanswered() {
+    unanswered.forEach(signal -> sendRejection(signal, "the run has ended without a reply"));
+  }
+
+  private final class Wait extends Operation {
+    private final boolean isUpdate;
+    private final Decoder decoder;
+    private final boolean precedesCancel;
+    private @Nullable Message held;
+    private @Nullable Instant deadline;
+    private boolean hasLost;
+
+    Wait(String type, boolean isUpdate, Decoder decoder) {
+      super(Mailbox.this.program, type, Defects.caller());
+      this.isUpdate = isUpdate;
+      this.decoder = decoder;
+      this.precedesCancel = !program.waits().isCancelled();
+    }
+
+    void offer(Message message) {
+      JsonNode signal = message.input().get("signal");
+      try {
+        value = decoder.read(message.input());
+      } catch (IOException e) {
+        unread.remove(message.order());
+        unanswered.remove(signal);
+        sendRejection(signal, "the message " + name + " is invalid: " + e.getMessage());
+        program.warn("message", source, "rejected a message " + name + ": " + e.getMessage());
+        return;
+      }
+
+      if (isUpdate) {
+        unanswered.add(signal);
+      }
+      held = message;
+      leave();
+      end(State.COMPLETED, message.order());
+    }
+
+    private void leave() {
+      Set<Wait> waits = listening.get(name);
+      if (waits != null && waits.remove(this) && waits.isEmpty()) {
+        listening.remove(name);
+      }
+    }
+
+    @Override
+    public void expireAt(Instant time) {
+      deadline = time;
+      super.expireAt(time);
+    }
+
+    @Override
+    public void resume() {
+      if (state != State.OPEN) {
+        return;
+      }
+      listening.computeIfAbsent(name, type -> new LinkedHashSet<>()).add(this);
+      match(name);
+
+      if (state == State.OPEN && precedesCancel && program.waits().isCancelling(this)) {
+        abandon(State.CANCELLED);
+      } else if (hasLost && deadline != null) {
+        super.expireAt(deadline); // The message that it has returned had stopped the timer.
+      }
+      hasLost = false;
+    }
+
+    @Override
+    void lose() {
+      leave();
+      if (held != null) {
+        spare
+            .computeIfAbsent(
+                name, type -> new PriorityQueue<>(Comparator.comparingLong(Message::order)))
+            .add(held);
+        held = null;
+        hasLost = true;
+        state = State.OPEN;
+        match(name);
+      }
+    }
+
+    @Override
+    void dismiss() {
+      lose();
+    }
+
+    @Override
+    void abandon(State end) {
+      leave();
+      end(end, program.nextOrder());
+    }
+
+    @Override
+    void take() {
+      if (held != null) {
+        unread.remove(held.order());
+        held = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package example.pawl.internal.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.Api;
+import example.pawl.function.StepFailedException;
+import example.pawl.internal.Json;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The operations that the engine performs for one call of a function, and their commands. */
+public final class Operations {
+  private static final Instant LAST_TIME = Instant.parse("9999-12-31T00:00:00Z");
+
+  /** The commands that no turn has recorded yet. */
+  final Deque<Command> outbox = new ArrayDeque<>();
+
+  /** The failed operations whose error the function has neither read nor dismissed. */
+  final Set<Started> unreadErrors = new LinkedHashSet<>();
+
+  /** The completed work with a pending compensation that the function has not taken. */
+  final Set<Started> losers = new LinkedHashSet<>();
+
+  /** The losers whose compensation a commit has discarded. */
+  final Set<Started> committedLosers = new LinkedHashSet<>();
+
+  /** The operation behind each error that a retry or a compensation could still concern. */
+  final Map<Throwable, Long> uncompensated = new WeakHashMap<>();
+
+  private final Program program;
+  private final Map<Long, Started> open = new LinkedHashMap<>();
+  private long lastId;
+  private long compensatedId;
+
+  Operations(Program program) {
+    this.program = program;
+  }
+
+  public void send(ObjectNode command, @Nullable Object passed) {
+    outbox.add(new Command(command, passed));
+  }
+
+  public Operation start(
+      ObjectNode command,
+      @Nullable Object passed,
+      Operation.Policy policy,
+      Operation.Decoder decoder) {
+    program.waits().throwPendingCancel();
+    Started started = new Started(command, policy, decoder);
+    started.issue(command, passed);
+    return started;
+  }
+
+  public Operation startTimer(Instant time) {
+    Instant bounded =
+        time.isBefore(program.now()) ? program.now() : time.isAfter(LAST_TIME) ? LAST_TIME : time;
+    long until = bounded.plusNanos(999_999).toEpochMilli(); // A timer must never end early.
+    return start(
+        Values.command("sleep").put("until", until), null, Operation.Policy.WAIT, value -> null);
+  }
+
+  public void compensate() {
+    Operation compensation =
+        start(
+            Values.command("compensate").put("name", "compensate"),
+            null,
+            Operation.Policy.WAIT,
+            value -> null);
+    compensatedId = lastId;
+    uncompensated.clear();
+    unreadErrors.clear();
+
+    program.waits().first(List.of(compensation)).read();
+    losers.clear();
+  }
+
+  public void commit() {
+    program.waits().throwPendingCancel();
+    send(Values.command("commit"), null);
+    committedLosers.addAll(losers);
+    losers.clear();
+  }
+
+  long lastId() {
+    return lastId;
+  }
+
+  boolean isOpen(long id) {
+    return open.containsKey(id);
+  }
+
+  List<Started> open() {
+    return List.copyOf(open.values());
+  }
+
+  void receive(JsonNode input) {
+    open.remove(input.path("id").asLong()).receive(input);
+  }
+
+  /** An operation that has a command. */
+  final class Started extends Operation {
+    final Policy policy;
+    long id;
+    private final Decoder decoder;
+
+    /** The command of a wait for an event, which is repeated after an event of another form. */
+    private final @Nullable ObjectNode listen;
+
+    private State afterStop = State.CANCELLED;
+    private JsonNode problem = NullNode.instance;
+    private boolean isDismissed;
+
+    private Started(ObjectNode command, Policy policy, Decoder decoder) {
+      super(Operations.this.program, command.path("name").asText("the timer"), Defects.caller());
+      this.policy = policy;
+      this.decoder = decoder;
+      this.listen = "listen".equals(command.path("command").asText()) ? command : null;
+    }
+
+    private void issue(ObjectNode command, @Nullable Object passed) {
+      id = ++lastId;
+      open.put(id, this);
+      send(command.put("id", id).put("source", source), passed);
+    }
+
+    private void receive(JsonNode input) {
+      if (state == State.STOPPING) {
+        end(afterStop, program.nextOrder());
+      } else if ("error".equals(input.path("input").asText())) {
+        fail(input.path("error"));
+      } else {
+        complete(input.path("value"));
+      }
+    }
+
+    private void fail(JsonNode error) {
+      if (policy.pausesOnError() && !program.isSilent()) {
+        throw program.abort(new Program.Uncaught(id));
+      }
+      problem = error;
+      if (!isDismissed && id > compensatedId) {
+        unreadErrors.add(this);
+      }
+      end(State.FAILED, program.nextOrder());
+    }
+
+    private void complete(JsonNode result) {
+      try {
+        value = decoder.read(result);
+      } catch (IOException e) {
+        if (listen == null) {
+          throw program.abort(
+              Defects.at(
+                  source,
+                  "the result of %s is invalid: %s; correct its declared type and retry, or fork the run"
+                      .formatted(name, e.getMessage())));
+        }
+        program.warn("event", source, "ignored an event " + name + ": " + e.getMessage());
+        issue(listen.deepCopy(), null);
+        return;
+      }
+
+      if (policy.isCompensable()) {
+        losers.add(this);
+      }
+      end(State.COMPLETED, program.nextOrder());
+    }
+
+    StepFailedException error() {
+      return new StepFailedException(
+          name, Json.MAPPER.convertValue(problem, Api.WorkflowError.class));
+    }
+
+    @Override
+    public @Nullable Object read() {
+      if (state != State.FAILED) {
+        return super.read();
+      }
+      dismiss();
+      StepFailedException error = error();
+      if (id >= compensatedId || program.isDelivering(id)) {
+        uncompensated.put(error, id);
+      }
+      throw error;
+    }
+
+    @Override
+    void abandon(State end) {
+      assert state == State.OPEN;
+      open.remove(id);
+      if (policy.stopMs() == 0) {
+        send(Values.command("cancel").put("id", id), null);
+        end(end, program.nextOrder());
+        return;
+      }
+
+      state = State.STOPPING;
+      afterStop = end;
+      issue(Values.command("stop").put("operation", id).put("timeoutMs", policy.stopMs()), null);
+    }
+
+    @Override
+    void take() {
+      losers.remove(this);
+      committedLosers.remove(this);
+    }
+
+    @Override
+    void dismiss() {
+      isDismissed = true;
+      unreadErrors.remove(this);
+    }
+  }
+}

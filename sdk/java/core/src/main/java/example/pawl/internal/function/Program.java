@@ -1,0 +1,340 @@
+package example.pawl.internal.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import example.pawl.JsonCodec;
+import example.pawl.PawlException;
+import example.pawl.function.WorkflowCodeException;
+import example.pawl.function.WorkflowFuture;
+import example.pawl.internal.Failures;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a function. It receives an input, runs until it waits, and leaves commands. All of
+ * the application's code, including its decoders, runs on the function's own thread.
+ */
+public final class Program {
+  /** A function that calls the context this often after its eviction is in an endless loop. */
+  private static final int EVICTIONS_MAX = 10_000;
+
+  /** Unwinds the function. It is an Error, so that "catch (Exception e)" lets it pass. */
+  static final class Unwinding extends Error {
+    private static final long serialVersionUID = 1L;
+
+    Unwinding(String reason) {
+      super(reason + "; rethrow this error", null, false, false);
+    }
+  }
+
+  /** The error of this operation would end the function, so the run pauses at the operation. */
+  static final class Uncaught extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    final long id;
+
+    Uncaught(long id) {
+      super(null, null, false, false);
+      this.id = id;
+    }
+  }
+
+  private final Registry.Served served;
+  private final JsonCodec codec;
+  private final Coroutine coroutine = new Coroutine(this::call);
+  private final Operations operations = new Operations(this);
+  private final Mailbox mailbox = new Mailbox(this);
+  private final Waits waits = new Waits(this);
+  private final Ending ending = new Ending(this);
+
+  private JsonNode start = NullNode.instance;
+  private JsonNode current = NullNode.instance;
+  private long nowMs;
+  private long order;
+  private boolean isReplaying;
+  private boolean isFinished;
+
+  private boolean hasExposed;
+  private @Nullable Object exposed;
+  private @Nullable JsonNode state;
+
+  /** An Uncaught or a WorkflowCodeException. The function cannot catch or clear it. */
+  private volatile @Nullable RuntimeException failure;
+
+  private @Nullable WorkflowCodeException swallowed;
+  private String evictedAt = "";
+  private int evictions;
+
+  Program(Registry.Served served, JsonCodec codec) {
+    this.served = served;
+    this.codec = codec;
+  }
+
+  // The host's side
+
+  boolean accepts(JsonNode input) {
+    return !isFinished
+        && switch (input.path("input").asText()) {
+          case "start" -> start.isNull();
+          case "cancel" -> !waits.isCancelled();
+          case "signal" -> wantedSignals().contains(input.path("type").asText());
+          default -> operations.isOpen(input.path("id").asLong());
+        };
+  }
+
+  Set<String> wantedSignals() {
+    return isFinished || waits.isCancelled() ? Set.of() : mailbox.wanted();
+  }
+
+  /** Throws Uncaught or WorkflowCodeException if the function cannot continue. */
+  void deliver(JsonNode input, boolean isRecorded, Coroutine.Patience patience)
+      throws InterruptedException {
+    current = input;
+    isReplaying = isRecorded;
+    nowMs = Math.max(nowMs, input.path("at").asLong());
+    if (start.isNull()) {
+      start = input;
+    }
+
+    if (failure == null) {
+      coroutine.resume(
+          patience,
+          trace ->
+              "%s%s: the function has computed or blocked for %d ms; move slow work into a step, and wait only through the context"
+                  .formatted(logPrefix(), Defects.lineOf(trace, code().source()), patience.ms()));
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  void evict() {
+    coroutine.evict();
+  }
+
+  /** Waits for the eviction, and throws if the function has swallowed it. */
+  void checkEviction() throws InterruptedException {
+    coroutine.awaitEnd();
+    if (swallowed != null) {
+      throw swallowed;
+    }
+  }
+
+  boolean isFinished() {
+    return isFinished;
+  }
+
+  /** Returns the exposed state, or null if no new input has stored one. */
+  @Nullable JsonNode state() {
+    return state;
+  }
+
+  // The function's side
+
+  private void call() {
+    Object output = null;
+    Throwable error = null;
+    try {
+      output = code().entry().call(this);
+    } catch (Throwable e) {
+      error = e;
+    }
+    if (coroutine.isEvicted()) {
+      if (error == null && evictions > 0) {
+        noteSwallowed("");
+      }
+      return;
+    }
+
+    try {
+      ending.conclude(output, error);
+      storeState();
+      isFinished = true;
+    } catch (Throwable e) {
+      if (failure == null) {
+        failure = Defects.escaped(e, code().source(), "");
+      }
+    }
+  }
+
+  /** Every method of the context and of a future calls this before it has any effect. */
+  public void enter() {
+    if (!coroutine.isCurrent()) {
+      String source = Defects.caller();
+      String message =
+          "only the function's own thread can use its context and futures; start the operations"
+              + " there, and wait with ctx.all or ctx.first";
+      WorkflowCodeException misuse =
+          Defects.at(source.isEmpty() ? code().source() : source, message);
+      failure = misuse;
+      log(Level.ERROR, "thread", source, message);
+      throw misuse;
+    }
+    if (coroutine.isEvicted()) {
+      throw eviction();
+    }
+  }
+
+  private Error eviction() {
+    if (evictions++ == 0) {
+      evictedAt = Defects.caller();
+    } else if (evictions > EVICTIONS_MAX) {
+      noteSwallowed(" in a loop, so this worker replays no further run of it");
+      served.leak = swallowed;
+      coroutine.parkForever();
+    }
+    return new Unwinding("the function is leaving the worker's cache");
+  }
+
+  private void noteSwallowed(String consequence) {
+    String message =
+        "the function has swallowed its eviction"
+            + consequence
+            + "; catch Exception instead of Throwable or Error, and do not return from a finally"
+            + " block";
+    swallowed = Defects.at(evictedAt, message);
+    log(Level.ERROR, "eviction" + consequence, evictedAt, message);
+  }
+
+  /** Applies inputs until the condition holds. */
+  void await(BooleanSupplier condition) {
+    if (condition.getAsBoolean()) {
+      return;
+    }
+    storeState();
+
+    do {
+      coroutine.suspend();
+      enter();
+      switch (current.path("input").asText()) {
+        case "cancel" -> waits.cancelRun();
+        case "signal" -> mailbox.receive(current);
+        default -> operations.receive(current);
+      }
+    } while (!condition.getAsBoolean());
+  }
+
+  /** Fails the turn. The host then evicts the function, so the caller must throw the result. */
+  Error abort(RuntimeException reason) {
+    if (failure == null) {
+      failure = reason;
+    }
+    coroutine.suspend();
+    return eviction();
+  }
+
+  /** Fails the turn at the line that has called the SDK. The caller must throw the result. */
+  public Error misuse(String message) {
+    String source = Defects.caller();
+    return abort(Defects.at(source.isEmpty() ? code().source() : source, message));
+  }
+
+  /** Returns whether the current input is the outcome of this operation. */
+  boolean isDelivering(long id) {
+    return current.path("id").asLong() == id;
+  }
+
+  /** Returns the next position in the order of outcomes and messages. */
+  long nextOrder() {
+    return ++order;
+  }
+
+  public <T extends @Nullable Object> T input() {
+    try {
+      return Values.decode(codec, start.get("value"), code().inputType());
+    } catch (IOException e) {
+      throw misuse(
+          "the input is invalid: "
+              + e.getMessage()
+              + "; correct the function's type and retry, or cancel the run");
+    }
+  }
+
+  public JsonNode encode(@Nullable Object value) {
+    if (value instanceof WorkflowFuture) {
+      throw misuse("a future is not a value; call its get()");
+    }
+    try {
+      return Values.encode(codec, value);
+    } catch (PawlException e) {
+      throw misuse(e.getMessage());
+    }
+  }
+
+  public void expose(@Nullable Object value) {
+    hasExposed = true;
+    exposed = value;
+  }
+
+  private void storeState() {
+    state = hasExposed && !isReplaying ? encode(exposed) : null;
+  }
+
+  public Error continueWith(@Nullable Object input) {
+    return ending.continueWith(input);
+  }
+
+  /** Logs each kind of warning once for a line, and never in a replay. */
+  void warn(String kind, String source, String message) {
+    if (!isSilent()) {
+      log(Level.WARNING, kind, source, message);
+    }
+  }
+
+  private void log(Level level, String kind, String source, String message) {
+    if (served.isNewWarning(kind, source)) {
+      Failures.LOG.log(level, logPrefix() + source + ": " + message);
+    }
+  }
+
+  String logPrefix() {
+    return "workflowId=" + start.path("workflowId") + " run=" + run() + ": ";
+  }
+
+  public boolean isSilent() {
+    return isReplaying || coroutine.isEvicted();
+  }
+
+  Code code() {
+    return served.code;
+  }
+
+  public JsonCodec codec() {
+    return codec;
+  }
+
+  public Operations operations() {
+    return operations;
+  }
+
+  public Mailbox mailbox() {
+    return mailbox;
+  }
+
+  public Waits waits() {
+    return waits;
+  }
+
+  public Instant now() {
+    return Instant.ofEpochMilli(nowMs);
+  }
+
+  public String version() {
+    return served.version;
+  }
+
+  public String workflowId() {
+    return start.path("workflowId").asText();
+  }
+
+  public String run() {
+    return start.path("run").asText();
+  }
+
+  public String startedBy() {
+    return start.path("startedBy").asText("");
+  }
+}
