@@ -7,6 +7,7 @@ import example.pawl.Connection;
 import example.pawl.JacksonCodec;
 import example.pawl.Middleware;
 import example.pawl.Worker;
+import example.pawl.function.WorkflowFunction;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import org.springframework.util.StringUtils;
 /** Creates the client and the worker, and deploys the definitions. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "pawl.enabled", matchIfMissing = true)
-@EnableConfigurationProperties(PawlProperties.class)
+@EnableConfigurationProperties({PawlProperties.class, FunctionProperties.class})
 @Import({PawlHealth.Boot3.class, PawlHealth.Boot4.class})
 public class PawlAutoConfiguration {
   /** An outage delays the start of the application, or a health check, by this much. */
@@ -93,7 +94,13 @@ public class PawlAutoConfiguration {
   @ConditionalOnMissingBean
   Worker pawlWorker(Connection connection) {
     PawlProperties.Worker options = properties.worker();
-    return Worker.builder()
+    Worker.Builder builder = Worker.builder();
+    FunctionProperties functions = context.getBean(FunctionProperties.class);
+    if (functions.cacheSize() != null) {
+      builder.cacheSize(functions.cacheSize());
+    }
+    return builder
+        .stallTimeout(functions.stallTimeout())
         .connection(connection)
         .concurrency(options.concurrency())
         .drainTimeout(options.drainTimeout())
@@ -110,6 +117,7 @@ public class PawlAutoConfiguration {
         () -> {
           worker.use(Instrumentation::withLogFields).use(Instrumentation.steps(observations()));
           beans.getBeanProvider(Middleware.class).orderedStream().forEach(worker::use);
+          beans.getBeanProvider(WorkflowFunction.class).orderedStream().forEach(worker::register);
           return properties.worker().enabled()
               && StepMethods.register(beans, properties.worker().disabledSteps(), worker);
         });

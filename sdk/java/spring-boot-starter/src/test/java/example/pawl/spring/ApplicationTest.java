@@ -13,6 +13,8 @@ import example.pawl.PawlException;
 import example.pawl.StartOptions;
 import example.pawl.Step;
 import example.pawl.StepException;
+import example.pawl.StepType;
+import example.pawl.function.WorkflowFunction;
 import example.pawl.test.PawlTest;
 import example.pawl.test.TestNamespace;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -44,6 +46,7 @@ import org.springframework.validation.annotation.Validated;
 @SpringBootTest(
     classes = ApplicationTest.Application.class,
     properties = {
+      "pawl.functions.cache-size=0",
       "pawl.deploy=classpath:workflows/*.yaml",
       "spring.jackson.property-naming-strategy=SNAKE_CASE"
     })
@@ -80,6 +83,13 @@ class ApplicationTest {
     }
 
     @Bean
+    WorkflowFunction<Charge, String> checkout() {
+      StepType<Charge, Receipt> charge = new StepType<>("payment.charge") {};
+      return new WorkflowFunction<>(
+          "checkout", "1.0.0", (ctx, input) -> ctx.start(charge, input).get().orderId()) {};
+    }
+
+    @Bean
     Middleware noteSteps() {
       return (step, next) -> {
         SEEN.add(step.type());
@@ -101,6 +111,11 @@ class ApplicationTest {
 
   private Api.WorkflowError errorOf(Object input) {
     return assertThrows(PawlException.class, () -> client.execute(PAY, input)).problem();
+  }
+
+  @Test
+  void aFunctionBeanIsDeployedAndServed(@Autowired WorkflowFunction<Charge, String> checkout) {
+    assertThat(client.execute(checkout, new Charge("function", 5))).isEqualTo("function");
   }
 
   @Test

@@ -20,18 +20,24 @@ final class PawlExtension implements ParameterResolver, AfterEachCallback, After
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
     // Spring resolves a parameter with @Autowired, and JUnit rejects two resolvers.
-    return List.of(TestNamespace.class, Client.class, Worker.class).contains(type)
+    return List.of(TestNamespace.class, Client.class, Worker.class, Sandbox.class).contains(type)
         && parameter.getParameter().getAnnotations().length == 0;
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     ExtensionContext.Store store = storeOf(context);
+    Class<?> type = parameter.getParameter().getType();
+    if (type == Sandbox.class) { // It needs no cluster.
+      if (store.get(Sandbox.class) == null) {
+        store.put(Sandbox.class, new Sandbox());
+      }
+      return store.get(Sandbox.class);
+    }
     if (store.get(TestNamespace.class) == null) {
       store.put(TestNamespace.class, namespaceFor(context.getRequiredTestClass()));
     }
     TestNamespace namespace = store.get(TestNamespace.class, TestNamespace.class);
-    Class<?> type = parameter.getParameter().getType();
     if (type != Worker.class) {
       return type == Client.class ? namespace.client() : namespace;
     }
@@ -57,6 +63,10 @@ final class PawlExtension implements ParameterResolver, AfterEachCallback, After
 
   @Override
   public void afterEach(ExtensionContext context) {
+    Sandbox sandbox = storeOf(context).remove(Sandbox.class, Sandbox.class);
+    if (sandbox != null) {
+      sandbox.close();
+    }
     Worker worker = storeOf(context).remove(Worker.class, Worker.class);
     if (worker != null) {
       worker.close();

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Gives each test a new namespace in a "pawl dev" that only this JVM uses. A test can have
- * parameters of the types {@link TestNamespace}, Client and Worker. In a Spring test, the class and
- * its application context share one namespace.
+ * parameters of the types {@link TestNamespace}, Client, Worker and {@link Sandbox}. In a Spring
+ * test, the class and its application context share one namespace.
  */
 @Documented
 @Inherited

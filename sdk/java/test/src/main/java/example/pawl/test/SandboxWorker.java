@@ -1,0 +1,176 @@
+package example.pawl.test;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.Handler;
+import example.pawl.JsonCodec;
+import example.pawl.PawlException;
+import example.pawl.function.WorkflowCodeException;
+import example.pawl.internal.Failures;
+import example.pawl.internal.function.Deadline;
+import example.pawl.internal.function.Defects;
+import example.pawl.internal.function.Execution;
+import example.pawl.internal.function.Registry;
+import example.pawl.internal.function.Values;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the steps of a sandbox one at a time, on the thread of the test. */
+final class SandboxWorker implements AutoCloseable {
+  private static final int ALWAYS_REPLAYED = 100;
+  private static final int CACHE_SIZE = 100;
+
+  /** A handler with the type of its input. */
+  record Mock(Type inputType, Handler<@Nullable Object, ?> handler) {}
+
+  final Registry functions = new Registry();
+  final Map<String, Mock> mocks = new HashMap<>();
+  final List<Sandbox.StepCall> calls = new ArrayList<>();
+
+  private final Simulator engine;
+  private final JsonCodec codec;
+  private final Map<String, Execution> cached = new HashMap<>();
+  private final Set<String> functionRuns = new HashSet<>();
+  private final Map<String, Object> checkpoints = new HashMap<>();
+
+  SandboxWorker(Simulator engine, JsonCodec codec) {
+    this.engine = engine;
+    this.codec = codec;
+  }
+
+  /** Serves one step, and returns false if there is none. */
+  boolean serveNext() throws InterruptedException {
+    if (!engine.revoked.isEmpty()) {
+      report(engine.revoked.remove(), "returned", Values.object());
+      return true;
+    }
+
+    JsonNode step = engine.assigned.poll();
+    if (step != null && functions.types().contains(step.path("type").asText())) {
+      serveTurn(step);
+    } else if (step != null) {
+      serveStep(step);
+    }
+    return step != null;
+  }
+
+  private static ObjectNode held(JsonNode step, ObjectNode members) {
+    Stream.of("fence", "run", "step").forEach(key -> members.set(key, step.get(key)));
+    return members;
+  }
+
+  private JsonNode report(JsonNode step, String outcome, ObjectNode members) {
+    try {
+      return engine.ask(
+          Simulator.request("report").set("report", held(step, members).put("outcome", outcome)));
+    } catch (PawlException e) {
+      if (!"STALE".equals(e.code())) {
+        throw e;
+      }
+      return Values.object();
+    }
+  }
+
+  private void fail(JsonNode step, Throwable error) {
+    report(step, "failed", Values.object().set("error", Values.tree(Failures.problemOf(error))));
+  }
+
+  private void serveTurn(JsonNode step) throws InterruptedException {
+    String run = step.path("run").asText();
+    functionRuns.add(run);
+    long number = step.at("/input/turn").asLong();
+    Execution execution = cached.remove(run);
+    try {
+      if (execution == null) {
+        execution =
+            functions.execution(step.path("type").asText(), codec, Execution.Checks.SAME_CODE);
+        ObjectNode read = held(step, Simulator.request("turns")).put("rules", Execution.RULES);
+        execution.replay(
+            Execution.readTurns(after -> engine.ask(read.put("after", after)), 0),
+            Deadline.IN_TESTS);
+      }
+      JsonNode turn =
+          execution.takeTurn(
+              number, step.at("/input/inputs"), step.path("fence").asText(), Deadline.IN_TESTS);
+
+      // A replay for every turn exposes nondeterminism, but a long run can afford only a few.
+      boolean isKept =
+          Math.max(number, execution.lastId()) > ALWAYS_REPLAYED
+              && Long.bitCount(number) != 1
+              && execution.canContinue()
+              && cached.size() < CACHE_SIZE;
+      if (!isKept) {
+        execution.closeAndCheck();
+      }
+      JsonNode answer =
+          report(
+              step,
+              "completed",
+              turn == null ? Values.object() : Values.object().set("turn", turn));
+      if (isKept && "accepted".equals(answer.path("turn").asText())) {
+        cached.put(run, execution);
+      }
+    } catch (WorkflowCodeException e) {
+      fail(step, Defects.incident(e)); // The test can then retry or cancel the paused run.
+      throw e;
+    } finally {
+      if (execution != null && !cached.containsKey(run)) {
+        execution.close();
+      }
+    }
+  }
+
+  private void serveStep(JsonNode step) throws InterruptedException {
+    String type = step.path("type").asText();
+    boolean isCompensation =
+        !step.has("operation") && functionRuns.contains(step.path("run").asText());
+    if (!mocks.containsKey(type) && !isCompensation) {
+      throw new IllegalStateException(
+          "the step " + type + " has no handler; call Sandbox.handle before the start");
+    }
+    Mock mock = mocks.getOrDefault(type, new Mock(Object.class, (input, unused) -> null));
+
+    String key = step.path("idempotencyKey").asText();
+    TestStep attempt =
+        new TestStep()
+            .withType(type)
+            .withWorkflowId(step.path("workflowId").asText())
+            .withIdempotencyKey(key)
+            .withAttempt(step.path("attempt").asInt())
+            .withInput(step.get("input"))
+            .withCheckpoint(checkpoints.get(key));
+    Object input = Sandbox.decode(codec, step.get("input"), mock.inputType());
+    calls.add(new Sandbox.StepCall(type, input, key));
+
+    Object output;
+    try {
+      output = mock.handler().handle(input, attempt);
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
+      Optional.ofNullable(attempt.lastSaved()).ifPresent(saved -> checkpoints.put(key, saved));
+      fail(step, e);
+      return;
+    }
+
+    if (attempt.isDetached()) {
+      report(step, "detached", Values.object());
+    } else {
+      report(step, "completed", Values.object().set("output", Values.encode(codec, output)));
+    }
+  }
+
+  @Override
+  public void close() {
+    cached.values().forEach(Execution::close);
+    cached.clear();
+  }
+}
