@@ -47,6 +47,7 @@
                     <directory>${top}/tests/bench/sdk/java</directory>
                     <directory>${top}/examples/shop/notification/src</directory>
                     <directory>${top}/examples/starter/java</directory>
+                    <directory>${top}/examples/starter/java-code</directory>
                   </sourceDirectories>
                   <excludes>**/OrderTypes.java</excludes>
                 </configuration>

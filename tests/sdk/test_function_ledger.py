@@ -6,9 +6,11 @@ import pytest
 
 from cluster import SHIPPED, wait_until
 from code_programs import HERE, Programs
+from drivers import COMMANDS, JAVA
 
 # Each takes the path of the ledger and the size of its cache. test_functions.py covers Python.
 WORKERS = {
+    'java': [*JAVA, '-ea', '-cp', COMMANDS['java'][-1], 'driver.RandomFunction'],
     'typescript': ['node', HERE / 'random_function.mjs'],
 }
 

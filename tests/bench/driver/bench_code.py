@@ -40,6 +40,7 @@ from options import add_json, add_number, add_shared
 
 HERE = ROOT / 'tests' / 'bench' / 'sdk'
 WORKERS: dict[str, list[object]] = {
+    'java': ['java', '-Xmx256m', '-cp', HERE / 'java/target/bench.jar', 'bench.CodeWorker'],
     'typescript': ['node', HERE / 'code_worker.mjs'],
     'python': ['/usr/bin/python3', HERE / 'code_worker.py'],
 }

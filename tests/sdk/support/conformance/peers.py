@@ -8,6 +8,8 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 FOLDER = ROOT / 'tests/sdk/functions'
 INTERPRETERS = {
+    'java': ['java', '-ea', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData',
+             '-cp', ROOT / 'tests/sdk/drivers/java/target/driver.jar', 'driver.Interpreter'],
     'python': [sys.executable, '-B', FOLDER / 'interpreter.py'],
     'typescript': ['node', FOLDER / 'interpreter.mjs'],
 }

@@ -120,8 +120,6 @@ public final class Waits {
   void cancelRun() {
     assert cancel == Cancel.NONE;
     cancel = Cancel.PENDING;
-    // The function gets no chance to read these errors.
-    program.operations().unreadErrors.removeIf(this::isCancelling);
     cancelUnshielded();
   }
 
