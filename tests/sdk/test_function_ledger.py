@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from cluster import SHIPPED, wait_until
+from cluster import ROOT, SHIPPED, wait_until
 from code_programs import HERE, Programs
 from drivers import COMMANDS, JAVA
 
@@ -12,6 +12,7 @@ from drivers import COMMANDS, JAVA
 WORKERS = {
     'java': [*JAVA, '-ea', '-cp', COMMANDS['java'][-1], 'driver.RandomFunction'],
     'typescript': ['node', HERE / 'random_function.mjs'],
+    'go': [f'{ROOT}/build/sdk/go-functions'],
 }
 
 

@@ -43,6 +43,7 @@ WORKERS: dict[str, list[object]] = {
     'java': ['java', '-Xmx256m', '-cp', HERE / 'java/target/bench.jar', 'bench.CodeWorker'],
     'typescript': ['node', HERE / 'code_worker.mjs'],
     'python': ['/usr/bin/python3', HERE / 'code_worker.py'],
+    'go': [ROOT / 'build' / 'sdk' / 'go-bench', 'code'],
 }
 COMPILED = ('go', 'java')  # scripts/build-sdks builds their workers, with today's SDKs only
 RIVALS = {

@@ -75,6 +75,13 @@ public final class Client implements AutoCloseable {
       Definition<I, O> definition, I input, StartOptions options) {
     Api.StartedWorkflow started =
         caller.call(startRequest("start", definition, input, options), Api.StartedWorkflow.class);
+    if ("faulted".equals(started.status())) {
+      System.getLogger("example.pawl")
+          .log(
+              System.Logger.Level.WARNING,
+              "workflow \"{0}\": it failed immediately; its handle has the error",
+              started.workflowId());
+    }
     // Signals must reach the later runs of a function that continues.
     String run = definition instanceof WorkflowFunction ? null : started.run();
     return new Workflow<>(
