@@ -196,7 +196,7 @@ public final class WorkflowContext {
       HumanTaskType<T> task, String title, HumanOptions options) {
     program.enter();
     Map<String, Object> passed = options.arguments(title, program.startedBy());
-    ObjectNode arguments = (ObjectNode) program.encode(passed);
+    ObjectNode arguments = (ObjectNode) Values.parsed(program.encode(passed));
     if (!task.form.isEmpty()) {
       arguments.set("form", task.form);
     }

@@ -55,6 +55,18 @@ public final class Numbers {
     }
   }
 
+  /** Returns whether every number is an integer that pawl stores as it is written. */
+  public static boolean hasOnlyIntegers(byte[] json) {
+    for (Numbers numbers = new Numbers(json); numbers.next(); ) {
+      for (int i = numbers.start + 1; i < numbers.end; i++) {
+        if (!Character.isDigit(json[i]) || i - numbers.start >= SAFE_DIGITS) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
   private static byte[] withPlainIntegers(byte[] json) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     int copied = 0;

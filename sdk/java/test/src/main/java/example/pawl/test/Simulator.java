@@ -82,7 +82,7 @@ final class Simulator implements AutoCloseable {
   private JsonNode exchange(JsonNode request) {
     try {
       OutputStream out = process.getOutputStream();
-      out.write(Json.write(request));
+      out.write(Json.write(Values.tree(request))); // A codec can indent its values.
       out.write('\n');
       out.flush();
 

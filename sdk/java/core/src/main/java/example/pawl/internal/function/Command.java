@@ -36,7 +36,7 @@ record Command(ObjectNode members, @Nullable Object passed) {
   private static JsonNode dataOf(JsonNode command, String key) {
     return "human".equals(kindOf(command)) && command.get(key) instanceof ObjectNode task
         ? task.deepCopy().without("form")
-        : command.path(key);
+        : Values.parsed(command.path(key));
   }
 
   /** Returns a command as a call, with the part of its data that differs from the other one. */

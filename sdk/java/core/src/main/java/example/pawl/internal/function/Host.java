@@ -160,7 +160,7 @@ public final class Host {
     }
 
     try {
-      JsonNode value = Values.asRecorded(Values.parse(output));
+      JsonNode value = Values.asRecorded(output);
       JsonNode result =
           Values.object()
               .put("input", "result")

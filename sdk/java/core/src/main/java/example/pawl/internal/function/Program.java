@@ -1,5 +1,6 @@
 package example.pawl.internal.function;
 
+import example.pawl.internal.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import example.pawl.JsonCodec;
@@ -253,12 +254,13 @@ public final class Program {
     }
   }
 
+  /** Returns the value as an unparsed node. */
   public JsonNode encode(@Nullable Object value) {
     if (value instanceof WorkflowFuture) {
       throw misuse("a future is not a value; call its get()");
     }
     try {
-      return Values.encode(codec, value);
+      return Values.unparsed(Json.encode(codec, "the value", value));
     } catch (PawlException e) {
       throw misuse(e.getMessage());
     }
@@ -270,7 +272,7 @@ public final class Program {
   }
 
   private void storeState() {
-    state = hasExposed && !isReplaying ? encode(exposed) : null;
+    state = hasExposed && !isReplaying ? Values.parsed(encode(exposed)) : null;
   }
 
   public Error continueWith(@Nullable Object input) {

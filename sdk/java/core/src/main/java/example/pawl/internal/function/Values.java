@@ -1,5 +1,9 @@
 package example.pawl.internal.function;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import example.pawl.internal.Numbers;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -59,19 +63,37 @@ public final class Values {
     return parse(Json.encode(codec, "the value", value));
   }
 
+  /** Wraps JSON text in a node that can only be written or decoded, which saves parsing it. */
+  static JsonNode unparsed(byte[] json) {
+    return new POJONode(new RawValue(new String(json, UTF_8)));
+  }
+
+  /** Returns a node that can be inspected, also for an unparsed one. */
+  public static JsonNode parsed(JsonNode value) {
+    return value.isPojo() ? parse(bytesOf(value)) : value;
+  }
+
+  private static byte[] bytesOf(@Nullable JsonNode value) {
+    return value instanceof POJONode node && node.getPojo() instanceof RawValue raw ? raw.rawValue().toString().getBytes(UTF_8) : Json.write(value);
+  }
+
   /** Void accepts any value, because a schedule and the command line send {} for no input. */
   @SuppressWarnings("unchecked") // The codec returns an instance of the type.
   public static <T extends @Nullable Object> T decode(
       JsonCodec codec, @Nullable JsonNode value, Type type) throws IOException {
     try {
-      return type == Void.class ? null : (T) Json.decode(codec, Json.write(value), type);
+      return type == Void.class ? null : (T) Json.decode(codec, bytesOf(value), type);
     } catch (RuntimeException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
-  /** Changes a tree to what a replay will read, where 3.0 is 3. Returns null if that is unsure. */
-  static @Nullable JsonNode asRecorded(JsonNode value) {
+  /** Returns a result as a replay will read it, where 3.0 is 3, or null if that is unsure. */
+  static @Nullable JsonNode asRecorded(byte[] json) {
+    return Numbers.hasOnlyIntegers(json) ? unparsed(json) : asRecorded(parse(json));
+  }
+
+  private static @Nullable JsonNode asRecorded(JsonNode value) {
     if (value.isDouble() && value.asDouble() == Math.rint(value.asDouble())) {
       boolean isExact =
           Math.abs(value.asDouble()) <= EXACT_INTEGER_MAX
