@@ -10,6 +10,8 @@ import example.pawl.function.WorkflowContext;
 import example.pawl.function.WorkflowFunction;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** An order as a function. Replace the log lines with calls to your services. */
 public final class Orders {
@@ -30,6 +32,9 @@ public final class Orders {
   static final SignalType<Void> APPROVED = new SignalType<>("approved") {};
   static final WorkflowFunction<Cart, Shipment> ORDER =
       new WorkflowFunction<>("order", "1.0.0", Orders::order) {};
+
+  /** Stands in for the bank, which charges once for each key. */
+  static final Map<String, BigDecimal> payments = new ConcurrentHashMap<>();
 
   private Orders() {}
 
@@ -55,6 +60,7 @@ public final class Orders {
     // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
     // made from the order's ID, and it charges once.
     String key = "charge-" + step.workflowId();
+    payments.putIfAbsent(key, amount);
     log(amount, step);
     return key;
   }

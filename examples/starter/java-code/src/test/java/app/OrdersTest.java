@@ -29,8 +29,10 @@ class OrdersTest {
   }
 
   @Test
-  void anOrderShips(Client client, Worker worker) {
+  void anOrderShipsAndIsChargedOnce(Client client, Worker worker) {
+    Orders.payments.clear();
     Orders.register(worker).start();
     assertEquals("1 Main St", client.execute(Orders.ORDER, cart(20)).shippedTo());
+    assertEquals(1, Orders.payments.size());
   }
 }

@@ -1,6 +1,5 @@
 package example.pawl.internal.function;
 
-import example.pawl.internal.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import example.pawl.JsonCodec;
@@ -8,6 +7,7 @@ import example.pawl.PawlException;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFuture;
 import example.pawl.internal.Failures;
+import example.pawl.internal.Json;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;

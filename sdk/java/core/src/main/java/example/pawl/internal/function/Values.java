@@ -1,19 +1,20 @@
 package example.pawl.internal.function;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import example.pawl.internal.Numbers;
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.databind.util.RawValue;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import example.pawl.JsonCodec;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
+import example.pawl.internal.Numbers;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -74,7 +75,9 @@ public final class Values {
   }
 
   private static byte[] bytesOf(@Nullable JsonNode value) {
-    return value instanceof POJONode node && node.getPojo() instanceof RawValue raw ? raw.rawValue().toString().getBytes(UTF_8) : Json.write(value);
+    return value instanceof POJONode node && node.getPojo() instanceof RawValue raw
+        ? raw.rawValue().toString().getBytes(UTF_8)
+        : Json.write(value);
   }
 
   /** Void accepts any value, because a schedule and the command line send {} for no input. */
