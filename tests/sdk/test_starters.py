@@ -31,7 +31,7 @@ def start(test, project, name, script):
 
 @pytest.mark.slow
 @pytest.mark.parametrize('words', [
-    'python', 'ts', 'go', 'java', 'python --code', 'ts --code', 'go --code',
+    'python', 'ts', 'go', 'java', 'python --code', 'ts --code', 'go --code', 'java --code',
 ])
 def test_the_readme(test, words):
     project, (dev, worker, order, tests) = create_project(test, words)

@@ -25,7 +25,7 @@ static const struct language {
      ".venv/bin/python worker.py", ".venv/bin/pytest"},
     {"ts", "ts-code", "typescript", "npm install", "npm start", "npm test"},
     {"go", "go-code", "go", "go build -o worker", "./worker", "go test"},
-    {"java", NULL, "java", "mvn -q compile dependency:copy-dependencies",
+    {"java", "java-code", "java", "mvn -q compile dependency:copy-dependencies",
      "java -cp 'target/classes:target/dependency/*' app.Orders", "mvn test"},
     {"c", NULL, NULL, "cmake -B build && cmake --build build", "build/worker",
      "ctest --test-dir build --output-on-failure"},

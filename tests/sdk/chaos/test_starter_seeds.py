@@ -11,7 +11,8 @@ from cluster import ROOT
 from starters import create_project
 
 pytestmark = pytest.mark.slow
-STARTERS = ('python', 'python --code', 'ts', 'ts --code', 'go', 'go --code', 'java', 'c')
+STARTERS = ('python', 'python --code', 'ts', 'ts --code', 'go', 'go --code', 'java',
+            'java --code', 'c')
 SEED_COUNT = int(os.environ.get('PAWL_CHAOS_SEEDS', '20'))
 
 # In each language: the key of a charge, and one that differs for each attempt.
