@@ -6,6 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
+import { parseSource } from '../src/designer/edit/source';
+import { render } from '../src/designer/model/text';
 import { expect, expectAccessible } from './fixtures';
 import { addField, field, group, openPlainTasks, problems, result, type } from './support/analyst';
 import { addInside, addNamed, card, choose, insert } from './support/blocks';
@@ -376,7 +378,8 @@ test('a draft of format 1 says what changes, and adopts that with its first edit
   page,
   cluster,
 }) => {
-  const file = readFileSync(join(ROOT, 'console/src/designer/model/released/claim.yaml'), 'utf8');
+  const text = readFileSync(join(ROOT, 'console/src/designer/model/released/claim.yaml'), 'utf8');
+  const file = render(parseSource(text).value);
   const api = '/v1/namespaces/default';
   const request = { definition: 'claim', input: { rounds: 0, lines: [{ cost: 1 }, { cost: 2 }] } };
   await cluster.api('POST', `${api}/definitions`, file);

@@ -34,7 +34,7 @@ export function startSimulator() {
   const child = spawn(pawlProgram(), ['def', 'simulate'], { stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   return {
-    async send(request: string, members: object): Promise<Response> {
+    send: async (request: string, members: object): Promise<Response> => {
       child.stdin.write(`${JSON.stringify({ request, ...members })}\n`);
       const response = JSON.parse((await lines.next()).value as string) as Response;
       if (response.error) throw new Error(JSON.stringify(response.error));

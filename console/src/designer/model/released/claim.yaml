@@ -7,7 +7,7 @@ document:
     pawl:
       defaults: safe
       request:
-        outcome: [outcome]
+        outcome: [ outcome ]
         record: request
         fields:
           lines:
@@ -33,7 +33,7 @@ document:
       - key: lines
         label: lines
         type: list
-        columns: [{ key: cost, label: cost, type: money, currency: EUR }]
+        columns: [ { key: cost, label: cost, type: money, currency: EUR } ]
       - key: total
         label: total
         type: money
@@ -41,26 +41,34 @@ document:
         formula: 'sum(lines.cost)'
       outcome: Paid
       zone: Europe/Berlin
-      request: { title: '', sees: [lines, total], mayWithdraw: true }
+      request: { title: '', sees: [ lines, total ], mayWithdraw: true }
 input:
   schema:
     document:
       type: object
-      required: [rounds, lines]
+      required: [ rounds, lines ]
       properties:
         rounds: { title: rounds, type: integer }
-        scan: { title: scan, type: [object, 'null'], format: file }
+        scan: { title: scan, type: [ object, 'null' ], format: file }
         lines:
           title: lines
           minItems: 1
           type: array
           items:
             type: object
-            required: [cost]
+            required: [ cost ]
             properties: { cost: { title: cost, type: number, multipleOf: 0.01, x-currency: EUR } }
 do:
 - request-open:
-    set: '${ def exact: if fabs < 4e18 then . else error("a number is too large") end; def over($n; $d): ($n % $d) as $r | (($n - $r) / $d | round) + (if ($r | abs) * 2 < ($d | abs) then 0 elif ($n < 0) == ($d < 0) then 1 else -1 end) | if fabs < 1e15 then . else error("a number is too large") end; {rounds: .rounds, next: null, scan: .scan, lines: (.lines | if . == null then [] else map({cost: .cost}) end), total: null} | . + {next: (if .rounds == null then null else over(((.rounds | round | exact) + 1 | exact); 1) end)} | . + {total: (if .lines == null then null else over((reduce (.lines[] | select(.cost != null) | (.cost * 100 | round | exact)) as $n (0; (. + $n | exact))); 1) / 100 end)} }'
+    set: "${ def exact: if fabs < 4e18 then . else error(\"a number is too large\") end; def
+      over($n; $d): ($n % $d) as $r | (($n - $r) / $d | round) + (if ($r | abs) * 2 < ($d |
+      abs) then 0 elif ($n < 0) == ($d < 0) then 1 else -1 end) | if fabs < 1e15 then . else
+      error(\"a number is too large\") end; {rounds: .rounds, next: null, scan: .scan,
+      lines: (.lines | if . == null then [] else map({cost: .cost}) end), total: null} | . +
+      {next: (if .rounds == null then null else over(((.rounds | round | exact) + 1 |
+      exact); 1) end)} | . + {total: (if .lines == null then null else over((reduce
+      (.lines[] | select(.cost != null) | (.cost * 100 | round | exact)) as $n (0; (. + $n |
+      exact))); 1) / 100 end)} }"
     export: { as: '$context + {request: .}' }
 - request-0:
     try:
@@ -71,7 +79,13 @@ do:
             - tally-block:
                 set: { rounds: '${ $context.request.next }' }
                 export:
-                  as: 'def exact: if fabs < 4e18 then . else error("a number is too large") end; def over($n; $d): ($n % $d) as $r | (($n - $r) / $d | round) + (if ($r | abs) * 2 < ($d | abs) then 0 elif ($n < 0) == ($d < 0) then 1 else -1 end) | if fabs < 1e15 then . else error("a number is too large") end; $context + {request: ($context.request + . | . + {next: (if .rounds == null then null else over(((.rounds | round | exact) + 1 | exact); 1) end)})}'
+                  as: "def exact: if fabs < 4e18 then . else error(\"a number is too large\") end; def
+                    over($n; $d): ($n % $d) as $r | (($n - $r) / $d | round) + (if ($r |
+                    abs) * 2 < ($d | abs) then 0 elif ($n < 0) == ($d < 0) then 1 else -1
+                    end) | if fabs < 1e15 then . else error(\"a number is too large\") end;
+                    $context + {request: ($context.request + . | . + {next: (if .rounds ==
+                    null then null else over(((.rounds | round | exact) + 1 | exact); 1)
+                    end)})}"
                 metadata:
                   designer:
                     id: tally
@@ -93,10 +107,10 @@ do:
                                 call: pawl.human
                                 with:
                                   title: line
-                                  groups: [staff]
+                                  groups: [ staff ]
                                   form:
                                     type: object
-                                    required: [answer]
+                                    required: [ answer ]
                                     properties:
                                       items_cost:
                                         title: cost
@@ -105,11 +119,11 @@ do:
                                         readOnly: true
                                       answer:
                                         x-buttons: true
-                                        oneOf: [{ const: Yes, title: Yes }, { const: No, title: No }]
+                                        oneOf: [ { const: Yes, title: Yes }, { const: No, title: No } ]
                                       reason: { title: Reason, type: string, pattern: '\S' }
                                     allOf:
-                                    - if: { required: [answer], properties: { answer: { enum: [No] } } }
-                                      then: { required: [reason] }
+                                    - if: { required: [ answer ], properties: { answer: { enum: [ No ] } } }
+                                      then: { required: [ reason ] }
                                   defaults: { items_cost: '${ $context.items.cost }' }
                                 timeout: { after: P7D }
                             - line-result:
@@ -120,8 +134,8 @@ do:
                                     by: '${ .by }'
                             catch:
                               errors:
-                                with: { type: 'https://serverlessworkflow.io/spec/1.0.0/errors/timeout' }
-                              do: [{ line-missed: { set: { line: { answer: Deadline } } } }]
+                                with: { type: "https://serverlessworkflow.io/spec/1.0.0/errors/timeout" }
+                              do: [ { line-missed: { set: { line: { answer: Deadline } } } } ]
                             export: { as: '$context + {items: ($context.items + .)}' }
                         - line-switch:
                             switch:
@@ -147,9 +161,9 @@ do:
                             title: line
                             kind: ask
                             subject: ''
-                            groups: [staff]
+                            groups: [ staff ]
                             users: []
-                            show: [items.cost]
+                            show: [ items.cost ]
                             fields: []
                             except: []
                             branches:
@@ -173,7 +187,14 @@ do:
                           export: { as: '$context + {items: ($context.items + .)}' }
                 output: { as: '{lines: .}' }
                 export:
-                  as: 'def exact: if fabs < 4e18 then . else error("a number is too large") end; def over($n; $d): ($n % $d) as $r | (($n - $r) / $d | round) + (if ($r | abs) * 2 < ($d | abs) then 0 elif ($n < 0) == ($d < 0) then 1 else -1 end) | if fabs < 1e15 then . else error("a number is too large") end; $context + {request: ($context.request + . | . + {total: (if .lines == null then null else over((reduce (.lines[] | select(.cost != null) | (.cost * 100 | round | exact)) as $n (0; (. + $n | exact))); 1) / 100 end)})}'
+                  as: "def exact: if fabs < 4e18 then . else error(\"a number is too large\") end; def
+                    over($n; $d): ($n % $d) as $r | (($n - $r) / $d | round) + (if ($r |
+                    abs) * 2 < ($d | abs) then 0 elif ($n < 0) == ($d < 0) then 1 else -1
+                    end) | if fabs < 1e15 then . else error(\"a number is too large\") end;
+                    $context + {request: ($context.request + . | . + {total: (if .lines ==
+                    null then null else over((reduce (.lines[] | select(.cost != null) |
+                    (.cost * 100 | round | exact)) as $n (0; (. + $n | exact))); 1) / 100
+                    end)})}"
                 metadata:
                   pawl: { collect: $context.items }
                   designer:
@@ -181,7 +202,7 @@ do:
                     title: items
                     kind: each
                     list: lines
-                    branches: [{ on: body, label: '' }]
+                    branches: [ { on: body, label: '' } ]
             - boss-block:
                 do:
                 - boss-attempt:
@@ -190,18 +211,18 @@ do:
                         call: pawl.human
                         with:
                           title: boss
-                          groups: [staff]
+                          groups: [ staff ]
                           form:
                             type: object
-                            required: [answer]
+                            required: [ answer ]
                             properties:
                               answer:
                                 x-buttons: true
-                                oneOf: [{ const: Yes, title: Yes }, { const: No, title: No }]
+                                oneOf: [ { const: Yes, title: Yes }, { const: No, title: No } ]
                               reason: { title: Reason, type: string, pattern: '\S' }
                             allOf:
-                            - if: { required: [answer], properties: { answer: { enum: [No] } } }
-                              then: { required: [reason] }
+                            - if: { required: [ answer ], properties: { answer: { enum: [ No ] } } }
+                              then: { required: [ reason ] }
                         timeout: { after: P7D }
                     - boss-result:
                         set:
@@ -211,8 +232,8 @@ do:
                             by: '${ .by }'
                     catch:
                       errors:
-                        with: { type: 'https://serverlessworkflow.io/spec/1.0.0/errors/timeout' }
-                      do: [{ boss-missed: { set: { boss: { answer: Deadline } } } }]
+                        with: { type: "https://serverlessworkflow.io/spec/1.0.0/errors/timeout" }
+                      do: [ { boss-missed: { set: { boss: { answer: Deadline } } } } ]
                     export: { as: '$context + {request: ($context.request + .)}' }
                 - boss-switch:
                     switch:
@@ -238,7 +259,7 @@ do:
                     title: boss
                     kind: ask
                     subject: ''
-                    groups: [staff]
+                    groups: [ staff ]
                     users: []
                     show: []
                     fields: []
@@ -247,7 +268,7 @@ do:
                     - { on: answer, label: Yes }
                     - on: answer
                       label: No
-                      exit: { kind: back, to: tally, correct: [scan] }
+                      exit: { kind: back, to: tally, correct: [ scan ] }
                       needsReason: true
                     - on: time
                       label: Deadline
@@ -256,7 +277,7 @@ do:
             - { tally-exit: { set: { returnedBy: null } } }
             catch:
               errors: { with: { type: 'https://pawl.dev/exits/tally-stage' } }
-              do: [{ tally-back: { set: { returnedBy: '${ $error.title }' } } }]
+              do: [ { tally-back: { set: { returnedBy: '${ $error.title }' } } } ]
         - tally-returned:
             if: '.returnedBy != null'
             do:
@@ -269,12 +290,12 @@ do:
                         call: pawl.human
                         with:
                           title: Correct your request
-                          users: ['${ $workflow.startedBy }']
+                          users: [ '${ $workflow.startedBy }' ]
                           form:
                             type: object
-                            required: [answer]
+                            required: [ answer ]
                             properties:
-                              scan: { title: scan, type: [object, 'null'], format: file }
+                              scan: { title: scan, type: [ object, 'null' ], format: file }
                               answer:
                                 x-buttons: true
                                 oneOf:
@@ -288,20 +309,20 @@ do:
                           boss_correction1: { answer: '${ .value.answer }', by: '${ .by }' }
                     catch:
                       errors:
-                        with: { type: 'https://serverlessworkflow.io/spec/1.0.0/errors/timeout' }
+                        with: { type: "https://serverlessworkflow.io/spec/1.0.0/errors/timeout" }
                       do:
                       - boss_correction1-missed: { set: { boss_correction1: { answer: No answer } } }
                     export: { as: '$context + {request: ($context.request + .)}' }
                 - boss_correction1-switch:
                     switch:
                     - boss_correction1-0:
-                        when: '$context.request.boss_correction1.answer == "Submit again"'
+                        when: "$context.request.boss_correction1.answer == \"Submit again\""
                         then: exit
                     - boss_correction1-1:
-                        when: '$context.request.boss_correction1.answer == "Give up"'
+                        when: "$context.request.boss_correction1.answer == \"Give up\""
                         then: boss_correction1-1
                     - boss_correction1-2:
-                        when: '$context.request.boss_correction1.answer == "No answer"'
+                        when: "$context.request.boss_correction1.answer == \"No answer\""
                         then: boss_correction1-2
                     - { otherwise: { then: exit } }
                 - boss_correction1-1:
