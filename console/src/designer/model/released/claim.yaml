@@ -96,7 +96,10 @@ do:
             - items-block:
                 for: { in: $context.request.lines }
                 do:
-                - items-open: { set: '${ $item | {cost} }', export: { as: '$context + {items: .}' } }
+                - items-open:
+                    set: '${ $item | {cost} }'
+                    export:
+                      as: '$context + {items: .}'
                 - items-0:
                     try:
                     - line-block:
@@ -119,10 +122,20 @@ do:
                                         readOnly: true
                                       answer:
                                         x-buttons: true
-                                        oneOf: [ { const: Yes, title: Yes }, { const: No, title: No } ]
+                                        oneOf:
+                                        - const: Yes
+                                          title: Yes
+                                        - const: No
+                                          title: No
                                       reason: { title: Reason, type: string, pattern: '\S' }
                                     allOf:
-                                    - if: { required: [ answer ], properties: { answer: { enum: [ No ] } } }
+                                    - if:
+                                        required:
+                                        - answer
+                                        properties:
+                                          answer:
+                                            enum:
+                                            - No
                                       then: { required: [ reason ] }
                                   defaults: { items_cost: '${ $context.items.cost }' }
                                 timeout: { after: P7D }
@@ -134,14 +147,17 @@ do:
                                     by: '${ .by }'
                             catch:
                               errors:
-                                with: { type: "https://serverlessworkflow.io/spec/1.0.0/errors/timeout" }
+                                with:
+                                  type: "https://serverlessworkflow.io/spec/1.0.0/errors/timeout"
                               do: [ { line-missed: { set: { line: { answer: Deadline } } } } ]
                             export: { as: '$context + {items: ($context.items + .)}' }
                         - line-switch:
                             switch:
                             - line-0: { when: '$context.items.line.answer == "Yes"', then: exit }
                             - line-1: { when: '$context.items.line.answer == "No"', then: line-1 }
-                            - line-2: { when: '$context.items.line.answer == "Deadline"', then: line-2 }
+                            - line-2:
+                                when: '$context.items.line.answer == "Deadline"'
+                                then: line-2
                             - { otherwise: { then: exit } }
                         - line-1:
                             raise:
@@ -311,7 +327,10 @@ do:
                       errors:
                         with: { type: "https://serverlessworkflow.io/spec/1.0.0/errors/timeout" }
                       do:
-                      - boss_correction1-missed: { set: { boss_correction1: { answer: No answer } } }
+                      - boss_correction1-missed:
+                          set:
+                            boss_correction1:
+                              answer: No answer
                     export: { as: '$context + {request: ($context.request + .)}' }
                 - boss_correction1-switch:
                     switch:
@@ -327,7 +346,10 @@ do:
                     - { otherwise: { then: exit } }
                 - boss_correction1-1:
                     raise:
-                      error: { type: 'https://pawl.dev/exits/request', status: 409, title: Withdrawn }
+                      error:
+                        type: 'https://pawl.dev/exits/request'
+                        status: 409
+                        title: Withdrawn
                 - boss_correction1-2:
                     raise:
                       error:
@@ -354,7 +376,11 @@ do:
               pawl:
                 compensate:
                   call: api.company
-                  with: { method: post, path: /refunds, body: { total: '${ $context.request.total }' } }
+                  with:
+                    method: post
+                    path: /refunds
+                    body:
+                      total: '${ $context.request.total }'
         metadata:
           designer:
             id: pay
