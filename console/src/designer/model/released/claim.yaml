@@ -79,7 +79,8 @@ do:
             - tally-block:
                 set: { rounds: '${ $context.request.next }' }
                 export:
-                  as: "def exact: if fabs < 4e18 then . else error(\"a number is too large\") end; def
+                  as: "def exact: if fabs < 4e18 then . else error(\"a number is too large\") end;
+                    def
                     over($n; $d): ($n % $d) as $r | (($n - $r) / $d | round) + (if ($r |
                     abs) * 2 < ($d | abs) then 0 elif ($n < 0) == ($d < 0) then 1 else -1
                     end) | if fabs < 1e15 then . else error(\"a number is too large\") end;
@@ -203,7 +204,8 @@ do:
                           export: { as: '$context + {items: ($context.items + .)}' }
                 output: { as: '{lines: .}' }
                 export:
-                  as: "def exact: if fabs < 4e18 then . else error(\"a number is too large\") end; def
+                  as: "def exact: if fabs < 4e18 then . else error(\"a number is too large\") end;
+                    def
                     over($n; $d): ($n % $d) as $r | (($n - $r) / $d | round) + (if ($r |
                     abs) * 2 < ($d | abs) then 0 elif ($n < 0) == ($d < 0) then 1 else -1
                     end) | if fabs < 1e15 then . else error(\"a number is too large\") end;
