@@ -3,6 +3,7 @@ package example.pawl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Failures;
 import example.pawl.internal.FileCalls;
@@ -81,8 +82,10 @@ public final class Client implements AutoCloseable {
               "workflow \"{0}\": it failed immediately; its handle has the error",
               started.workflowId());
     }
+    // Signals must reach the later runs of a function that continues.
+    String run = definition instanceof WorkflowFunction ? null : started.run();
     return new Workflow<>(
-        caller, started.workflowId(), started.run(), definition.outputType(), started, false);
+        caller, started.workflowId(), run, definition.outputType(), started, false);
   }
 
   public <I extends @Nullable Object, O extends @Nullable Object> O execute(
