@@ -60,7 +60,8 @@ class Combiner:
         self._enter_process()
 
     def _enter_process(self) -> None:
-        self._groups = Groups((os.getpid(), type(self._transport), self.gateways.identity))
+        is_worker = isinstance(self._transport, WorkerTransport)
+        self._groups = Groups((os.getpid(), is_worker, self.gateways.identity))
         self._pid = os.getpid()
 
     def close(self) -> None:
