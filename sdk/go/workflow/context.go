@@ -3,6 +3,7 @@ package workflow
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
 	"math/rand"
 	"time"
@@ -13,9 +14,10 @@ import (
 // Context gives a function its operations, and values that are the same in every replay. Only the
 // function's own goroutine can use it. It is no context.Context, because a function does no I/O.
 type Context struct {
-	execution *function.Execution
-	calls     map[string]string // the JSON of each step in Function.Calls, by name
-	randoms   int
+	execution  *function.Execution
+	calls      map[string]string // the JSON of each step in Function.Calls, by name
+	checkInput func(json.RawMessage) error
+	randoms    int
 }
 
 // WorkflowID returns the ID of the workflow.
@@ -99,12 +101,18 @@ func (ctx *Context) SetAttributes(values map[string]any) {
 }
 
 // ContinueWith returns [ErrContinued], which the function must return. After its deferred calls, a
-// new run of the latest version starts with this input, the same ID and the waiting messages.
+// new run of the latest version starts with this input, the same ID and the waiting messages. The
+// input must fit the function's own input type.
 func (ctx *Context) ContinueWith(input any) error {
 	if err := ctx.execution.Enter(); err != nil {
 		return err
 	}
-	ctx.execution.ContinueWith(ctx.execution.Encode("the next input", input))
+
+	data := ctx.execution.Encode("the next input", input)
+	if err := ctx.checkInput(data); err != nil {
+		ctx.execution.Abort("the next input does not have the function's type: %v", err)
+	}
+	ctx.execution.ContinueWith(data)
 	return ErrContinued
 }
 

@@ -61,12 +61,16 @@ func (f Function[Input, Output]) Handle(
 		calls[step.describe().name] = string(text)
 	}
 
+	checkInput := func(data json.RawMessage) error {
+		_, err := function.Decode[Input](data)
+		return err
+	}
 	body := func(e *function.Execution, data json.RawMessage) (any, error) {
 		input, err := function.Decode[Input](data)
 		if err != nil {
 			e.Abort("the input is invalid: %v; correct the function's type and retry, or cancel the run", err)
 		}
-		output, err := code(&Context{execution: e, calls: calls}, input)
+		output, err := code(&Context{execution: e, calls: calls, checkInput: checkInput}, input)
 		return &output, err
 	}
 

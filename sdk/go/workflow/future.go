@@ -88,7 +88,8 @@ func (f *Future[Value]) Cancel() {
 }
 
 // WithTimeout cancels the operation unless it finishes within a duration from now. Its error is then
-// [ErrTimeout]. The method replaces an earlier timeout, and returns f.
+// [ErrTimeout]. The method replaces an earlier timeout, and returns f. A negative duration counts
+// as zero.
 func (f *Future[Value]) WithTimeout(duration time.Duration) *Future[Value] {
 	if f.execution.Enter() == nil {
 		f.execution.SetTimeout(f.future, milliseconds(duration))

@@ -111,6 +111,14 @@ func TestAContinuationLosesNoSignal(t *testing.T) {
 	forgotten.fails(incident, "the continuation would lose")
 }
 
+func TestANegativeTimeoutExpiresImmediately(t *testing.T) {
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		return errors.Is(left.Next(ctx).WithTimeout(-time.Hour).Wait(), workflow.ErrTimeout), nil
+	})
+	run.returns("true")
+	equal(t, "0s", run.box.Elapsed())
+}
+
 func TestATimeoutOfZeroTakesTheWaitingSignals(t *testing.T) {
 	run := begin(t, func(ctx *workflow.Context) (any, error) {
 		_ = ctx.Sleep(time.Hour)

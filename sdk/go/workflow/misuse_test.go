@@ -139,7 +139,7 @@ func TestTheSandboxExposesARangeOverAMap(t *testing.T) {
 				return left.Next(ctx).Get()
 			})
 		})
-		contains(t, found, "misuse_test.go:", "now does "+name, "range over a map")
+		contains(t, found, "misuse_test.go:", "now does "+name, "range over a map", "ctx.Now")
 	}
 }
 
@@ -186,6 +186,18 @@ func TestMistakesOpenAnIncidentBeforeAnyStep(t *testing.T) {
 		run.fails(incident, "misuse_test.go:", message)
 		run.called()
 	}
+}
+
+func TestAContinuationWithAnotherTypeNamesItsLine(t *testing.T) {
+	counter := workflow.Function[int, int]{Name: "counter", Version: "1.0.0"}
+	worker := pawl.NewWorker(pawl.WorkerOptions{StallTimeout: time.Hour})
+	line := below(2)
+	counter.Handle(worker, func(ctx *workflow.Context, _ int) (int, error) {
+		return 0, ctx.ContinueWith("two")
+	})
+
+	_, err := workflowtest.Start(workflowtest.New(t, worker), counter, "main", 1).Result()
+	contains(t, err, incident, line, "the next input")
 }
 
 func TestAResultOfAnotherTypeIsNoFailureOfTheStep(t *testing.T) {

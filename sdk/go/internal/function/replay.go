@@ -199,5 +199,6 @@ func (j *journal) mismatch(now, recorded *Event) error {
 
 func (j *journal) difference(source, text string) error {
 	return defectAt(firstOf(source, j.execution.source), "in turn %d, %s; restore the code or make "+
-		"it deterministic (a range over a map is not), and retry", j.turn+1, text)
+		"it deterministic (use ctx.Now and ctx.Rand, and do not range over a map), and retry",
+		j.turn+1, text)
 }
