@@ -46,8 +46,12 @@ public abstract class Definition<I extends @Nullable Object, O extends @Nullable
     return version;
   }
 
-  /** Returns the type of the output. Only the SDK can interpret that of generated code. */
-  public final Type outputType() {
+  final Type outputType() {
     return outputType;
+  }
+
+  /** Returns the type of the output. Only the SDK can interpret that of generated code. */
+  public static Type outputTypeOf(Definition<?, ?> definition) {
+    return definition.outputType;
   }
 }

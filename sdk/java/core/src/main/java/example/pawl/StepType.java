@@ -37,16 +37,22 @@ public abstract class StepType<I extends @Nullable Object, O extends @Nullable O
     return name;
   }
 
-  public final StepOptions options() {
-    return options;
+  final Type inputType() {
+    return inputType;
   }
 
-  public final Type outputType() {
-    return outputType;
+  // These are static because an instance method could clash with one of an existing subclass.
+
+  public static StepOptions optionsOf(StepType<?, ?> step) {
+    return step.options;
+  }
+
+  public static Type outputTypeOf(StepType<?, ?> step) {
+    return step.outputType;
   }
 
   /** Returns the type for {@link Step#input}. Only the SDK can interpret that of generated code. */
-  public final Type inputType() {
-    return inputType;
+  public static Type inputTypeOf(StepType<?, ?> step) {
+    return step.inputType;
   }
 }

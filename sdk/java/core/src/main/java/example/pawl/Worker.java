@@ -23,7 +23,7 @@ public final class Worker implements AutoCloseable {
   public enum State {
     /** No poll has been answered yet. */
     STARTING,
-    /** The last poll was answered. Only this state means ready. */
+    /** The last poll was answered. Only in this state can the worker be ready. */
     SERVING,
     /** The worker was serving, and its polls now fail on every gateway. */
     RECONNECTING,
@@ -32,9 +32,7 @@ public final class Worker implements AutoCloseable {
     /** The worker has not been started, or has stopped on request. */
     STOPPED,
     /** The connection is invalid, or the cluster has rejected the worker. */
-    FAILED,
-    /** A function has computed or blocked for longer than the stall timeout. */
-    STALLED
+    FAILED
   }
 
   private final Service.Settings settings;
@@ -168,8 +166,19 @@ public final class Worker implements AutoCloseable {
   }
 
   public State state() {
-    State state = service == null ? State.STOPPED : service.state();
-    return state == State.SERVING && service.isStalled() ? State.STALLED : state;
+    return service == null ? State.STOPPED : service.state();
+  }
+
+  /**
+   * Returns whether a function has been computing or blocking for longer than the stall timeout.
+   */
+  public boolean isStalled() {
+    return service != null && service.isStalled();
+  }
+
+  /** Returns whether the worker is serving and not stalled, for a readiness probe. */
+  public boolean isReady() {
+    return state() == State.SERVING && !isStalled();
   }
 
   /**
@@ -256,7 +265,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Sets how long a function may compute or block before the worker is STALLED. The default is 10
+     * Sets how long a function may compute or block before the worker is stalled. The default is 10
      * seconds.
      */
     public Builder stallTimeout(Duration value) {

@@ -2,6 +2,7 @@ package example.pawl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import example.pawl.function.EventType;
 import example.pawl.function.FunctionOptions;
@@ -268,5 +269,111 @@ class FunctionTest {
             });
     assertEquals("TIMEOUT", assertThrows(PawlException.class, run::result).code());
     assertEquals("LIMIT", assertThrows(PawlException.class, () -> run.state(String.class)).code());
+  }
+
+  private static StepType<Object, Object> compensatedWith(Retry retry) {
+    StepType<Object, Object> other = new StepType<>("other", new StepOptions().retry(retry)) {};
+    return new StepType<>("echo", new StepOptions().compensate(other)) {};
+  }
+
+  @Test
+  void aCompensationFollowsItsRetryPolicy(Sandbox box) {
+    var step =
+        compensatedWith(
+            new Retry()
+                .retries(2)
+                .delay(HOUR)
+                .factor(3)
+                .maxDelay(HOUR.multipliedBy(5))
+                .jitter(Duration.ofSeconds(1))
+                .total(Duration.ofDays(1)));
+    box.handle(
+        OTHER,
+        (input, attempt) -> {
+          throw new IllegalStateException("down");
+        });
+    var run =
+        start(
+            box,
+            function(
+                new FunctionOptions().calls(step),
+                (ctx, input) -> {
+                  ctx.start(step, 1).get();
+                  ctx.compensate();
+                  return null;
+                }));
+
+    assertEquals("INCIDENT_OPEN", assertThrows(PawlException.class, run::result).code());
+    assertEquals(1 + 3, box.calls().size());
+    assertEquals(1 + 3, box.elapsed().toHours());
+  }
+
+  @Test
+  void aCompensationWithARetryPolicyNeedsACall(Sandbox box) {
+    var step = compensatedWith(new Retry());
+    var error =
+        assertThrows(
+            WorkflowCodeException.class,
+            () -> start(box, (ctx, input) -> ctx.start(step, 1).get()));
+    assertTrue(error.getMessage().contains("FunctionOptions.calls"), error.getMessage());
+    assertEquals(List.of(), inputs(box));
+
+    box.register(
+        new WorkflowFunction<Integer, Integer>(
+            "listed", "1.0.0", (ctx, input) -> input, new FunctionOptions().calls(step)) {});
+  }
+
+  @Test
+  void readingTheClockSuggestsTheTimeOfTheContext(Sandbox box) {
+    var error =
+        assertThrows(
+            WorkflowCodeException.class,
+            () -> start(box, (ctx, input) -> ctx.start(ECHO, System.nanoTime()).get()));
+    assertTrue(error.getMessage().contains("ctx.now"), error.getMessage());
+  }
+
+  @Test
+  void aDetachedStepCannotConfirmItsStop(Sandbox box) {
+    box.handle(
+        OTHER,
+        (input, step) -> {
+          step.detach();
+          return null;
+        });
+    var options = new StepOptions().waitForStop(HOUR);
+    var run = start(box, (ctx, input) -> ctx.start(OTHER, 1, options).withTimeout(HOUR).await());
+    assertEquals(false, run.result());
+    assertEquals(2, box.elapsed().toHours());
+  }
+
+  @Test
+  void aShieldReturnsItsValueAndAListIsReadAsAnArray(Sandbox box) {
+    record Greeting(String text) {}
+    var run =
+        start(
+            box,
+            (ctx, input) -> {
+              ctx.expose(List.of(new Greeting("hi")));
+              return ctx.shield(() -> ctx.start(ECHO, 7).get());
+            });
+    assertEquals(7, run.result());
+    assertEquals(List.of(new Greeting("hi")), List.of(run.state(Greeting[].class)));
+  }
+
+  @Test
+  void aParentFollowsTheContinuationsOfItsChild(Sandbox box) {
+    WorkflowFunction<Integer, Integer> child =
+        new WorkflowFunction<>(
+            "child", "1.0.0", (ctx, count) -> count == 2 ? count : ctx.continueWith(count + 1)) {};
+    assertEquals(2, start(box.register(child), (ctx, input) -> ctx.child(child, 0).get()).result());
+  }
+
+  @Test
+  void aReturnDiscardsTheSignalsThatWereNotTaken(Sandbox box) {
+    var main = function((ctx, input) -> ctx.next(input == 0 ? A : B).withTimeout(HOUR).await());
+    var first = box.register(main).start(main, 0, "same");
+    Stream.of(B.with("1"), A.with("2")).forEach(first::signal);
+    assertEquals(true, first.result());
+    assertEquals(false, box.start(main, 1, "same").result());
   }
 }

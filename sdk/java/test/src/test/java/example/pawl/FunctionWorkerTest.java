@@ -187,12 +187,13 @@ class FunctionWorkerTest {
             .build()) {
       worker.register(main).handle(ECHO, (input, step) -> input).start();
       var blocked = namespace.client().start(main, 1);
-      await(() -> worker.state() == Worker.State.STALLED);
+      await(
+          () -> worker.isStalled() && worker.state() == Worker.State.SERVING && !worker.isReady());
       assertEquals(2, namespace.client().execute(main, 2));
 
       gate.countDown();
       assertEquals(1, blocked.result());
-      await(() -> worker.state() == Worker.State.SERVING);
+      await(worker::isReady);
     }
   }
 

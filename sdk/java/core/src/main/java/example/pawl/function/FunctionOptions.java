@@ -52,12 +52,15 @@ public final class FunctionOptions {
     return with(copy -> copy.failures = joined(failures, List.of(type)));
   }
 
-  /** Adds the steps that have {@link StepOptions#arguments}, which the definition must describe. */
+  /**
+   * Adds the steps that the definition must describe: those that have {@link
+   * StepOptions#arguments}, or a compensation with arguments or a retry policy.
+   */
   public FunctionOptions calls(StepType<?, ?>... steps) {
     Map<String, JsonNode> all = new TreeMap<>(calls);
     for (StepType<?, ?> step : steps) {
-      String name = step.options().nameOf(step);
-      if (all.put(name, step.options().task(step)) != null) {
+      String name = StepType.optionsOf(step).nameOf(step);
+      if (all.put(name, StepType.optionsOf(step).task(step)) != null) {
         throw new IllegalArgumentException(
             "two calls are named " + name + "; set StepOptions.name for one");
       }

@@ -1,5 +1,6 @@
 package example.pawl.function;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.internal.function.Values;
 import java.time.Duration;
@@ -9,6 +10,9 @@ import java.time.Duration;
  * Each method returns a changed copy.
  */
 public final class Retry {
+  private static final long DELAY_MS = 500;
+  private static final long MAX_DELAY_MS = 60_000;
+
   final ObjectNode members;
 
   public Retry() {
@@ -50,5 +54,32 @@ public final class Retry {
   /** Adds a random time of up to this length to each delay. */
   public Retry jitter(Duration value) {
     return new Retry(members.deepCopy().put("jitterMs", value.toMillis()));
+  }
+
+  /** Converts the "retry" of a command to that of a definition, which has other defaults. */
+  static ObjectNode policy(JsonNode retry) {
+    long delayMs = retry.path("delayMs").asLong(DELAY_MS);
+    long maxDelayMs = retry.path("maxDelayMs").asLong(Math.max(MAX_DELAY_MS, delayMs));
+    ObjectNode policy = Values.object().set("delay", duration(delayMs));
+    policy
+        .withObject("/backoff/exponential")
+        .put("factor", retry.path("factor").asDouble(2))
+        .set("maxDelay", duration(maxDelayMs));
+
+    if (retry.has("retries")) {
+      policy.withObject("/limit/attempt").set("count", retry.get("retries"));
+    }
+    if (retry.has("totalMs")) {
+      policy.withObject("/limit").set("duration", duration(retry.get("totalMs").asLong()));
+    }
+    if (retry.has("jitterMs")) {
+      ObjectNode jitter = policy.putObject("jitter").set("from", duration(0));
+      jitter.set("to", duration(retry.get("jitterMs").asLong()));
+    }
+    return policy;
+  }
+
+  private static ObjectNode duration(long milliseconds) {
+    return Values.object().put("milliseconds", milliseconds);
   }
 }

@@ -44,16 +44,24 @@ public final class StepOptions {
     return new StepOptions(members.deepCopy().put("atMostOnce", true));
   }
 
-  /** Names the step that reverses this one. Its input is a {@link Completed}. */
+  /**
+   * Names the step that reverses this one. Its input is a {@link Completed}. If it has a retry
+   * policy or arguments, list the reversed step in {@link FunctionOptions#calls}.
+   */
   public StepOptions compensate(StepType<?, ?> step) {
-    ObjectNode own =
-        Objects.requireNonNull(step, "declare the compensation before its step").options().members;
-    if (!own.deepCopy().remove(List.of("name", "with")).isEmpty()) {
+    Objects.requireNonNull(step, "declare the compensation before its step");
+    ObjectNode own = StepType.optionsOf(step).members;
+    if (!own.deepCopy().remove(List.of("name", "with", "retry")).isEmpty()) {
       throw new IllegalArgumentException(
-          "the compensation " + step.name() + " can have no options other than arguments");
+          "the compensation "
+              + step.name()
+              + " can have no options other than retry and arguments");
     }
-    return new StepOptions(
-        members.deepCopy().put("compensate", step.name()).set("compensateWith", own.get("with")));
+
+    ObjectNode changed = members.deepCopy().put("compensate", step.name());
+    changed.set("compensateWith", own.get("with"));
+    changed.set("compensateRetry", own.get("retry"));
+    return new StepOptions(changed);
   }
 
   /** Also compensates the step if its outcome is unknown, with null as its output. */
@@ -103,7 +111,11 @@ public final class StepOptions {
     String name = nameOf(step);
     ObjectNode command = members.deepCopy();
     JsonNode call = function.call(name);
-    if (call == null && !members.has("with") && !members.hasNonNull("compensateWith")) {
+    boolean needsCall =
+        members.has("with")
+            || members.hasNonNull("compensateWith")
+            || members.hasNonNull("compensateRetry");
+    if (call == null && !needsCall) {
       command
           .retain("retry", "timeoutMs", "atMostOnce", "compensate", "compensateUnknown")
           .put("type", step.name());
@@ -128,6 +140,9 @@ public final class StepOptions {
           .putObject("compensate")
           .put("call", members.get("compensate").asText())
           .set("with", template);
+    }
+    if (members.hasNonNull("compensateRetry")) {
+      settings.withObject("/compensate").set("retry", Retry.policy(members.get("compensateRetry")));
     }
     if (members.has("compensateUnknown")) {
       settings.putArray("compensateOn").add("completed").add("unknown");

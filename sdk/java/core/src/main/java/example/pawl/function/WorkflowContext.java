@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a function its operations, and values that are the same in every replay. Only the thread
- * that calls the function can use it. Operations run concurrently until the function waits for
- * their futures.
+ * that calls the function can use it. Operations start when the function next waits, and run
+ * concurrently.
  */
 public final class WorkflowContext {
   private final Program program;
@@ -43,13 +43,13 @@ public final class WorkflowContext {
   /** Starts a step with the options of its type. */
   public <I extends @Nullable Object, O extends @Nullable Object> WorkflowFuture<O> start(
       StepType<I, O> step, I input) {
-    return startStep(step, input, step.options());
+    return startStep(step, input, StepType.optionsOf(step));
   }
 
   /** Starts a step with options that are added to those of its type. */
   public <I extends @Nullable Object, O extends @Nullable Object> WorkflowFuture<O> start(
       StepType<I, O> step, I input, StepOptions options) {
-    return startStep(step, input, step.options().overriddenBy(options));
+    return startStep(step, input, StepType.optionsOf(step).overriddenBy(options));
   }
 
   private <O extends @Nullable Object> WorkflowFuture<O> startStep(
@@ -60,10 +60,10 @@ public final class WorkflowContext {
       throw program.misuse(
           "the definition does not have "
               + options.nameOf(step)
-              + " with these arguments and options; list the step in FunctionOptions.calls of a new"
-              + " version");
+              + " with these arguments, options and compensation; list the step in"
+              + " FunctionOptions.calls of a new version");
     }
-    return call(command, input, options.policy(), decoder(step.outputType()));
+    return call(command, input, options.policy(), decoder(StepType.outputTypeOf(step)));
   }
 
   public <I extends @Nullable Object, O extends @Nullable Object> WorkflowFuture<O> child(
@@ -79,7 +79,7 @@ public final class WorkflowContext {
         childCommand(workflow, options),
         input,
         Operation.Policy.CHILD,
-        decoder(workflow.outputType()));
+        decoder(Definition.outputTypeOf(workflow)));
   }
 
   public <I extends @Nullable Object> WorkflowFuture<String> detach(

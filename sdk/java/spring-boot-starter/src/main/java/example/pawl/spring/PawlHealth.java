@@ -39,8 +39,12 @@ final class PawlHealth {
     boolean isUp = true;
     if (worker != null) {
       Worker.State state = worker.state();
-      isUp = state == Worker.State.SERVING;
+      boolean isStalled = worker.isStalled();
+      isUp = state == Worker.State.SERVING && !isStalled;
       details.put("worker", state.name().toLowerCase(Locale.ROOT));
+      if (isStalled) {
+        details.put("functions", "stalled");
+      }
       worker.error().ifPresent(error -> details.put("error", error.getMessage()));
     } else {
       try {

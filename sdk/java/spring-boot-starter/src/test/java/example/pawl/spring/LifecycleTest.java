@@ -11,6 +11,7 @@ import example.pawl.Connection;
 import example.pawl.Step;
 import example.pawl.StepType;
 import example.pawl.Worker;
+import example.pawl.function.WorkflowFunction;
 import example.pawl.test.PawlTest;
 import example.pawl.test.TestNamespace;
 import java.io.IOException;
@@ -125,6 +126,26 @@ class LifecycleTest {
 
   private static Health health(ApplicationContext context) {
     return context.getBean(HealthIndicator.class).health();
+  }
+
+  @Test
+  void theHealthIsDownWhileAFunctionIsStalled(Client client) {
+    CompletableFuture<Integer> gate = new CompletableFuture<>();
+    WorkflowFunction<Integer, Integer> blocked =
+        new WorkflowFunction<>("blocked", "1.0.0", (ctx, input) -> gate.get()) {};
+    application
+        .withBean(WorkflowFunction.class, () -> blocked)
+        .withPropertyValues("pawl.functions.stall-timeout=100ms")
+        .run(
+            context -> {
+              await().forever().until(() -> health(context).getStatus().equals(Status.UP));
+              client.start(blocked, 0);
+              await().forever().until(() -> health(context).getDetails().containsKey("functions"));
+              assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
+
+              gate.complete(1);
+              await().forever().until(() -> health(context).getStatus().equals(Status.UP));
+            });
   }
 
   @Test

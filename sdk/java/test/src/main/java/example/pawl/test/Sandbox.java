@@ -74,7 +74,8 @@ public final class Sandbox implements AutoCloseable {
       StepType<I, O> type, Handler<? super I, ? extends O> handler) {
     worker.mocks.put(
         type.name(),
-        new SandboxWorker.Mock(type.inputType(), (input, step) -> handler.handle((I) input, step)));
+        new SandboxWorker.Mock(
+            StepType.inputTypeOf(type), (input, step) -> handler.handle((I) input, step)));
     return this;
   }
 
@@ -96,7 +97,7 @@ public final class Sandbox implements AutoCloseable {
   /** Returns a handle of the newest run with this ID, which need not exist yet. */
   public <O extends @Nullable Object> SandboxWorkflow<O> workflow(
       Definition<?, O> definition, String id) {
-    return new SandboxWorkflow<>(this, id, definition.outputType());
+    return new SandboxWorkflow<>(this, id, Definition.outputTypeOf(definition));
   }
 
   /** Lets time pass, and runs everything that becomes due. */

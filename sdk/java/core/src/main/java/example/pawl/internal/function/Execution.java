@@ -304,7 +304,7 @@ public final class Execution implements AutoCloseable {
   private WorkflowCodeException mismatch(JsonNode command, String difference) {
     return Defects.at(
         command.path("source").asText(program.code().source()),
-        "in turn %d, the function %s; restore the code or make it deterministic (sort a set or a map before a loop), and retry"
+        "in turn %d, the function %s; restore the code or make it deterministic (use ctx.now and ctx.random, and sort a set or a map before a loop), and retry"
             .formatted(number + 1, difference));
   }
 }
