@@ -56,7 +56,8 @@ RUN for component in node kafka sql; do \
         DESTDIR=/install cmake --install /build --strip --component $component || exit; \
     done
 # The packages of the libraries that the programs link. Their names differ between Debian releases.
-RUN objdump -p /install/usr/bin/* | awk '$1 == "NEEDED" {print "*/" $2}' | sort -u \
+# The loader is left out: libc6 has it, and dpkg would also print its diversion.
+RUN objdump -p /install/usr/bin/* | awk '$1 == "NEEDED" && $2 ~ /^lib/ {print "*/" $2}' | sort -u \
     | xargs dpkg --search | cut -d : -f 1 | sort -u >/libraries
 
 FROM ${BASE}
