@@ -388,6 +388,7 @@ static enum pawl_error command_run(struct dev *dev, int *code_out)
 
         pthread_mutex_lock(&dev->mutex);
         has_exited = dev_command_has_exited(&dev->command, code_out);
+        dev_command_enforce_timeout(&dev->command);
         pthread_mutex_unlock(&dev->mutex);
     }
     return PAWL_OK;
@@ -402,7 +403,11 @@ static enum pawl_error chaos_run(struct dev *dev, int *code_out)
     TRY(condition_await(dev, nodes_check));
 
     struct chaos_audit audit;
-    const struct chaos_verdict verdict = {&dev->injector, &audit, &dev->command.egress, *code_out};
+    const enum command_end end = dev->command.has_timed_out       ? COMMAND_TIMED_OUT
+                                 : dev->command.interruption != 0 ? COMMAND_INTERRUPTED
+                                                                  : COMMAND_EXITED;
+    const struct chaos_verdict verdict = {&dev->injector, &audit, &dev->command.egress, *code_out,
+                                          end};
     const enum pawl_error error = chaos_audit_take(&dev->injector, dev->pawl, &audit, &dev->diag);
     if (error == PAWL_OK && !chaos_verdict_print(&verdict, wants_json(dev->arguments)) &&
         *code_out == EXIT_OK)

@@ -3,14 +3,17 @@
 #include <assert.h>
 #include <errno.h>
 #include <fnmatch.h>
+#include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "programs/cli/process/warden.h"
+#include "runtime/clock.h"
 
 enum { CHAOS_NODES = 3, GENERATED_SEED_MAX = 999999 };
+enum { EXIT_TIMED_OUT = 124 }; /* as in timeout(1) */
 
 /* ---- the options ---- */
 
@@ -30,7 +33,8 @@ static enum pawl_error chaos_read(struct dev_command *command, const struct argu
     const char *const *options = arguments->values;
     if (command->words == NULL)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "--chaos needs a command, as in pawl dev pawl.yaml --chaos -- pytest");
+                         "--chaos needs a command after --, as in "
+                         "pawl dev pawl.yaml --chaos -- pytest");
     if (options[OPTION_DATA] != NULL || options[OPTION_DEMO] != NULL)
         return diag_fail(diag, PAWL_E_INVALID,
                          "--chaos needs a new cluster that runs only your workflows; omit --%s",
@@ -55,6 +59,7 @@ enum pawl_error dev_command_read(struct dev_command *command, const struct argum
     char *const *rest = arguments->rest;
     *command = (struct dev_command){.file = arguments->word_count > 0 ? arguments->words[0] : NULL,
                                     .words = rest != NULL && rest[0] != NULL ? rest : NULL,
+                                    .timeout_ms = option_number(arguments, OPTION_TIMEOUT),
                                     .has_chaos = arguments->values[OPTION_CHAOS] != NULL};
     if (command->has_chaos)
         return chaos_read(command, arguments, node_count, diag);
@@ -112,7 +117,20 @@ enum pawl_error dev_command_start(struct dev_command *command, const struct dev_
                          strerror(failure));
 
     command->warden = warden;
+    command->started_ms = clock_monotonic_ms();
     return PAWL_OK;
+}
+
+void dev_command_enforce_timeout(struct dev_command *command)
+{
+    if (command->warden == 0 || command->interruption != 0 || command->timeout_ms == 0 ||
+        clock_monotonic_ms() - command->started_ms < command->timeout_ms)
+        return;
+
+    fprintf(stderr, "stopping %s, which has exceeded --timeout\n", command->words[0]);
+    command->has_timed_out = true;
+    command->interruption = SIGTERM;
+    warden_interrupt(command->warden, SIGTERM);
 }
 
 bool dev_command_has_exited(struct dev_command *command, int *code_out)
@@ -121,7 +139,9 @@ bool dev_command_has_exited(struct dev_command *command, int *code_out)
         return false;
 
     /* Tests that were interrupted have not passed. */
-    if (*code_out == 0 && command->interruption != 0)
+    if (command->has_timed_out)
+        *code_out = EXIT_TIMED_OUT;
+    else if (*code_out == 0 && command->interruption != 0)
         *code_out = EXIT_SIGNAL_BASE + command->interruption;
     command->warden = 0;
     return true;

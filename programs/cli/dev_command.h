@@ -13,6 +13,10 @@ struct dev_command {
     pid_t warden;       /* 0: it is not running */
     int interruption;   /* the signal that has asked it to stop, or 0 */
 
+    uint32_t timeout_ms; /* 0: it has no time limit */
+    uint64_t started_ms;
+    bool has_timed_out;
+
     bool has_chaos;
     uint32_t seed;
     struct fault_set faults;
@@ -26,6 +30,8 @@ MUST_USE enum pawl_error dev_command_read(struct dev_command *command,
 MUST_USE enum pawl_error dev_command_start(struct dev_command *command,
                                            const struct dev_gateway *gateway, bool is_json,
                                            struct pawl_diag *diag);
+/* Asks a running command to stop if it has exceeded --timeout. */
+void dev_command_enforce_timeout(struct dev_command *command);
 /* Returns true once the command and its descendants have exited. */
 bool dev_command_has_exited(struct dev_command *command, int *code_out);
 

@@ -4,6 +4,7 @@
 
 #include "node/replica/base/partition.h"
 #include "proto/base/utf8.h"
+#include "proto/chaos/deferral.h"
 #include "proto/text/json.h"
 #include "proto/value/value_sum.h"
 
@@ -19,7 +20,11 @@ static enum report_fate note_send(const struct partition *partition, const struc
 /* `out` starts zeroed. */
 static void text_copy(char *out, size_t size, struct bytes text)
 {
-    text = utf8_cut(text, size - 1);
+    static const char ellipsis[] = "...";
+    if (text.size >= size) {
+        text = utf8_cut(text, size - sizeof ellipsis);
+        memcpy(out + text.size, ellipsis, sizeof ellipsis);
+    }
     if (text.size > 0)
         memcpy(out, text.data, text.size);
 }
@@ -118,6 +123,13 @@ enum pawl_error injection_decide(struct partition *partition, const struct view 
             return error;
         if (error == PAWL_OK && id128_equal(step.run, report->run) && step.step == report->step)
             fate = fate_ask(partition, &step, report);
+    }
+
+    if (fate == FATE_DEFERRED) {
+        *decision_out = (struct decision){.answer = value_null};
+        decision_out->rejection = diag_fail(&decision_out->diag, PAWL_E_BUSY,
+                                            "pawl dev --chaos is delaying the report on purpose");
+        return PAWL_OK;
     }
 
     switch (fate) {

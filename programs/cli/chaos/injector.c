@@ -58,9 +58,9 @@ static bool strike(struct injector *injector, struct node_link *leader,
 static void breakage_warn(const struct chaos_note *note)
 {
     char text[sizeof *note];
-    snprintf(text, sizeof text, "warning: %s of workflow %s has failed %s: %s", note->type,
-             note->workflow_id, note->is_turn_step ? "in a replay" : "at its second delivery",
-             note->result);
+    snprintf(text, sizeof text, "warning: %s %s of workflow %s has failed %s: %s",
+             note->is_turn_step ? "function" : "step", note->type, note->workflow_id,
+             note->is_turn_step ? "in a replay" : "at its second delivery", note->result);
     text_print(stderr, bytes_of(text, strcspn(text, "\n")));
     fputc('\n', stderr);
 }
@@ -71,7 +71,7 @@ static struct chaos_order order_choose(struct injector *injector, struct node_li
     if (injector->state != INJECTOR_STRIKING && note->kind != NOTE_RUN_DELETED)
         return (struct chaos_order){.fate = FATE_ACCEPTED};
 
-    const struct ledger_entry entry = ledger_record(&injector->ledger, note);
+    const struct ledger_entry entry = ledger_record(&injector->ledger, note, clock_monotonic_ms());
     if (entry.has_broken && injector->warning_count++ < WARNINGS_MAX)
         breakage_warn(note);
 

@@ -5,6 +5,13 @@
 
 #include "programs/cli/process/texts.h"
 
+enum { DEFERRAL_MS = 1100 };
+
+static int type_compare(const void *a, const void *b)
+{
+    return strcmp(a, b);
+}
+
 static int run_compare(const void *a, const void *b)
 {
     const struct ledger_run *left = a, *right = b;
@@ -123,19 +130,36 @@ static enum report_fate success_record(struct ledger *ledger, struct ledger_step
     return is_lost || note->is_turn_step ? FATE_LOST : FATE_TURN_STALE;
 }
 
-static struct ledger_entry report_record(struct ledger *ledger, const struct chaos_note *note)
+static void repetition_defer(struct ledger *ledger, struct ledger_step *step, uint64_t now_ms)
+{
+    if (tfind(step->type, &ledger->type_tree, type_compare) != NULL)
+        return;
+
+    memory_require(tsearch(step->type, &ledger->type_tree, type_compare) != NULL);
+    step->deferred_until_ms = now_ms + DEFERRAL_MS;
+}
+
+static enum report_fate fate_at(const struct ledger_step *step, uint64_t now_ms)
+{
+    return step->fate == FATE_LOST && now_ms < step->deferred_until_ms ? FATE_DEFERRED : step->fate;
+}
+
+static struct ledger_entry report_record(struct ledger *ledger, const struct chaos_note *note,
+                                         uint64_t now_ms)
 {
     struct ledger_step *step = step_ensure(ledger, note);
     /* A deposed leader can note a delivery that its successor has already replaced. */
     if (note->delivery <= step->delivery)
-        return (struct ledger_entry){.fate = step->fate};
+        return (struct ledger_entry){.fate = fate_at(step, now_ms)};
 
     step->delivery = note->delivery;
     if (step->state == LEDGER_STEP_LOST)
         repetition_record(ledger, step, note);
     if (note->kind == NOTE_STEP_SUCCEEDED) {
         step->fate = success_record(ledger, step, note);
-        return (struct ledger_entry){.fate = step->fate, .is_work = true};
+        if (step->state == LEDGER_STEP_LOST && !note->is_at_most_once)
+            repetition_defer(ledger, step, now_ms);
+        return (struct ledger_entry){.fate = fate_at(step, now_ms), .is_work = true};
     }
 
     /* A failure is the test's own, unless the same work had succeeded before a fault undid it. */
@@ -147,7 +171,8 @@ static struct ledger_entry report_record(struct ledger *ledger, const struct cha
     return (struct ledger_entry){.is_work = true, .has_broken = has_broken};
 }
 
-struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note *note)
+struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note *note,
+                                  uint64_t now_ms)
 {
     switch (note->kind) {
     case NOTE_RUN_STARTED:
@@ -158,7 +183,7 @@ struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note
         break;
     case NOTE_STEP_SUCCEEDED:
     case NOTE_STEP_FAILED:
-        return report_record(ledger, note);
+        return report_record(ledger, note, now_ms);
     }
     return (struct ledger_entry){.fate = FATE_ACCEPTED};
 }

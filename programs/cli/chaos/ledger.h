@@ -1,15 +1,16 @@
 /* Records the runs and the reports of a chaos test outside the cluster, and decides the fate of
- * each report. It uses no clock and no randomness.
+ * each report. It reads no clock and uses no randomness.
  *
  * 1. The first success under each idempotency key is lost, so the step is delivered again.
  * 2. Each turn of a function is discarded once, so the worker has to replay the earlier turns.
- * 3. A report that is noted again keeps its fate, because the first decision may have been lost. */
+ * 3. A report that is noted again keeps its fate, because the first decision may have been lost.
+ * 4. The first repetition of each step type is deferred, so that a clock of seconds advances. */
 #ifndef PAWL_CLI_CHAOS_LEDGER_H
 #define PAWL_CLI_CHAOS_LEDGER_H
 
 #include "programs/cli/chaos/faults.h"
 #include "proto/base/arena.h"
-#include "proto/chaos/chaos_note.h"
+#include "proto/chaos/deferral.h"
 
 struct ledger_run {
     struct id128 id;
@@ -36,6 +37,7 @@ struct ledger_step {
 
     uint64_t delivery; /* of its last report */
     enum report_fate fate;
+    uint64_t deferred_until_ms; /* a loss takes effect only then */
 
     uint64_t first_sum;
     const char *first, *second; /* results; `second` is NULL unless they differ */
@@ -49,6 +51,7 @@ struct ledger {
     struct ledger_run *runs;       /* the newest first */
     struct ledger_step *differing; /* the newest first */
     void *run_tree, *step_tree;
+    void *type_tree; /* the step types that have had their deferral */
     struct arena arena;
 };
 
@@ -58,7 +61,8 @@ struct ledger_entry {
     bool has_broken; /* a repetition or a replay has failed */
 };
 
-struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note *note);
+struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note *note,
+                                  uint64_t now_ms);
 /* Returns NULL for a run that was never noted. */
 struct ledger_run *ledger_find_run(const struct ledger *ledger, struct id128 id);
 

@@ -16,13 +16,17 @@ struct failures {
 
 static struct failures failures_of(const struct chaos_verdict *verdict)
 {
+    static const struct failure of_command[] = {
+        [COMMAND_EXITED] = {"command", "the command failed"},
+        [COMMAND_INTERRUPTED] = {"interrupted", "the command was interrupted"},
+        [COMMAND_TIMED_OUT] = {"timeout", "the command exceeded --timeout"}};
     struct failures failures = {.count = 0};
     uint64_t fault_count = 0;
     for (int kind = 0; kind < FAULT_KINDS; kind++)
         fault_count += verdict->injector->ledger.fault_counts[kind];
 
     if (verdict->command_code != 0)
-        failures.at[failures.count++] = (struct failure){"command", "the command failed"};
+        failures.at[failures.count++] = of_command[verdict->command_end];
     if (verdict->audit->lost_count > 0)
         failures.at[failures.count++] = (struct failure){"lost", "a run is lost"};
     if (verdict->audit->newly_stuck_count > 0)
@@ -113,9 +117,21 @@ static void string_print(const char *prefix, struct bytes value)
 static void run_print(struct bytes run)
 {
     const struct bytes id = member_of(run, "workflowId");
-    string_print("", id.size > 0 ? id : member_of(run, "run"));
-    string_print(" of ", member_of(run, "definition"));
+    string_print(id.size > 0 ? "workflow " : "run ", id.size > 0 ? id : member_of(run, "run"));
+    string_print(" of definition ", member_of(run, "definition"));
+}
+
+static void stuck_print(struct bytes run)
+{
+    run_print(run);
     string_print(": ", member_of(run, "errorMessage"));
+}
+
+static void unsettled_print(struct bytes run)
+{
+    run_print(run);
+    const bool is_unknown = node_elements_of(member_of(run, "unknownKeys")).left > 0;
+    fputs(is_unknown ? " has an unknown outcome" : " has pending compensations", stdout);
 }
 
 static void difference_print(struct bytes step)
@@ -124,7 +140,8 @@ static void difference_print(struct bytes step)
     string_print(" returned ", member_of(step, "first"));
     string_print(", then ", member_of(step, "second"));
     string_print(", then failed: ", member_of(step, "error"));
-    string_print("\n             under the key ", member_of(step, "key"));
+    string_print("\n             in workflow ", member_of(step, "workflowId"));
+    string_print(", step ", member_of(step, "key"));
 }
 
 static void address_print(struct bytes address)
@@ -139,9 +156,9 @@ static void lists_print(struct bytes verdict)
         bool is_new;
         void (*print)(struct bytes element);
     } lists[] = {{"Lost:", "lost", false, run_print},
-                 {"Newly stuck:", "stuck", true, run_print},
-                 {"Stuck:", "stuck", false, run_print},
-                 {"Unsettled:", "unsettled", false, run_print},
+                 {"Newly stuck:", "stuck", true, stuck_print},
+                 {"Stuck:", "stuck", false, stuck_print},
+                 {"Unsettled:", "unsettled", false, unsettled_print},
                  {"Differing:", "differing", false, difference_print},
                  {"Blocked:", "blocked", false, address_print}};
 
@@ -195,7 +212,9 @@ static void summary_print(const struct chaos_verdict *verdict, const struct fail
            node_elements_of(member_of(value, "unsettled")).left);
     lists_print(value);
 
-    printf("Verdict:     %s with --seed %u", failures->count == 0 ? "passed" : "FAILED",
+    const char *unsuccessful =
+        verdict->command_end == COMMAND_INTERRUPTED ? "INCOMPLETE" : "FAILED";
+    printf("Verdict:     %s with --seed %u", failures->count == 0 ? "passed" : unsuccessful,
            verdict->injector->seed);
     for (uint32_t i = 0; i < failures->count; i++)
         printf("%s%s", i == 0 ? ": " : "; ", failures->at[i].text);

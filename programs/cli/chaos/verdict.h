@@ -5,12 +5,15 @@
 #include "programs/cli/chaos/audit.h"
 #include "programs/cli/chaos/egress.h"
 
+enum command_end { COMMAND_EXITED, COMMAND_INTERRUPTED, COMMAND_TIMED_OUT };
+
 /* The injector has stopped, so the parts of its ledger that a verdict reads no longer change. */
 struct chaos_verdict {
     const struct injector *injector;
     const struct chaos_audit *audit;
     struct egress *egress;
     int command_code;
+    enum command_end command_end;
 };
 
 /* Prints it on standard output, and returns whether the test has passed. */

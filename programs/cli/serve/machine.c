@@ -714,6 +714,7 @@ bool machine_drain(struct machine *machine)
 
 void machine_kill(struct machine *machine)
 {
+    machine->status.is_stopping = true;
     EACH_PART (part, machine)
         child_kill(&part->child);
     while (machine->retirees.count > 0)

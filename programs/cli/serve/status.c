@@ -88,7 +88,7 @@ static struct part_status *process_find(struct status *status, pid_t pid)
     return NULL;
 }
 
-static void part_probe(struct part_status *part, bool is_quiet)
+static void part_probe(const struct status *status, struct part_status *part)
 {
     struct buffer body = {0};
     const enum part_state before = part->state;
@@ -111,12 +111,14 @@ static void part_probe(struct part_status *part, bool is_quiet)
             systemd_report("WATCHDOG=1");
     }
     buffer_done(&body);
+    if (status->is_stopping) /* the supervisor may have stopped the part during this probe */
+        return;
     if (is_ready || before != PART_STARTING ||
         clock_monotonic_ms() > part->started_ms + STARTING_MS)
         part->state = is_ready ? PART_READY : PART_UNREADY;
     if (part->state == PART_UNREADY && before != PART_UNREADY)
         log_print("warn", "%s is not ready: %s", part->name, part->problem);
-    else if (part->state != before && !(is_quiet && before == PART_STARTING))
+    else if (part->state != before && !(status->is_quiet && before == PART_STARTING))
         log_print("info", "%s is ready", part->name);
 }
 
@@ -130,7 +132,7 @@ static void *probes_run(void *self)
             if (!is_probed(part) ||
                 (part->state != PART_STARTING && round % ROUNDS_WHILE_READY != 0))
                 continue;
-            part_probe(part, status->is_quiet);
+            part_probe(status, part);
             pthread_mutex_lock(&status->mutex);
             struct part_status *current = process_find(status, part->pid);
             if (current != NULL)

@@ -43,7 +43,7 @@ static void failure_print(const struct watched_file *file, const struct finding 
 {
     if (failure->diag.text[0] != '\0')
         finding_print(file->path, failure);
-    fprintf(stderr, "%s was not deployed; earlier versions keep running\n", file->path);
+    fprintf(stderr, "%s was not deployed; any earlier version keeps running\n", file->path);
 }
 
 /* Returns true if the text has changed. */

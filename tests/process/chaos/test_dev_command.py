@@ -82,11 +82,21 @@ def test_no_process_is_left(test, ending):
     elif ending == 'SIGTERM':
         dev.terminate()
         assert dev.wait() == 128 + signal.SIGTERM
-        assert 'cleaned up' in dev.log() and 'FAILED with --seed' in dev.log()
+        assert 'cleaned up' in dev.log() and 'INCOMPLETE with --seed' in dev.log()
+        assert 'the command was interrupted' in dev.log()
     else:
         test.write('finish', '')
         assert dev.wait() == 0, dev.log()
     assert not processes_of(test)
+
+
+def test_the_timeout_stops_the_command(test):
+    project(test, ANSWER)
+    outcome = test.pawl('-o', 'json', *dev_words(test, 'sleep 900', '--chaos', '--timeout', '1ms'))
+
+    assert (outcome.code, outcome.json['failures']) == (124, ['timeout', 'no-fault']), outcome
+    assert not processes_of(test)
+    test.pawl_ok(*dev_words(test, 'sleep 0.3', '--timeout', '1h'))
 
 
 def test_the_command_can_use_the_terminal(test):

@@ -56,6 +56,25 @@ def test_a_fault_has_its_effect(test, fault):
     assert [name for name, count in verdict['faults'].items() if count] == [fault]
 
 
+def test_the_first_repetition_of_each_type_comes_in_another_second(test):
+    project(test, {'order': ORDER})
+    verdict = chaos(test, worker('date +%s') + 'pawl wf start order --wait', '--faults', 'repeat')
+
+    assert [step['type'] for step in verdict['differing']] == ['ship', 'charge', 'reserve']
+
+
+def test_the_text_names_each_finding(test):
+    project(test, {'once': [{'a': {'call': 'charge', 'metadata': ONCE}}],
+                   'twice': [{'a': {'call': 'ship'}}]})
+    outcome = test.pawl(*dev_words(test, worker('echo [$PAWL_ATTEMPT,$(seq -s, 99)]') + '''
+        pawl wf start twice --id b --wait >&2
+        pawl wf start once --id a --wait >&2''', '--chaos', '--faults', 'repeat,lost-report'))
+
+    assert 'Newly stuck: workflow a of definition once: ' in outcome.out
+    assert 'Unsettled:   workflow a of definition once has an unknown outcome\n' in outcome.out
+    assert re.search(r'ship returned \[1,.*\.{3}, then \[2,.*\.{3}\n +in workflow b,', outcome.out)
+
+
 def test_a_command_that_runs_no_workflow_fails(test):
     project(test)
     assert chaos(test, 'true')['failures'] == ['no-fault']

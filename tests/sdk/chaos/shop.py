@@ -24,7 +24,7 @@ def refund(step):
 @pawl.step('charge', compensate=refund)
 def charge(step):
     keys = {'ignored-key': None,
-            'key-from-clock': f'{step.workflow_id}-{time.time()}',
+            'key-from-clock': f'{step.workflow_id}-{int(time.time())}',
             'key-from-attempt': f'{step.workflow_id}-{step.attempt}'}
     transfer(step.input, keys.get(MISTAKE, step.idempotency_key))
 

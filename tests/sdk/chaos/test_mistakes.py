@@ -21,7 +21,8 @@ def check_verdict(test, mistake, *options):
     assert (outcome.code, outcome.json['failures']) == expected, outcome
 
 
-@pytest.mark.parametrize(('mistake', 'faults'), [('none', 'default'), ('global', 'replay')])
+@pytest.mark.parametrize(('mistake', 'faults'), [
+    ('none', 'default'), ('global', 'replay'), ('key-from-clock', 'repeat')])
 def test_a_function(test, mistake, faults):
     check_verdict(test, mistake, '--faults', faults, '--seed', test.seed)
 

@@ -63,4 +63,4 @@ def test_the_starter(test, words):
         guide = pathlib.Path(ROOT, 'docs/guides/chaos.md').read_text()
         shown_test, shown_verdict = re.findall(r'```(?:python|text)\n(.*?)```', guide, re.S)
         assert shown_test in (project / 'tests/test_order.py').read_text()
-        assert shown_verdict in re.sub(r'under the key .*', 'under the key KEY', ended.stdout)
+        assert shown_verdict in re.sub(r'in workflow .*', 'in workflow ID, step KEY', ended.stdout)
