@@ -36,6 +36,7 @@ struct chaos_note {
 
 enum report_fate {
     FATE_ACCEPTED,
+    FATE_DEFERRED,  /* the leader answers that it is busy, so the worker reports again later */
     FATE_LOST,      /* the worker loses the step just before its report arrives */
     FATE_TURN_STALE /* the step's result counts, but the function's turn does not */
 };

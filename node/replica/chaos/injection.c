@@ -4,7 +4,6 @@
 
 #include "node/replica/base/partition.h"
 #include "proto/base/utf8.h"
-#include "proto/chaos/deferral.h"
 #include "proto/text/json.h"
 #include "proto/value/value_sum.h"
 
@@ -125,14 +124,12 @@ enum pawl_error injection_decide(struct partition *partition, const struct view 
             fate = fate_ask(partition, &step, report);
     }
 
-    if (fate == FATE_DEFERRED) {
+    switch (fate) {
+    case FATE_DEFERRED: /* waiting for a late order instead would stop the heartbeats */
         *decision_out = (struct decision){.answer = value_null};
         decision_out->rejection = diag_fail(&decision_out->diag, PAWL_E_BUSY,
                                             "pawl dev --chaos is delaying the report on purpose");
         return PAWL_OK;
-    }
-
-    switch (fate) {
     case FATE_LOST:
         return loss_decide(partition->engine, view, command, context, decision_out);
     case FATE_TURN_STALE:

@@ -10,7 +10,7 @@
 
 #include "programs/cli/chaos/faults.h"
 #include "proto/base/arena.h"
-#include "proto/chaos/deferral.h"
+#include "proto/chaos/chaos_note.h"
 
 struct ledger_run {
     struct id128 id;
