@@ -270,8 +270,12 @@ def test_a_promoted_standby_is_backed_up_without_the_file_store(test: Any) -> No
     far = add_standby(site)
     test.pawl_ok('secret', 'create', site.file)
     wait_roles([first.start()], far.start())
-    [mark] = wait_until('a copy', lambda: list(store.parent.glob('backups/*.files/.store-*')))
-    wait_until('the standby', (far.data / 'parts/files.identity').is_symlink)
+    for machine in (first, far):
+        wait_until('the recorded store', (machine.data / 'parts/files.identity').is_symlink)
+
+    # The scheduled backup may have run before the store was recorded.
+    first.pawl('backup', 'create', test.path('last.pawl'))
+    [mark] = store.parent.glob('*.files/.store-*')
     index = first.pawl('node', 'status')['commitIndex']
     wait_until('its log', lambda: far.pawl('node', 'status')['syncedIndex'] >= index)
     first.stop()
