@@ -280,6 +280,8 @@ foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
 endforeach()
 add_test(NAME workflow_fork_of_abandoned_children_test
          COMMAND workflow_repair_test --families --seed 7310563)
+add_test(NAME workflow_fork_of_an_unknown_outcome_test
+         COMMAND workflow_repair_test --families --seed 1890854621)
 
 pawl_heavy(workflow_batch_renewal_test workflow_greed_test workflow_heavy_test
   workflow_human_random_test workflow_renewal_test workflow_soundness_test)

@@ -121,6 +121,23 @@ static void test_a_fork_inherits_a_supplied_result(void **state)
     REFUNDS("7");
 }
 
+static void test_a_fork_names_no_key_that_was_never_sent(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(CHARGE("a", "$output"), "") WORK("b") WORK("c")));
+    fails("/a/", EFFECT_UNKNOWN);
+    step_complete("/b/");
+    step_complete("/c/");
+    assert_non_null(strstr(driver_show("w", ".unknownSteps"), key_of("/a/")));
+
+    ACCEPTED(FORK_FROM("c"));
+    ACCEPTED(CONTROL_CANCEL);
+    assert_non_null(strstr(driver_show("w", ".incidents"), "was forked, which lists its key;"));
+
+    ACCEPTED(SEVEN, .incident = 1);
+    REFUNDS("7");
+}
+
 #define EAGER TASK("a", "call: work, " REFUND("$output", ", compensateOn: [completed, unknown]"))
 
 static void test_the_result_of_an_earlier_step_leaves_the_run_failed(void **state)
@@ -345,6 +362,7 @@ int main(void)
         CASE(test_a_result_can_follow_its_settlement),
         CASE(test_an_accepted_step_takes_its_result_after_a_cancel),
         CASE(test_a_fork_inherits_a_supplied_result),
+        CASE(test_a_fork_names_no_key_that_was_never_sent),
         CASE(test_the_result_of_an_earlier_step_leaves_the_run_failed),
         CASE(test_a_running_compensation_takes_no_result),
         CASE(test_a_renewal_keeps_a_supplied_result),

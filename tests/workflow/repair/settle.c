@@ -4,7 +4,8 @@
 enum { CLEANUP_ROUNDS_MAX = 2000, RECOVERY_ROUNDS = 150 };
 
 /* A child cannot be compensated after it was terminated, or after a fork took over from it.
- * Neither can a step whose compensation needs a missing result. */
+ * Neither can a step whose compensation needs a missing result, or one whose unknown outcome
+ * another run lists. */
 static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32_t incident)
 {
     const struct incident_row row = inspect_incident(&scenario->world, run, incident);
@@ -12,7 +13,8 @@ static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32
     repair_arguments_set(scenario, run, row);
     const bool is_hopeless = strstr(detail, "was terminated") != NULL ||
                              strstr(detail, "goes on with what") != NULL ||
-                             strstr(detail, "the result") != NULL;
+                             strstr(detail, "the result") != NULL ||
+                             strstr(detail, "was forked") != NULL;
     return repair_control(scenario,
                           (struct msg_control){.run = run,
                                                .act = is_hopeless ? CONTROL_SKIP : CONTROL_RETRY,

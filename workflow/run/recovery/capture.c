@@ -248,6 +248,11 @@ enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct to
         state = "' may have taken effect only in part: some of its steps have completed";
         remedy = "; settling it with the effect done compensates it, and skip keeps their work";
         key = bytes_of(NULL, 0);
+    } else if (undo->visit.size > 0 && memchr(undo->visit.data, '@', undo->visit.size) != NULL) {
+        /* No service has seen the key that a fork gives to inherited work (wf_undos_detach). */
+        state = "' may have taken effect in the run from which this one was forked, which lists "
+                "its key";
+        key = bytes_of(NULL, 0);
     } else if (task->first != 0) {
         state = "' may have taken effect";
         TRY(function_describe(decide, run, key, &key));
