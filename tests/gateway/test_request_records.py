@@ -90,7 +90,8 @@ def test_the_address_of_the_credential_fills_the_form(test, office):
 
     for typo in ('ada', 'ada@', 'a@b, c@d', 'a@b\nBcc: c'):
         api.createCredential({'permissions': ['request'], 'email': typo}, status=400)
-    test.pawl_ok('auth', 'create', 'cy', '--can', 'request', '--email', 'cy@example.com')
+    test.pawl_ok('auth', 'create', 'cy', '--can', 'request', '--email', 'cy@example.com',
+                 '--out', test.path('cy.pawl'))
     assert 'cy@example.com' in [each.get('email') for each in api.listCredentials()['credentials']]
 
 
