@@ -89,7 +89,7 @@ static enum pawl_error loss_decide(struct engine *engine, const struct view *vie
 
     /* An acknowledged completion would be final. */
     decision->rejection = diag_fail(&decision->diag, PAWL_E_STALE,
-                                    "pawl dev --chaos has discarded the report on purpose");
+                                    "a chaos test has discarded the report on purpose");
     return PAWL_OK;
 }
 
@@ -128,7 +128,7 @@ enum pawl_error injection_decide(struct partition *partition, const struct view 
     case FATE_DEFERRED: /* waiting for a late order instead would stop the heartbeats */
         *decision_out = (struct decision){.answer = value_null};
         decision_out->rejection = diag_fail(&decision_out->diag, PAWL_E_BUSY,
-                                            "pawl dev --chaos is delaying the report on purpose");
+                                            "a chaos test is delaying the report on purpose");
         return PAWL_OK;
     case FATE_LOST:
         return loss_decide(partition->engine, view, command, context, decision_out);
