@@ -24,6 +24,7 @@ echo "{\\"n\\":$((n + 1))}"
 '''
 TYPES = ('mixed.count', 'mixed.flaky', 'mixed.once')
 RUNS = 40
+LEASE_S = 5
 
 
 def _start_worker(test, step_type, number):
@@ -63,6 +64,8 @@ def _faults(test, cluster, workers, is_done):
         count += 1
         cluster.leader()
         quiet = time.monotonic() + test.random.uniform(0.1, 0.8) * (1 + count / 30)
+        if count % 8 == 0:  # A killed worker keeps its steps until one leader lasts a whole lease.
+            quiet += LEASE_S + 1
         wait_until('the next fault', lambda: is_done() or time.monotonic() > quiet)
     return count
 
@@ -93,8 +96,7 @@ def _check_ledger(test, results):
 @pytest.mark.random
 @pytest.mark.slow
 def case_programs_under_faults(test):
-    # Each new leader renews the lease of a killed worker, so it must fit between two faults.
-    cluster = test.cluster(3, worker_lease='2s', **SHIPPED).form()
+    cluster = test.cluster(3, worker_lease=f'{LEASE_S}s', **SHIPPED).form()
     test.write('count.sh', COUNT)
     test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'mixed.yaml'))
     workers = {(step_type, n): _start_worker(test, step_type, n) for step_type in TYPES
