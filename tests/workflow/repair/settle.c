@@ -11,10 +11,9 @@ static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32
     const struct incident_row row = inspect_incident(&scenario->world, run, incident);
     const char *detail = arena_string(&scenario->world.lasting, row.detail);
     repair_arguments_set(scenario, run, row);
-    const bool is_hopeless = strstr(detail, "was terminated") != NULL ||
-                             strstr(detail, "goes on with what") != NULL ||
-                             strstr(detail, "the result") != NULL ||
-                             strstr(detail, "was forked") != NULL;
+    const bool is_hopeless =
+        strstr(detail, "was terminated") != NULL || strstr(detail, "goes on with what") != NULL ||
+        strstr(detail, "the result") != NULL || strstr(detail, "was forked") != NULL;
     return repair_control(scenario,
                           (struct msg_control){.run = run,
                                                .act = is_hopeless ? CONTROL_SKIP : CONTROL_RETRY,
