@@ -14,7 +14,7 @@ from named_services import connect, serve
 
 PYTEST = (sys.executable, '-B', '-m', 'pytest', '-p', 'no:cacheprovider', '-o', 'addopts=',
           '-Werror::RuntimeWarning')
-GUIDE = 'docs/guides/code.md'
+GUIDE, RULES = 'docs/guides/code.md', 'docs/reference/function-rules.md'
 # What the guide says about its examples, beyond the tests that it shows.
 GUIDE_TESTS = '''
 def test_quote():
@@ -104,7 +104,7 @@ def test_the_guide(test, programs):
     programs.post('workflows', definition='order', workflowId='open', input=5)
     wait_until('the timer', lambda: 'wait-started' in str(programs.history('open')))
     programs.post('workflows', definition='order', workflowId='open', input=6, onConflict='queue')
-    text = '\n'.join([*blocks(GUIDE, 'python'), GUIDE_TESTS])
+    text = '\n'.join([*blocks(GUIDE, 'python'), *blocks(RULES, 'python'), GUIDE_TESTS])
     test.write('guide.py', text)
     assert '10 passed' in finished(test, programs.environment, *PYTEST, test.path('guide.py'))
 
@@ -115,7 +115,7 @@ def test_the_guide(test, programs):
 
 
 def test_the_guide_calls_a_named_service(test):
-    guide = pathlib.Path(ROOT, GUIDE).read_text()
+    guide = pathlib.Path(ROOT, RULES).read_text()
     declaration, permission, call = re.findall(r'`((?:grid =|call:api|await grid)[^`]+)`', guide)
     stub = serve(test, {'/v1/prices': lambda _: (200, {}, {'cents': 31})})
     connect(test, {'grid': {'url': stub.at('/v1')}})

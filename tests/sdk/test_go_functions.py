@@ -96,7 +96,8 @@ def test_the_guide(test):
         assert program.wait(600) == 0, program.log()
         return program.log()
 
-    first, *others = blocks('go') + blocks('go', 'reference/go-functions.md')
+    first, *others = (blocks('go') + blocks('go', 'reference/function-rules.md')
+                      + blocks('go', 'reference/go-functions.md'))
     test.write('go.mod', MODULE)
     test.write('order.go', first)
     test.write('guide_test.go', GUIDE_TESTS + re.sub(r'(?m)^import .*', '', '\n'.join(others)))

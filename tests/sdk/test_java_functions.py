@@ -68,7 +68,8 @@ static class Checks {
 
 
 def blocks(language):
-    page = pathlib.Path(ROOT, 'docs/guides/code.md').read_text()
+    page = ''.join(pathlib.Path(ROOT, 'docs', name).read_text()
+                   for name in ('guides/code.md', 'reference/function-rules.md'))
     return re.findall(rf'^```{language}\n(.*?)^```$', page, re.S | re.M)
 
 

@@ -54,7 +54,8 @@ test('the other examples', async (t) => {
 
 
 def blocks(language):
-    page = pathlib.Path(ROOT, 'docs/guides/code.md').read_text()
+    page = ''.join(pathlib.Path(ROOT, 'docs', name).read_text()
+                   for name in ('guides/code.md', 'reference/function-rules.md'))
     return re.findall(rf'^```{language}\n(.*?)^```$', page, re.S | re.M)
 
 
