@@ -3,6 +3,7 @@ import asyncio
 import contextlib
 import datetime
 import enum
+import os
 import queue
 import threading
 from dataclasses import dataclass, field
@@ -14,10 +15,15 @@ import pawl
 from pawl.testing import replay_open_runs
 
 
+def size(small, real):
+    """The release tests repeat these jobs at real sizes."""
+    return real if os.environ.get("PAWL_TEST_REAL_SIZES") else small
+
+
 @contextlib.contextmanager
 def serving(*workflows, **options):
     """Without a cache, every turn also checks the replay."""
-    with pawl.Worker(workflows=workflows, **{"cache_size": 0} | options) as worker:
+    with pawl.Worker(workflows=workflows, **{"cache_size": size(0, 100)} | options) as worker:
         yield worker
 
 
@@ -68,7 +74,8 @@ def test_five_steps_run_at_once(client):
         return await asyncio.gather(*map(meet, range(count)))
 
     with serving(party, steps=[meet]):
-        assert client.execute(party, 5) == [0, 2, 4, 6, 8]
+        count = size(5, 1000)
+        assert client.execute(party, count) == list(range(0, 2 * count, 2))
 
 
 def test_the_error_of_a_step_fails_the_run(client):
@@ -96,10 +103,11 @@ def test_names_are_collected_until_a_signal_says_stop(client):
 
     with serving(guests):
         handle = client.start(guests, None)
-        for name in ("a", 17, "b", "c"):  # The number is malformed, and is dropped.
+        names = [f"guest {number}" for number in range(size(3, 250))]
+        for name in (names[0], 17, *names[1:]):  # The number is malformed, and is dropped.
             handle.signal(guest, name)
         handle.signal(leave)
-        assert handle.result() == ["a", "b", "c"]
+        assert handle.result() == names
 
 
 class Unit(enum.Enum):
@@ -159,16 +167,18 @@ def test_finally_cleans_up_after_a_cancel(client):
 
 
 def test_a_loop_continues_with_a_fresh_history(client):
+    count = size(5, 500)
+
     @pawl.function("laps", "1.0.0")
     async def laps(ctx, lap: int) -> str:
         await asyncio.sleep(0.001)
-        if lap < 5:
+        if lap < count:
             ctx.continue_with(lap + 1)
         return f"{ctx.workflow_id} ran {lap} laps"
 
     with serving(laps):
-        assert client.start(laps, 1, id="race").result() == "race ran 5 laps"
-    assert client.count("definition = laps") == 5
+        assert client.start(laps, 1, id="race").result() == f"race ran {count} laps"
+    assert client.count("definition = laps") == count
 
 
 def test_the_handle_of_a_start_reaches_the_runs_that_continue_it(client, wait_until):
@@ -206,7 +216,7 @@ def test_a_schedule_starts_the_function(client):
 
 
 def test_a_service_is_asked_until_it_is_ready(client):
-    answers = iter([503] * 12 + [200])
+    answers = iter([503] * size(12, 500) + [200])
 
     async def probe():
         if (status := next(answers)) != 200:
@@ -254,8 +264,10 @@ def test_lists_of_models_arrive_as_models(client):
 
     readings = [Reading(taken=f"{year}-01-01T00:00:00Z", site="192.0.2.1")
                 for year in (2999, 2002, 2001)]
+    count = size(1, 2000)
     with serving(oldest, steps=[sort]):
-        assert client.execute(oldest, readings) == [readings[2], readings[1]]
+        found = client.execute(oldest, readings * count)
+    assert found == [readings[2]] * count + [readings[1]] * count
 
 
 @dataclass
@@ -271,11 +283,12 @@ class Answer:
 
 def test_a_model_calls_tools_until_it_answers(client):
     tools = {"weather": lambda city: f"rain in {city}", "time": lambda city: f"noon in {city}"}
+    rounds, city = size(1, 50), size("Oslo", "Oslo" * 500)
 
     @pawl.step("think")
     def think(step: pawl.Step[list[str]]) -> list[ToolCall] | Answer:
-        if len(step.input) == 1:
-            return [ToolCall(name, "Oslo") for name in tools]
+        if len(step.input) < 2 * rounds:
+            return [ToolCall(name, city) for name in tools]
         return Answer(", ".join(step.input[1:]))
 
     @pawl.function("agent", "1.0.0")
@@ -289,7 +302,8 @@ def test_a_model_calls_tools_until_it_answers(client):
         return reply.text
 
     with serving(agent, steps=[think]):
-        assert client.execute(agent, "Oslo?") == "rain in Oslo, noon in Oslo"
+        answer = client.execute(agent, "Oslo?")
+    assert answer == ", ".join([f"rain in {city}, noon in {city}"] * rounds)
 
 
 @dataclass
@@ -298,7 +312,7 @@ class Chat:
 
 
 def test_an_endless_chat_loses_no_message(client):
-    lines = [f"message {number} ".ljust(1024, "x") for number in range(40)]
+    lines = [f"message {number} ".ljust(1024, "x") for number in range(size(40, 250))]
     say = pawl.signal("say", str)
 
     @pawl.function("chat", "1.0.0")
@@ -330,24 +344,28 @@ def test_a_step_is_replaced_while_runs_are_open(client, wait_until):
             return sent + ([await ctx.step("text", lambda: "text")] if is_new else [])
         return mail
 
+    count = size(1, 300)
     old = release("1.0.0", first=lambda ctx: "fax")
     with serving(old):
-        before = client.start(old, None)
-        wait_until(before.state)
+        before = [client.start(old, None) for _ in range(count)]
+        for handle in before:
+            wait_until(handle.state)
 
     careless = release("1.1.0", "1.0.0", first=lambda ctx: "email")
-    with pytest.raises(pawl.WorkflowCodeError, match="1 of 1 open runs(.|\n)*history has fax"):
+    mismatch = f"{count} of {count} open runs(.|\n)*history has fax"
+    with pytest.raises(pawl.WorkflowCodeError, match=mismatch):
         replay_open_runs(client, careless)
     with pytest.raises(pawl.WorkflowCodeError, match="no function serves mail 1.0.0"):
         replay_open_runs(client, release("1.1.0", first=lambda ctx: "email"))
 
     new = release("1.1.0", "1.0.0", first=lambda ctx: "fax" if ctx.version == "1.0.0" else "email")
-    assert replay_open_runs(client, new) == 1
+    assert replay_open_runs(client, new) == count
     with serving(new):
         after = client.start(new, None)
-        for handle in (before, after):
+        for handle in (*before, after):
             handle.signal(go)
-        assert (before.result(), after.result()) == (["fax"], ["email", "text"])
+        assert [handle.result() for handle in before] == [["fax"]] * count
+        assert after.result() == ["email", "text"]
 
 
 def test_a_searchable_field_changes(client, wait_until):
@@ -367,7 +385,7 @@ def test_a_searchable_field_changes(client, wait_until):
 
 
 def test_a_counter_per_key_answers_each_call(client):
-    add = pawl.update("add", int, int)
+    add, callers = pawl.update("add", int, int), size(10, 200)
 
     @pawl.function("counter", "1.0.0")
     async def counter(ctx, total: int) -> None:
@@ -386,8 +404,8 @@ def test_a_counter_per_key_answers_each_call(client):
         async with pawl.AsyncClient() as other:
             return sorted(await asyncio.gather(*(
                 other.workflow(key).update_with_start(add, 1, definition=counter, input=0)
-                for _ in range(10)
+                for _ in range(callers)
             )))
 
     with serving(counter, cache_size=10):
-        assert [asyncio.run(count(key)) for key in "ab"] == [list(range(1, 11))] * 2
+        assert [asyncio.run(count(key)) for key in "ab"] == [list(range(1, callers + 1))] * 2

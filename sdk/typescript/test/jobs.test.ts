@@ -20,6 +20,9 @@ import { Sandbox, type SandboxOptions } from '../dist/testing.js';
 
 const [MINUTE, DAY] = [60_000, 86_400_000];
 
+/** The release tests repeat these jobs at real sizes. */
+const size = (small: number, real: number) => (process.env.PAWL_TEST_REAL_SIZES ? real : small);
+
 function sandbox(options: SandboxOptions): Sandbox {
   const box = new Sandbox(options);
   onTestFinished(() => box.close());
@@ -172,8 +175,9 @@ test('branches of several steps run side by side', async () => {
   expect([box.calls.length, box.elapsedMs]).toEqual([7, 5 * MINUTE]);
 
   const cached = sandbox({ workflows: [report], cacheSize: 1 });
-  const book = await cached.start(report, Array(500).fill('word').join(' '));
-  expect([await book.result(), cached.elapsedMs]).toEqual([Array(500).fill(5), 4 * MINUTE]);
+  const count = size(500, 1500);
+  const book = await cached.start(report, Array(count).fill('word').join(' '));
+  expect([await book.result(), cached.elapsedMs]).toEqual([Array(count).fill(5), 4 * MINUTE]);
 });
 
 test('a counter answers each call, across its continuations', async () => {
@@ -197,6 +201,7 @@ test('a counter answers each call, across its continuations', async () => {
   await expect(a.update(add, -6)).rejects.toEqual(new RejectedError('only 5 is left'));
   await expect(a.update('add', 'one')).rejects.toThrow(/^data: .*expected number/);
   expect([await a.update(add, -5), await b.update(add, 1)]).toEqual([0, 101]);
+  for (let i = 1; i <= size(1, 1000); i++) expect(await a.update(add, 1)).toBe(i);
   expect((await a.state<{ run: string }>())?.run).not.toBe(first?.run);
 });
 
@@ -211,7 +216,7 @@ test('a chat outgrows its exposed transcript, and keeps answering', async () => 
   });
 
   const run = await sandbox({ workflows: [chat], cacheSize: 1 }).start(chat);
-  for (let i = 1; i <= 50; i++) expect(await run.update(say, 'x'.repeat(1000))).toBe(i);
+  for (let i = 1; i <= size(50, 500); i++) expect(await run.update(say, 'x'.repeat(1000))).toBe(i);
   await expect(run.state()).rejects.toMatchObject({ code: 'LIMIT' });
   await run.signal(clear);
   expect(await run.state()).toEqual([]);
@@ -266,11 +271,11 @@ test('workflows take turns at a lock, which each releases with a signal of its o
   const box = sandbox({ workflows: [lock, user], cacheSize: 100 });
   const printer = await box.start(lock, [], { id: 'printer' });
   const users = [];
-  for (let i = 0; i < 68; i++) users.push(await box.start(user, i === 1));
+  for (let i = 0; i < size(68, 300); i++) users.push(await box.start(user, i === 1));
   expect(await printer.state()).toEqual({ holder: users[0].id });
 
   for (const each of users) await each.result();
-  expect([box.elapsedMs, await printer.state()]).toEqual([DAY + 67 * MINUTE, {}]);
+  expect([box.elapsedMs, await printer.state()]).toEqual([DAY + (users.length - 1) * MINUTE, {}]);
 });
 
 test('concurrent updates share out machines one at a time, across continuations', async () => {
