@@ -168,6 +168,7 @@ static void a_cancel_lists_a_queued_operation_that_may_be_a_clean_up(void **stat
          "['work']"},
         {COMMAND("'signal', 'id': 2, 'workflowId': 'w', 'type': 'unlock'") CANCELLED CANCEL(2),
          "['unlock']"},
+        {COMMAND("'child', 'id': 2, 'workflow': 'fn'") CANCELLED CANCEL(2), "['fn']"},
         {WORK(2, UNDOABLE) CANCELLED CANCEL(2), "[]"},
         {WORK(2, "") WORK(3, UNDOABLE) CANCEL(2) CANCELLED CANCEL(3), "[]"},
         {WORK(2, "") WORK(3, UNDOABLE) CANCELLED STOP(4, 2) CANCEL(3), "[]"},

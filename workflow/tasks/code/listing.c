@@ -171,15 +171,16 @@ enum pawl_error code_dropped_list(struct decide *decide, struct run *run)
 
 /* ---- the cancel of the run ---- */
 
-/* No runtime can see that an operation is in a `finally` block. But the first operation has nothing
- * to clean up, and the cancel would reverse a child or a step with a compensation anyway. */
+/* No runtime can see that an operation is in a `finally` block. But the cancel would reverse a step
+ * with a compensation anyway, and the first operation has nothing to clean up, unless its whole run
+ * is the clean-up of a parent. */
 static bool may_be_clean_up(const struct run *run, const struct code_operation *operation)
 {
-    if (operation->id == 1)
+    if (operation->id == 1 && run->row.parent.depth == 0)
         return false;
     if (operation->task > CODE_STEP)
         return run->definition->tasks[operation->task]->compensation == NULL;
-    return operation->task == CODE_SIGNAL ||
+    return operation->task == CODE_SIGNAL || operation->task == CODE_CHILD ||
            (operation->task == CODE_STEP && operation->compensation.size == 0);
 }
 
@@ -225,7 +226,7 @@ static bool is_among(const struct queued_cancels *queued, uint32_t id)
 enum pawl_error code_queued_cancels_list(struct decide *decide, struct run *run,
                                          const struct queued_cancels *queued)
 {
-    static const enum queue_kind kinds[] = {QUEUE_OF_STEPS, QUEUE_OF_SIGNALS};
+    static const enum queue_kind kinds[] = {QUEUE_OF_STEPS, QUEUE_OF_CHILDREN, QUEUE_OF_SIGNALS};
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         struct code_queue cursor = code_queue_cursor(run, kinds[i]);
         while (cursor.count > 0 && cursor.first_id <= queued->id_max) {
