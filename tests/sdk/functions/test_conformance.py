@@ -7,7 +7,7 @@ import pytest
 
 from conformance import histories, peers
 from conformance.harness import Fault, Run
-from conformance.scenarios import MINUTE, SMALL, Scenario, op, sleep, step, wide
+from conformance.scenarios import CANCEL, HOUR, MINUTE, SMALL, Scenario, guarded, op, sleep, step, wide
 from conformance.sequential import languages_of, scenario_in
 
 
@@ -61,13 +61,33 @@ def test_an_unread_error_is_reported(play, failure, ending, language):
 
 
 @pytest.mark.parametrize('language', peers.LANGUAGES)
-def test_an_unshielded_clean_up_finishes_or_is_listed(play, language):
-    scenario = dataclasses.replace(SMALL['unshielded-clean-up'], client=())
+@pytest.mark.parametrize('clean_up', [step('flaky delete'), op('child', step('flaky delete'))],
+                         ids=['step', 'child'])
+def test_an_unshielded_clean_up_finishes_or_is_listed(play, clean_up, language):
+    scenario = Scenario([guarded(step('create'), sleep(MINUTE), then=[clean_up])], None)
     outcomes = [play(language, scenario, cancel_at=point).outcome
                 for point in range(play(language, scenario).points)]
     owing = [each for each in outcomes
              if 'create' in each.effects and 'flaky delete' not in each.effects]
     assert owing and all(each.listed for each in owing)
+
+
+@pytest.mark.parametrize('language', sorted({*peers.LANGUAGES} - {*peers.SEQUENTIAL}))
+@pytest.mark.parametrize('wait', [sleep(1), op('child', step('a'))], ids=['sleep', 'child'])
+def test_a_clean_up_that_waits_outside_a_shield_gets_a_warning(play, wait, language):
+    for clean_up, count in ((wait, 1), (op('shield', wait), 0)):
+        program = [guarded(sleep(HOUR), then=[clean_up, step('b')])]
+        run = play(language, Scenario(program, None, CANCEL), Fault.EVICTION)
+        assert ['ctx.shield' in each for each in run.warnings] == [True] * count
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_the_history_has_each_signal_that_a_return_leaves_untaken(play, language):
+    client = [(MINUTE, 'signal', 'go', number) for number in (1, 2, 3)]
+    run = play(language, Scenario([sleep(HOUR), op('receive', type='go')], None, client))
+
+    assert (run.outcome.notes, run.outcome.listed) == ([1], [])
+    assert str(run.history).count('event-dropped') == 2
 
 
 def check_cancelled(scenario, outcome):

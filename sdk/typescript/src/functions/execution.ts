@@ -9,14 +9,18 @@ import { Conclusion, FOREIGN } from './conclusion.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
 import { CancelledError, StepFailedError, WorkflowCodeError } from './errors.js';
+import { Future, readersOf } from './future.js';
 import { runAlone, whenDrained } from './idle.js';
 import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
 import { Scope } from './scope.js';
 import { framesOf, type Site, sourcesOf } from './source.js';
 import { checked, parsed } from './values.js';
-import { Future, Wait } from './wait.js';
+import { Wait } from './wait.js';
 import type { AnyFunction } from './workflow.js';
+
+/** The operations that the cancel of a run can end without listing them. */
+const UNLISTED = new Set(['sleep', 'child', 'listen', 'human']);
 
 /** The handler of an inline step, and its input. That is undefined if the step has none. */
 export interface Inline {
@@ -163,6 +167,7 @@ export class Execution {
     const { timer, inline, isReversible, waitForStopMs } = options;
     return this.#wait(scope, timer, undefined, (wait) => {
       const id = this.#open(command, wait, options);
+      if (this.conclusion.isCancelled) this.#checkShielded(scope, command);
       if (inline && inline.input === undefined) this.#noteAnonymous(command, wait);
       if (waitForStopMs !== undefined && this.supports('waitForStopMs')) {
         wait.onCancel = (error) => this.#stop(id, waitForStopMs, error);
@@ -276,7 +281,8 @@ export class Execution {
       scope.isForfeited ||= scope.isWaiting;
       cancel('scope');
     };
-    const result = (scope.promise = this.rules === 1 ? closed : Future.adopt(closed));
+    const result = this.rules === 1 ? closed : Future.adopt(closed);
+    scope.readers = readersOf(result);
     return Object.assign(result, { cancel: cancelOnRequest });
   }
 
@@ -352,6 +358,16 @@ export class Execution {
     if (this.rules > 1) return true;
     this.warnOnce(feature, 'it has no effect in a run that started under the rules of 0.5.0');
     return false;
+  }
+
+  /** Only an operation that follows a cancel is known to be a clean-up. */
+  #checkShielded(scope: Scope, { command, source }: Command): void {
+    if (this.rules === 1 || scope.isInShield || !UNLISTED.has(command)) return;
+    this.warnOnce(
+      `the clean-up at ${source}`,
+      'it waits outside ctx.shield; in a finally block, a cancel that arrives during this wait ' +
+        'ends the clean-up, and the run does not list that; wrap the clean-up in ctx.shield',
+    );
   }
 
   /** A replay matches steps by position, and cannot notice that two such closures have swapped. */

@@ -112,6 +112,9 @@ RULES = {
     'unshielded-clean-up': Scenario(
         [guarded(step('create'), sleep(MINUTE - SECOND // 2), then=[step('flaky delete')])],
         Outcome(['create'], 'cancelled', listed=['work']), CANCEL),
+    'cancelled-child': Scenario(
+        [step('a'), op('child', hold('b'), sleep(HOUR))],
+        Outcome(['a', 'hold b', 'undo hold b'], 'cancelled'), CANCEL),
     'shielded-transfer': Scenario(
         [op('timeout', op('shield', step('debit'), sleep(MINUTE), step('credit')), step('never'),
             ms=30 * SECOND)],
@@ -154,6 +157,10 @@ RULES = {
         Outcome(['hold a'], replies=[1]), [(MINUTE, 'update', 'go', 1)], warns=True),
     'unread-branch': Scenario(
         [op('start', hold('a'), name='x'), sleep(MINUTE)], Outcome(['hold a'], listed=['hold a'])),
+    'uncancelled-loser': Scenario(
+        [op('start', sleep(MINUTE), hold('a'), name='x'), op('start', hold('b'), name='y'),
+         op('first', names=['x', 'y']), sleep(HOUR)],
+        Outcome(['hold b', 'hold a'], listed=['hold a'])),
     'branch-left-running': Scenario(
         [op('start', hold('a'), sleep(HOUR), name='x'), sleep(MINUTE)],
         Outcome(['hold a'], listed=['hold a'])),

@@ -59,6 +59,7 @@ class Checks:
         self._warnings = warnings
         self._check_served = check_served
         self._has_warned_of_wait = False
+        self._has_warned_of_clean_up = False
 
     def check_declaration(self, operation: Operation[Any]) -> None:
         _check_result(operation.declaration._result_type, operation.name)
@@ -77,6 +78,14 @@ class Checks:
         self._has_warned_of_wait = True
         self.warn(f"has given the signal {earlier.name} to an earlier wait ({earlier.source}) "
                   "while a later one is open; cancel a wait that has lost a race, or pass timeout=")
+
+    def warn_of_unshielded(self, source: str) -> None:
+        if self._has_warned_of_clean_up:
+            return
+        self._has_warned_of_clean_up = True
+        self.warn(f"has a clean-up that waits outside ctx.shield ({source}); in a finally block, a "
+                  "cancel that arrives during this wait ends the clean-up, and the run does not "
+                  "list that; wrap the clean-up in ctx.shield")
 
     def check_timeout(self, operation: Operation[Any]) -> None:
         """Explain why a step that has timed out got no further attempt."""

@@ -428,6 +428,8 @@ class Program:
             )
             self._losers.note_compensation()
         self._late_work.note_operation(operation)
+        if use.get("kind") in ("child", "event", "human"):
+            self._check_shielded(operation.source)
 
         command, deadline = self._checked_command(operation), None
         if use.get("kind") in ("event", "human") and "timeoutMs" in operation.arguments:
@@ -475,6 +477,14 @@ class Program:
             task.has_open_operation = False
             if lacks_input:
                 self._open_without_input[operation.name] -= 1
+
+    def _check_shielded(self, source: str) -> None:
+        """Check a wait. Only one that follows a cancel is known to be part of a clean-up."""
+        is_live = not (self.is_replaying or self.loop.is_evicted)
+        if self._is_cancelled and is_live and self.rules >= Rules.SECOND:
+            task = asyncio.current_task()
+            if isinstance(task, Task) and not task.is_protected:
+                self.checks.warn_of_unshielded(source)
 
     def _checked_command(self, operation: Operation[Any]) -> Json:
         try:
@@ -559,6 +569,9 @@ class Program:
     def _start_timer(
         self, duration_ms: int, action: Callable[[], None], source: str | None = None
     ) -> Callable[[], None]:
+        source = source or caller()
+        self._check_shielded(source)
+
         until_ms = self.loop.now_ms + max(duration_ms, 0)
         resume, uncount = self._late_work.bind(action), count_wait()
 
@@ -566,7 +579,7 @@ class Program:
             uncount()  # `asyncio.timeout` does not stop a timer that has fired.
             resume()
 
-        stop_timer = self.operations.start_timer(until_ms, fire, source or caller())
+        stop_timer = self.operations.start_timer(until_ms, fire, source)
         end_wait = self._late_work.begin_wait()
 
         def stop() -> None:
