@@ -179,10 +179,10 @@ def test_trace_of_an_open_run_is_completed(test, today, release):
 def test_mappings_remain_valid(test, today, release):
     tree = release.build()
     test.write('client', 'shop')
-    guide = re.search(r'```yaml\n(.*?)```', (tree / 'docs/guides/kafka.md').read_text(), re.S)[1]
     paths = [test.write('every.yaml', EVERY_KEY)]
     if not release.has_serve:  # later guides show a pawl.yaml, which test_serve_upgrade.py checks
-        paths.append(test.write('guide.yaml', guide))
+        guide = (tree / 'docs/guides/kafka.md').read_text()
+        paths.append(test.write('guide.yaml', re.search(r'```yaml\n(.*?)```', guide, re.S)[1]))
     test.environment['KAFKA_BROKERS'] = '127.0.0.1:1'
     for programs in (release.programs(), today):
         programs.use(test)

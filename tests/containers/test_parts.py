@@ -161,7 +161,7 @@ def test_the_chart_passes_on_a_bucket_and_the_limits(test: Any) -> None:
 
 
 def test_compose_stores_restores_and_sends_a_file(test: Any) -> None:
-    page = read('docs/operating/containers.md').split('## Backup and restore')[1]
+    page = read('docs/reference/containers.md').split('## Backup and restore')[1]
     back_up, restore, resume = re.findall(r'```sh\n(.*?)```', page, re.S)[:3]
     with private_network() as is_private:
         if not is_private:

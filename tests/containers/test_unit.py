@@ -67,7 +67,7 @@ class Lab:
 
     def follow(self, page: str, heading: str) -> None:
         """Runs the first commands of a section of the manual."""
-        text = Path(ROOT, 'docs/operating', page).read_text().replace('\\\n', '')
+        text = Path(ROOT, 'docs', page).read_text().replace('\\\n', '')
         section = text.split(f'# {heading}\n')[1]
         for line in re.findall(r'```sh\n(.*?)```', section, re.S)[0].splitlines():
             for name in line.split('# on ')[1].split(', '):
@@ -131,10 +131,10 @@ def check_watchdog(machine: Booted) -> None:
 
 
 def check_growth(lab: Lab) -> None:
-    lab.follow('files.md', 'Moving the store')
+    lab.follow('reference/file-store.md', 'Moving the store')
     lab.write('site', nodes=[{'name': 'n1', 'host': 'n1.example'}, 'n2.example', 'n3.example'],
               tls='none', files={'directory': STORE})
-    lab.follow('cluster.md', 'From one node to three')
+    lab.follow('reference/cluster.md', 'From one node to three')
     lab.wait_healthy(1)
 
     # The package has enabled pawld, which must not get the node's directory at the next boot.
@@ -152,9 +152,9 @@ def check_restore(lab: Lab) -> None:
     lab.first.run(f'find {STORE} -mindepth 1 -delete')
 
     with pytest.raises(Failed, match='systemctl stop pawl pawld'):
-        lab.follow('backup.md', 'Restore')
+        lab.follow('operating/recovery.md', 'Restore')
     lab.first.run('systemctl stop pawl pawld')
-    lab.follow('backup.md', 'Restore')
+    lab.follow('operating/recovery.md', 'Restore')
     lab.wait_healthy(1)
 
 

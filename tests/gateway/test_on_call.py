@@ -147,7 +147,7 @@ def test_only_the_bank_knows_which_charges_happened(shop, ending, size):
 
 
 def test_the_recipe_of_the_guide_charges_once_despite_a_mistyped_key(shop):
-    guide = Path(ROOT, 'docs/guides/repairing.md').read_text()
+    guide = Path(ROOT, 'docs/reference/repairs.md').read_text()
     ask, repair = re.search(r'^\$ (pawl wf keys .*?)^\$ (.*?)```', guide, re.M | re.S).groups()
     pawl = f'pawl() {{ "$0" -n {shop.test.shop} "$@"; }}\n'
 

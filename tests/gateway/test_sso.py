@@ -411,7 +411,8 @@ def test_keys_come_over_tls_with_a_token(test):
 
 
 def test_the_rules_of_the_guide_are_valid_and_mistakes_are_located(test):
-    page = pathlib.Path(ROOT, 'docs/operating/sso.md').read_text()
+    page = ''.join(pathlib.Path(ROOT, 'docs', name).read_text()
+                   for name in ('operating/access.md', 'reference/sso.md'))
     test.write('client-secret', 'secret')
     test.write('ca.crt', '')
     test.write('token', 'token')

@@ -1,4 +1,4 @@
-"""Every SDK with two clusters behind nginx, configured by the text of production.md."""
+"""Every SDK with two clusters behind nginx, configured by the text of capacity.md."""
 import json
 import pathlib
 import re
@@ -17,7 +17,7 @@ WORKFLOW = '../../shop/workflows/é 1'
 
 def router(test, gateways, routed='billing'):
     """Starts nginx with the page's addresses replaced, and without TLS. Returns its URL."""
-    page = pathlib.Path(ROOT, 'docs/operating/production.md').read_text()
+    page = pathlib.Path(ROOT, 'docs/reference/capacity.md').read_text()
     [text] = re.findall(r'```nginx\n(.*?)```', page, re.DOTALL)
     address = test.unused_address()
     text = re.sub(r'\b([ab])\d\.example:4780', lambda found: gateways[found[1]].address, text)

@@ -20,7 +20,6 @@ from images import run, tool
 from machine import ADDRESS, Machine
 from mail_server import MailServer
 
-PAGE = Path(ROOT, 'docs/operating/production.md')
 BALANCER = '10.88.0.200'
 SECRET = 'a-secret-of-the-test'
 # The mail server listens on loopback.
@@ -39,8 +38,8 @@ listen state
 """
 
 
-def blocks(language: str) -> list[str]:
-    return re.findall(rf'```{language}\n(.*?)```', PAGE.read_text(), re.DOTALL)
+def blocks(language: str, page: str = 'operating/production.md') -> list[str]:
+    return re.findall(rf'```{language}\n(.*?)```', Path(ROOT, 'docs', page).read_text(), re.DOTALL)
 
 
 class Person:

@@ -83,13 +83,13 @@ def test_references_in_an_input_schema_keep_their_meaning(test):
 @pytest.mark.shared
 def test_the_guide(test):
     mcp = Mcp(open_shop(test))
-    text = pathlib.Path(ROOT, 'docs/guides/mcp.md').read_text()
+    text = pathlib.Path(ROOT, 'docs/reference/mcp.md').read_text()
     text = re.sub(r'(namespace"?: "?)default', rf'\1{test.shop}', text)
     listed = re.findall(r'^\| `(\w+_\w+)`.*\| (yes|no) \|$', text, re.M)
     assert listed == [(name, 'yes' if tool['annotations']['destructiveHint'] else 'no')
                       for name, tool in mcp.tools().items()]
     mcp.call('deploy_definition', source=re.search(r'```yaml\n(.*?)```', text, re.S)[1])
-    _, arguments, shown = map(json.loads, re.findall(r'```json\n(.*?)```', text, re.S))
+    arguments, shown = map(json.loads, re.findall(r'```json\n(.*?)```', text, re.S))
     assert {**mcp.call('refund', **arguments), 'run': shown['run']} == shown
 
 

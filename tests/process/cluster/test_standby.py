@@ -1,4 +1,4 @@
-"""A standby at a second site. The first case runs the commands of docs/operating/standby.md."""
+"""A standby at a second site. The first case runs the commands of docs/reference/standby.md."""
 import collections
 import pathlib
 import re
@@ -14,7 +14,7 @@ from cluster import ROOT, wait_until
 from network import CUT, TEST, Link, machines
 from stranger import START, Gone, Stranger
 
-PAGE = pathlib.Path(ROOT, 'docs/operating/standby.md')
+PAGE = pathlib.Path(ROOT, 'docs/reference/standby.md')
 DISTANT = Link(delay_s=0.08)
 DEFINITION = """
 document: { dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0' }

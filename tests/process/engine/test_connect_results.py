@@ -1,4 +1,4 @@
-"""Results and bodies that exceed a value. The guide to files supplies the longer definitions."""
+"""Results and bodies that exceed a value. The manual supplies the longer definitions."""
 import base64
 import gzip
 import json
@@ -27,7 +27,7 @@ def start(test, answers):
 
 
 def guide_tasks(heading):
-    page = (Path(ROOT) / 'docs/guides/files.md').read_text()
+    page = (Path(ROOT) / 'docs/reference/file-formats.md').read_text()
     return yaml.safe_load(re.search(f'# {heading}\n.*?```yaml\n(.*?)```', page, re.DOTALL)[1])
 
 

@@ -10,7 +10,7 @@ from connector import echo, http, only
 from named_services import SECRET, call, connect, history, serve
 from stub import raw
 
-GUIDE = pathlib.Path(__file__).parents[3] / 'docs/guides/services.md'
+GUIDE = pathlib.Path(__file__).parents[3] / 'docs/reference/resources.md'
 RETRY = {'retry': {'delay': 'PT0.01S', 'limit': {'attempt': {'count': 2}}}}
 SUCCESS = 'success'
 THROTTLED, REJECTED, DOUBTED = ('none', True), ('none', False), ('unknown', False)

@@ -201,7 +201,7 @@ def case_children_are_listed_or_deleted(test):
 
 
 def case_what_stays_after_an_erasure(test):
-    """Follows docs/guides/retention.md."""
+    """Follows docs/reference/retention.md."""
     node = test.cluster(1).form().nodes[0]
     secret = 'ada.lovelace@example.com'
     deploy(test, 'mail', DONE % "'${ .email }'")

@@ -269,6 +269,6 @@ def test_lint_and_scenarios(test):
         assert outcome.code == 2 and '--callback-url must' in outcome.err, outcome
 
     guide = pathlib.Path(ROOT, 'docs/guides/webhooks.md').read_text().split('## Callback URLs')[1]
-    source, scenarios = re.findall(r'^```yaml\n(.*?)^```', guide, re.S | re.M)
+    source, scenarios = re.findall(r'^```yaml\n(.*?)^```', guide, re.S | re.M)[:2]
     test.pawl_ok('def', 'lint', '--strict', test.write('scan.yaml', source))
     test.pawl_ok('def', 'test', test.write('scan.test.yaml', scenarios))

@@ -191,7 +191,7 @@ class Prometheus:
 
 
 def case_the_autoscaling_query_counts_waiting_and_running_steps(test):
-    section = read('docs/operating/kubernetes.md').split('\n## Autoscaling workers\n')[1]
+    section = read('docs/reference/containers.md').split('\n## Autoscaling workers\n')[1]
     [manifest] = re.findall(r'```yaml\n(.*?)```', section, re.DOTALL)
     query = yaml.safe_load(manifest)['spec']['triggers'][0]['metadata']['query']
     cluster = test.watched(3).form()

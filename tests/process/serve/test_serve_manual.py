@@ -25,7 +25,7 @@ def set_voters(machines: list[Machine]) -> None:
 
 @pytest.mark.integration
 def test_restore_with_a_new_key_and_grow(test: Any) -> None:
-    """Follows backup.md, security.md and cluster.md."""
+    """Follows recovery.md, security.md and cluster.md."""
     site = Site(test, 3)
     first, *others = machines = site.start()
     first.deploy('shop', 'kept', {'set': {'kept': True}})

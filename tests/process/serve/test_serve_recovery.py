@@ -25,7 +25,7 @@ class Manual:
         self.machines = {machine.name: machine for machine in site.machines} | machines
 
     def run(self, page: str, heading: str, block: int = 0) -> None:
-        text = Path(ROOT, 'docs/operating', page).read_text().replace('\\\n', '')
+        text = Path(ROOT, 'docs', page).read_text().replace('\\\n', '')
         section = text.split(f'\n## {heading}\n')[1].split('\n## ')[0]
         for line in re.findall(r'```sh\n(.*?)```', section, re.S)[block].splitlines():
             command, names = line.split('# on ')
@@ -124,7 +124,7 @@ def test_a_staging_copy(test: Any) -> None:
     site.settings['namespaces']['shop']['scripts'] = True
     site.write()
     manual = Manual(site, staging=machine)
-    manual.run('backup.md', 'A copy for staging')
+    manual.run('reference/recovery.md', 'A copy for staging')
     machine.wait_log('the cluster is paused; connectors')
     machine.wait_ready().stop()
     machine.start().wait_log('the cluster is paused; connectors')
@@ -150,7 +150,7 @@ def test_a_staging_copy(test: Any) -> None:
     assert 'app' not in machine.credentials()
 
     back_up(machine)
-    manual.run('backup.md', 'A copy for staging', 1)
+    manual.run('reference/recovery.md', 'A copy for staging', 1)
     for workflow in ('open', 'new'):
         machine.result('shop', workflow)
     wait_until('a backup', lambda: backups() > before)
@@ -191,17 +191,17 @@ def test_growth_a_lost_majority_and_a_restore(test: Any) -> None:
             shutil.rmtree(machine.data)
 
     Path(test.path('store')).mkdir()
-    manual.run('files.md', 'Moving the store')
+    manual.run('reference/file-store.md', 'Moving the store')
     site.settings |= {'nodes': nodes, 'files': {'directory': 'store'}}
     site.write()
-    manual.run('cluster.md', 'From one node to three')
+    manual.run('reference/cluster.md', 'From one node to three')
     check()
     back_up(first)
     lose(*others)
-    manual.run('recovery.md', 'The quorum is lost')
+    manual.run('operating/recovery.md', 'The quorum is lost')
     check()
     lose(*machines)
-    manual.run('backup.md', 'Restore')
+    manual.run('operating/recovery.md', 'Restore')
     check()
 
 
@@ -212,7 +212,7 @@ def test_three_machines_get_a_file_store(test: Any) -> None:
     site.settings['files'] = {'directory': 'store'}
     site.write()
 
-    Manual(site).run('files.md', 'Several machines')
+    Manual(site).run('reference/file-store.md', 'Several machines')
     file = machines[0].wait_ready().pawl('file', 'put', test.write('scan', '"scan"'))['$file']
     assert [at.wait_ready().pawl('file', 'get', file, '-') for at in machines] == ['scan'] * 3
 
@@ -232,7 +232,7 @@ def test_a_standby_is_promoted_and_returns(test: Any) -> None:
     deploy_refund(near[0])
     far = add_standby(site)
     manual = Manual(site, far=far)
-    manual.run('standby.md', 'Set up a standby')
+    manual.run('reference/standby.md', 'Set up a standby')
     wait_roles(near, far)
     far.wait_log('this machine is a standby')
     assert not far.wait_ready().parts().keys() & OUTWARD
@@ -245,7 +245,7 @@ def test_a_standby_is_promoted_and_returns(test: Any) -> None:
     for machine in near:
         machine.stop()
 
-    manual.run('standby.md', 'When the first site is lost')
+    manual.run('reference/standby.md', 'When the first site is lost')
     far.expect(200, 'http', '/v1/namespaces/shop/workflows/open', token=token)
     far.pawl('-n', 'shop', 'limit', 'resume', 'shell')
     far.result('shop', 'open')
@@ -253,9 +253,9 @@ def test_a_standby_is_promoted_and_returns(test: Any) -> None:
 
     worker = Path('/proc', str(far.pids()['scripts/shop']))
     assert worker.exists()
-    manual.run('standby.md', 'The way back')
+    manual.run('reference/standby.md', 'The way back')
     wait_until('its parts to stop', lambda: set(far.parts()) == {'node'} and not worker.exists())
-    manual.run('standby.md', 'The way back', 1)
+    manual.run('reference/standby.md', 'The way back', 1)
     wait_roles(near, far)
     near[0].result('shop', 'open')
     assert not any(map(books, near))
@@ -281,7 +281,7 @@ def test_a_promoted_standby_is_backed_up_without_the_file_store(test: Any) -> No
     first.stop()
     shutil.rmtree(store)
 
-    Manual(site, far=far).run('standby.md', 'When the first site is lost')
+    Manual(site, far=far).run('reference/standby.md', 'When the first site is lost')
     series = f'backups/pawl-{wait_until("far", lambda: far.pawl("node", "status"))["cluster"]}-*'
     wait_until('an incomplete backup', lambda: list(store.parent.glob(f'{series}.missing-files')))
 

@@ -228,7 +228,7 @@ def check_old_rows(ledger: Ledger) -> None:
     old = ledger.saga('unused', 2, businessKey=KEY)
     ledger.server.query("update pawl_steps set created_at = '2020-01-01'")
     recent = ledger.saga('used', 1, businessKey=KEY)
-    guide = Path(ROOT, 'docs', 'guides', 'sql.md').read_text()
+    guide = Path(ROOT, 'docs', 'reference', 'sql-steps.md').read_text()
     ledger.server.query(*re.findall('^delete from pawl_steps.*', guide, re.M))
     ledger.cancel_shared(recent)
     ledger.repair(recent, reverseShared=True)

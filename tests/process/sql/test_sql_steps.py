@@ -372,7 +372,7 @@ def check_fork(shop):
 
 
 def check_old_keys(shop):
-    guide = Path(ROOT, 'docs', 'guides', 'sql.md').read_text()
+    guide = Path(ROOT, 'docs', 'reference', 'sql-steps.md').read_text()
     shop.server.query("update pawl_steps set created_at = '2020-01-01' where result is not null")
     shop.server.query(re.search('^delete from pawl_steps.*', guide, re.M)[0])
     assert shop.server.query('select count(*), count(result) from pawl_steps') == [(2, 0)]

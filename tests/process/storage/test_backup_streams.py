@@ -101,7 +101,7 @@ def case_both_ends_of_a_broken_stream_fail(test: Test) -> None:
 
 def case_the_script_of_the_manual_reports_only_a_stored_backup(test: Test) -> None:
     cluster_with_runs(test, 1)
-    section = Path(ROOT, 'docs/operating/backup.md').read_text().partition('## Encrypt')[2]
+    section = Path(ROOT, 'docs/reference/recovery.md').read_text().partition('## Encrypt')[2]
     upload, verify = re.findall(r'^```sh\n(.*?)^```', section, re.M | re.S)[:2]
     bucket, metrics = Path(test.path('bucket')), Path(test.directory)
     recipient = shell(test, 'age-keygen -o backup.key && age-keygen -y backup.key').out.strip()
