@@ -2,7 +2,7 @@
 #
 #   docker build -f Containerfile -t localhost/pawl .
 #
-# docs/operating/containers.md describes it.
+# docs/reference/containers.md describes it.
 ARG BASE=debian:trixie-slim
 
 FROM ${BASE} AS console

@@ -4,7 +4,7 @@
 #   docker compose exec n1 pawl auth token       # the token to log in with
 #   docker compose --profile shop up --wait      # also the example shop, at http://localhost:8080
 #
-# docs/operating/containers.md describes it.
+# docs/reference/containers.md describes it.
 name: pawl
 
 x-hardened: &hardened

@@ -9,7 +9,7 @@ async function findBackups(page: Page): Promise<void> {
   const field = page.getByRole('textbox', { name: 'Search' });
   await field.fill('backups: rest');
   await field.press('o'); // the theme searches when a key is released
-  await page.getByRole('search').locator('a[href*="/operating/backup.html"]').first().click();
+  await page.getByRole('search').locator('a[href*="/operating/recovery.html"]').first().click();
   await expect(title(page)).toContainText('Backup');
 }
 

@@ -5,11 +5,7 @@ do:
   - morning:
       wait: >-
         ${ "Europe/Berlin" as $zone | (.holidays // []) as $holidays
-        | (now | localtime($zone)) as [$year, $month, $day]
-        | first(range(1; 366) | [$year, $month, $day + ., 9, 0, 0] | mktime($zone)
-        | select(strftime("%u"; $zone) < "6")
-        | select(strftime("%F"; $zone) | IN($holidays[]) | not))
-        | todate }
+        | now | add_workdays(1; $holidays; $zone) | at_time("09:00"; $zone) }
   - phone:
       call: customer.call
       with: { at: '${ now | strftime("%a %F %R"; "Europe/Berlin") }' }

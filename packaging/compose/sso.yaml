@@ -2,7 +2,7 @@
 #
 #   docker compose -f compose.yaml -f packaging/compose/sso.yaml up --wait
 #
-# docs/operating/sso.md describes the rules.
+# docs/reference/sso.md describes the rules.
 x-pawl: &pawl
   image: localhost/pawl
   pull_policy: never

@@ -25,6 +25,11 @@ concepts.html:
     progress is lost after a reboot or a power cut; how data is replicated
   namespaces: Multi-tenancy; separate teams, customers, projects or environments on one
     installation; create a namespace; group and organize definitions
+  coming-from-temporal-camunda-or-step-functions: A comparison with alternatives; switch over from
+    another product
+  differences-to-plan-for: Import or convert existing BPMN models; external dependencies, such as
+    PostgreSQL, Cassandra or Elasticsearch; embed the engine in my application; a limit on the
+    length of the history
 
 install.html:
   top: Download and set up the server and the command line tool
@@ -35,19 +40,37 @@ install.html:
   tested-platforms: Supported operating systems and processors, such as Ubuntu, Red Hat and ARM;
     Graviton or a Raspberry Pi
 
-guides/authoring.html:
+reference/authoring.html:
   top: Validate a definition offline before deploying it; render a workflow as a diagram, graph or
     picture
   editor-support: Autocompletion in an IDE, such as VS Code or IntelliJ
   lint: Static analysis; check a file for syntax errors and typos; suppress a warning
   test-scenarios: Assert which path was taken; simulate a failure, a timeout or a message in a test;
     stub a subprocess
-  cicd: Deploy automatically from git, GitLab or Jenkins; promote definitions from staging to
-    production; infrastructure as code; compare two versions
   withdrawing-a-version: Deprecate or disable a version, so that no new instances use it
   deleting-a-version: Undeploy or unregister a process; remove old, unused deployments and
     definitions
   remote-functions: Share a library of reusable tasks between definitions; import from another file
+  declare-what-steps-return: Type checking for the inputs and outputs of tasks
+
+guides/testing.html:
+  cicd: Deploy automatically from git, GitLab or Jenkins; promote definitions from staging to
+    production; infrastructure as code; compare two versions
+  release-a-change: Versioning of workflows; what happens to instances in flight when I update or
+    redeploy the definition; run old and new versions side by side; safely modify a process that has
+    long-running instances; add a step while old runs are still going
+  deploy-a-new-version: Publish an edited definition; which version a new instance uses
+  move-running-workflows-to-the-new-version: Upgrade existing instances to the latest definition;
+    apply a bug fix to executions in progress
+  roll-back-a-bad-version: Revert a broken deployment to the previous version; a faulty or buggy
+    release; get the old definition back
+  chaos-tests: Fault injection; resilience testing; prove that my handlers are idempotent
+  top: Write automated unit tests for a process; verify the logic locally without a server; a dry
+    run
+  mock-the-steps: Fake or stub activities and external services, so that a test does not call them
+  skip-time-instead-of-waiting: Test long timers and sleeps quickly; fast-forward the clock
+  test-a-handler-and-the-whole-workflow: Test a single activity in isolation; integration and
+    end-to-end tests with JUnit, pytest or Jest
 
 guides/code.html:
   top: Write the orchestration in a programming language instead of YAML; code first or declarative;
@@ -75,10 +98,10 @@ guides/code.html:
 
 guides/connectors.html:
   top: Built-in integrations and system tasks that need no worker code
-  http: Call an external REST API or a microservice from a workflow; make a GET or POST request with
-    headers, query parameters and a body; handle the status code of a response; invoke a serverless
-    function; gRPC, RabbitMQ or SQS; fetch JSON from a URL without writing a worker; a 404 or 500
-    from an endpoint
+  calling-a-url-directly: Call an external REST API or a microservice from a workflow; make a GET or
+    POST request with headers, query parameters and a body; handle the status code of a response;
+    invoke a serverless function; gRPC, RabbitMQ or SQS; fetch JSON from a URL without writing a
+    worker; a 404 or 500 from an endpoint
   network-access: A request to localhost or an internal host is blocked; an allowlist for outbound
     traffic; SSRF
   secrets: Store passwords, credentials and API keys for tasks; keep sensitive values out of the
@@ -87,9 +110,41 @@ guides/connectors.html:
   mail: Send an email notification from a process; SMTP settings; approve through a link in a mail
   programs: A script task; execute a bash command, inline Python or JavaScript, or a Docker
     container as a step
+  named-services: Reusable connections; configure the base URL and authentication of an API once,
+    per environment
+  logins: Call an API that needs OAuth2 client credentials, basic authentication or a bearer token;
+    refresh an expired token
 
-guides/console.html:
-  top: A web UI or dashboard to watch executions, like Operate or Cockpit
+guides/repairing.html:
+  the-console: A web UI or dashboard to watch executions, like Operate or Cockpit
+  top: Debug an execution; find the root cause of a failure; view the history with the inputs and
+    outputs of past steps; manual intervention by an operator; see why a run failed, with its error
+    message and stack trace
+  incidents: Resolve an incident after the retries are used up; a dead letter queue for failed jobs
+  unknown-outcomes: I do not know whether a call that timed out went through; reconcile with the
+    other system
+  retry: Manually rerun or clear a failed task; resume a failed execution
+  change-data: Edit, update or overwrite the variables of a running instance; fix wrong input
+  skip: Mark a task as successful or completed by hand; bypass a stuck step; force a workflow to
+    continue; unblock an instance by ignoring a broken task
+  move-to-another-task: Process instance modification; move the token; jump back or forward to a
+    different activity; return to a previous step of a live instance; start from a step in the
+    middle
+  migrate-to-another-version: A migration plan that maps renamed activities
+  fork-from-a-step: Reset or rewind to an earlier point; rerun a completed execution with the same
+    input; clone a run; restart as new; time travel; redo a step that has already succeeded; execute
+    a finished workflow again
+  cancel-terminate-and-pause: Stop, abort or kill a running execution; the difference between
+    cancelling and terminating; suspend an instance temporarily, and resume it later; put a workflow
+    on hold; force a runaway workflow to end; stop gracefully
+  many-workflows-at-once: Cancel, stop, retry or delete all matching executions in bulk; a mass
+    operation on thousands of instances; rerun everything that failed during an outage
+  runs-that-need-attention: Detect workflows that hang or have run for too long
+  attributes: Find an instance by a business key, a variable or a value of its input, such as an
+    order number; custom search attributes, tags and labels; all workflows that belong to one
+    customer; attach metadata to a run
+
+reference/console.html:
   one-workflow: See visually where an instance is and which path it took; inspect the input and
     output of each step in the browser
   search-and-bulk-actions: Select many instances in the UI; export a list to a spreadsheet; save a
@@ -100,22 +155,17 @@ guides/console.html:
   forms: Build a form for a user task; dropdowns, checkboxes and date fields; show or hide a field
     conditionally; validate what users enter
 
-guides/data-flow.html:
-  top: Pass values between tasks; share variables across steps; use the output of an earlier step
-    several steps later; keep the original input and merge a result into it; set a global process
-    variable; XCom; ResultPath; refer to what a previous task returned; access the workflow's start
-    parameters in a later task; remember a value for later
+guides/definitions.html:
+  pass-data-to-a-later-task: Pass values between tasks; share variables across steps; use the output
+    of an earlier step several steps later; keep the original input and merge a result into it; set
+    a global process variable; XCom; ResultPath; refer to what a previous task returned; access the
+    workflow's start parameters in a later task; remember a value for later
   read-the-workflow-id-the-time-and-settings: Get the execution's own ID, name or start time inside
     a task; the context object; today's date; environment variables and configuration per
     environment; constants and settings that differ between dev, test and prod
   pass-large-data-by-reference: The payload is too big; the data size limit is exceeded; hand many
     megabytes, blobs or data sets to the next task; external payload storage; the claim check
     pattern; a task returns a very large result or response; how much data a workflow can carry
-  declare-what-steps-return: Type checking for the inputs and outputs of tasks
-  a-listen-for-one-run: Correlate a message with the right instance by a correlation key or business
-    key; one event wakes up all instances instead of one
-
-guides/definitions.html:
   top: Create a new workflow step by step; model a process in YAML or JSON
   write-the-tasks: Chain tasks in sequence; declare dependencies and the order of tasks; pass
     arguments to a task; required input parameters; return a final result
@@ -137,6 +187,24 @@ guides/definitions.html:
     subprocess returns output to its parent; one pipeline depends on another; split up a big
     workflow; run steps simultaneously and join them; nest or compose workflows; invoke a
     subworkflow and wait for it; do two things at the same time, and wait for both
+
+guides/signals.html:
+  publish-an-event: Correlate a message with the right instance by a correlation key or business
+    key; one event wakes up all instances instead of one; broadcast one message to many instances;
+    publish and subscribe; the difference between a message, a signal and an event
+  top: Send data or a message into a running instance from outside; let a user or customer change an
+    order after it has started
+  wait-for-a-signal: Pause until an external event or a confirmation arrives, and then continue; a
+    receive task or message catch event; a durable promise; block or hold a process until another
+    system calls an endpoint or a user clicks a button
+  send-a-signal-from-a-program: Wake up or notify a waiting workflow from my application
+  send-a-message-from-one-workflow-to-another: Communication between two workflows; a child notifies
+    its parent, or a parent its child; a message throw event
+  query-the-state-of-a-running-workflow: Get the current status of an execution by its ID; which
+    step an instance is at; read its variables from outside; check whether it has finished; show the
+    progress of an order in my frontend; inspect or peek at the internal state
+  if-a-signal-has-no-effect: A message is not received or not correlated; a signal is sent too
+    early, or after the workflow has completed
 
 guides/designer.html:
   top: A graphical drag-and-drop modeler for business users and analysts; low code; let
@@ -170,9 +238,7 @@ guides/errors.html:
     on-failure callback for all workflows; tell the team that something broke; be informed or warned
     about errors, exceptions and incidents; page the developer on call
 
-guides/events.html:
-  top: Broadcast one message to many instances; publish and subscribe; the difference between a
-    message, a signal and an event
+reference/language/listen-and-emit.html:
   signal-with-start: Start a workflow if it does not exist yet, and otherwise send it the message;
     get or create
   request-and-reply: A synchronous update that returns a value to the caller; get an intermediate
@@ -182,6 +248,10 @@ guides/events.html:
     anything subscribes; whether messages can be lost or expire; concurrent signals are handled in
     the order of their arrival; a message arrives before its subscription exists
   limits: Too many signals for one workflow
+  top: Publish an event from a workflow
+  filters: Wait for several messages, or for any one of them; continue when both of two events have
+    arrived
+  long-running-listeners: Handle a stream of repeated signals in a loop
 
 guides/files.html:
   top: Process documents, images, videos and other binary data; download a file and pass it on
@@ -189,12 +259,14 @@ guides/files.html:
   steps-that-take-and-give-files: Send an attachment; post a multipart upload
   reading-csv: Import and parse a spreadsheet; process a big file line by line
   writing-csv: Export a report for Excel
+
+reference/file-formats.html:
   xml-and-rss: Parse a SOAP or XML response
 
-guides/go.html:
+source/examples/sdk/go.html:
   top: A Golang client and worker
 
-guides/http.html:
+reference/clients.html:
   top: Control the engine through REST, with curl or Postman
   run-a-workflow: Trigger a workflow with an API request from a web application; start it
     synchronously, and return the output in the response; poll for the result
@@ -207,7 +279,6 @@ guides/human-tasks.html:
     role or a group dynamically; the four-eyes principle; record who completed a task; prefill a
     form and its options from variables; wait for a manager to sign off, accept or decline; ask a
     user for input in the middle of a process; several approvers
-  answer-buttons: More outcomes than approve and reject; require a comment
   who-can-decide: Claim a task; restrict who may see and complete a task; prevent self-approval
   hand-tasks-to-a-deputy: Delegate or reassign a task when someone is on vacation, is sick or has
     left; change the assignee; unclaim; transfer or forward work to a colleague or substitute; the
@@ -215,32 +286,33 @@ guides/human-tasks.html:
   requests: A start form; let employees submit and track their own applications
   from-a-program: Build my own task list or frontend; fetch and complete user tasks through the API
 
-guides/java.html:
+reference/requests.html:
+  answer-buttons: More outcomes than approve and reject; require a comment
+
+source/examples/sdk/java.html:
   top: A JVM or Kotlin client; the Maven or Gradle dependency
   a-spring-boot-service: Dependency injection of beans into workers; annotations; application
     properties
 
-guides/kafka.html:
-  top: Consume messages from a topic, and start or signal a workflow for each; integrate a message
+guides/webhooks.html:
+  kafka: Consume messages from a topic, and start or signal a workflow for each; integrate a message
     broker
-  dead-letters: A poison or malformed message
   events-out: An exporter that streams status changes to a topic
+  top: Trigger a workflow from an incoming HTTP call of a third party; an inbound connector; verify
+    an HMAC signature; let Stripe, GitHub or a payment provider notify a workflow
+  answering-with-the-result: Respond synchronously to a webhook
+  callback-urls: Wait for an asynchronous API to call back; a task token or resume URL
+
+reference/mappings.html:
+  dead-letters: A poison or malformed message
   publishing-as-a-step: Produce a message to a topic from a task
 
-guides/mcp.html:
-  top: Let an AI assistant, such as Claude or Copilot, operate workflows
-
 guides/models.html:
+  connecting-an-assistant: Let an AI assistant, such as Claude or Copilot, operate workflows
   top: Send a prompt to OpenAI, Ollama or another LLM; structured output
   agents: Build a durable AI agent or chatbot with tool calling
 
-guides/other-engines.html:
-  top: A comparison with alternatives; switch over from another product
-  differences-to-plan-for: Import or convert existing BPMN models; external dependencies, such as
-    PostgreSQL, Cassandra or Elasticsearch; embed the engine in my application; a limit on the
-    length of the history
-
-guides/patterns.html:
+source/examples/patterns/index.html:
   top: Best practices, recipes and samples
   fan-out: Process a list in parallel and aggregate the results; a dynamic number of tasks, known
     only at runtime; a map state; scatter and gather; continue with the other items when one fails;
@@ -279,53 +351,26 @@ guides/rate-limits.html:
   queued-starts: Allow only one active instance at a time; a singleton; make the next execution wait
     until the previous has finished; process in FIFO order per key; two runs for the same entity
     must never overlap; run them one after another
-  starting-from-a-file: Launch thousands of workflows in bulk
-
-guides/releasing.html:
-  top: Versioning of workflows; what happens to instances in flight when I update or redeploy the
-    definition; run old and new versions side by side; safely modify a process that has long-running
-    instances; add a step while old runs are still going
-  deploy-a-new-version: Publish an edited definition; which version a new instance uses
-  move-running-workflows-to-the-new-version: Upgrade existing instances to the latest definition;
-    apply a bug fix to executions in progress
-  roll-back-a-bad-version: Revert a broken deployment to the previous version; a faulty or buggy
-    release; get the old definition back
-
-guides/repairing.html:
-  top: Debug an execution; find the root cause of a failure; view the history with the inputs and
-    outputs of past steps; manual intervention by an operator; see why a run failed, with its error
-    message and stack trace
-  incidents: Resolve an incident after the retries are used up; a dead letter queue for failed jobs
-  unknown-outcomes: I do not know whether a call that timed out went through; reconcile with the
-    other system
-  a-compensation-that-failed: The rollback itself fails
-  retry: Manually rerun or clear a failed task; resume a failed execution
-  change-data: Edit, update or overwrite the variables of a running instance; fix wrong input
-  skip: Mark a task as successful or completed by hand; bypass a stuck step; force a workflow to
-    continue; unblock an instance by ignoring a broken task
-  move-to-another-task: Process instance modification; move the token; jump back or forward to a
-    different activity; return to a previous step of a live instance; start from a step in the
-    middle
-  migrate-to-another-version: A migration plan that maps renamed activities
-  fork-from-a-step: Reset or rewind to an earlier point; rerun a completed execution with the same
-    input; clone a run; restart as new; time travel; redo a step that has already succeeded; execute
-    a finished workflow again
-  cancel-terminate-and-pause: Stop, abort or kill a running execution; the difference between
-    cancelling and terminating; suspend an instance temporarily, and resume it later; put a workflow
-    on hold; force a runaway workflow to end; stop gracefully
-  many-workflows-at-once: Cancel, stop, retry or delete all matching executions in bulk; a mass
-    operation on thousands of instances; rerun everything that failed during an outage
-
-guides/retention.html:
-  top: How long the history of completed workflows is kept; purge or clean up old executions
+  retention: How long the history of completed workflows is kept; purge or clean up old executions
     automatically; history time to live; the database keeps growing; delete an instance; remove
     finished runs after some days to save space; an old execution has disappeared
   archiving: Export closed histories to S3 or long-term storage for compliance
+  quotas: Cap the number of running workflows of a tenant; a noisy neighbour; resource isolation
+
+reference/rate-limits.html:
+  starting-from-a-file: Launch thousands of workflows in bulk
+
+reference/repairs.html:
+  a-compensation-that-failed: The rollback itself fails
+
+reference/retention.html:
   erasing-one-persons-data: GDPR and the right to be forgotten; remove a customer's personal
     information; delete all data about one user
 
 guides/schedules.html:
-  top: Recurring or periodic jobs; a timer start event; replace crontab
+  top: Recurring or periodic jobs; a timer start event; replace crontab; durable sleep for days,
+    weeks or years; whether a sleeping workflow uses resources; the accuracy of timers; whether a
+    timer still fires after the server was offline or restarted
   run-a-workflow-every-night: Trigger daily, hourly, weekly or every few minutes; cron in a local
     time zone; prevent overlapping runs while the previous one is still active; every morning, at
     midnight, on Mondays or on the first of the month; repeat at a fixed interval; max_active_runs
@@ -337,12 +382,36 @@ guides/schedules.html:
     execution date; a separate schedule per customer, created dynamically
   if-a-scheduled-run-did-not-start: A cron job did not fire, was skipped, or ran at the wrong time;
     the scheduler is not triggering
+  wait-between-steps-or-start-at-a-later-time: Sleep or pause for some time; delay a start; schedule
+    a one-off run for a future date; wait until a date from a variable; fire a pending timer early;
+    do something some hours or days later; postpone a step until a specific time of day
+  set-a-timeout-for-the-whole-workflow: The maximum duration or lifetime of an execution;
+    automatically abort a workflow that takes too long; an overall deadline; how long a workflow can
+    run or stay open; expire stale instances
 
-guides/sdks.html:
+guides/workers.html:
   top: Client libraries; start a workflow from application code, and block until its result is
-    ready; attach to an existing execution by ID; reuse a client
+    ready; attach to an existing execution by ID; reuse a client; implement a custom task, activity
+    or job worker; run my own code or an existing executable as a step; how a worker gets its tasks;
+    where workers run
   other-languages: Which programming languages are supported; mix languages in one workflow;
     polyglot workers
+  if-a-worker-crashes: A worker dies, runs out of memory or is restarted in the middle of a task;
+    zombie tasks; all workers are offline; a worker's pod or container is killed, deleted or
+    evicted; whether another worker takes over
+  make-steps-idempotent: A task ran more than once; exactly-once or at-least-once execution; avoid
+    double charges and duplicate side effects on retry; get the attempt number and the workflow ID
+    in an activity; the same job is delivered to two workers; an email was sent twice; a customer
+    was billed or paid two times
+  concurrency: Scale out workers horizontally; how many tasks one worker handles in parallel; tune
+    threads and pollers; load balancing between workers; limit the maximum number of active jobs per
+    worker; work off a backlog faster; task queues and task domains; run activities on the same host
+    or a dedicated machine; sessions and affinity; control which worker picks up a job
+  stopping-a-worker: Graceful shutdown; shut a worker down without losing work; redeploy workers
+    without interrupting tasks in progress; list the connected workers; SIGTERM during a rolling
+    deployment
+
+reference/sdk-rules.html:
   options: Configure the client's server address, TLS and request timeout
   tokens: Refresh or rotate a client's access token
   health: A liveness or readiness probe for a worker
@@ -350,40 +419,18 @@ guides/sdks.html:
     workflow ID to log lines
   generated-types: Type-safe inputs and outputs; generate code from a definition
 
-guides/searching.html:
+reference/searching.html:
   top: List, filter or count executions by status, type or date; find all running or failed
     instances; visibility queries; find the children of a parent; show all executions that started
     or failed yesterday; how many workflows are open
-  runs-that-need-attention: Detect workflows that hang or have run for too long
-  attributes: Find an instance by a business key, a variable or a value of its input, such as an
-    order number; custom search attributes, tags and labels; all workflows that belong to one
-    customer; attach metadata to a run
   changing-attributes: Upsert a search attribute; set a custom status
   query-cost: Listing is slow
   the-event-feed: Subscribe to status changes; a listener that is called when any workflow
     completes; export or stream the history to Elasticsearch, a data warehouse or my own database
 
-guides/services.html:
-  top: Reusable connections; configure the base URL and authentication of an API once, per
-    environment
+reference/resources.html:
   errors-with-status-200: Call Slack, GraphQL or Salesforce
-  logins: Call an API that needs OAuth2 client credentials, basic authentication or a bearer token;
-    refresh an expired token
-
-guides/signals.html:
-  top: Send data or a message into a running instance from outside; let a user or customer change an
-    order after it has started
-  wait-for-a-signal: Pause until an external event or a confirmation arrives, and then continue; a
-    receive task or message catch event; a durable promise; block or hold a process until another
-    system calls an endpoint or a user clicks a button
-  send-a-signal-from-a-program: Wake up or notify a waiting workflow from my application
-  send-a-message-from-one-workflow-to-another: Communication between two workflows; a child notifies
-    its parent, or a parent its child; a message throw event
-  query-the-state-of-a-running-workflow: Get the current status of an execution by its ID; which
-    step an instance is at; read its variables from outside; check whether it has finished; show the
-    progress of an order in my frontend; inspect or peek at the internal state
-  if-a-signal-has-no-effect: A message is not received or not correlated; a signal is sent too
-    early, or after the workflow has completed
+  http: Outbound calls through a corporate proxy; trust a self-signed certificate
 
 guides/sql.html:
   top: Query, insert into or update a database from a workflow; call a stored procedure
@@ -400,62 +447,26 @@ guides/starting.html:
     replace the running instance with a new one
   repeat-a-request-after-a-timeout: Retry a start safely after a network error
 
-guides/statistics.html:
-  top: Reports, analytics and KPIs of processes; find the bottleneck or the slowest step; average
-    duration and failure rate; a chart or trend of how many runs succeed or fail per day
+operating/monitoring.html:
+  statistics: Reports, analytics and KPIs of processes; find the bottleneck or the slowest step;
+    average duration and failure rate; a chart or trend of how many runs succeed or fail per day
+  tracing: Distributed traces in Jaeger, Tempo or Datadog
+  top: Observe the health of the system; see the length of the queues and the number of pending
+    tasks
+  prometheus: Scrape metrics, and set up alerting; which metrics to watch
+  health-checks-and-metrics: A health endpoint for liveness and readiness probes
+  grafana: Ready-made dashboards
+  a-workflow-does-not-progress: An execution is stuck or hangs in the running state; a task stays
+    queued, scheduled or pending, and never starts; the worker does not pick up or receive jobs; the
+    next step is not executed; nothing happens after the start
 
-guides/chaos.html:
-  top: Fault injection; resilience testing; prove that my handlers are idempotent
-
-guides/testing.html:
-  top: Write automated unit tests for a process; verify the logic locally without a server; a dry
-    run
-  mock-the-steps: Fake or stub activities and external services, so that a test does not call them
-  skip-time-instead-of-waiting: Test long timers and sleeps quickly; fast-forward the clock
-  test-a-handler-and-the-whole-workflow: Test a single activity in isolation; integration and
-    end-to-end tests with JUnit, pytest or Jest
-
-guides/timers.html:
-  top: Durable sleep for days, weeks or years; whether a sleeping workflow uses resources; the
-    accuracy of timers; whether a timer still fires after the server was offline or restarted
-  wait-between-steps-or-start-at-a-later-time: Sleep or pause for some time; delay a start; schedule
-    a one-off run for a future date; wait until a date from a variable; fire a pending timer early;
-    do something some hours or days later; postpone a step until a specific time of day
-  set-a-timeout-for-the-whole-workflow: The maximum duration or lifetime of an execution;
-    automatically abort a workflow that takes too long; an overall deadline; how long a workflow can
-    run or stay open; expire stale instances
-
-guides/tracing.html:
-  top: Distributed traces in Jaeger, Tempo or Datadog
+reference/observability.html:
   linking-the-caller: Propagate the trace context or a correlation ID across services
 
-guides/webhooks.html:
-  top: Trigger a workflow from an incoming HTTP call of a third party; an inbound connector; verify
-    an HMAC signature; let Stripe, GitHub or a payment provider notify a workflow
-  answering-with-the-result: Respond synchronously to a webhook
-  callback-urls: Wait for an asynchronous API to call back; a task token or resume URL
-
-guides/workers.html:
-  top: Implement a custom task, activity or job worker; run my own code or an existing executable as
-    a step; how a worker gets its tasks; where workers run
-  if-a-worker-crashes: A worker dies, runs out of memory or is restarted in the middle of a task;
-    zombie tasks; all workers are offline; a worker's pod or container is killed, deleted or
-    evicted; whether another worker takes over
-  make-steps-idempotent: A task ran more than once; exactly-once or at-least-once execution; avoid
-    double charges and duplicate side effects on retry; get the attempt number and the workflow ID
-    in an activity; the same job is delivered to two workers; an email was sent twice; a customer
-    was billed or paid two times
+reference/workers.html:
   leases-and-revoked-steps: Heartbeats for an activity that takes hours; extend the lock or timeout
     of a job; how a running handler notices cancellation; whether a long or slow task must send
     heartbeats; how a dead worker is detected; a job times out while it is still being worked on
-  concurrency: Scale out workers horizontally; how many tasks one worker handles in parallel; tune
-    threads and pollers; load balancing between workers; limit the maximum number of active jobs per
-    worker; work off a backlog faster
-  route-steps-to-a-specific-worker: Task queues and task domains; run activities on the same host or
-    a dedicated machine; sessions and affinity; control which worker picks up a job
-  stopping-a-worker: Graceful shutdown; shut a worker down without losing work;
-    redeploy workers without interrupting tasks in progress;
-    list the connected workers; SIGTERM during a rolling deployment
   progress-and-checkpoints: Report the percentage done; resume a long activity where it left off;
     heartbeat details; view the logs that a task prints
   detached-steps: Asynchronous activity completion; complete a task later from an external system
@@ -473,17 +484,33 @@ operating/access.html:
     of an employee who has left
   audit-log: Find out who changed, terminated or deleted something; an audit trail of operators'
     actions
+  single-sign-on: Log in with a company identity provider, such as Keycloak, Okta, Google or Azure
+    AD; OIDC, SAML or LDAP; map directory groups to roles
 
-operating/backup.html:
-  top: Take a hot snapshot of all data regularly; protect against data loss
-  encrypt-and-upload: Store backups off site in S3
+operating/recovery.html:
+  backups: Take a hot snapshot of all data regularly; protect against data loss
   restore: Recover the cluster from a backup; move an installation to new servers
+  top: What to do after an outage or a crash of the servers
+  a-disk-is-lost: Replace a dead node whose volume was wiped
+  the-quorum-is-lost: Two of three nodes are gone permanently; force a new cluster
+
+reference/recovery.html:
+  encrypt-and-upload: Store backups off site in S3
   a-copy-for-staging: Clone production data into a test environment
   copies-of-data-directories: Back up with volume or VM snapshots
+  a-store-is-corrupt-or-missing: Damaged data files; a node does not start
 
-operating/cluster.html:
-  top: High availability and fault tolerance; how many nodes or replicas I need; restart a server
-    for maintenance
+operating/production.html:
+  maintenance: High availability and fault tolerance; how many nodes or replicas I need; restart a
+    server for maintenance
+  top: Self-host on premises or on virtual machines; the recommended deployment; reload the
+    configuration
+  a-single-machine: A minimal standalone installation on one server
+  the-load-balancer: What happens when a server goes down; automatic failover; no single point of
+    failure
+  checklist: Production readiness; best practices and hardening before going live
+
+reference/cluster.html:
   add-remove-and-replace-nodes: Scale the cluster up or down; join another server; decommission a
     broker; change a node's IP address
   from-one-node-to-three: Turn a standalone server into a replicated cluster
@@ -491,18 +518,23 @@ operating/cluster.html:
     the server has run out of space, and rejects requests
   timeouts: Frequent leader elections; nodes in several zones with high network latency
   why-no-second-cluster-forms: Split brain
-  create-a-cluster: Bootstrap a cluster manually
 
-operating/containers.html:
+reference/separate-programs.html:
+  create-a-cluster: Bootstrap a cluster manually
+  settings-in-the-environment: Configure the server with environment variables
+  logs: Where the server's logs are; structured JSON logging
+
+reference/containers.html:
   top: Run the server with Docker Compose
   the-image: A Dockerfile or official image; run as a non-root user
+  autoscaling-workers: Scale worker pods with an HPA by queue depth or backlog
 
-operating/files.html:
+reference/file-store.html:
   top: Where uploaded documents are stored
   several-machines: Use S3, MinIO or NFS as blob storage
   forms: Let a user attach or upload a document in a task form
 
-operating/gateway.html:
+reference/gateway.html:
   tls: Enable HTTPS, SSL or mutual TLS for the API and the UI; renew a certificate
   behind-a-proxy: A reverse proxy, ingress or load balancer in front of the UI
   browsers: A CORS error in my frontend; the session timeout
@@ -510,68 +542,35 @@ operating/gateway.html:
 
 operating/kubernetes.html:
   top: Deploy with Helm on EKS, GKE, AKS or OpenShift
-  autoscaling-workers: Scale worker pods with an HPA by queue depth or backlog
 
-operating/monitoring.html:
-  top: Observe the health of the system; see the length of the queues and the number of pending
-    tasks
-  prometheus: Scrape metrics, and set up alerting; which metrics to watch
-  health-checks-and-metrics: A health endpoint for liveness and readiness probes
-  grafana: Ready-made dashboards
-
-operating/packages.html:
+reference/packages.html:
   top: Install with apt, and run as a systemd service
 
 operating/performance.html:
   top: How fast it is, and how far it scales; a benchmark or load test; overhead and latency; how
     many workflows per second it handles
 
-operating/production.html:
-  top: Self-host on premises or on virtual machines; the recommended deployment; reload the
-    configuration
-  a-single-machine: A minimal standalone installation on one server
-  losing-a-machine: What happens when a server goes down; automatic failover; no single point of
-    failure
-  checklist: Production readiness; best practices and hardening before going live
+reference/capacity.html:
   disks: Estimate how much storage is needed; capacity planning
   hardware-processors-and-memory: Sizing; how much CPU and RAM the servers need; minimum
     requirements; which machine or instance size to choose
   when-one-cluster-is-not-enough: Sharding and partitions; scale the engine horizontally
 
-operating/quotas.html:
-  top: Cap the number of running workflows of a tenant; a noisy neighbour; resource isolation
-
-operating/recovery.html:
-  top: What to do after an outage or a crash of the servers
-  a-disk-is-lost: Replace a dead node whose volume was wiped
-  a-store-is-corrupt-or-missing: Damaged data files; a node does not start
-  the-quorum-is-lost: Two of three nodes are gone permanently; force a new cluster
-
-operating/security.html:
+reference/security.html:
   top: Encryption in transit; a leaked or compromised key
   what-is-not-protected: Encryption at rest; encrypt sensitive payloads end to end with a codec; the
     threat model
 
-operating/services.html:
-  settings-in-the-environment: Configure the server with environment variables
-  logs: Where the server's logs are; structured JSON logging
-
-operating/sso.html:
-  top: Log in with a company identity provider, such as Keycloak, Okta, Google or Azure AD; OIDC,
-    SAML or LDAP
-  let-people-log-in: Map directory groups to roles
+reference/sso.html:
   let-services-use-their-tokens: Machine-to-machine authentication with a JWT
 
-operating/standby.html:
+reference/standby.html:
   top: Multi-region replication; an active-passive setup across data centres; disaster recovery, RPO
     and RTO
   when-the-first-site-is-lost: Fail over to the secondary region
   the-way-back: Fail back
 
-operating/troubleshooting.html:
-  a-workflow-does-not-progress: An execution is stuck or hangs in the running state; a task stays
-    queued, scheduled or pending, and never starts; the worker does not pick up or receive jobs; the
-    next step is not executed; nothing happens after the start
+reference/troubleshooting.html:
   a-command-fails: The client cannot connect to the server; connection refused; deadline exceeded;
     permission denied or unauthorized; resource exhausted and backpressure; workflow not found
   a-definition-is-rejected: The deployment fails with a parse error; invalid YAML
@@ -606,12 +605,6 @@ reference/language/expressions.html:
   variables: Built-in variables; find out which user started the process
   days-working-days-and-months: Date arithmetic; add days to a date
   time-zones: Format a date in local time
-
-reference/language/listen-and-emit.html:
-  top: Publish an event from a workflow
-  filters: Wait for several messages, or for any one of them; continue when both of two events have
-    arrived
-  long-running-listeners: Handle a stream of repeated signals in a loop
 
 reference/language/schedules.html:
   top: Cron syntax; the overlap policy; daylight saving time
@@ -648,9 +641,6 @@ reference/http-workers.html:
 reference/pawl-yaml.html:
   top: The server's configuration file
   ports: Which ports to open in the firewall; change the default port
-
-reference/resources.html:
-  http: Outbound calls through a corporate proxy; trust a self-signed certificate
 
 internals/architecture.html:
   top: How the engine works internally, under the hood

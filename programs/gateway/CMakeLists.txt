@@ -18,12 +18,13 @@ embed(api_fragments ${common} ${fragments}) # the keys and tags of common.yaml c
 
 set(docs ${PROJECT_SOURCE_DIR}/docs)
 file(GLOB language CONFIGURE_DEPENDS ${docs}/reference/language/*.md)
-set(guides authoring.md human-tasks.md models.md repairing.md searching.md)
+# Assistants ask for a page by its file name, so a released name must stay.
+set(guides human-tasks.md models.md repairing.md)
 list(TRANSFORM guides PREPEND ${docs}/guides/)
-embed(reference_pages ${language} ${guides}
-  ${docs}/reference/connector-steps.md ${docs}/reference/repairs.md
-  ${docs}/reference/sql-steps.md)
-embed(cookbook_pages ${docs}/guides/patterns.md)
+set(references authoring.md connector-steps.md repairs.md requests.md searching.md sql-steps.md)
+list(TRANSFORM references PREPEND ${docs}/reference/)
+embed(reference_pages ${language} ${guides} ${references})
+embed(cookbook_pages ${PROJECT_SOURCE_DIR}/examples/patterns/README.md)
 
 pawl_room(gateway
   FOLDERS base openapi callers http routes workers authoring service files mcp .

@@ -45,7 +45,7 @@ def build_user(directory, recipe, *options):
 
 
 def main():
-    guide = (ROOT / 'docs' / 'guides' / 'library.md').read_text()
+    guide = (ROOT / 'docs' / 'reference' / 'c.md').read_text()
     find, fetch = re.findall(r'^```cmake\n(.*?)^```$', guide, re.S | re.M)
     with tempfile.TemporaryDirectory(prefix='pawl-cmake.') as name:
         top = pathlib.Path(name)

@@ -79,7 +79,7 @@ def check_examples(flags):
     names = ('hello/hello.c', 'starter/c/worker.c', 'library/order.c', 'library/greeter.c',
              'library/epoll.c', 'library/libuv.c')
     run('c++', '-std=c++20', *flags, '-xc++', *(root / 'examples' / name for name in names))
-    guide = (root / 'docs/guides/library.md').read_text()
+    guide = (root / 'docs/reference/c.md').read_text()
     handlers = re.findall(r'^```c\n(static .*?)^```$', guide, re.S | re.M)
     if not handlers:
         sys.exit('the guide has no handler')

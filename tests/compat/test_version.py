@@ -25,7 +25,7 @@ STAMPED = (
     'tests/sdk/drivers/java/pom.xml',
     'tests/bench/sdk/java/pom.xml',
     'examples/shop/notification/pom.xml',
-    'docs/guides/java.md',
+    'examples/sdk/java.md',
     'packaging/helm/pawl/Chart.yaml',
 )
 

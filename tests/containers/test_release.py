@@ -28,7 +28,7 @@ JAVA = f'pawl-java-{VERSION}.tar.gz'
 ARCHIVE = f'pawl-{VERSION}-linux-x86_64.tar.gz'
 TAG = f'localhost/pawl:{VERSION}'
 SOURCES = ('.gitignore', 'client/pawl_client.h', 'package.json', 'packaging', 'scripts', 'sdk',
-           'docs/guides/java.md', '*/pom.xml', 'tests/runner')
+           'examples/sdk/java.md', '*/pom.xml', 'tests/runner')
 # The whole PATH of a Checkout, so that no case can reach a real image builder.
 PROGRAMS = ('bash basename chmod cmp dirname git gzip mkdir mktemp mv nproc paste python3 realpath '
             'rm sed sha256sum tar')

@@ -18,7 +18,7 @@ INTRODUCTION = """\
 
 <!-- Generated from the headers by scripts/generate. -->
 
-This page lists every declaration of the C library. Start with the [guide](../guides/library.md).
+This page lists every declaration of the C library. Start with the [guide](c.md).
 
 | Header | Declares |
 |---|---|

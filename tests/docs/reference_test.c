@@ -71,8 +71,7 @@ static const struct limit {
     {COUNT, CONNECTION_WAITS_MAX, "In addition, requests that wait for a result or for events"},
     {COUNT, MEMBERS_MAX, "Nodes in a cluster"},
     {COUNT, CREDENTIALS_MAX, "Credentials"},
-    {COUNT, ISSUED_MAX,
-     "[Issued credentials](../operating/access.md#issued-credentials), in addition"},
+    {COUNT, ISSUED_MAX, "[Issued credentials](sso.md#issued-credentials), in addition"},
     {COUNT, AUDIT_ROWS_MAX, "Audit records that are kept"},
     {HEADING, 0, "Caches"},
     {BYTES, DEFINITIONS_CACHED_BYTES_MAX, "Compiled definitions"},
@@ -122,7 +121,7 @@ static void test_reference_errors_page_is_current(void **state)
         "changes. If a start also waits for its run, any error\nof that wait has the outcome "
         "`accepted` instead, because the run exists.\n\n"
         "Every error also has a [reason](reasons.md).\n"
-        "See [troubleshooting](../operating/troubleshooting.md) for remedies, and\n"
+        "See [troubleshooting](../operating/monitoring.md#troubleshooting) for remedies, and\n"
         "[error handling](language/error-handling.md) for errors inside a workflow. This "
         "page is generated\nfrom `proto/base/errors.def` by `scripts/generate`.\n\n"
         "| Code | `pawl` prints | In libpawl | Number | Exit code | Outcome | Retryable | Message "
@@ -239,8 +238,9 @@ static void test_reference_limits_page_is_current(void **state)
               "incident. Other work\ncontinues. Store larger data elsewhere and pass a reference."
               "\n\n"
               "These limits are fixed. For configurable ones, see [rate limits]"
-              "(../guides/rate-limits.md) and\n[quotas](../operating/quotas.md). This page is "
-              "generated from `proto/base/limits.h` by\n`scripts/generate`.\n");
+              "(../guides/rate-limits.md) and\n[quotas](../guides/rate-limits.md#quotas). "
+              "This page is generated from `proto/base/limits.h` by\n"
+              "`scripts/generate`.\n");
     for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
         if (limits[i].unit == HEADING)
             fprintf(page.stream, "\n## %s\n\n| Subject | Maximum |\n|---|---|\n", limits[i].text);

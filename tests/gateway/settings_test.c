@@ -1,4 +1,4 @@
-/* The gateway's options, and the defaults that docs/operating/gateway.md states. */
+/* The gateway's options, and the defaults that docs/reference/gateway.md states. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-"""Detached steps: docs/guides/workers.md."""
+"""Detached steps: docs/reference/workers.md."""
 import json
 import uuid
 

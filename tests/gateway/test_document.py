@@ -211,7 +211,7 @@ def render_schema(name, schema):
 
 def render(document):
     yield '# HTTP API\n'
-    yield paragraph('The [HTTP guide](../guides/http.md) has examples. This page and '
+    yield paragraph('The [HTTP guide](clients.md) has examples. This page and '
                     '[openapi.json](openapi.json) are generated from `programs/gateway/api/` by '
                     '`scripts/generate`. Every operation can fail with a [Problem](#problem). '
                     'Required items are marked *.')

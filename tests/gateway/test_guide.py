@@ -24,7 +24,7 @@ def run_examples(test, gateway, text):
 def test_the_examples(test):
     test.cluster(1).form()
     gateway = Gateway(test).start()
-    run_examples(test, gateway, pathlib.Path(ROOT, 'docs/guides/http.md').read_text())
+    run_examples(test, gateway, pathlib.Path(ROOT, 'docs/reference/clients.md').read_text())
     test.pawl_ok('def', 'deploy', f'{ROOT}/examples/tutorial/order.yaml')
     test.environment['PATH'] = f'{pathlib.Path(test.pawl_path).parent}:{test.environment["PATH"]}'
     test.spawn('worker', test.words('run', '--type', 'reserve,charge,ship', '--',

@@ -1,4 +1,4 @@
-"""The table of limits in docs/operating/gateway.md, each at its boundary."""
+"""The table of limits in docs/reference/gateway.md, each at its boundary."""
 import json
 import re
 import socket

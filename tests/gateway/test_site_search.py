@@ -9,12 +9,12 @@ import pytest
 from cluster import ROOT
 
 
-def search(queries: list[str]) -> dict[str, list[str]]:
-    """Returns the first three hits of each query."""
+def search(queries: list[str], count: int = 3) -> dict[str, list[str]]:
+    """Returns the first hits of each query."""
     lines = subprocess.run(['node', f'{ROOT}/tests/docs/search.cjs', f'{ROOT}/build/manual'],
                            input='\n'.join(queries), stdout=subprocess.PIPE, text=True,
                            check=True).stdout.splitlines()
-    return {query: json.loads(line)[:3] for query, line in zip(queries, lines, strict=True)}
+    return {query: json.loads(line)[:count] for query, line in zip(queries, lines, strict=True)}
 
 
 def misses(answers: dict[str, list[str]]) -> dict[str, list[str]]:
@@ -52,13 +52,19 @@ def test_every_topic_belongs_to_a_section() -> None:
 
 
 def test_it_knows_other_words_for_a_subject() -> None:
-    assert misses({'cleanup': ['guides/patterns.html#clean-up',
+    assert misses({'cleanup': ['source/examples/patterns/index.html#clean-up',
                                'guides/code.html#errors-compensation-and-cancellation'],
                    'user task': ['guides/human-tasks.html'],
                    'signal': ['guides/signals.html'],
                    'retry': ['guides/errors.html', 'reference/language/error-handling.html'],
                    'kuberentes': ['operating/kubernetes.html'],
-                   'tenancy': ['operating/quotas.html']}) == {}
+                   'tenancy': ['guides/rate-limits.html#quotas']}) == {}
+
+
+def test_the_frozen_api_and_the_internals_come_last() -> None:
+    for query, hits in search(['deterministic', 'LMDB', 'replay'], count=20).items():
+        are_last = [hit.startswith(('internals/', 'reference/workflow-uses.')) for hit in hits]
+        assert are_last == sorted(are_last) and are_last[-1] and not are_last[0], (query, hits)
 
 
 @pytest.mark.slow
@@ -87,5 +93,5 @@ def test_it_takes_any_text() -> None:
                    'backups: resto', message])
     assert hits['qqqqq'] == hits[''] == hits['*'] == []
     assert hits['for'] and hits['--pedantic']
-    assert any(hit.startswith('operating/backup.html') for hit in hits['backups: resto'])
+    assert any(hit.startswith('operating/recovery.html') for hit in hits['backups: resto'])
     assert 'reference/errors.html' in hits[message]

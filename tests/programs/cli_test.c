@@ -522,7 +522,7 @@ static void test_cli_exit_codes_of_programs_are_documented(void **state)
     (void)state;
     struct program program;
     char page[32768], row[128];
-    FILE *file = fopen("docs/guides/workers.md", "r");
+    FILE *file = fopen("docs/reference/workers.md", "r");
     assert_non_null(file);
     page[fread(page, 1, sizeof page - 1, file)] = '\0';
     fclose(file);

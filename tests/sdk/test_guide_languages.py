@@ -1,4 +1,4 @@
-"""The guides work in the language of each tab, and so does the client of each SDK's guide."""
+"""The guides work in the language of each tab. test_guides.py follows the tabs for Python."""
 import os
 
 import pytest
@@ -17,10 +17,9 @@ Version: 0
 Cflags: -I{0}/installed -Wall -Werror
 Libs: -L{0} -Wl,-rpath,{0} -lpawl
 """
-CLIENT = '\n## Start a workflow, signal it and wait for its result\n'
 
 
-@pytest.mark.parametrize('language', ['Python', 'TypeScript', 'Go', 'Java', 'C'])
+@pytest.mark.parametrize('language', ['TypeScript', 'Go', 'Java', 'C'])
 @pytest.mark.slow
 def test_the_examples(test, language):
     reader = Reader(test, language)
@@ -33,11 +32,5 @@ def test_the_examples(test, language):
         CLASSPATH=f'.:{ROOT}/tests/sdk/drivers/java/target/dependency/*',
         JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC')
 
-    reader.follow(read('starting'))
-    if language != 'Python':  # tests/process/tools/test_guides.py follows those tabs
-        reader.follow(read('signals'))
-        reader.follow(read('errors'))
-    if language != 'C':
-        client = read(language.lower()).split(CLIENT)[1].partition('\n## ')[0]
-        assert '```text\npaid 19\n' in client
-        reader.follow(client)
+    for guide in ('workers', 'starting', 'signals', 'errors'):
+        reader.follow(read(guide))

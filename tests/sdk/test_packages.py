@@ -42,9 +42,7 @@ def run(test, folder, *words):
 
 
 def read_guide(name: str) -> str:
-    """Return a language's guide, followed by the examples that continue it."""
-    return (pathlib.Path(ROOT, 'docs', 'guides', name).read_text()
-            + pathlib.Path(ROOT, 'examples', 'sdk', name).read_text())
+    return pathlib.Path(ROOT, 'examples', 'sdk', name).read_text()
 
 
 def write_examples(test, guide, name):

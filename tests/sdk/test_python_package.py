@@ -14,8 +14,7 @@ import pytest
 
 from cluster import ROOT, listens, wait_until
 
-GUIDE = ''.join(pathlib.Path(ROOT, page).read_text()
-                for page in ('docs/guides/python.md', 'examples/sdk/python.md'))
+GUIDE = pathlib.Path(ROOT, 'examples/sdk/python.md').read_text()
 
 
 def blocks(language):
@@ -87,7 +86,7 @@ def test_the_guide(test):
     ready = json.loads(wait_until('pawl dev', lambda: re.search(r'^\{.*\n', dev.log(), re.M))[0])
     test.pawl_ok('def', 'deploy', f'{ROOT}/examples/hello/hello.yaml')
     access = {'PAWL_URL': ready['url'], 'PAWL_TOKEN': ready['token']}
-    worker, client, _, payments, async_client, service, payment_tests = blocks('python')
+    worker, client, payments, async_client, service, payment_tests = blocks('python')
 
     for directory in directories:
         settings = access | {'PYTHONPATH': directory}

@@ -1,4 +1,4 @@
-/* The verdict of a chaos test, as docs/guides/chaos.md describes it. */
+/* The verdict of a chaos test, as docs/reference/chaos.md describes it. */
 #ifndef PAWL_CLI_CHAOS_VERDICT_H
 #define PAWL_CLI_CHAOS_VERDICT_H
 

@@ -25,7 +25,7 @@ void lint_links_print(const struct findings *findings)
     for (size_t i = 0; i < findings->count; i++)
         named += findings->finding[i].code != NULL;
     if (findings->count > findings->error_count + named)
-        link_print("/manual/guides/authoring.html#lint");
+        link_print("/manual/reference/authoring.html#lint");
     if (named > 0)
-        link_print("/manual/guides/data-flow.html#warnings");
+        link_print("/manual/reference/authoring.html#warnings-about-data");
 }

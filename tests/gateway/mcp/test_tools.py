@@ -160,15 +160,14 @@ def test_the_rate_limit_counts_a_call_once(test):
 def test_the_manual_is_current(test):
     mcp = Mcp(open_shop(test))
     docs = pathlib.Path(ROOT, 'docs')
-    guides = [docs / 'guides' / f'{name}.md'
-              for name in ('authoring', 'human-tasks', 'models', 'repairing', 'searching')]
-    guides += [docs / 'reference' / f'{name}.md'
-               for name in ('connector-steps', 'repairs', 'sql-steps')]
+    guides = [docs / 'guides' / f'{name}.md' for name in ('human-tasks', 'models', 'repairing')]
+    guides += [docs / 'reference' / f'{name}.md' for name in
+               ('authoring', 'connector-steps', 'repairs', 'requests', 'searching', 'sql-steps')]
     pages = {path.stem: path for path in (*docs.glob('reference/language/*.md'), *guides)}
     schema = mcp.tools()['read_reference']['inputSchema']['properties']['page']
     assert set(schema['enum']) == pages.keys()
     for tool, arguments, path in (*(('read_reference', {'page': name}, path)
                                     for name, path in pages.items()),
                                   ('read_reference', {}, pages['tasks']),
-                                  ('read_cookbook', {}, docs / 'guides/patterns.md')):
+                                  ('read_cookbook', {}, docs / '../examples/patterns/README.md')):
         assert mcp.result(tool, arguments)['content'][0]['text'] == path.read_text(), path

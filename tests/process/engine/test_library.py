@@ -146,7 +146,7 @@ def case_the_starter_reports_an_unreachable_cluster_and_a_rejection(test):
 
 
 def case_the_guide_turns_an_exception_into_a_failure(test):
-    guide = Path(ROOT, 'docs/guides/library.md').read_text()
+    guide = Path(ROOT, 'docs/reference/c.md').read_text()
     [guard] = re.findall(r'^```cpp\n(.*?)^```$', guide, re.S | re.M)
     hello = Path(ROOT, 'examples/hello/hello.c').read_text()
     hello = hello.replace('(void)user;', 'throw std::bad_exception();')

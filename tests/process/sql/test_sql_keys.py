@@ -290,7 +290,7 @@ def case_keys_on_a_server(test: Test, dialect: str) -> None:
 
 @pytest.mark.shared
 def case_the_worker_of_the_guide_compares_arguments(test: Test) -> None:
-    guide = Path(ROOT, 'docs', 'guides', 'workers.md').read_text()
+    guide = Path(ROOT, 'docs', 'reference', 'workers.md').read_text()
     program, = re.findall('^```python\n(# deposit.py.*?)^```', guide, re.M | re.S)
     test.use_node()
     test.spawn('worker', test.words('run', '--type', 'deposit', '--', sys.executable,

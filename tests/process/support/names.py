@@ -37,7 +37,7 @@ These legacy names are accepted, too:
 |---|---|---|
 | `id`, `started`, `ended` | `@workflowId`, `@startedAt`, `@finishedAt` | A query |
 | `failed` | `faulted` | The status in a query or a filter |
-| `undone` | `compensations` | `expect` in a [scenario](../guides/authoring.md) |
+| `undone` | `compensations` | `expect` in a [scenario](authoring.md) |
 | `pawl node compact` | `pawl node defragment` | The command line |
 | `pawl worker drain --over` | `pawl worker resume` | The command line |
 

@@ -13,8 +13,12 @@ BLOCK = re.compile(r'^```(\w+)\n(.*?)^```\n(?:\n+```text\n(.*?)^```$)?', re.S | 
 TAB = re.compile(r'^\*\*(\w+)\*\*\n(?:\n```(?!text).*?\n```\n)+', re.S | re.M)
 
 
-def read(guide: str) -> str:
-    return Path(ROOT, f'docs/guides/{guide}.md').read_text()
+def read(guide: str, without: tuple[str, ...] = ()) -> str:
+    """Returns a guide, without the sections that have the given headings."""
+    sections = Path(ROOT, f'docs/guides/{guide}.md').read_text().split('\n## ')
+    kept = [section for section in sections if section.partition('\n')[0] not in without]
+    assert len(kept) == len(sections) - len(without)
+    return '\n## '.join(kept)
 
 
 def is_shown(output: str, shown: str) -> bool:

@@ -40,7 +40,7 @@ def test_an_acceptance_covers_one_warning_in_one_place(test):
     missed = ['no-timeout', 'unused-acceptance']
     malformed = ['invalid-acceptance', 'no-timeout']
     twice = ({'call': 'f'}, {'call': 'f'})
-    guide = pathlib.Path(ROOT, 'docs/guides/authoring.md').read_text()
+    guide = pathlib.Path(ROOT, 'docs/reference/authoring.md').read_text()
     example = yaml.safe_load(re.search(r'### Accept a.*?```yaml\n(.*?)```', guide, re.S)[1])
 
     for source, expected in [

@@ -4,13 +4,16 @@ import pytest
 from cluster import Failed
 from reader import Reader, read
 
-GUIDES = ('definitions', 'starting', 'signals', 'errors', 'timers', 'schedules', 'testing',
-          'releasing')
+GUIDES = ('definitions', 'workers', 'starting', 'signals', 'errors', 'schedules', 'testing')
+TESTED_ELSEWHERE = {
+    'definitions': ('Pass data to a later task',),  # tests/workflow/shape/examples_test.py
+    'testing': ('Chaos tests', 'CI/CD'),  # test_starter_seeds.py and test_pipeline.py
+}
 
 
 @pytest.mark.parametrize('guide', GUIDES)
 def test_the_guide_works(test, guide):
-    Reader(test).follow(read(guide))
+    Reader(test).follow(read(guide, without=TESTED_ELSEWHERE.get(guide, ())))
 
 
 def test_a_finished_id_starts_again_without_the_reuse_policy(test):

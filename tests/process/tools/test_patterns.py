@@ -11,7 +11,7 @@ DEFINITIONS = sorted(set((ROOT / 'examples/patterns').glob('*.yaml')) - set(SCEN
 
 def test_every_pattern_has_scenarios_and_is_in_the_guide():
     assert len(DEFINITIONS) >= 6
-    guide = (ROOT / 'docs/guides/patterns.md').read_text()
+    guide = (ROOT / 'examples/patterns/README.md').read_text()
     for definition in DEFINITIONS:
         text = definition.read_text()
         assert text[text.index('document:'):] in guide, definition
@@ -21,7 +21,8 @@ def test_every_pattern_has_scenarios_and_is_in_the_guide():
 def test_every_definition_for_users_has_safe_defaults():
     places = ('README.md', 'docs/*.md', 'docs/guides/*.md', 'docs/operating/*.md', 'sdk/*/*.md',
               'examples/*/*.yaml', 'examples/*/*.md', 'programs/gateway/api/*.yaml',
-              'programs/cli/dev_gateway.c', 'console/src/designer/drafts.ts')
+              'programs/cli/dev_gateway.c', 'console/src/designer/drafts.ts',
+              'docs/reference/clients.md')
     headers = [(path, header) for place in places for path in ROOT.glob(place)
                for header in re.findall(r'\bdsl: .*?(?:\bdo:|```)', path.read_text(), re.S)]
     assert len(headers) >= 60

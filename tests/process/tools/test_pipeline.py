@@ -8,7 +8,7 @@ import xml.etree.ElementTree as ET
 
 from cluster import ROOT
 
-GUIDE = pathlib.Path(ROOT, 'docs', 'guides', 'authoring.md').read_text().split('\n## CI/CD\n')[1]
+GUIDE = pathlib.Path(ROOT, 'docs', 'guides', 'testing.md').read_text().split('\n## CI/CD\n')[1]
 STAGES, CREDENTIALS = re.findall(r'^```sh\n(.*?)^```$', GUIDE, re.S | re.M)
 CHECK, PLAN, DEPLOY = STAGES.splitlines()
 

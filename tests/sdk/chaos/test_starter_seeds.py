@@ -61,7 +61,8 @@ def test_the_starter(test, words):
     assert ended.returncode != 0 and 'Differing:   charge' in ended.stdout, ended
 
     if words == 'python':
-        guide = pathlib.Path(ROOT, 'docs/guides/chaos.md').read_text()
+        page = pathlib.Path(ROOT, 'docs/guides/testing.md').read_text()
+        guide = page.split('\n## Chaos tests\n')[1].partition('\n## ')[0]
         shown_test, shown_verdict = re.findall(r'```(?:python|text)\n(.*?)```', guide, re.S)
         assert shown_test in (project / 'tests/test_order.py').read_text()
         assert shown_verdict in re.sub(r'in workflow .*', 'in workflow ID, step KEY', ended.stdout)

@@ -1,4 +1,4 @@
-"""Real nginx and HAProxy in front of a gateway, set up as docs/operating/gateway.md describes.
+"""Real nginx and HAProxy in front of a gateway, set up as docs/reference/gateway.md describes.
 
 In addition, nginx requires a User-Agent and compresses, and HAProxy sends early hints.
 """

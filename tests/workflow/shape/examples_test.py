@@ -135,9 +135,10 @@ def check_schemas_are_true(pawl, source, examples):
 
 
 def check_guide(pawl, source):
-    """The guide's definitions give the warning that it quotes, which fails only --pedantic."""
-    page = (source / 'docs/guides/data-flow.md').read_text()
-    wrong, quoted, correlated = re.findall(r'^```\w+\n(.*?)^```', page, re.M | re.S)
+    """The guide's definition gives the warning that it quotes, which fails only --pedantic."""
+    page = (source / 'docs/guides/definitions.md').read_text()
+    section = page.split('\n## Pass data to a later task\n')[1].partition('\n## ')[0]
+    wrong, quoted = re.findall(r'^```\w+\n(.*?)^```', section, re.M | re.S)
     with tempfile.TemporaryDirectory() as folder:
 
         def lint(text, flag):
@@ -149,7 +150,6 @@ def check_guide(pawl, source):
         assert lint(wrong, '--strict') == (0, quoted.split())
         assert lint(wrong, '--pedantic') == (1, quoted.split())
         assert lint(wrong.replace('.amount', '$workflow.input.amount'), '--pedantic') == (0, [])
-        assert lint(correlated, '--pedantic') == (0, [])
 
 
 def share_found(pawl, examples, seed):

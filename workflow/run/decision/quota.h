@@ -1,4 +1,4 @@
-/* What the quota of a namespace allows (docs/operating/quotas.md). Where there is none, nothing is
+/* What a namespace's quota allows (docs/guides/rate-limits.md). Where there is none, nothing is
  * refused and nothing written. A refusal says which part of the quota it is: to people in the diag,
  * and to programs as the decision's answer. */
 #ifndef PAWL_WORKFLOW_RUN_QUOTA_H

@@ -1,4 +1,4 @@
-/** Completion for the query language of docs/guides/searching.md. */
+/** Completion for the query language of docs/reference/searching.md. */
 
 export interface Suggestion {
   text: string;

@@ -10,14 +10,16 @@ const REFERENCE_WEIGHT = 0.85;
 const BACKGROUND_WEIGHT = 0.6;
 const DAMPING = 0.7; // an exponent, so that one rare word does not outweigh the rest of a question
 
-// Pages for contributors, long lists that mention everything, and features that have successors.
+// Examples other than the patterns, and long lists that mention everything.
 const BACKGROUND = [
-  /^(internals|source)\/|^index/,
-  /^reference\/(alerts|functions|http-api|library|reasons)\./,
-  /^reference\/(legacy-names|workflow-uses)\./,
-  /^guides\/other-engines\.html$/,
+  /^source\/(?!examples\/patterns\/)|^index/,
+  /^reference\/(alerts|functions|http-api|legacy-names|library|older-upgrades|reasons)\./,
+  /^concepts\.html#coming-from/,
   /^operating\/(alerts\.|upgrading\.html#from)/,
 ];
+
+// The internals and the frozen API follow every other hit, however well they match.
+const LAST = /^internals\/|^reference\/workflow-uses\./;
 
 const mean = (numbers) => numbers.reduce((a, b) => a + b) / numbers.length;
 const pageOf = (location) => location.split('#')[0];
@@ -109,6 +111,6 @@ class Ranking {
       location,
       score: total * weightOf(location) + bonusOf(this.sections.get(location), query),
     }));
-    return hits.sort((a, b) => b.score - a.score);
+    return hits.sort((a, b) => LAST.test(a.location) - LAST.test(b.location) || b.score - a.score);
   }
 }
