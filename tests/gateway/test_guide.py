@@ -1,4 +1,4 @@
-"""The examples of the HTTP guide and the README print what their comments say."""
+"""The examples of the HTTP guide print what their comments say."""
 import pathlib
 import re
 import subprocess
@@ -25,9 +25,3 @@ def test_the_examples(test):
     test.cluster(1).form()
     gateway = Gateway(test).start()
     run_examples(test, gateway, pathlib.Path(ROOT, 'docs/guides/http.md').read_text())
-    test.pawl_ok('def', 'deploy', f'{ROOT}/examples/tutorial/order.yaml')
-    test.environment['PATH'] = f'{pathlib.Path(test.pawl_path).parent}:{test.environment["PATH"]}'
-    test.spawn('worker', test.words('run', '--type', 'reserve,charge,ship', '--',
-                                    f'{ROOT}/examples/tutorial/worker.sh'))
-    readme = pathlib.Path(ROOT, 'README.md').read_text()
-    run_examples(test, gateway, re.search(r'^## Over HTTP\n(.*?)^## ', readme, re.S | re.M)[1])

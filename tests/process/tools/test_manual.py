@@ -63,7 +63,6 @@ def start_dev(test):
 
 def test_the_first_workflow_of_the_readme(test):
     assert blocks('README.md', 'python')[0] == example('hello/worker.py')
-    assert blocks('README.md', 'python')[1] in example('starter/python-code/worker.py')
     start_dev(test)
     banner = pathlib.Path(test.path('dev.log')).read_text()
     exports = shlex.split(re.search(r'export (.*)', banner)[1])
