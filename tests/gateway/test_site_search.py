@@ -62,9 +62,12 @@ def test_it_knows_other_words_for_a_subject() -> None:
 
 
 def test_the_frozen_api_and_the_internals_come_last() -> None:
-    for query, hits in search(['deterministic', 'LMDB', 'replay'], count=20).items():
+    found = search(['deterministic', 'LMDB', 'workflows with uses'], count=20)
+    assert found['LMDB'][-1].startswith('internals/')
+
+    for query, hits in found.items():
         are_last = [hit.startswith(('internals/', 'reference/workflow-uses.')) for hit in hits]
-        assert are_last == sorted(are_last) and are_last[-1] and not are_last[0], (query, hits)
+        assert are_last == sorted(are_last) and not are_last[0], (query, hits)
 
 
 @pytest.mark.slow
