@@ -5,11 +5,24 @@
 
 #include "programs/cli/process/texts.h"
 
-enum { DEFERRAL_MS = 1100 };
+enum { DEFERRAL_MS = 1100, TASK_DEFERRALS_MAX = 20 };
 
-static int type_compare(const void *a, const void *b)
+/* The steps of one type that a task creates, in all runs and loop iterations. */
+struct ledger_task {
+    const char *type;
+    struct bytes pointer;
+    bool is_compensation;
+    uint32_t deferral_count;
+};
+
+static int task_compare(const void *a, const void *b)
 {
-    return strcmp(a, b);
+    const struct ledger_task *left = a, *right = b;
+    if (left->is_compensation != right->is_compensation)
+        return left->is_compensation ? 1 : -1;
+
+    const int order = strcmp(left->type, right->type);
+    return order != 0 ? order : bytes_compare(left->pointer, right->pointer);
 }
 
 static int run_compare(const void *a, const void *b)
@@ -130,12 +143,43 @@ static enum report_fate success_record(struct ledger *ledger, struct ledger_step
     return is_lost || note->is_turn_step ? FATE_LOST : FATE_TURN_STALE;
 }
 
+/* A key is RUN/POINTER/VISIT, and that of a compensation continues with /undo. */
+static struct ledger_task task_of(const struct ledger_step *step)
+{
+    const char *start = strchr(step->key, '/'), *end = strrchr(step->key, '/');
+    assert(start != NULL);
+
+    const bool is_compensation = strcmp(end, "/undo") == 0;
+    if (is_compensation)
+        end = memrchr(start, '/', (size_t)(end - start));
+    assert(end != NULL);
+    return (struct ledger_task){.type = step->type,
+                                .pointer = bytes_of(start, (size_t)(end - start)),
+                                .is_compensation = is_compensation};
+}
+
+static struct ledger_task *task_ensure(struct ledger *ledger, const struct ledger_step *step)
+{
+    const struct ledger_task wanted = task_of(step);
+    struct ledger_task **found = tfind(&wanted, &ledger->task_tree, task_compare);
+    if (found != NULL)
+        return *found;
+
+    struct ledger_task *task = arena_room(&ledger->arena, sizeof *task);
+    memory_require(task != NULL);
+    *task = wanted;
+    memory_require(tsearch(task, &ledger->task_tree, task_compare) != NULL);
+    return task;
+}
+
+/* A deferred step occupies its worker, so without the limit 10,000 items could take three hours. */
 static void repetition_defer(struct ledger *ledger, struct ledger_step *step, uint64_t now_ms)
 {
-    if (tfind(step->type, &ledger->type_tree, type_compare) != NULL)
+    struct ledger_task *task = task_ensure(ledger, step);
+    if (task->deferral_count == TASK_DEFERRALS_MAX)
         return;
 
-    memory_require(tsearch(step->type, &ledger->type_tree, type_compare) != NULL);
+    task->deferral_count++;
     step->deferred_until_ms = now_ms + DEFERRAL_MS;
 }
 

@@ -4,7 +4,7 @@
  * 1. The first success under each idempotency key is lost, so the step is delivered again.
  * 2. Each turn of a function is discarded once, so the worker has to replay the earlier turns.
  * 3. A report that is noted again keeps its fate, because the first decision may have been lost.
- * 4. The first repetition of each step type is deferred, so that a clock of seconds advances. */
+ * 4. The first 20 repetitions of each task are deferred, so that a clock of seconds advances. */
 #ifndef PAWL_CLI_CHAOS_LEDGER_H
 #define PAWL_CLI_CHAOS_LEDGER_H
 
@@ -50,8 +50,7 @@ struct ledger {
     uint64_t fault_counts[FAULT_KINDS];
     struct ledger_run *runs;       /* the newest first */
     struct ledger_step *differing; /* the newest first */
-    void *run_tree, *step_tree;
-    void *type_tree; /* the step types that have had their deferral */
+    void *run_tree, *step_tree, *task_tree;
     struct arena arena;
 };
 

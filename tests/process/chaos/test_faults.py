@@ -56,11 +56,19 @@ def test_a_fault_has_its_effect(test, fault):
     assert [name for name, count in verdict['faults'].items() if count] == [fault]
 
 
-def test_the_first_repetition_of_each_type_comes_in_another_second(test):
-    project(test, {'order': ORDER})
-    verdict = chaos(test, worker('date +%s') + 'pawl wf start order --wait', '--faults', 'repeat')
+def test_a_repetition_comes_in_another_second(test):
+    """The loop uses up the delays of its own task, but not those of the others."""
+    charge = {'call': 'charge', 'metadata': {'pawl': {'compensate': {'call': 'charge'}}}}
+    loop = {'for': {'in': '${ [range(20)] }'}, 'metadata': {'pawl': {'concurrency': 20}},
+            'do': [{'item': {'call': 'charge'}}]}
+    project(test, {'order': [{'each': loop}, {'fee': charge}, {'rest': {'wait': 'P1D'}}]})
+    verdict = chaos(test, '''pawl run --type charge --concurrency 20 -- sh -c '
+            echo >>books; date +%s' &
+        touch books; pawl wf start order --id a; until_true '[ $(wc -l <books) -ge 42 ]'
+        pawl wf cancel a
+        until_true '[ "$(pawl wf count status = cancelled)" = 1 ]' ''', '--faults', 'repeat')
 
-    assert [step['type'] for step in verdict['differing']] == ['ship', 'charge', 'reserve']
+    assert len(verdict['differing']) == verdict['faults']['repeat'] == 22
 
 
 def test_the_text_names_each_finding(test):
