@@ -7,15 +7,19 @@
 #include <libgen.h>
 #include <limits.h>
 #include <netinet/in.h>
+#include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include "programs/cli/process/fork.h"
 #include "programs/common/shell/context_files.h"
+#include "programs/common/shell/session.h"
 
 static const char passing[] = "pawl-dev.";
 
@@ -99,6 +103,13 @@ static void left_remove(void)
             snprintf(path, sizeof path, "%s/%s", temporary(), entry->d_name) >= (int)sizeof path ||
             !is_own(path))
             continue;
+
+        /* Waits for a cleanup in progress, so that an immediate restart gets the same path. */
+        const int directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (directory < 0)
+            continue;
+        (void)flock(directory, LOCK_EX);
+
         const int lock = lock_try(path, passing_lock, 0);
         if (lock >= 0) {
             directory_remove(path);
@@ -106,8 +117,42 @@ static void left_remove(void)
         } else if (errno == ENOENT) {
             (void)rmdir(path);
         }
+        close(directory);
     }
     closedir(folder);
+}
+
+static bool is_at_path(int directory, const char *path)
+{
+    struct stat own, found;
+    return fstat(directory, &own) == 0 && lstat(path, &found) == 0 && own.st_dev == found.st_dev &&
+           own.st_ino == found.st_ino;
+}
+
+/* A restart may have reused the path already, and a dying node may still create a file. */
+static _Noreturn void cleanup_run(int directory, const char *path)
+{
+    enum { PASSES_MAX = 100, PAUSE_MS = 10 };
+    (void)flock(directory, LOCK_EX);
+
+    for (int pass = 0; pass < PASSES_MAX && is_at_path(directory, path); pass++) {
+        directory_remove(path);
+        pause_ms(PAUSE_MS);
+    }
+    _exit(EXIT_SUCCESS);
+}
+
+/* A failure is harmless, because the next start also removes the directory. */
+static void cleanup_start(struct dev_place *place)
+{
+    const int directory = open(place->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (directory < 0)
+        return;
+
+    place->cleanup = fork_survivor("pawl-cleanup", directory);
+    if (place->cleanup == 0)
+        cleanup_run(STDIN_FILENO, place->directory);
+    close(directory);
 }
 
 /* Completes the template with a name that follows from the key. It never adopts a directory that
@@ -309,6 +354,8 @@ enum pawl_error dev_place_open(struct dev_place *place, const char *path, uint32
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
     bool has_project_key = project_key_derive(project, place->line.secret);
     TRY(path != NULL ? kept_make(place, path, diag) : passing_make(place, &has_project_key, diag));
+    if (!place->is_kept)
+        cleanup_start(place);
     snprintf(place->connection, sizeof place->connection, "%s/connection", place->directory);
     TRY(connection_take(place, node_count, has_project_key, diag));
     TRY(ports_find(place, diag));
@@ -339,6 +386,10 @@ void dev_place_close(struct dev_place *place)
 {
     if (place->directory[0] != '\0' && !place->is_kept)
         directory_remove(place->directory);
+    if (place->cleanup > 0) {
+        (void)kill(place->cleanup, SIGKILL);
+        (void)waitpid(place->cleanup, NULL, 0);
+    }
     if (place->lock >= 0)
         close(place->lock);
     sodium_memzero(&place->line, sizeof place->line);

@@ -4,13 +4,15 @@
  * 1. One process holds it at a time; who is killed lets go.
  * 2. All that has to be known to start its nodes again is in one file, `connection`: who they are
  *    for clients, and a key. Nodes take ports in pairs, for clients and, behind it, for nodes.
- * 3. A directory that was made in passing goes with its process. What a killed one has left is
- *    removed by the next.
+ * 3. A directory that was made in passing goes with its process. After SIGKILL, a cleanup process
+ *    removes it. If that is killed too, the next start does.
  * 4. Such a directory has the same path and key at each start of its project, so the variables that
  *    other terminals have exported stay valid. A second process of that project gets random ones.
  */
 #ifndef PAWL_CLI_DEV_PLACE_H
 #define PAWL_CLI_DEV_PLACE_H
+
+#include <sys/types.h>
 
 #include "client/lib/access.h"
 #include "proto/base/limits.h"
@@ -22,6 +24,7 @@ struct dev_place {
     char connection[DEV_PATH_BYTES + 16]; /* the file */
     bool is_kept;
     int lock;
+    pid_t cleanup; /* not positive: there is none */
     struct connection_line line;
     uint32_t node_count;
     uint16_t ports[MEMBERS_MAX]; /* for clients */

@@ -43,21 +43,6 @@ static _Noreturn void command_become(char *const *words, char **environment, int
     start_fail(words[0]);
 }
 
-/* The warden executes no program, so it would keep its parent's sockets and locks open. */
-static void descriptors_close(void)
-{
-    DIR *directory = opendir("/proc/self/fd");
-    if (directory == NULL)
-        return;
-
-    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
-        const int fd = (int)strtol(entry->d_name, NULL, 10);
-        if (fd > STDERR_FILENO && fd != dirfd(directory))
-            close(fd);
-    }
-    closedir(directory);
-}
-
 static void children_signal(int number)
 {
     DIR *processes = opendir("/proc");
@@ -137,7 +122,7 @@ pid_t warden_start(char *const *words, char **environment, int output_fd)
 
     /* A CI runner kills a whole process group, and the warden has to outlive that. */
     (void)setpgid(0, 0);
-    descriptors_close();
+    fork_close_descriptors(STDERR_FILENO + 1);
     command_watch(command, &all);
 }
 

@@ -87,7 +87,7 @@ def test_no_process_is_left(test, ending):
     else:
         test.write('finish', '')
         assert dev.wait() == 0, dev.log()
-    assert not processes_of(test)
+    assert not processes_of(test) and not glob.glob(test.path('pawl-dev.*'))
 
 
 def test_the_timeout_stops_the_command(test):

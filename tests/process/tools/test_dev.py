@@ -39,6 +39,10 @@ class Dev:
         """Their process ids."""
         return [pid for pid, program in self.children().items() if program == 'pawld']
 
+    def cleanup(self):
+        return wait_until('the cleanup process', lambda: [
+            pid for pid, program in self.children().items() if program == 'pawl-cleanup'])[0]
+
     def end(self, number=signal.SIGINT):
         children = self.children()
         self.program.process.send_signal(number)
@@ -179,9 +183,39 @@ def case_demo(test):
 
 
 def case_killed(test):
-    """It cannot clean up then; whoever comes next does."""
     _begin(test)
-    Dev(test).ready().end(signal.SIGKILL)
+    for _ in range(2):
+        dev = Dev(test).ready()
+        _say_hello(test)
+        dev.end(signal.SIGKILL)
+        assert not os.listdir(test.path('tmp'))
+        assert _contexts(test) == {'dev': True}
+
+
+def case_a_late_cleanup_spares_the_next_cluster(test):
+    _begin(test)
+    first = Dev(test).ready()
+    cleanup, directories = first.cleanup(), os.listdir(test.path('tmp'))
+    os.kill(cleanup, signal.SIGSTOP)
+    try:
+        first.program.kill()
+        first.program.wait()
+        second = Dev(test).ready()
+    finally:
+        os.kill(cleanup, signal.SIGCONT)
+
+    wait_until('the cleanup to exit', lambda: not _is_there(cleanup))
+    assert os.listdir(test.path('tmp')) == directories
+    _say_hello(test)
+    second.end()
+
+
+def case_killed_with_its_cleanup_process(test):
+    """The next start removes the directory."""
+    _begin(test)
+    dev = Dev(test).ready()
+    os.kill(dev.cleanup(), signal.SIGKILL)
+    dev.end(signal.SIGKILL)
     [left] = os.listdir(test.path('tmp'))
     stale = test.write(f'tmp/{left}/stale', '')
     test.check('its context is left', _contexts(test) == {'dev': True}, _contexts(test))
@@ -350,7 +384,7 @@ def case_killed_while_it_probes_the_kernel(test):
 
     dev = Dev(test, environment={'LD_PRELOAD': library})
     wait_until('a probe or a node', lambda: dev.nodes() or
-               'stalled' in dev.program.log() and dev.children())
+               'stalled' in dev.program.log() and set(dev.children()) - {dev.cleanup()})
     dev.end(signal.SIGKILL)
 
     dev = Dev(test).ready()
