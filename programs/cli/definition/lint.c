@@ -112,13 +112,6 @@ struct definition *definition_of(const struct arguments *arguments, const char *
     return document.definition;
 }
 
-static void definition_praise(const char *path, const struct definition *definition)
-{
-    const struct bytes name = definition_name(definition), version = definition_version(definition);
-    printf("%s: %.*s@%.*s is well formed\n", path, (int)name.size, (const char *)name.data,
-           (int)version.size, (const char *)version.data);
-}
-
 static bool fails(const struct arguments *arguments, const struct findings *findings)
 {
     for (size_t i = 0; i < findings->count; i++)
@@ -126,6 +119,22 @@ static bool fails(const struct arguments *arguments, const struct findings *find
             (arguments->values[OPTION_STRICT] && !findings->finding[i].is_pedantic))
             return true;
     return findings->error_count > 0;
+}
+
+/* Scripts read "FILE: NAME@VERSION" from this line. */
+static void result_print(const struct arguments *arguments, const char *path,
+                         const struct document *document)
+{
+    const struct bytes name = definition_name(document->definition);
+    const struct bytes version = definition_version(document->definition);
+    printf("%s: %.*s@%.*s ", path, (int)name.size, (const char *)name.data, (int)version.size,
+           (const char *)version.data);
+
+    if (!fails(arguments, &document->findings))
+        puts("is well formed");
+    else
+        printf("has warnings, so it fails --%s\n",
+               arguments->values[OPTION_PEDANTIC] ? "pedantic" : "strict");
 }
 
 static enum exit_code files_lint(const struct arguments *arguments)
@@ -148,7 +157,7 @@ static enum exit_code files_lint(const struct arguments *arguments)
         if (!is_json)
             lint_links_print(&findings);
         if (document.definition != NULL && !is_json)
-            definition_praise(path, document.definition);
+            result_print(arguments, path, &document);
         if (fails(arguments, &findings))
             code = EXIT_FAILED;
         definition_free(document.definition);

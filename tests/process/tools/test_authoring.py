@@ -31,8 +31,8 @@ def case_lint(test):
     path = flow(test, 'patient', "{ call: nobody }")
     expect(test, 'lint warns', 0, ['def', 'lint', path], 'well formed',
             r':4:5: warning: .*timeout')
-    expect(test, 'lint fails at a warning when asked to', 1, ['def', 'lint', '--strict', path], '',
-            r':4:5: warning: .*timeout')
+    expect(test, 'lint fails at a warning when asked to', 1, ['def', 'lint', '--strict', path],
+           'fails --strict', r':4:5: warning: .*timeout')
     path = flow(test, 'uncommitted',
                 "{ timeout: { after: PT1H }, for: { in: .orders }, do: [ { pay: { call: charge, "
                 "metadata: { pawl: { compensate: { call: refund } } } } } ] }")

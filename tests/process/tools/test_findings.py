@@ -54,6 +54,9 @@ def test_an_acceptance_covers_one_warning_in_one_place(test):
         *((definition(accepting(WAIT, 'no-timeout', why)), malformed)
           for why in ('', ' \n', None, True)),
         (definition(WAIT | {'metadata': {'lint': {'accept': ['no-timeout']}}}), malformed),
+        (definition(WAIT | {'metadata': {'lint': {'acept': {'no-timeout': 'Why.'}}}}), malformed),
+        (definition(WAIT | {'metadata': {'lint': {'no-timeout': 'Why.'}}}), malformed),
+        (definition(STEP | {'metadata': {'lint': {'rules': 'of another tool'}}}), []),
         (definition(STEP | {'metadata': {'lint': 'of another tool'}}), []),
         (definition(*twice, use={'functions': {'f': {'do': [{'inner': patient}]}}}), []),
         (definition(STEP, metadata={}), ['missing-safe-defaults']),
@@ -62,12 +65,20 @@ def test_an_acceptance_covers_one_warning_in_one_place(test):
     ]:
         outcome = test.pawl('def', 'lint', '--pedantic', '-', stdin=source)
         assert (sorted(printed(outcome)), outcome.code) == (expected, bool(expected)), source
+        assert outcome.out.endswith('fails --pedantic\n' if expected else 'is well formed\n')
 
     test.pawl_ok('def', 'lint', '--strict', '-', stdin=definition(STEP, metadata={}))
     lost = accepting({'set': {'a': 1}, 'export': {'as': '{a: 1}'}}, 'discarded-export')
     loop = {'for': {'in': '.'}, 'do': [{'x': lost}], 'metadata': {'pawl': {'concurrency': 2}}}
     error = test.pawl('def', 'lint', '-', stdin=definition(loop, {'set': '${ $context }'}))
     assert error.code == 1 and re.search(r'error: .*\[discarded-export\]', error.err), error
+
+
+def test_an_unused_acceptance_names_its_cause(test):
+    for name, remedy in (('no-timout', "did you mean 'no-timeout'?"), ('no-timeout', 'or move it'),
+                         ('', 'in brackets'), ('x' * 500, 'in brackets')):
+        source = definition(accepting(STEP, name))
+        assert remedy in test.pawl_ok('def', 'lint', '--strict', '-', stdin=source).err
 
 
 @pytest.mark.shared

@@ -10,10 +10,14 @@ struct owners {
     size_t count;
 };
 
+static struct bytes settings_of(struct bytes source)
+{
+    return value_map_part(value_map_part(source, BYTES_LITERAL("metadata")), BYTES_LITERAL("lint"));
+}
+
 static struct bytes acceptances_of(struct bytes source)
 {
-    const struct bytes metadata = value_map_part(source, BYTES_LITERAL("metadata"));
-    return value_map_part(value_map_part(metadata, BYTES_LITERAL("lint")), BYTES_LITERAL("accept"));
+    return value_map_part(settings_of(source), BYTES_LITERAL("accept"));
 }
 
 /* A task's name is the key that is encoded directly before its source. */
@@ -94,6 +98,61 @@ static enum pawl_error malformed_warn(struct compile *compile, struct bytes node
     return PAWL_OK;
 }
 
+/* Returns the nearest name of a finding. Its distance is 0 if `name` is one. */
+static struct suggestion name_suggest(struct bytes name)
+{
+    static const struct {
+        const char *group, *name;
+    } reasons[] = {
+#define REASON_ROW(group, id, name, meaning) {#group, name},
+#include "proto/reasons/reasons.def"
+#undef REASON_ROW
+    };
+
+    struct suggestion nearest;
+    suggestion_begin(&nearest);
+    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++)
+        if (bytes_equal(bytes_string(reasons[i].group), BYTES_LITERAL("FINDING")))
+            suggestion_offer(&nearest, name, bytes_string(reasons[i].name));
+    return nearest;
+}
+
+static enum pawl_error unused_warn(struct compile *compile, const struct node_pair *acceptance)
+{
+    const struct suggestion nearest = name_suggest(acceptance->key);
+    const struct reason reason =
+        FINDING(compile, UNUSED_ACCEPTANCE, named_text("finding", acceptance->key));
+
+    if (nearest.distance == 0)
+        TRY(compile_warn(compile, acceptance->key_node, reason,
+                         "there is no warning '%.*s' to accept here; remove the acceptance, "
+                         "or move it to the task that the warning points at",
+                         TEXT_OF(acceptance->key)));
+    else
+        TRY(compile_warn(compile, acceptance->key_node, reason,
+                         "lint has no warning named '%.*s'%s", TEXT_OF(acceptance->key),
+                         nearest.text[0] != '\0' ? nearest.text
+                                                 : "; use the name that lint prints in brackets"));
+    compile_mark_pedantic(compile);
+    return PAWL_OK;
+}
+
+/* Warns of a misspelt or omitted `accept`. Other keys may belong to another tool. */
+static enum pawl_error settings_check(struct compile *compile, struct bytes settings)
+{
+    if (settings.size == 0 || value_kind_of(settings) != VALUE_MAP ||
+        covers(compile->fetched, settings))
+        return PAWL_OK;
+
+    struct node_pairs pairs = node_pairs_of(settings);
+    for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
+        const size_t distance = word_distance(pair.key, BYTES_LITERAL("accept"));
+        if (distance == 1 || distance == 2 || name_suggest(pair.key).distance == 0)
+            TRY(malformed_warn(compile, pair.key_node));
+    }
+    return PAWL_OK;
+}
+
 /* `is_used` is indexed by the offset of an acceptance's value in the document. */
 static enum pawl_error acceptances_check(struct compile *compile, struct bytes acceptances,
                                          const bool *is_used)
@@ -105,16 +164,10 @@ static enum pawl_error acceptances_check(struct compile *compile, struct bytes a
 
     struct node_pairs pairs = node_pairs_of(acceptances);
     for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
-        if (!is_explanation(pair.value)) {
+        if (!is_explanation(pair.value))
             TRY(malformed_warn(compile, pair.key_node));
-        } else if (!is_used[pair.value.data - compile->document.data]) {
-            TRY(compile_warn(compile, pair.key_node,
-                             FINDING(compile, UNUSED_ACCEPTANCE, named_text("finding", pair.key)),
-                             "there is no warning '%.*s' to accept here; remove the acceptance, "
-                             "or move it to the task that the warning points at",
-                             TEXT_OF(pair.key)));
-            compile_mark_pedantic(compile);
-        }
+        else if (!is_used[pair.value.data - compile->document.data])
+            TRY(unused_warn(compile, &pair));
     }
     return PAWL_OK;
 }
@@ -144,7 +197,9 @@ enum pawl_error acceptances_apply(struct compile *compile)
     }
     findings->count = kept;
 
-    for (size_t i = 0; i < owners.count; i++)
+    for (size_t i = 0; i < owners.count; i++) {
+        TRY(settings_check(compile, settings_of(owners.source[i])));
         TRY(acceptances_check(compile, acceptances_of(owners.source[i]), is_used));
+    }
     return PAWL_OK;
 }
