@@ -228,7 +228,7 @@ def check_old_rows(ledger: Ledger) -> None:
     old = ledger.saga('unused', 2, businessKey=KEY)
     ledger.server.query("update pawl_steps set created_at = '2020-01-01'")
     recent = ledger.saga('used', 1, businessKey=KEY)
-    guide = Path(ROOT, 'docs', 'guides', 'sql.md').read_text()
+    guide = Path(ROOT, 'docs', 'reference', 'sql-steps.md').read_text()
     ledger.server.query(*re.findall('^delete from pawl_steps.*', guide, re.M))
     ledger.cancel_shared(recent)
     ledger.repair(recent, reverseShared=True)
@@ -290,7 +290,7 @@ def case_keys_on_a_server(test: Test, dialect: str) -> None:
 
 @pytest.mark.shared
 def case_the_worker_of_the_guide_compares_arguments(test: Test) -> None:
-    guide = Path(ROOT, 'docs', 'guides', 'workers.md').read_text()
+    guide = Path(ROOT, 'docs', 'reference', 'workers.md').read_text()
     program, = re.findall('^```python\n(# deposit.py.*?)^```', guide, re.M | re.S)
     test.use_node()
     test.spawn('worker', test.words('run', '--type', 'deposit', '--', sys.executable,
