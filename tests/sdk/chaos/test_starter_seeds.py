@@ -15,6 +15,12 @@ STARTERS = ('python', 'python --code', 'ts', 'ts --code', 'go', 'go --code', 'ja
             'java --code', 'c')
 SEED_COUNT = int(os.environ.get('PAWL_CHAOS_SEEDS', '20'))
 
+# The README's test command compiles each time in these languages. After the first seed, the first
+# of these commands runs once, and the second runs the compiled tests.
+COMPILED = {'ts': ('', 'node dist/order.test.js'),
+            'go': ('go test -c -o tests', './tests'),
+            'java': ('', 'mvn --offline surefire:test -DforkCount=0')}
+
 # In each language: the key of a charge, and one that differs for each attempt.
 KEYS = {'python': (r'charge-\{step.workflow_id\}', 'charge-{step.attempt}'),
         'ts': (r'charge-\$\{(\w+).workflowId\}', r'charge-${\1.attempt}'),
@@ -39,24 +45,36 @@ def plant_mistake(project, language):
 def test_the_starter(test, words):
     project, (_, worker, _, tests) = create_project(test, words)
     build, chaos = worker.splitlines()[0], tests.splitlines()[-1]
+    dev, readme_tests = chaos.split(' -- ')
+    language = words.split()[0]
 
     def run(script):
         return subprocess.run(['bash', '-ec', script], cwd=project, env=test.environment, text=True,
                               stdin=subprocess.DEVNULL, capture_output=True, check=False)
 
-    built = run(build)
-    assert built.returncode == 0, built
-    for seed in range(test.seed, test.seed + SEED_COUNT):
-        ended = run(chaos.replace('--chaos', f'--chaos --seed {seed} -o json'))
+    def prepare(script):
+        built = run(script)
+        assert built.returncode == 0, built
+
+    def check(seed, command):
+        ended = run(f'{dev} --seed {seed} --timeout 10m -o json -- {command}')
         assert ended.returncode == 0, ended.stderr + ended.stdout
         verdict = json.loads(ended.stdout)
         assert len(verdict['sequence']) >= 4 and verdict['faults']['repeat'] >= 3, verdict
         assert (verdict['faults']['replay'] > 0) == ('--code' in words), verdict
-        assert verdict['differing'] == []
+        assert verdict['differing'] == [], verdict
 
-    plant_mistake(project, words.split()[0])
+    prepare(build)
+    check(test.seed, readme_tests)
+
+    compile_tests, compiled_tests = COMPILED.get(language, ('', readme_tests))
+    prepare(compile_tests)
+    for seed in range(test.seed + 1, test.seed + SEED_COUNT):
+        check(seed, compiled_tests)
+
+    plant_mistake(project, language)
     if words == 'c':
-        assert run(build).returncode == 0
+        prepare(build)
     ended = run(chaos.replace('--chaos', '--chaos --seed 7'))
     assert ended.returncode != 0 and 'Differing:   charge' in ended.stdout, ended
 
