@@ -24,4 +24,4 @@ def run_examples(test, gateway, text):
 def test_the_examples(test):
     test.cluster(1).form()
     gateway = Gateway(test).start()
-    run_examples(test, gateway, pathlib.Path(ROOT, 'docs/guides/http.md').read_text())
+    run_examples(test, gateway, pathlib.Path(ROOT, 'docs/reference/clients.md').read_text())
