@@ -8,3 +8,6 @@
 // A number that is decoded into an interface value is a [encoding/json.Number], so 64-bit integers
 // keep their value.
 package pawl
+
+// Version is the release of this SDK.
+const Version = "0.6.0"

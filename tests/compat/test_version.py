@@ -14,7 +14,7 @@ STAMPED = (
     'sdk/typescript/package.json',
     'sdk/typescript/package-lock.json',
     'sdk/typescript/src/version.ts',
-    'sdk/go/version.go',
+    'sdk/go/doc.go',
     'sdk/go/pawlotel/go.mod',
     'sdk/python/src/pawl/__init__.py',
     'sdk/java/core/src/main/java/example/pawl/internal/Version.java',

@@ -1,4 +1,0 @@
-package pawl
-
-// Version is the release of this SDK.
-const Version = "0.6.0"
