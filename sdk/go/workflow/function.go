@@ -76,9 +76,8 @@ func (f Function[Input, Output]) Handle(
 
 	// With the method value f.document, Go 1.19 leaves the receiver on this stack.
 	document := func(namespace, version string) ([]byte, error) { return f.document(namespace, version) }
-	source, _ := function.Caller()
 	function.Register(worker, &function.Definition{
-		Name: f.Name, Version: f.Version, Also: f.Also, Source: source,
+		Name: f.Name, Version: f.Version, Also: f.Also, Source: function.Caller(),
 		Document: document, Body: body, FailOn: f.FailOn,
 	})
 }

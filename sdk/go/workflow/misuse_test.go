@@ -48,6 +48,32 @@ func TestAnotherRunCannotUseTheContext(t *testing.T) {
 	run.called()
 }
 
+func TestTwoRunningFunctionsCannotShareAContext(t *testing.T) {
+	var other trial
+	run := begin(t, func(shared *workflow.Context) (any, error) {
+		other = begin(t, func(*workflow.Context) (any, error) {
+			work.Start(shared, "other")
+			return nil, nil
+		})
+		return work.Start(shared, "own").Get()
+	})
+
+	for _, each := range []trial{run, other} {
+		each.fails(incident, "outside its function's goroutine")
+		each.called()
+	}
+}
+
+func TestTheContextOfAFinishedRunStaysUnusable(t *testing.T) {
+	var stale *workflow.Context
+	begin(t, func(ctx *workflow.Context) (any, error) { stale = ctx; return 1, nil }).returns("1")
+	awaitFunctions(t, 0)
+
+	begin(t, func(*workflow.Context) (any, error) {
+		return work.Start(stale, "a").Get()
+	}).fails(incident, "outside its function's goroutine")
+}
+
 func TestAPanicRunsNoDeferredStepAndCanBeRepaired(t *testing.T) {
 	var counts map[string]int
 	line := below(4)

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"runtime"
-	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -32,7 +31,6 @@ type Execution struct {
 	idle   chan struct{} // has room for one value, so the function never waits for the journal
 
 	// Any goroutine can read these.
-	goroutine   atomic.Uint64
 	defect      atomic.Pointer[defect] // the first one
 	isDiscarded atomic.Bool
 	isReplaying atomic.Bool
@@ -50,9 +48,6 @@ type Execution struct {
 	cancellation
 	continuation *Event
 }
-
-// executions maps the ID of a goroutine to its *Execution.
-var executions sync.Map
 
 type phase int
 
@@ -127,7 +122,7 @@ func (e *Execution) awaitIdle() {
 		}
 	}
 
-	source, trace := locate(e.goroutine.Load())
+	source, trace := locate(e)
 	e.defect.CompareAndSwap(nil, defectAt(firstOf(source, e.definition.Source),
 		"the function has computed or blocked for %v; wait only for futures, and move other work "+
 			"into a step%s", e.options.StallTimeout, trace))
@@ -141,59 +136,55 @@ func (e *Execution) discard() {
 }
 
 func (e *Execution) run(start *Event) {
-	id := goroutineID()
-	e.goroutine.Store(id)
-	executions.Store(id, e)
-	defer executions.Delete(id)
+	own := tags.acquire(e)
+	defer tags.release(own)
 
 	e.WorkflowID, e.Run, e.StartedBy = start.WorkflowID, start.Run, start.StartedBy
 	e.current, e.NowMs = start, start.At
 
 	defer func() {
 		if value := recover(); value != nil {
-			source, _ := Caller()
-			e.defect.Store(defectAt(firstOf(source, e.source), "panic: %v%s", value, traceback()))
+			e.defect.Store(defectAt(firstOf(Caller(), e.source), "panic: %v%s", value, traceback()))
 		} else if e.phase != finished && !e.isDiscarded.Load() {
-			source, _ := Caller()
-			e.defect.CompareAndSwap(nil, defectAt(source, "the function has exited its goroutine"))
+			e.defect.CompareAndSwap(nil, defectAt(Caller(), "the function has exited its goroutine"))
 		}
 		close(e.idle)
 	}()
 
-	e.conclude(e.definition.Body(e, start.Value))
+	own.call(func() { e.conclude(e.definition.Body(e, start.Value)) })
 	e.phase = finished
 }
 
 // Enter checks that the caller may use the execution, and notes its line. After an error, the
 // caller must not touch the execution.
 func (e *Execution) Enter() error {
-	source, isPanicking := Caller()
-	if id := goroutineID(); id != e.goroutine.Load() {
-		found := defectAt(firstOf(source, e.definition.Source), "the context or a future is used "+
+	at := callSite()
+	if caller := tags.owner(at.tag); caller != e {
+		found := defectAt(firstOf(at.source, e.definition.Source), "the context or a future is used "+
 			"outside its function's goroutine; start several operations and wait for their "+
 			"futures, or start child workflows")
 		if e.defect.CompareAndSwap(nil, found) {
 			// The function may have finished, so that no turn can report this.
 			e.options.Logf("pawl: workflowId=%q run=%s: %v", e.WorkflowID, e.Run, found)
 		}
-		if caller, isFunction := executions.Load(id); isFunction {
+		if caller != nil {
 			// Its own run must not take the error for that of a step.
-			caller.(*Execution).defect.CompareAndSwap(nil, found)
+			caller.defect.CompareAndSwap(nil, found)
 		}
 		return found
 	}
 
-	if isPanicking {
+	if at.isPanicking {
 		// An operation would enter the history, which the corrected function could not replay.
 		// The panic continues, because only run can recover its value.
-		e.defect.CompareAndSwap(nil, defectAt(source,
+		e.defect.CompareAndSwap(nil, defectAt(at.source,
 			"the function has panicked, and a deferred call has then used the context"))
 		e.countRejection()
 		return e.defect.Load()
 	}
 
 	e.exitIfAbandoned()
-	e.source = firstOf(source, e.source)
+	e.source = firstOf(at.source, e.source)
 	return nil
 }
 

@@ -1,7 +1,6 @@
 package function
 
 import (
-	"bytes"
 	"fmt"
 	"path"
 	"runtime"
@@ -9,15 +8,14 @@ import (
 	"sync"
 )
 
-const (
-	framesMax    = 48
-	dumpBytesMax = 64 << 20
-)
+const shownFramesMax = 48
 
 // frame describes a program counter.
 type frame struct {
 	source  string // FILE:LINE, or empty in a library
 	isPanic bool
+	isDigit bool
+	digit   tag
 }
 
 // frames maps a program counter to its frame, because resolving one is expensive.
@@ -42,6 +40,7 @@ func frameAt(counter uintptr) frame {
 
 	resolved, _ := runtime.CallersFrames([]uintptr{counter}).Next()
 	found := frame{isPanic: resolved.Function == "runtime.gopanic"}
+	found.digit, found.isDigit = digitOf(resolved.Function)
 	if !isLibrary(resolved.Function) {
 		found.source = fmt.Sprintf("%s:%d", path.Base(resolved.File), resolved.Line)
 	}
@@ -49,24 +48,50 @@ func frameAt(counter uintptr) frame {
 	return found
 }
 
-// Caller returns the innermost line of the user's code. In a deferred call that a panic has
-// started, it returns the line of that panic instead.
-func Caller() (source string, isPanicking bool) {
-	var counters [framesMax]uintptr
-	for _, counter := range counters[:runtime.Callers(2, counters[:])] {
-		if found := frameAt(counter); found.isPanic {
-			source, isPanicking = "", true
-		} else if source == "" {
-			source = found.source
-		}
-	}
-	return source, isPanicking
+// site is what a stack shows of a goroutine.
+type site struct {
+	// source is the innermost line of the user's code. In a deferred call that a panic has started,
+	// it is the line of that panic instead.
+	source      string
+	isPanicking bool
+	tag         tag
 }
 
-// traceback returns the user's frames, each on a new line.
-func traceback() (text string) {
-	var counters [framesMax]uintptr
-	all := runtime.CallersFrames(counters[:runtime.Callers(2, counters[:])])
+func siteOf(stack []uintptr) (s site) {
+	for _, counter := range stack {
+		switch found := frameAt(counter); {
+		case found.isPanic:
+			s.source, s.isPanicking = "", true
+		case found.isDigit:
+			s.tag = s.tag*tagBase + found.digit
+		case s.source == "":
+			s.source = found.source
+		}
+	}
+	return s
+}
+
+// callSite reads the whole stack, because the tag is at its outer end.
+func callSite() site {
+	for stack := make([]uintptr, 32); ; stack = make([]uintptr, 4*len(stack)) {
+		if count := runtime.Callers(0, stack); count < len(stack) {
+			return siteOf(stack[:count])
+		}
+	}
+}
+
+// Caller returns the line of the user's code that has called the SDK, or has panicked.
+func Caller() string { return callSite().source }
+
+// traceback returns the user's frames in the calling goroutine.
+func traceback() string {
+	var stack [shownFramesMax]uintptr
+	return userFrames(stack[:runtime.Callers(2, stack[:])])
+}
+
+// userFrames starts each frame on a new line.
+func userFrames(stack []uintptr) (text string) {
+	all := runtime.CallersFrames(stack)
 	for more := true; more; {
 		var each runtime.Frame
 		if each, more = all.Next(); !isLibrary(each.Function) {
@@ -76,43 +101,27 @@ func traceback() (text string) {
 	return text
 }
 
-// goroutineID reads the header of a stack trace, as net/http does. Go has no other way to tell
-// that a context is used by another goroutine, which may be that of another run.
-func goroutineID() (id uint64) {
-	var header [32]byte
-	runtime.Stack(header[:], false)
-	for _, digit := range header[len("goroutine "):] {
-		if digit < '0' || digit > '9' {
-			break
-		}
-		id = id*10 + uint64(digit-'0')
-	}
-	return id
-}
+// profiling serialises the profiles of all goroutines, which are large.
+var profiling sync.Mutex
 
-// dumping serialises the dumps of all goroutines, which are large.
-var dumping sync.Mutex
-
-// locate returns the innermost line of the user's code in another goroutine, and its stack trace.
-func locate(id uint64) (source, trace string) {
-	dumping.Lock()
-	defer dumping.Unlock()
-	var dump []byte
-	for size := 1 << 20; len(dump) == cap(dump) && size <= dumpBytesMax; size *= 4 {
-		dump = make([]byte, size)
-		dump = dump[:runtime.Stack(dump, true)]
+// locate returns the current line and the stack trace of a function, from another goroutine. Both
+// are empty if its stack is deeper than a profile records.
+func locate(e *Execution) (source, trace string) {
+	profiling.Lock()
+	defer profiling.Unlock()
+	var records []runtime.StackRecord
+	count, isComplete := runtime.NumGoroutine(), false
+	for !isComplete {
+		records = make([]runtime.StackRecord, 2*count)
+		count, isComplete = runtime.GoroutineProfile(records)
 	}
 
-	_, dump, _ = bytes.Cut(dump, []byte(fmt.Sprintf("\ngoroutine %d ", id)))
-	dump, _, _ = bytes.Cut(dump, []byte("\ncreated by "))
-
-	// After the header, each frame has a line with its function, and one with its position.
-	lines := strings.Split(string(dump), "\n")
-	for i := 1; i+1 < len(lines); i += 2 {
-		if position, _, _ := strings.Cut(lines[i+1], " +0x"); !isLibrary(lines[i]) {
-			source = firstOf(source, path.Base(position))
-			trace += "\n" + lines[i] + "\n" + position
+	for i := range records[:count] {
+		stack := records[i].Stack()
+		isWhole := len(stack) < len(records[i].Stack0)
+		if s := siteOf(stack); isWhole && tags.owner(s.tag) == e {
+			return s.source, userFrames(stack)
 		}
 	}
-	return source, trace
+	return "", ""
 }
