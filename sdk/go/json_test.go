@@ -101,6 +101,24 @@ func TestAShapeBelongsToOneHandle(t *testing.T) {
 	}
 }
 
+func TestMalformedTextIsRejected(t *testing.T) {
+	type record struct {
+		Name  string `json:"name" pawl:"optional,string"`
+		Items []record
+		ByKey map[string]*record
+	}
+	const text = `{"NAME":"\"","name":null,"items":[{"n\u0061me":""},{}],"ByKey":{"k":null},"x":[1.5]}`
+	for at := range text {
+		for _, char := range strings.Split(`{ } [ ] " \ , : n `, " ") {
+			for _, changed := range []string{text[:at] + char, text[:at] + char + text[at+1:]} {
+				if err := decodePayload([]byte(changed), new(record)); err == nil && !json.Valid([]byte(changed)) {
+					t.Errorf("%s was accepted", changed)
+				}
+			}
+		}
+	}
+}
+
 func agree[Response any, Pointer interface {
 	*Response
 	scannable

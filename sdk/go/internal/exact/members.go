@@ -17,11 +17,12 @@ import (
 // generated type requires. It hides a member that matches a field only in another case, if the field
 // is generated or has an exact match. It also hides an optional member that is null but not nullable.
 func Incoming(text []byte, kind reflect.Type, shape string) ([]byte, error) {
-	if !json.Valid(text) {
-		return text, nil // the decoder reports the error
-	}
 	w := walker{text: text}
-	if fault := w.value(kind, shape); fault != "" {
+	fault := w.value(kind, shape)
+	if (fault == "" && w.edited == nil) || !json.Valid(text) {
+		return text, nil // the decoder validates the text
+	}
+	if fault != "" {
 		return nil, errors.New("value" + fault)
 	}
 	return w.result(), nil
@@ -38,7 +39,8 @@ func Outgoing(text []byte, kind reflect.Type) []byte {
 	return w.result()
 }
 
-// walker reads valid JSON along a type. Its methods return a fault with its path, or "".
+// walker reads JSON along a type. Its methods return a fault with its path, or "". For invalid JSON,
+// their results mean nothing.
 type walker struct {
 	text       []byte
 	edited     []byte // a copy of text, made for the first edit
@@ -55,6 +57,9 @@ func (w *walker) overwrite(start int, replacement string) {
 
 // hide replaces a quoted name with commas, which no json tag can match.
 func (w *walker) hide(l *layout, start, end int) {
+	if end-start < len(`""`) || end > len(w.text) {
+		return
+	}
 	commas := strings.Repeat(",", end-start-2)
 	if _, isField := l.find([]byte(commas)); !isField {
 		w.overwrite(start+1, commas)
@@ -68,35 +73,42 @@ func (w *walker) result() []byte {
 	return w.text
 }
 
-// peek moves to the next value, name or closing bracket, and returns its first byte.
+// peek moves to the next value, name or closing bracket, and returns its first byte. The end of the
+// text closes every container.
 func (w *walker) peek() byte {
-	for w.text[w.at] <= ' ' || w.text[w.at] == ',' || w.text[w.at] == ':' {
-		w.at++
+	for ; w.at < len(w.text); w.at++ {
+		if char := w.text[w.at]; char > ' ' && char != ',' && char != ':' {
+			return char
+		}
 	}
-	return w.text[w.at]
+	return '}'
 }
 
 // token consumes a bracket, a string, a number or a literal.
 func (w *walker) token() []byte {
 	first := w.peek()
-	start := w.at
-	w.at++
+	text, start, end := w.text, w.at, w.at+1
 	switch first {
 	case '{', '}', '[', ']':
 	case '"':
-		for ; w.text[w.at] != '"'; w.at++ {
-			if w.text[w.at] == '\\' {
-				w.at++
+		for ; end < len(text) && text[end] != '"'; end++ {
+			if text[end] == '\\' {
+				end++
 			}
 		}
-		w.at++
+		end++
 	default:
-		for w.at < len(w.text) && strings.IndexByte(",]} \t\r\n", w.text[w.at]) < 0 {
-			w.at++
+		for end < len(text) && !endsLiteral(text[end]) {
+			end++
 		}
 	}
-	return w.text[start:w.at]
+	if w.at = end; end > len(text) {
+		return []byte("}")
+	}
+	return text[start:end]
 }
+
+func endsLiteral(char byte) bool { return char <= ' ' || char == ',' || char == ']' || char == '}' }
 
 func (w *walker) skip() {
 	for depth := 0; ; {
@@ -106,7 +118,7 @@ func (w *walker) skip() {
 		case '}', ']':
 			depth--
 		}
-		if depth == 0 {
+		if depth <= 0 {
 			return
 		}
 	}
@@ -114,11 +126,14 @@ func (w *walker) skip() {
 
 func (w *walker) name() []byte {
 	quoted := w.token()
+	if len(quoted) < len(`""`) {
+		return nil
+	}
 	if bytes.IndexByte(quoted, '\\') < 0 {
 		return quoted[1 : len(quoted)-1]
 	}
 	var name string
-	_ = json.Unmarshal(quoted, &name) // the text is valid
+	_ = json.Unmarshal(quoted, &name) // the decoder reports the error
 	return []byte(name)
 }
 

@@ -23,6 +23,24 @@ func CheckNumbers(text []byte) error {
 	return nil
 }
 
+// MayBeRespelled reports whether pawl may store a number of a JSON text in another spelling, such as
+// 9.9 for 9.90. A json.Number or a decimal type can tell the two apart.
+func MayBeRespelled(text []byte) bool {
+	for w := (walker{text: text}); w.at < len(text); {
+		number := bytes.TrimPrefix(w.token(), []byte("-"))
+		if len(number) == 0 || number[0] < '0' || number[0] > '9' {
+			continue
+		}
+
+		isPadded := bytes.IndexByte(number, '.') >= 0 && number[len(number)-1] == '0'
+		isTiny := bytes.HasPrefix(number, []byte("0.0000"))
+		if isPadded || isTiny || bytes.ContainsAny(number, "eE") {
+			return true
+		}
+	}
+	return false
+}
+
 func survives(number string) bool {
 	real, err := strconv.ParseFloat(number, 64)
 	if err != nil {

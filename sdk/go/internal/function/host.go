@@ -11,6 +11,7 @@ import (
 
 	"pawl.example/pawl"
 	"pawl.example/pawl/internal/bridge"
+	"pawl.example/pawl/internal/exact"
 )
 
 const (
@@ -129,6 +130,10 @@ func (h *Host) resume(en *entry, step bridge.Assignment, read bridge.TurnReader)
 			count = page.Count
 		}
 	}
+
+	if j.gainedAt > request.Turn {
+		return nil, nil // An older signal, which this offer does not have, may have to come first.
+	}
 	return j.next(request.Inputs, false)
 }
 
@@ -147,6 +152,10 @@ func (h *Host) Replay(stepType string, turns []Turn) error {
 
 // Carry implements [bridge.Host].
 func (h *Host) Carry(step bridge.Assignment, output []byte, atMs int64) []byte {
+	if exact.MayBeRespelled(output) {
+		return nil // The function must get the text that a replay will get.
+	}
+
 	en := h.acquireCached(step)
 	if en == nil {
 		return nil

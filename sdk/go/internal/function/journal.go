@@ -24,6 +24,8 @@ type journal struct {
 	unsent    []*Event
 	// isAhead means that the execution has gone beyond the last turn, and must be discarded.
 	isAhead bool
+	// gainedAt is the last turn after which the function wanted another type of signal.
+	gainedAt int
 
 	// What the cluster has. Each is nil if it is not known, as after a replay.
 	signals []string
@@ -69,7 +71,7 @@ func (j *journal) next(inputs []*Event, isOwn bool) ([]byte, error) {
 		if input.Error != nil && e.open[input.ID].PauseOnError {
 			err = uncaught(input.ID)
 		} else {
-			j.unsent, err = e.deliver(input)
+			err = j.deliver(input)
 		}
 		if err != nil {
 			// The inputs before a defect still count. The next turn then starts with the defect.
@@ -79,11 +81,10 @@ func (j *journal) next(inputs []*Event, isOwn bool) ([]byte, error) {
 			return j.text(&d), nil
 		}
 
-		before := d.signals
 		d.addInput(input, isOwn)
 		d.signals, d.state = e.signalTypes(), e.state
 		j.pack(&d)
-		if !containsAll(before, d.signals) {
+		if j.gainedAt > j.turn {
 			break // An older signal of a newly wanted type must not be overtaken.
 		}
 	}
@@ -92,6 +93,15 @@ func (j *journal) next(inputs []*Event, isOwn bool) ([]byte, error) {
 		return nil, nil
 	}
 	return j.text(&d), nil
+}
+
+func (j *journal) deliver(input *Event) (err error) {
+	before := j.execution.signalTypes()
+	j.unsent, err = j.execution.deliver(input)
+	if err == nil && !containsAll(before, j.execution.signalTypes()) {
+		j.gainedAt = j.turn + 1
+	}
+	return err
 }
 
 func containsAll(sorted, wanted []string) bool {
@@ -112,6 +122,21 @@ func marshal(value any) []byte {
 	return text
 }
 
+// marshalCommand copies the encoded data of a command, which encoding/json would scan again.
+func marshalCommand(command Event) []byte {
+	arguments, value := command.Arguments, command.Value
+	command.Arguments, command.Value = nil, nil
+	text := bytes.TrimSuffix(marshal(&command), []byte("}"))
+
+	if len(arguments) > 0 {
+		text = append(append(text, `,"arguments":`...), arguments...)
+	}
+	if len(value) > 0 {
+		text = append(append(text, `,"value":`...), value...)
+	}
+	return append(text, '}')
+}
+
 func (d *draft) addInput(input *Event, isOwn bool) {
 	reference := struct {
 		Input  string `json:"input"`
@@ -128,7 +153,7 @@ func (d *draft) addInput(input *Event, isOwn bool) {
 // pack moves commands into a turn while it has space. The first command always fits.
 func (j *journal) pack(d *draft) {
 	for ; len(j.unsent) > 0; j.unsent = j.unsent[1:] {
-		text := marshal(j.unsent[0])
+		text := marshalCommand(*j.unsent[0])
 		if d.commands == commandsMax || (d.commands > 0 && len(d.events)+len(text) > turnBytesMax) {
 			return
 		}

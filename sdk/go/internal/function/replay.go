@@ -55,7 +55,7 @@ func (j *journal) replayInput(input *Event) (err error) {
 	}
 
 	j.timers = nil
-	if j.unsent, err = j.execution.deliver(input); errors.As(err, new(uncaught)) {
+	if err = j.deliver(input); errors.As(err, new(uncaught)) {
 		return j.difference("", err.Error()+" any more")
 	}
 	return err
