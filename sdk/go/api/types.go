@@ -11,6 +11,18 @@ import (
 // or a boolean.
 type Attributes map[string]any
 
+// Backfill is a schema of the HTTP API. The running backfill.
+type Backfill struct {
+	// The times that it has processed.
+	Done int64 `json:"done"`
+	// The start of the range.
+	From *time.Time `json:"from"`
+	// The times in the range that are not known to have had a run.
+	Total int64 `json:"total"`
+	// The end of the range, exclusive.
+	Until *time.Time `json:"until"`
+}
+
 // ChildWorkflow is a schema of the HTTP API.
 type ChildWorkflow struct {
 	Namespace  string `json:"namespace"`
@@ -723,6 +735,63 @@ type RetryRequest struct {
 	Task string `json:"task,omitempty"`
 	// A "visit" from "why". The answer is 409 if the run has moved on since.
 	Visit string `json:"visit,omitempty"`
+}
+
+// Schedule is a schema of the HTTP API.
+type Schedule struct {
+	Backfill *Backfill `json:"backfill,omitempty"`
+	// The progress of the running backfill.
+	BackfilledTo *time.Time `json:"backfilledTo"`
+	Definition   string     `json:"definition"`
+	// The interval, the cron expression or the event types.
+	Expression string `json:"expression"`
+	// Absent if the schedule is part of its definition.
+	Key     string `json:"key,omitempty"`
+	Kind    string `json:"kind"`
+	LastRun string `json:"lastRun"`
+	// The number of missed starts.
+	Missed    int64  `json:"missed"`
+	Namespace string `json:"namespace"`
+	// Null if the next start depends on an event or on the open run.
+	NextAt *time.Time `json:"nextAt"`
+	// The open runs that a trigger overlaps despite "overlap: skip".
+	OverlappingRuns []string `json:"overlappingRuns,omitempty"`
+	Paused          bool     `json:"paused"`
+	// The run that a trigger started.
+	Run      string            `json:"run,omitempty"`
+	Settings *ScheduleSettings `json:"settings,omitempty"`
+	// The number of started workflows.
+	Started  int64  `json:"started"`
+	TimeZone string `json:"timeZone"`
+	Version  string `json:"version"`
+	// The workflow that a trigger started.
+	WorkflowID string `json:"workflowId,omitempty"`
+}
+
+// ScheduleList is a schema of the HTTP API.
+type ScheduleList struct {
+	// The list is incomplete.
+	HasMore bool `json:"hasMore"`
+	// The cursor of the next page; absent on the last.
+	Next      string     `json:"next,omitempty"`
+	Schedules []Schedule `json:"schedules"`
+}
+
+// ScheduleSettings is a schema of the HTTP API. The settings of a schedule with a key. It
+// needs either "cron" or "everyMs".
+type ScheduleSettings struct {
+	// A start that is later than this is omitted (default: 60,000).
+	CatchUpMs int64 `json:"catchUpMs,omitempty"`
+	// A cron expression with five fields.
+	Cron string `json:"cron,omitempty"`
+	// A fixed interval.
+	EveryMs int64 `json:"everyMs,omitempty"`
+	// The input of each run (default: "{}").
+	Input json.RawMessage `json:"input,omitempty"`
+	// "skip" omits a start while the previous run is open (default: "allow").
+	Overlap string `json:"overlap,omitempty"`
+	// The time zone of "cron" (default: UTC).
+	TimeZone string `json:"timeZone,omitempty"`
 }
 
 // SetRequest is a schema of the HTTP API.

@@ -3,6 +3,7 @@ package workflow_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -168,4 +169,69 @@ func TestTheCacheIsBoundedAndOpenRunsReplay(t *testing.T) {
 	changed := subject
 	changed.CleanUp = time.Second
 	contains(t, release(changed, "a").Run(background), "1.0.0")
+}
+
+func TestEachCustomerHasASchedule(t *testing.T) {
+	namespace := pawltest.Namespace(t)
+	worker := pawl.NewWorker(pawl.WorkerOptions{Connection: namespace.Connection})
+	report := workflow.Function[int, int]{
+		Name: "report", Version: "1.0.0", Schedule: &workflow.Schedule{Every: 24 * time.Hour},
+	}
+	report.Handle(worker, func(_ *workflow.Context, input int) (int, error) { return input, nil })
+	workflowtest.Serve(t, worker)
+
+	for i := 0; i < 60; i++ { // more than a page
+		_, err := report.ScheduleFor(namespace.Client, fmt.Sprint(i)).
+			Set(background, workflow.Schedule{Every: time.Hour, Input: i})
+		equal(t, "<nil>", err)
+	}
+	handle := report.ScheduleFor(namespace.Client, "7")
+	_, err := handle.Set(background, workflow.Schedule{Every: time.Hour, Input: "seven"})
+	contains(t, err, "INVALID", "the function's type")
+
+	run, err := handle.Trigger(background)
+	equal(t, "<nil>", err)
+	output, err := report.Result(background, run)
+	equal(t, "7 <nil>", output, err)
+
+	paused, _ := handle.Pause(background)
+	own, _ := report.OwnSchedule(namespace.Client).Show(background)
+	resumed, _ := handle.Resume(background)
+	equal(t, "true false false <nil>", paused.Paused, own.Paused, resumed.Paused,
+		handle.Delete(background))
+
+	keys := map[string]bool{}
+	report.Schedules(background, namespace.Client)(func(each api.Schedule, err error) bool {
+		keys[each.Key] = true
+		return err == nil
+	})
+	equal(t, "60 false", len(keys), keys["7"])
+}
+
+func TestAResultHasTheSameSpellingInAReplay(t *testing.T) {
+	namespace := pawltest.Namespace(t)
+	price := workflow.Step[string, json.Number]{Type: "price"}
+	var outputs []any
+	for _, cacheSize := range []int{1, -1} {
+		options := pawl.WorkerOptions{Connection: namespace.Connection, CacheSize: cacheSize}
+		worker := newWorker(options, subject, func(ctx *workflow.Context) (any, error) {
+			seen := ""
+			for _, text := range strings.Fields("9.90 3.0 1e3 -0.00001 0.0001 12.5 100") {
+				number, _ := price.Start(ctx, text).Get()
+				seen += " " + number.String()
+			}
+			return seen, nil
+		})
+		price.Handle(worker, func(_ context.Context, step pawl.Step[string]) (json.Number, error) {
+			return json.Number(step.Input), nil
+		})
+
+		t.Run(fmt.Sprint("cache ", cacheSize), func(t *testing.T) {
+			workflowtest.Serve(t, worker)
+			output, err := subject.Execute(background, namespace.Client, workflow.None{}, api.StartRequest{})
+			equal(t, "<nil>", err)
+			outputs = append(outputs, output)
+		})
+	}
+	equal(t, strings.TrimSpace(fmt.Sprint(outputs[1])), outputs[0])
 }

@@ -225,3 +225,19 @@ func TestAYAMLChildWithADetachedStep(t *testing.T) {
 	output, err := workflowtest.Workflow[string](run.box, "kid").Result()
 	equal(t, "later <nil>", output, err)
 }
+
+func TestAMessageStartsItsFunctionOnlyOnce(t *testing.T) {
+	worker := pawl.NewWorker(pawl.WorkerOptions{StallTimeout: time.Hour})
+	counter.Handle(worker, count)
+	run := workflowtest.Workflow[int](workflowtest.New(t, worker), "c")
+
+	for _, want := range []string{"11 <nil>", "12 <nil>"} {
+		reply, err := workflowtest.UpdateWithStart(run, add, 1, counter, 10)
+		equal(t, want, reply, err)
+	}
+	for _, want := range []string{"12 <nil>", "100 <nil>"} {
+		workflowtest.SignalWithStart(run, left, 0, counter, 100)
+		output, err := run.Result()
+		equal(t, want, output, err)
+	}
+}

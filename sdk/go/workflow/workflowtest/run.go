@@ -28,33 +28,65 @@ func Start[Input, Output any](
 	box *Sandbox, f workflow.Function[Input, Output], id string, input Input,
 ) *Run[Output] {
 	box.t.Helper()
-	box.check(box.act(object{
-		"request": "start", "definition": f.Name, "version": f.Version, "workflowId": id,
-		"input": box.encode(&input),
-	}, nil))
+	box.check(box.act(withStart(box, object{"request": "start", "workflowId": id}, f, input), nil))
 	return Workflow[Output](box, id)
 }
 
-// Workflow addresses a workflow that has started in another way, such as a child.
+// Workflow addresses a workflow that starts in another way, such as a child or with a message.
 func Workflow[Output any](box *Sandbox, id string) *Run[Output] {
 	return &Run[Output]{ID: id, box: box}
 }
 
 // Signal sends a signal.
 func Signal[Data, Output any](run *Run[Output], signal workflow.Signal[Data], data Data) {
+	run.box.t.Helper()
+	run.box.check(run.box.act(run.box.message(run.ID, signal.Type, &data), nil))
+}
+
+// SignalWithStart is [Signal], but first starts the function if the ID has no open run.
+func SignalWithStart[Data, Input, Output any](
+	run *Run[Output], signal workflow.Signal[Data], data Data,
+	f workflow.Function[Input, Output], input Input,
+) {
 	box := run.box
 	box.t.Helper()
-	event := object{"type": signal.Type, "data": box.encode(&data)}
-	box.check(box.act(object{"request": "signal", "workflowId": run.ID, "event": event}, nil))
+	box.check(box.act(withStart(box, box.message(run.ID, signal.Type, &data), f, input), nil))
 }
 
 // Update sends an update, and skips time until its reply or a [*workflow.RejectedError].
 func Update[Data, Reply, Output any](
 	run *Run[Output], update workflow.Update[Data, Reply], data Data,
-) (reply Reply, err error) {
+) (Reply, error) {
 	run.box.t.Helper()
-	text, err := run.box.update(run.ID, object{"type": update.Type, "data": run.box.encode(&data)})
+	return replyOf[Reply](run.box.update(run.ID, run.box.message(run.ID, update.Type, &data)))
+}
 
+// UpdateWithStart is [Update], but first starts the function if the ID has no open run.
+func UpdateWithStart[Data, Reply, Input, Output any](
+	run *Run[Output], update workflow.Update[Data, Reply], data Data,
+	f workflow.Function[Input, Output], input Input,
+) (Reply, error) {
+	box := run.box
+	box.t.Helper()
+	request := withStart(box, box.message(run.ID, update.Type, &data), f, input)
+	return replyOf[Reply](box.update(run.ID, request))
+}
+
+func (box *Sandbox) message(id, messageType string, data any) object {
+	box.t.Helper()
+	event := object{"type": messageType, "data": box.encode(data)}
+	return object{"request": "signal", "workflowId": id, "event": event}
+}
+
+func withStart[Input, Output any](
+	box *Sandbox, request object, f workflow.Function[Input, Output], input Input,
+) object {
+	box.t.Helper()
+	request["definition"], request["version"], request["input"] = f.Name, f.Version, box.encode(&input)
+	return request
+}
+
+func replyOf[Reply any](text json.RawMessage, err error) (reply Reply, _ error) {
 	var failure *pawl.Error
 	if errors.As(err, &failure) && failure.Reason() == "signal-rejected" {
 		err = &workflow.RejectedError{Message: failure.Message}
@@ -158,10 +190,10 @@ func (box *Sandbox) show(id string) (shown shownRun) {
 	return shown
 }
 
-func (box *Sandbox) update(id string, event object) (json.RawMessage, error) {
+func (box *Sandbox) update(id string, request object) (json.RawMessage, error) {
 	box.t.Helper()
 	var sent struct{ Run, ID, Source json.RawMessage }
-	request := object{"request": "signal", "workflowId": id, "event": event, "reply": true}
+	request["reply"] = true
 	if err := box.act(request, &sent); err != nil {
 		return nil, err
 	}
