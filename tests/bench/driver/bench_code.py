@@ -15,6 +15,7 @@ from functools import partial
 import bench_dbos
 import bench_restate
 import peers
+from bench_sdk import JAVA_WARM_UP_SECONDS
 from figures import Figures, alternate, median, table, warm_until_steady
 from gateway_load import measure_load
 from harness import (
@@ -101,6 +102,8 @@ def measure_rate(
             words = [HTTP_LOAD, 'steps', concurrency, 0, seconds, options.payload]
             return measure_load(setup, words, options.payload, worker=worker.pid)
 
+        if language == 'java':
+            load(JAVA_WARM_UP_SECONDS)  # Its rate stays level for a while during compilation.
         warm_until_steady(load)
         return load(options.seconds)
 

@@ -32,7 +32,7 @@ public final class Numbers {
   /** Returns the text, or throws if pawl would round one of its numbers. */
   public static byte[] requireExact(byte[] json) throws IOException {
     for (Numbers numbers = new Numbers(json); numbers.next(); ) {
-      if (!survives(numbers.text())) {
+      if (!numbers.isShortInteger() && !survives(numbers.text())) {
         throw new IOException(
             "the number "
                 + numbers.text()
@@ -58,10 +58,8 @@ public final class Numbers {
   /** Returns whether every number is an integer that pawl stores as it is written. */
   public static boolean hasOnlyIntegers(byte[] json) {
     for (Numbers numbers = new Numbers(json); numbers.next(); ) {
-      for (int i = numbers.start + 1; i < numbers.end; i++) {
-        if (!Character.isDigit(json[i]) || i - numbers.start >= SAFE_DIGITS) {
-          return false;
-        }
+      if (!numbers.isShortInteger()) {
+        return false;
       }
     }
     return true;
@@ -126,6 +124,15 @@ public final class Numbers {
       }
     }
     return false;
+  }
+
+  private boolean isShortInteger() {
+    for (int i = start + 1; i < end; i++) {
+      if (!Character.isDigit(json[i])) {
+        return false;
+      }
+    }
+    return end - start <= SAFE_DIGITS;
   }
 
   private String text() {

@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers the results of one session. Only an acknowledgement releases a fence. */
@@ -25,8 +26,10 @@ final class Reports {
   /** Small batches let the gateway and the leader work while further handlers run. */
   static final int BATCH_MAX = 64;
 
-  /** A request costs as much as many quick steps, so a batch waits for those that are starting. */
+  /** A request costs as much as many quick steps, so a batch waits for those that end soon. */
   private static final long LINGER_NS = 1_000_000;
+
+  private static final int LINGERS_MAX = 8;
 
   private static final long TIMEOUT_MS = 10_000;
 
@@ -38,6 +41,9 @@ final class Reports {
 
   private final Condition hasAside;
 
+  /** One sender at a time gathers a batch, because several would split it into small requests. */
+  private final ReentrantLock gathering = new ReentrantLock();
+
   Reports(Session session, Tasks tasks) {
     this.session = session;
     this.tasks = tasks;
@@ -47,7 +53,14 @@ final class Reports {
   /** Sends batches until the thread is interrupted. */
   void sendBatches() throws InterruptedException {
     while (true) {
-      deliver(takeBatch());
+      List<Task> batch;
+      gathering.lockInterruptibly();
+      try {
+        batch = takeBatch();
+      } finally {
+        gathering.unlock();
+      }
+      deliver(batch);
     }
   }
 
@@ -57,7 +70,7 @@ final class Reports {
       while (tasks.unsent.isEmpty()) {
         tasks.hasUnsent.await();
       }
-      if (tasks.isStarting() && tasks.unsent.size() < BATCH_MAX) {
+      for (int i = 0; i < LINGERS_MAX && tasks.expectsReports(); i++) {
         tasks.hasUnsent.awaitNanos(LINGER_NS);
       }
       List<Task> batch = new ArrayList<>();
@@ -65,7 +78,6 @@ final class Reports {
       while (!tasks.unsent.isEmpty()) {
         bytes += tasks.unsent.peek().reportBytes();
         if (batch.size() == BATCH_MAX || !batch.isEmpty() && bytes > Tasks.REPORT_BYTES_MAX) {
-          tasks.hasUnsent.signal();
           break;
         }
         batch.add(tasks.unsent.remove());

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -44,6 +45,9 @@ final class Tasks {
 
   /** A thread has been started, and has not taken its task yet. */
   private boolean hasSpare;
+
+  /** The results that wait for a turn of their function. */
+  private final AtomicInteger carrying = new AtomicInteger();
 
   private boolean isDraining;
   private boolean isClosed;
@@ -93,9 +97,10 @@ final class Tasks {
     return running;
   }
 
-  /** Returns whether a step is about to get a thread. The caller holds the lock. */
-  boolean isStarting() {
-    return !starting.isEmpty();
+  /** Returns whether the next batch is about to grow. The caller holds the lock. */
+  boolean expectsReports() {
+    return unsent.size() < Reports.BATCH_MAX
+        && (!starting.isEmpty() || runningTurns > 0 || carrying.get() > 0);
   }
 
   boolean holdsSteps() {
@@ -242,7 +247,12 @@ final class Tasks {
       return End.DETACHED;
     }
     task.value = encode(output);
-    function.carryTurn();
+    carrying.incrementAndGet();
+    try {
+      function.carryTurn();
+    } finally {
+      carrying.decrementAndGet();
+    }
     return End.COMPLETED;
   }
 
