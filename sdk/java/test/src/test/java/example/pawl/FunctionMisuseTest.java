@@ -12,15 +12,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import example.pawl.function.StepOptions;
 import example.pawl.function.WorkflowCodeException;
+import example.pawl.function.WorkflowContext;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.test.PawlTest;
 import example.pawl.test.Sandbox;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,6 +56,23 @@ class FunctionMisuseTest {
   }
 
   @Test
+  void anotherRunCannotUseTheContextAndThenTakeItsFallback(Sandbox box) {
+    AtomicReference<WorkflowContext> shared = new AtomicReference<>();
+    var main =
+        FunctionTest.function(
+            (ctx, input) -> {
+              shared.compareAndSet(null, ctx);
+              try {
+                return shared.get().next(A).get();
+              } catch (Exception e) {
+                return ctx.start(ECHO, "fallback").get();
+              }
+            });
+    box.register(main).handle(ECHO, (input, step) -> input).start(main, 0, "owner");
+    assertDefect(box, "own thread", () -> box.start(main, 0));
+  }
+
+  @Test
   void anExceptionDiscardsTheStepsOfItsTurn(Sandbox box) {
     assertRejected(
         box, "ArithmeticException", (ctx, zero) -> List.of(ctx.start(ECHO, 1), 1 / zero));
@@ -74,13 +93,13 @@ class FunctionMisuseTest {
   }
 
   @Test
-  void aLoopThatSwallowsEvictionsGetsNoFurtherThread(Sandbox box) {
-    AtomicInteger calls = new AtomicInteger();
+  void aLoopThatSwallowsEvictionsGetsNoFurtherThread(Sandbox box) throws InterruptedException {
+    List<WeakReference<Thread>> threads = new ArrayList<>();
     assertRejected(
         box,
         "in a loop",
         (ctx, attempts) -> {
-          calls.incrementAndGet();
+          threads.add(new WeakReference<>(Thread.currentThread()));
           while (true) {
             try {
               return ctx.start(ECHO, attempts).get();
@@ -90,7 +109,13 @@ class FunctionMisuseTest {
           }
         });
     assertDefect(box, "in a loop", () -> box.start(Definition.untyped("main"), 0));
-    assertEquals(1, calls.get());
+    assertEquals(1, threads.size());
+
+    // Only a virtual thread can be collected.
+    while (Runtime.version().feature() >= 21 && !threads.get(0).refersTo(null)) {
+      System.gc();
+      Thread.sleep(100);
+    }
   }
 
   @Test

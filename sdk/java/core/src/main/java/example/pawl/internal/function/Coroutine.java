@@ -23,7 +23,14 @@ public final class Coroutine {
 
   static final boolean IS_VIRTUAL = Runtime.version().feature() >= 21;
   private static final long IDLE_THREAD_SECONDS = 5;
-  private static final ExecutorService THREADS = threads();
+  private static final ExecutorService PLATFORM_THREADS =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          IDLE_THREAD_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          task -> Service.thread("pawl-function", task));
 
   private final Semaphore resumed = new Semaphore(0);
   private final Semaphore suspended = new Semaphore(0);
@@ -34,20 +41,23 @@ public final class Coroutine {
   private volatile boolean isEvicted;
   private volatile boolean hasEnded;
 
-  Coroutine(Runnable body) {
+  public Coroutine(Runnable body) {
     this.body = body;
   }
 
-  private static ExecutorService threads() {
+  private static Future<?> start(Runnable task) {
     if (!IS_VIRTUAL) {
-      return new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          IDLE_THREAD_SECONDS,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          task -> Service.thread("pawl-function", task));
+      return PLATFORM_THREADS.submit(task);
     }
+
+    // A shared executor would keep a thread reachable after parkForever.
+    ExecutorService executor = newVirtualExecutor();
+    Future<?> started = executor.submit(task);
+    executor.shutdown();
+    return started;
+  }
+
+  private static ExecutorService newVirtualExecutor() {
     try { // The SDK is compiled for Java 17.
       return (ExecutorService)
           Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
@@ -57,13 +67,13 @@ public final class Coroutine {
   }
 
   /** Runs the body until it suspends or ends. After an exception, only {@link #evict} is valid. */
-  void resume(Patience patience, Function<StackTraceElement[], String> describe)
+  public void resume(Patience patience, Function<StackTraceElement[], String> describe)
       throws InterruptedException {
     assert !isRunning && !isEvicted && !hasEnded;
     isRunning = true;
     if (task == null) {
       ClassLoader loader = Thread.currentThread().getContextClassLoader();
-      task = THREADS.submit(() -> run(loader));
+      task = start(() -> run(loader));
     } else {
       resumed.release();
     }
@@ -94,21 +104,24 @@ public final class Coroutine {
   }
 
   /** Returns control to the host, until the host resumes or evicts the body. */
-  void suspend() {
+  public void suspend() {
     if (!isEvicted) {
       suspended.release();
       resumed.acquireUninterruptibly();
     }
   }
 
-  /** Java cannot end a thread that catches every error, so this only keeps it from spinning. */
+  /**
+   * Java cannot end a thread that catches every error. A virtual thread that nothing can wake is
+   * garbage, but a platform thread remains.
+   */
   void parkForever() {
     end();
     new Semaphore(0).acquireUninterruptibly();
   }
 
   /** Wakes the body, which must then unwind. It does not wait. */
-  void evict() {
+  public void evict() {
     isEvicted = true;
     resumed.release();
     if (isRunning && task != null) {
@@ -124,11 +137,7 @@ public final class Coroutine {
     }
   }
 
-  boolean isCurrent() {
-    return Thread.currentThread() == thread;
-  }
-
-  boolean isEvicted() {
+  public boolean isEvicted() {
     return isEvicted;
   }
 }

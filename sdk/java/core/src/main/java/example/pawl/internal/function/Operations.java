@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class Operations {
   private static final Instant LAST_TIME = Instant.parse("9999-12-31T00:00:00Z");
 
+  /** The operations that a cancel can end without listing them. */
+  private static final Set<String> UNLISTED = Set.of("sleep", "child", "listen", "human");
+
   /** The commands that no turn has recorded yet. */
   final Deque<Command> outbox = new ArrayDeque<>();
 
@@ -58,6 +61,18 @@ public final class Operations {
     program.waits().throwPendingCancel();
     Started started = new Started(command, policy, decoder);
     started.issue(command, passed);
+
+    // Only an operation that follows a cancel is known to be part of a clean-up.
+    if (program.waits().isCancelled()
+        && started.shield == 0
+        && UNLISTED.contains(command.path("command").asText())) {
+      program.warn(
+          "shield",
+          started.source,
+          "the clean-up waits outside ctx.shield; in a finally block, a cancel that arrives during"
+              + " this wait ends the clean-up, and the run does not list that; wrap the clean-up in"
+              + " ctx.shield");
+    }
     return started;
   }
 

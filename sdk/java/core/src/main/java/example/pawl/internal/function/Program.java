@@ -23,6 +23,8 @@ public final class Program {
   /** A function that calls the context this often after its eviction is in an endless loop. */
   private static final int EVICTIONS_MAX = 10_000;
 
+  private static final ThreadLocal<Program> CURRENT = new ThreadLocal<>();
+
   /** Unwinds the function. It is an Error, so that "catch (Exception e)" lets it pass. */
   static final class Unwinding extends Error {
     private static final long serialVersionUID = 1L;
@@ -45,7 +47,7 @@ public final class Program {
 
   private final Registry.Served served;
   private final JsonCodec codec;
-  private final Coroutine coroutine = new Coroutine(this::call);
+  private final Coroutine coroutine = new Coroutine(this::callAsCurrent);
   private final Operations operations = new Operations(this);
   private final Mailbox mailbox = new Mailbox(this);
   private final Waits waits = new Waits(this);
@@ -135,6 +137,15 @@ public final class Program {
 
   // The function's side
 
+  private void callAsCurrent() {
+    CURRENT.set(this);
+    try {
+      call();
+    } finally {
+      CURRENT.remove();
+    }
+  }
+
   private void call() {
     Object output = null;
     Throwable error = null;
@@ -163,7 +174,8 @@ public final class Program {
 
   /** Every method of the context and of a future calls this before it has any effect. */
   public void enter() {
-    if (!coroutine.isCurrent()) {
+    Program caller = CURRENT.get();
+    if (caller != this) {
       String source = Defects.caller();
       String message =
           "only the function's own thread can use its context and futures; start the operations"
@@ -172,6 +184,9 @@ public final class Program {
           Defects.at(source.isEmpty() ? code().source() : source, message);
       failure = misuse;
       log(Level.ERROR, "thread", source, message);
+      if (caller != null) { // Its own run must not take the exception for that of a step.
+        throw caller.abort(misuse);
+      }
       throw misuse;
     }
     if (coroutine.isEvicted()) {
