@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class Api {
   private Api() {}
 
+  /** The schema Backfill. */
+  public record Backfill(Instant from, Instant until, long total, long done) {}
+
   /** The schema ChildWorkflow. */
   public record ChildWorkflow(String namespace, String workflowId) {}
 
@@ -339,6 +342,22 @@ public final class Api {
   /** The schema RequestFieldChange. */
   public record RequestFieldChange(String field, Instant changedAt, @Nullable Object before,
       @Nullable Object after, boolean byOperator) {}
+
+  /** The schema Schedule. */
+  public record Schedule(String namespace, String definition, String version, String kind,
+      String expression, String timeZone, boolean paused, @Nullable Instant nextAt,
+      @Nullable String lastRun, long started, long missed, @Nullable Instant backfilledTo,
+      @Nullable Backfill backfill, @Nullable String workflowId, @Nullable String run,
+      @Nullable List<String> overlappingRuns, @Nullable String key,
+      @Nullable ScheduleSettings settings) {}
+
+  /** The schema ScheduleList. */
+  public record ScheduleList(List<Schedule> schedules, boolean hasMore, @Nullable String next) {}
+
+  /** The schema ScheduleSettings. */
+  public record ScheduleSettings(@Nullable String cron, @Nullable Long everyMs,
+      @Nullable String timeZone, @Nullable String overlap, @Nullable Long catchUpMs,
+      @Nullable Object input) {}
 
   /** The schema SetWarning. */
   public record SetWarning(String reason, String message) {}

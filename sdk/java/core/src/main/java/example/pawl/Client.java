@@ -128,6 +128,29 @@ public final class Client implements AutoCloseable {
     return new Workflow<>(caller, id, null, definition.outputType(), null, false);
   }
 
+  /** Returns a handle of the definition's own schedule. It does not contact a gateway. */
+  public <O extends @Nullable Object> ScheduleHandle<O> schedule(Definition<?, O> definition) {
+    return new ScheduleHandle<>(caller, definition, definition.name());
+  }
+
+  /** Returns a handle of the schedule with this key, such as the ID of a customer. */
+  public <O extends @Nullable Object> ScheduleHandle<O> schedule(
+      Definition<?, O> definition, String key) {
+    return new ScheduleHandle<>(
+        caller, definition, definition.name() + ":" + Objects.requireNonNull(key, "key"));
+  }
+
+  /** Returns the schedules of a definition. It reads pages as needed. */
+  public Stream<Api.Schedule> schedules(Definition<?, ?> definition) {
+    Supplier<Request> request =
+        () ->
+            new Request("schedules", "GET", "schedules", List.of("schedules", "hasMore"))
+                .query("definition", definition.name())
+                .query("limit", PAGE_SIZE);
+    return pages(request, Api.ScheduleList.class, Api.ScheduleList::next)
+        .flatMap(page -> page.schedules().stream());
+  }
+
   /** Sends an event to all workflows that listen for it, and keeps it an hour for later ones. */
   public Api.EventReceipt publish(Event event) {
     return publish(event, null);

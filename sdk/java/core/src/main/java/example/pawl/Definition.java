@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class Definition<I extends @Nullable Object, O extends @Nullable Object> {
   private final String name;
   private final @Nullable String version;
+  private final Type inputType;
   private final Type outputType;
 
   /** Selects the latest version. */
@@ -23,6 +24,7 @@ public abstract class Definition<I extends @Nullable Object, O extends @Nullable
     this.name = name;
     this.version = version;
     Class<?> parent = this instanceof WorkflowFunction ? WorkflowFunction.class : Definition.class;
+    this.inputType = Json.typeArguments(getClass(), parent)[0];
     this.outputType = Json.typeArguments(getClass(), parent)[1];
   }
 
@@ -30,6 +32,7 @@ public abstract class Definition<I extends @Nullable Object, O extends @Nullable
   protected Definition(String name, @Nullable String version, String shape) {
     this.name = name;
     this.version = version;
+    this.inputType = Json.typeArguments(getClass(), Definition.class)[0];
     this.outputType = new Json.Shaped(Json.typeArguments(getClass(), Definition.class)[1], shape);
   }
 
@@ -44,6 +47,10 @@ public abstract class Definition<I extends @Nullable Object, O extends @Nullable
 
   public final @Nullable String version() {
     return version;
+  }
+
+  final Type inputType() {
+    return inputType;
   }
 
   final Type outputType() {

@@ -2,6 +2,7 @@ package example.pawl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import example.pawl.function.SignalType;
+import example.pawl.function.StateType;
 import example.pawl.function.UpdateType;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Json;
@@ -264,6 +265,15 @@ public final class Workflow<O extends @Nullable Object> {
    * @throws PawlException LIMIT while the state exceeds 16 KiB
    */
   public <T> @Nullable T state(Class<T> type) {
+    return stateAs(type);
+  }
+
+  /** Returns a state of a generic type, such as a list of records. */
+  public <T> @Nullable T state(StateType<T> type) {
+    return stateAs(type.type());
+  }
+
+  private <T> @Nullable T stateAs(Type type) {
     Request request = request("state", "GET", "", MEMBERS);
     JsonNode state = Values.stateOf(caller.call(request));
     return state == null ? null : caller.payload(request, state, type);

@@ -246,4 +246,28 @@ class FunctionWorkerTest {
       assertEquals("result kept", run.result());
     }
   }
+
+  @Test
+  void eachCustomerHasASchedule(Client client, Worker worker) {
+    var main =
+        function(new FunctionOptions().schedule(Schedule.every(HOUR)), (ctx, input) -> input);
+    worker.register(main).start();
+    for (int i = 0; i < 60; i++) { // More than a page.
+      client.schedule(main, "c" + i).set(Schedule.every(HOUR).catchUp(HOUR).input(i));
+    }
+
+    var schedule = client.schedule(main, "c7");
+    assertThrows(PawlException.class, () -> schedule.set(Schedule.every(HOUR).input("seven")));
+    assertEquals(HOUR.toMillis(), schedule.show().settings().catchUpMs());
+    assertEquals(7, schedule.trigger().result());
+    assertEquals(
+        List.of(true, false, false),
+        Stream.of(schedule.pause(), client.schedule(main).show(), schedule.resume())
+            .map(Api.Schedule::paused)
+            .toList());
+
+    schedule.delete();
+    assertEquals("NOT_FOUND", assertThrows(PawlException.class, schedule::show).code());
+    assertEquals(60, client.schedules(main).count());
+  }
 }

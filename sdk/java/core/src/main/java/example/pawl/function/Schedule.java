@@ -3,18 +3,20 @@ package example.pawl.function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
+import example.pawl.internal.Json;
 import example.pawl.internal.function.Values;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The times at which the cluster starts a function. Each method returns a changed copy. */
 public final class Schedule {
-  private final JsonNode timing;
+  private final ObjectNode timing;
   private final ObjectNode settings;
   private final @Nullable Object input;
 
-  private Schedule(JsonNode timing, ObjectNode settings, @Nullable Object input) {
+  private Schedule(ObjectNode timing, ObjectNode settings, @Nullable Object input) {
     this.timing = timing;
     this.settings = settings;
     this.input = input;
@@ -46,9 +48,20 @@ public final class Schedule {
         timing, settings.deepCopy().set("catchUp", duration("catchUp", value)), input);
   }
 
-  /** Sets the input of each run, which must be a record or a map. */
+  /** Sets the input of each run. In a function's options, it must be a record or a map. */
   public Schedule input(Object value) {
     return new Schedule(timing, settings, value);
+  }
+
+  /** Returns the settings as the HTTP API takes them. */
+  public byte[] toJson(JsonCodec codec) {
+    ObjectNode members = settings.deepCopy().setAll(timing);
+    for (String name : List.of("every", "catchUp")) {
+      if (members.has(name)) {
+        members.set(name + "Ms", members.remove(name).get("milliseconds"));
+      }
+    }
+    return Json.write(members.set("input", Values.encode(codec, input)));
   }
 
   private static JsonNode duration(String name, Duration value) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs functions on the engine of the pawl program, without a cluster. Time passes only in {@link
- * #skip}, and while a call waits for a result or a reply. Handlers run one at a time on the calling
- * thread. A defect in a function throws {@link WorkflowCodeException}.
+ * #skip}, and while a call waits for a result or a reply. Handlers run one at a time. A defect in a
+ * function throws {@link WorkflowCodeException}.
  */
 public final class Sandbox implements AutoCloseable {
   /** A call that needs more steps and timers than this counts as endless. */
@@ -105,9 +105,18 @@ public final class Sandbox implements AutoCloseable {
     long until = engine.nowMs() + duration.toMillis();
     stepsLeft = STEPS_MAX;
     do {
-      engine.ask(Simulator.request("advance").put("until", until));
+      engine.advance(until);
       serveAll();
     } while (engine.nowMs() < until);
+  }
+
+  /**
+   * Lets the calling handler take virtual time, while the workflows continue.
+   *
+   * @throws InterruptedException as soon as the step is cancelled or times out
+   */
+  public static void sleep(Duration duration) throws InterruptedException {
+    SandboxAttempt.sleep(duration);
   }
 
   public void publish(Event event) {
@@ -193,9 +202,7 @@ public final class Sandbox implements AutoCloseable {
         throw Simulator.failure(
             "TIMEOUT", "the workflow " + workflow.id() + " would wait forever: " + workflow.why());
       }
-      isIdle =
-          engine.ask(Simulator.request("advance")).path("idle").asBoolean()
-              && engine.assigned.isEmpty();
+      isIdle = !engine.advance(Simulator.NO_LIMIT);
     }
   }
 

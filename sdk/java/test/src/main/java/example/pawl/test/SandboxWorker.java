@@ -18,12 +18,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the steps of a sandbox one at a time, on the thread of the test. */
+/** Serves the steps of a sandbox one at a time. */
 final class SandboxWorker implements AutoCloseable {
   private static final int ALWAYS_REPLAYED = 100;
   private static final int CACHE_SIZE = 100;
@@ -53,11 +52,18 @@ final class SandboxWorker implements AutoCloseable {
       return true;
     }
 
+    for (SandboxAttempt attempt : engine.running) {
+      if (attempt.wakeMs() <= engine.nowMs()) {
+        resume(attempt);
+        return true;
+      }
+    }
+
     JsonNode step = engine.assigned.poll();
     if (step != null && functions.types().contains(step.path("type").asText())) {
       serveTurn(step);
     } else if (step != null) {
-      serveStep(step);
+      engine.running.add(attemptAt(step));
     }
     return step != null;
   }
@@ -128,7 +134,7 @@ final class SandboxWorker implements AutoCloseable {
     }
   }
 
-  private void serveStep(JsonNode step) throws InterruptedException {
+  private SandboxAttempt attemptAt(JsonNode step) {
     String type = step.path("type").asText();
     boolean isCompensation =
         !step.has("operation") && functionRuns.contains(step.path("run").asText());
@@ -149,22 +155,29 @@ final class SandboxWorker implements AutoCloseable {
             .withCheckpoint(checkpoints.get(key));
     Object input = Sandbox.decode(codec, step.get("input"), mock.inputType());
     calls.add(new Sandbox.StepCall(type, input, key));
+    return new SandboxAttempt(step, attempt, () -> mock.handler().handle(input, attempt));
+  }
 
-    Object output;
-    try {
-      output = mock.handler().handle(input, attempt);
-    } catch (InterruptedException e) {
-      throw e;
-    } catch (Exception e) {
-      Optional.ofNullable(attempt.lastSaved()).ifPresent(saved -> checkpoints.put(key, saved));
-      fail(step, e);
+  private void resume(SandboxAttempt attempt) throws InterruptedException {
+    boolean hasEnded = attempt.resume(engine.nowMs());
+    if (attempt.step.lastSaved() != null && !attempt.step.isCancelled()) {
+      checkpoints.put(attempt.step.idempotencyKey(), attempt.step.lastSaved());
+    }
+    if (!hasEnded) {
       return;
     }
 
-    if (attempt.isDetached()) {
+    engine.running.remove(attempt);
+    JsonNode step = attempt.assignment;
+    if (attempt.error instanceof Error error) {
+      throw error; // A failed assertion must fail the test, and not only the step.
+    } else if (attempt.error != null) {
+      fail(step, attempt.error);
+    } else if (attempt.step.isDetached()) {
       report(step, "detached", Values.object());
     } else {
-      report(step, "completed", Values.object().set("output", Values.encode(codec, output)));
+      report(
+          step, "completed", Values.object().set("output", Values.encode(codec, attempt.output)));
     }
   }
 
@@ -172,5 +185,7 @@ final class SandboxWorker implements AutoCloseable {
   public void close() {
     cached.values().forEach(Execution::close);
     cached.clear();
+    engine.running.forEach(SandboxAttempt::abandon);
+    engine.running.clear();
   }
 }

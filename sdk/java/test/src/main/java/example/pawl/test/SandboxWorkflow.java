@@ -7,6 +7,7 @@ import example.pawl.Event;
 import example.pawl.PawlException;
 import example.pawl.Workflow;
 import example.pawl.function.SignalType;
+import example.pawl.function.StateType;
 import example.pawl.function.UpdateType;
 import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;
@@ -75,6 +76,15 @@ public final class SandboxWorkflow<O extends @Nullable Object> {
   }
 
   public <T> @Nullable T state(Class<T> type) {
+    return stateAs(type);
+  }
+
+  /** Returns a state of a generic type, such as a list of records. */
+  public <T> @Nullable T state(StateType<T> type) {
+    return stateAs(type.type());
+  }
+
+  private <T> @Nullable T stateAs(Type type) {
     JsonNode state = Values.stateOf(box.engine.ask(request("show")));
     return state == null ? null : Sandbox.decode(box.codec, state, type);
   }

@@ -15,13 +15,17 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 
 /** A process of "pawl def simulate", with the work that its engine has dispatched. */
 final class Simulator implements AutoCloseable {
   final Deque<JsonNode> assigned = new ArrayDeque<>();
   final Deque<JsonNode> revoked = new ArrayDeque<>();
+  final List<SandboxAttempt> running = new ArrayList<>();
   final Deque<JsonNode> humanTasks = new ArrayDeque<>();
+  static final long NO_LIMIT = Long.MAX_VALUE;
   static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
   private final Process process;
@@ -64,6 +68,17 @@ final class Simulator implements AutoCloseable {
     return nowMs;
   }
 
+  /**
+   * Moves to the next timer or the end of a handler's sleep, but not past the limit. Returns false
+   * if nothing can happen any more.
+   */
+  boolean advance(long limitMs) {
+    long until = running.stream().mapToLong(SandboxAttempt::wakeMs).reduce(limitMs, Math::min);
+    JsonNode answer =
+        ask(until == NO_LIMIT ? request("advance") : request("advance").put("until", until));
+    return !answer.path("idle").asBoolean() || !assigned.isEmpty() || !running.isEmpty();
+  }
+
   JsonNode ask(JsonNode request) {
     JsonNode response = exchange(request);
     nowMs = response.path("now").asLong();
@@ -71,6 +86,9 @@ final class Simulator implements AutoCloseable {
     response.path("steps").forEach(assigned::add);
     for (JsonNode fence : response.path("revoked")) {
       assigned.removeIf(step -> fence.equals(step.get("fence")) && revoked.add(step));
+      running.stream()
+          .filter(each -> fence.equals(each.assignment.get("fence")))
+          .forEach(SandboxAttempt::revoke);
     }
 
     if (response.has("error")) {
