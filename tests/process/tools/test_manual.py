@@ -63,7 +63,6 @@ def start_dev(test):
 
 def test_the_first_workflow_of_the_readme(test):
     assert blocks('README.md', 'python')[0] == example('hello/worker.py')
-    assert blocks('README.md', 'python')[1] in example('starter/python-code/worker.py')
     start_dev(test)
     banner = pathlib.Path(test.path('dev.log')).read_text()
     exports = shlex.split(re.search(r'export (.*)', banner)[1])
@@ -83,9 +82,10 @@ def test_the_first_workflow_of_the_readme(test):
 
 
 def test_the_worker_of_the_library_guide(test):
-    page = 'docs/guides/library.md'
-    hello, order, worker, epoll = (block for block in blocks(page, 'c') if 'int main' in block)
-    assert (hello, order) == (example('hello/hello.c'), example('library/order.c'))
+    page = 'docs/reference/c.md'
+    order, worker, epoll = (block for block in blocks(page, 'c') if 'int main' in block)
+    assert '// hello.c\n' + example('hello/hello.c') in blocks('docs/guides/workers.md', 'c')
+    assert order == example('library/order.c')
     assert (worker, epoll) == (example('starter/c/worker.c'), example('library/epoll.c'))
     start_dev(test)
     path = blocks('README.md', 'sh')[0].splitlines(keepends=True)[0]
