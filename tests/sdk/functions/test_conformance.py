@@ -7,7 +7,18 @@ import pytest
 
 from conformance import histories, peers
 from conformance.harness import Fault, Run
-from conformance.scenarios import CANCEL, HOUR, MINUTE, SMALL, Scenario, guarded, op, sleep, step, wide
+from conformance.scenarios import (
+    CANCEL,
+    HOUR,
+    MINUTE,
+    SMALL,
+    Scenario,
+    guarded,
+    op,
+    sleep,
+    step,
+    wide,
+)
 from conformance.sequential import languages_of, scenario_in
 
 
