@@ -360,10 +360,8 @@ static enum pawl_error undecided_plan(struct repair_plan *plan, const struct pen
     }
 
     /* No service has seen the key of a function, or of work that a fork has inherited. */
-    const bool is_inherited =
-        undo->visit.size > 0 && memchr(undo->visit.data, '@', undo->visit.size) != NULL;
     if (plan->key_count == 0 && plan->adviser->definition->tasks[pending->task]->first == 0 &&
-        !is_inherited)
+        !wf_visit_is_inherited(undo->visit))
         plan->keys[plan->key_count++] = key;
     question_add(plan, selector, false);
     return PAWL_OK;

@@ -30,6 +30,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
+#include "workflow/run/state/visit.h"
 
 static const struct msg_control *control_of(const struct decide *decide)
 {
@@ -57,15 +58,6 @@ static bool is_undoing(const struct run_row *old)
     return false;
 }
 
-/* A visit as it was before a fork inherited it (wf_undos_detach). */
-static struct bytes visit_original(struct bytes visit)
-{
-    const uint8_t *mark = visit.size > 0 ? memchr(visit.data, '@', visit.size) : NULL;
-    if (mark != NULL)
-        visit.size = (size_t)(mark - visit.data);
-    return visit.size > 0 ? visit : BYTES_LITERAL("0");
-}
-
 /* The same among those of the other run; NULL: it is not there. What was done again since has
  * another number, and under another version tasks have. */
 static struct pending_undo *undo_find(const struct run *run, const struct pending_undo *undo,
@@ -77,7 +69,7 @@ static struct pending_undo *undo_find(const struct run *run, const struct pendin
         if (undos[i].number == undo->number ||
             (is_same_version && undos[i].number > run->row.undo_last &&
              undos[i].task == undo->task &&
-             bytes_equal(visit_original(undos[i].visit), visit_original(undo->visit))))
+             bytes_equal(wf_visit_original(undos[i].visit), wf_visit_original(undo->visit))))
             return &undos[i];
     return NULL;
 }

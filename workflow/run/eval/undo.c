@@ -482,7 +482,7 @@ static enum pawl_error undo_detach(struct decide *decide, struct run *run,
     struct undo_row undo;
     TRY(wf_undo_get(decide, run, pending->number, &undo));
     const struct bytes visit = undo.visit.size > 0 ? undo.visit : BYTES_LITERAL("0");
-    if (!id128_is_none(undo.child) || memchr(visit.data, '@', visit.size) != NULL)
+    if (!id128_is_none(undo.child) || wf_visit_is_inherited(visit))
         return PAWL_OK;
     undo.visit =
         wf_text(decide, "%.*s@%u", (int)visit.size, (const char *)visit.data, pending->number);

@@ -7,6 +7,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/state/visit.h"
 
 #define INCIDENT_LIMIT     "compensation-limit"
 #define INCIDENT_ARGUMENTS "compensation-arguments"
@@ -248,8 +249,7 @@ enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct to
         state = "' may have taken effect only in part: some of its steps have completed";
         remedy = "; settling it with the effect done compensates it, and skip keeps their work";
         key = bytes_of(NULL, 0);
-    } else if (undo->visit.size > 0 && memchr(undo->visit.data, '@', undo->visit.size) != NULL) {
-        /* No service has seen the key that a fork gives to inherited work (wf_undos_detach). */
+    } else if (wf_visit_is_inherited(undo->visit)) {
         state = "' may have taken effect in the run from which this one was forked, which lists "
                 "its key";
         key = bytes_of(NULL, 0);

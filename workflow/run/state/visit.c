@@ -13,6 +13,7 @@
  * behind a '+': what was undone is not the same work when it is done again. A move counts there
  * too if a retry could reset the count of jumps, or if branches share it.
  * 5. Compensations inside an item of a batch count for that item alone, after a second '+'.
+ * 6. Work that a fork has inherited has the number of its compensation after an '@'.
  */
 #include "workflow/run/state/visit.h"
 
@@ -94,6 +95,24 @@ static struct renewals token_renewals(const struct run *run, const struct token 
         return (struct renewals){.of_run = run->row.undo_rounds};
     return renewals_count(run, wf_token_top(token)->task,
                           wf_item_path(token, token->frame_count - 1, &buffer));
+}
+
+static const uint8_t *inheritance_mark(struct bytes visit)
+{
+    return visit.size > 0 ? memchr(visit.data, '@', visit.size) : NULL;
+}
+
+struct bytes wf_visit_original(struct bytes visit)
+{
+    const uint8_t *mark = inheritance_mark(visit);
+    if (mark != NULL)
+        visit.size = (size_t)(mark - visit.data);
+    return visit.size > 0 ? visit : BYTES_LITERAL("0");
+}
+
+bool wf_visit_is_inherited(struct bytes visit)
+{
+    return inheritance_mark(visit) != NULL;
 }
 
 bool wf_visit_is_current(const struct run *run, const struct pending_undo *pending)

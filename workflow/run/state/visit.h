@@ -14,6 +14,10 @@ MUST_USE enum pawl_error wf_visit_around(struct decide *decide, const struct run
 /* "<run>/<name of the task>/<visit>", with "/undo" behind it for a compensation. */
 MUST_USE enum pawl_error wf_idempotency_key(struct arena *arena, struct id128 run,
                                             const struct step_row *step, struct bytes *key_out);
+/* Returns a visit as it was before a fork inherited its work (wf_undos_detach). */
+struct bytes wf_visit_original(struct bytes visit);
+/* Returns whether a fork has inherited the work. No service has seen the key of such a visit. */
+bool wf_visit_is_inherited(struct bytes visit);
 /* Returns whether the task could still be dispatched under that visit, as far as renewals go. */
 bool wf_visit_is_current(const struct run *run, const struct pending_undo *pending);
 /* Gives the task, and all tasks inside it, new idempotency keys for the rest of the run: in one
