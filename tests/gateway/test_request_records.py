@@ -1,5 +1,7 @@
 """What the cluster knows about a request: its requester, people, changes and outcome."""
 import json
+from datetime import datetime
+from zoneinfo import ZoneInfo
 
 import pytest
 
@@ -126,6 +128,44 @@ def test_a_form_compares_two_fields(office):
     office.submit({'start': 5, 'end': 5, 'lines': [{'start': 5}, {'start': 5, 'end': None}]})
     office.decide({'start': 1, 'end': 4}, status=400)
     office.decide({'end': 6})
+
+
+DATES = """
+document:
+  {dsl: '1.0.3', namespace: shop, name: rental, version: '2.0.0', metadata: {pawl: {request: {}}}}
+input:
+  schema:
+    document: &form
+      properties:
+        start: &start {title: First day, x-compare: [{is: '>=', today: Pacific/Kiritimati}]}
+        paid: {x-compare: [{is: '<=', today: Pacific/Kiritimati}]}
+        typo: {x-compare: [{is: '<=', today: Europe/Berln}]}
+        lines: {items: {properties: {start: *start}}}
+do:
+  - review:
+      call: pawl.human
+      with:
+        title: Review
+        users: [r1]
+        form: *form
+        defaults: {start: '2001-01-01', lines: [{start: '2001-01-01'}]}
+"""
+
+
+def test_a_form_compares_a_new_date_with_today(office):
+    office.api.deploy(DATES)
+    west, east = (str(datetime.now(ZoneInfo(f'Pacific/{name}')).date())
+                  for name in ('Pago_Pago', 'Kiritimati'))
+    rejection = office.submit({'start': west}, status=400)
+    assert "'First day' must not be before today" in rejection['detail']
+    for value in ({'paid': '2999-01-01'}, {'lines': [{'start': west}]}, {'typo': west}):
+        office.submit(value, status=400)
+    office.submit({'start': '2999-01-01', 'paid': east, 'lines': [{'start': None}, {}]})
+
+    prefilled = {'start': '2001-01-01'}
+    office.decide({'start': '2001-01-02'}, status=400)
+    office.decide({'lines': [prefilled, prefilled]}, status=400)
+    office.decide(prefilled | {'lines': [prefilled]})
 
 
 def test_the_page_lists_each_change_of_its_fields(office):

@@ -1,4 +1,4 @@
-/* `x-compare` in a form: a rule between two fields, which JSON Schema cannot express. */
+/* `x-compare` in a form: compares a field with another or with today, which JSON Schema cannot. */
 #ifndef PAWL_WORKFLOW_RUN_COMPARISON_H
 #define PAWL_WORKFLOW_RUN_COMPARISON_H
 

@@ -314,8 +314,28 @@ static enum pawl_error complexity_warn(struct compile *compile)
     return PAWL_OK;
 }
 
+/* The designer analyses its blocks, and saves what it finds with each edit. */
+static enum pawl_error design_problems_report(struct compile *compile)
+{
+    static const char *const path[] = {"document", "metadata", "designer", "problems"};
+    struct bytes problems = compile->document, problem, text;
+    for (size_t i = 0; i < sizeof path / sizeof path[0]; i++)
+        problems = value_map_part(problems, bytes_string(path[i]));
+
+    for (struct node_elements at = node_elements_of(problems); node_element_next(&at, &problem);) {
+        if (!value_string(problem, &text))
+            continue;
+        TRY(compile_warn(compile, problem,
+                         FINDING(compile, DESIGN_PROBLEM, named_text("problem", text)),
+                         "in the designer, %.*s", (int)text.size, (const char *)text.data));
+        compile_mark_code(compile);
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error warnings_add(struct compile *compile, struct arena *arena)
 {
+    TRY(design_problems_report(compile));
     TRY(routing_check(compile));
     TRY(reminders_check(compile));
     TRY(retries_check(compile, arena)); /* before the inference can fill the arena */
