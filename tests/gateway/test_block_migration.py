@@ -158,3 +158,13 @@ def test_no_block_is_bypassed(test):
 def test_other_definitions_match_by_path(test):
     run = Run(test, ask('boss'), is_designed=False)
     run.migrate(stage('boss', ask('boss')), status=409)
+
+
+def test_a_compensation_is_selected_by_the_path_that_it_shows(test):
+    run = Run(test, step('book'), ask('boss'))
+    run.serve('book')
+    run.migrate(stage('book', step('book'), ask('boss')))
+    run.answer('boss', 'back')
+
+    run.api.skipRunTask({'task': '/do/0/book-block/do/0/book'}, run=run.id)
+    run.serve('book')

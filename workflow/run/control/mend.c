@@ -48,10 +48,31 @@ static const struct task *task_of(const struct run *run, const struct token *tok
     return task_at(run, &token->row, top_of(token));
 }
 
+/* A compensation and its incident keep the path that the task had before a migration. If this
+ * version has no such path, returns the task's name with any item indices. */
+static struct bytes former_path_shorten(const struct definition *definition, struct bytes wanted)
+{
+    for (uint32_t i = 1; i < definition->task_count; i++) {
+        const struct bytes path = definition->tasks[i]->pointer;
+        if (bytes_have_prefix(wanted, path) &&
+            (wanted.size == path.size || wanted.data[path.size] == '['))
+            return wanted;
+    }
+
+    size_t begin = wanted.size;
+    while (begin > 0 && wanted.data[begin - 1] != '/')
+        begin--;
+    return begin < wanted.size ? bytes_of(wanted.data + begin, wanted.size - begin) : wanted;
+}
+
 bool wf_is_meant(const struct decide *decide, const struct run *run, const struct token_row *row,
                  const struct task_frame *top)
 {
-    const struct bytes wanted = decide->command->control.task;
+    struct bytes wanted = decide->command->control.task;
+    if (row->undoing.undo != 0 && run->row.past_versions.count > 0 && !run->definition->is_code &&
+        decide->context->level >= LEVEL_PROCESSES)
+        wanted = former_path_shorten(run->definition, wanted);
+
     const bool is_idle = run->definition->is_code && branch_place(row) == BRANCH_LISTENING &&
                          top->task == CODE_FUNCTION;
     return branch_place(row) != BRANCH_JOINED && !is_idle &&
