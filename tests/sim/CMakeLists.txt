@@ -23,6 +23,7 @@ add_executable(sim
   actors/documents.c check/engine/documents.c actors/shared_forks.c
   functions/programs.c functions/starts.c functions/wide.c
   actors/families.c actors/values.c ../workflow/support/shapes.c
+  actors/processes.c ../workflow/support/designs.c
   ../workflow/support/effects.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client support_ledger)
 

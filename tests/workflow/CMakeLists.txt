@@ -10,6 +10,8 @@ pawl_test(workflow_pattern_test SOURCES definition/pattern_test.c ROOMS schema)
 pawl_test(workflow_dialect_test SOURCES definition/dialect_test.c ROOMS schema)
 pawl_test(workflow_boundaries_test SOURCES tasks/boundaries_test.c recovery/steps.c support/driver.c
   ROOMS trial workflow LIBRARIES support_workflow)
+pawl_test(workflow_until_test SOURCES tasks/until_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_attempts_test SOURCES recovery/attempts_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_variants_transcript_test SOURCES variants/variants_test.c
@@ -250,7 +252,7 @@ pawl_mutants(callback workflow_callback_test by-key by-worker)
 
 math(EXPR repair_seeds "${random_seeds} * 10")
 pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/inspect.c
-  support/shapes.c repair/advice.c repair/scenario.c repair/settle.c
+  support/shapes.c support/designs.c repair/advice.c repair/scenario.c repair/settle.c
   ROOMS workflow LIBRARIES support_workflow support_ledger ARGS --seeds ${repair_seeds})
 set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 1800)
 add_test(NAME workflow_repair_batches_test
@@ -261,6 +263,8 @@ add_test(NAME workflow_random_migrating_batches_test
          COMMAND workflow_random_test --batches --migrating --seeds ${random_seeds})
 add_test(NAME workflow_repair_families_test
          COMMAND workflow_repair_test --families --seeds ${repair_seeds})
+add_test(NAME workflow_repair_blocks_test
+         COMMAND workflow_repair_test --blocks --seeds ${repair_seeds})
 add_test(NAME workflow_repair_effects_test
          COMMAND workflow_repair_test --effects --seeds ${random_seeds})
 add_test(NAME workflow_random_safe_test
@@ -268,7 +272,7 @@ add_test(NAME workflow_random_safe_test
 add_test(NAME workflow_random_safe_migrating_test
          COMMAND workflow_random_test --safe --batches --migrating --seeds ${options_seeds})
 set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
-  workflow_repair_effects_test
+  workflow_repair_effects_test workflow_repair_blocks_test
   workflow_repair_families_test workflow_random_safe_test workflow_random_safe_migrating_test
   workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 1800)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried

@@ -116,6 +116,10 @@ $defs:
             type: object
             additionalProperties: false
             properties:
+              onSet:
+                description: Filters through which the variables pass when an operator sets them.
+                type: array
+                items: { $ref: '#/$defs/expression' }
               runBy:
                 description: Other namespaces whose workflows may run this one.
                 type: array
@@ -731,6 +735,9 @@ $defs:
         maximum: 2147483647
       collect:
         description: The results of one item, as in jq's map. $error is set if the item failed.
+        $ref: '#/$defs/expression'
+      until:
+        description: Ends the loop once it holds for the array of the results so far.
         $ref: '#/$defs/expression'
     dependentRequired: { tolerate: [collect] }
   tryMetadata:

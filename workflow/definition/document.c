@@ -153,6 +153,29 @@ static enum pawl_error defaults_read(struct compile *compile, struct bytes node)
     return PAWL_OK;
 }
 
+static enum pawl_error on_set_read(struct compile *compile, struct bytes node)
+{
+    TRY(node_want_array(compile, node, "onSet"));
+    compile_need_level(compile, LEVEL_PROCESSES);
+
+    struct definition *definition = compile->definition;
+    struct node_elements filters = node_elements_of(node);
+    definition->on_set = arena_array(compile->arena, filters.left + 1, sizeof(void *));
+    if (definition->on_set == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    const size_t site_count = compile->site_count;
+    const struct template **next = definition->on_set;
+    for (struct bytes filter, text; node_element_next(&filters, &filter); next++) {
+        TRY(node_want_string(compile, filter, "an expression of onSet", &text));
+        TRY(compile_filter(compile, filter, PLACE_WORKFLOW_OUTPUT, "onSet", next));
+    }
+
+    /* The linter follows data from task to task, and must not take these for readers of it. */
+    compile->site_count = site_count;
+    return PAWL_OK;
+}
+
 /* Keys that only tools read. An older node rejects them as unknown. */
 static enum pawl_error tool_keys_check(struct compile *compile, struct bytes pawl)
 {
@@ -177,6 +200,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         {"limits", NULL},
         {"priority", NULL},
         {"onFault", NULL},
+        {"onSet", NULL},
         {"schedule", NULL},
         {"runBy", NULL},
         {"record", NULL},
@@ -196,6 +220,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         CHECK(compile, defaults_read(compile, part));
     if (node_get(pawl, "request", &part))
         CHECK(compile, compile_request_form(compile, part));
+    if (node_get(pawl, "onSet", &part))
+        CHECK(compile, on_set_read(compile, part));
     if (node_get(pawl, "runBy", &part))
         CHECK(compile, runners_check(compile, part));
     if (node_get(pawl, "attributes", &part))

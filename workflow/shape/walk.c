@@ -273,7 +273,7 @@ static struct state for_visit(struct walk *walk, struct scope scope)
     const bool is_last = scope.has_started && resumed->is_last_item;
     const struct shape *contexts, *shared = walk->shared;
     const struct shape *items =
-        scope.has_started ? resumed->items : scope_render(walk->flow, scope, spec->in);
+        scope.has_started ? resumed->items : scope_render(walk->flow, scope, task->items);
     const struct shape *item = (items->kinds & KIND_ARRAY) != 0 ? items->element : &shape_any;
     shapes_of(walk, task)->items = items;
     scope_bind(walk->flow, &scope, 0, names, "each", "item", spec->item_slot, item);
@@ -293,6 +293,7 @@ static struct state for_visit(struct walk *walk, struct scope scope)
     }
     if (task->is_batch)
         next.data = collect_visit(walk, scope, end, contexts);
+    scope_test(walk->flow, scope_at(scope, next), task->until);
     return next;
 }
 

@@ -1,4 +1,4 @@
-/* A batch: a `for` with `concurrency`, `tolerate` or `collect`. Its output is an array of results.
+/* A batch: a `for` with options in metadata.pawl. Its output is an array of results.
  *
  * 1. A concurrent loop has a token for each lane. A free lane takes the item after the highest one
  * of all lanes, or else waits as BRANCH_JOINED. No two lanes have the same `round`, which is how
@@ -7,8 +7,9 @@
  * input instead, which the next item receives if this one fails.
  * 3. A failure counts when it is caught. The item then compensates in PHASE_TOLERATED, and only
  * afterwards does `collect` see it.
- * 4. An error of `collect` or `while` is one of the loop, and is never tolerated.
+ * 4. An error of `collect`, `while` or `until` is one of the loop, and is never tolerated.
  * 5. After a migration has changed `concurrency`, the lanes adapt whenever an item finishes.
+ * 6. The lane for which `until` holds leaves the loop as the winner of a competing fork does.
  */
 #include <assert.h>
 
@@ -74,10 +75,23 @@ static enum pawl_error tolerate_read(struct compile *compile, struct bytes optio
                         "collect: 'select($error) | { $index, $error }'");
 }
 
+enum pawl_error batch_until_read(struct compile *compile, struct task *task)
+{
+    const struct bytes node = value_map_part(task_options(task), BYTES_LITERAL("until"));
+    if (node.size == 0)
+        return PAWL_OK;
+
+    compile_need_level(compile, LEVEL_PROCESSES);
+    return compile_expression(compile, node, PLACE_TASK, "'until'", &task->until);
+}
+
 enum pawl_error batch_read(struct compile *compile, struct task *task, struct for_spec *spec)
 {
-    static const struct key_rule rules[] = {
-        {"concurrency", NULL}, {"tolerate", NULL}, {"collect", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {{"concurrency", NULL},
+                                            {"tolerate", NULL},
+                                            {"collect", NULL},
+                                            {"until", NULL},
+                                            {NULL, NULL}};
     const struct bytes options = task_options(task);
     struct bytes part;
     if (options.size == 0 || value_kind_of(options) != VALUE_MAP ||
@@ -134,6 +148,26 @@ static enum pawl_error batch_leave(struct decide *decide, struct run *run, struc
     return PAWL_OK;
 }
 
+/* Finishes the loop if `until` holds for the results so far. `item_count` items have started. */
+static enum pawl_error until_check(struct decide *decide, struct run *run, struct token *token,
+                                   uint32_t item_count, bool *holds_out)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    *holds_out = false;
+    if (task->until == NULL)
+        return PAWL_OK;
+
+    struct place place = {.token = token, .frame = frame};
+    uint32_t results;
+    TRY(wf_collected_merge(decide, run, frame->collected, item_count, &results));
+    TRY(wf_place_dot(decide, run, results, &place));
+    TRY(wf_evaluate_truth(decide, run, &place, task->until, holds_out));
+    if (*holds_out)
+        wf_token_leave(token, results, task->flow);
+    return PAWL_OK;
+}
+
 /* Starts the frame's item in a sequential loop, or finishes the loop. */
 static enum pawl_error sequence_continue(struct decide *decide, struct run *run,
                                          struct token *token, uint32_t input)
@@ -141,7 +175,11 @@ static enum pawl_error sequence_continue(struct decide *decide, struct run *run,
     struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
     const struct for_spec *spec = task->spec;
-    bool continues;
+    bool is_decided, continues;
+    TRY(until_check(decide, run, token, frame->round, &is_decided));
+    if (is_decided)
+        return PAWL_OK;
+
     TRY(for_continues(decide, run, token, input, &continues));
     if (!continues)
         return batch_leave(decide, run, token, frame->round);
@@ -192,10 +230,15 @@ static enum pawl_error lanes_open(struct decide *decide, struct run *run, struct
 static enum pawl_error batch_run(struct decide *decide, struct run *run, struct token *token,
                                  const struct task *task)
 {
-    bool exists;
+    bool is_decided, exists;
     TRY(for_items_open(decide, run, token));
     if (task->concurrency == 0)
         return sequence_continue(decide, run, token, wf_token_top(token)->input);
+
+    TRY(until_check(decide, run, token, 0, &is_decided));
+    if (is_decided)
+        return PAWL_OK;
+
     TRY(for_continues(decide, run, token, 0, &exists));
     if (!exists)
         return batch_leave(decide, run, token, 0);
@@ -296,9 +339,15 @@ static enum pawl_error lanes_adapt(struct decide *decide, struct run *run, struc
 static enum pawl_error lane_continue(struct decide *decide, struct run *run, struct token *token)
 {
     struct task_frame *frame = wf_token_top(token), next;
-    bool is_alone, exists;
-    collected_share(run, token);
+    bool is_alone, is_decided, exists;
     const struct task_frame *last = lanes_scan(run, token, &is_alone);
+
+    /* If `until` fails, a retry collects the item again, so no other lane may have it yet. */
+    TRY(until_check(decide, run, token, last->round + 1, &is_decided));
+    collected_share(run, token);
+    if (is_decided)
+        return PAWL_OK;
+
     TRY(item_find(decide, run, token, last, &next, &exists));
     frame->context = 0;
     if (exists && run->row.past_versions.count > 0)

@@ -12,14 +12,14 @@
 #include "workflow/tasks/kinds.h"
 
 /* An expression, or a list that may have expressions in it. */
-static enum pawl_error in_read(struct compile *compile, struct bytes node, struct for_spec *spec)
+static enum pawl_error in_read(struct compile *compile, struct bytes node, struct task *task)
 {
     struct bytes in, text;
     TRY(node_want(compile, node, "'for'", "in", &in));
     if (value_kind_of(in) == VALUE_ARRAY) /* every version can load this */
-        return compile_template(compile, in, PLACE_TASK, &spec->in);
+        return compile_template(compile, in, PLACE_TASK, &task->items);
     TRY(node_want_string(compile, in, "for.in", &text));
-    return compile_filter(compile, in, PLACE_TASK, "for.in", &spec->in);
+    return compile_filter(compile, in, PLACE_TASK, "for.in", &task->items);
 }
 
 static enum pawl_error variables_read(struct compile *compile, struct bytes node,
@@ -48,7 +48,8 @@ static enum pawl_error for_read(struct compile *compile, struct bytes node, stru
     if (spec == NULL)
         return PAWL_E_NO_MEMORY;
     CHECK(compile, node_want_keys(compile, node, "'for'", rules));
-    CHECK(compile, in_read(compile, node, spec));
+    CHECK(compile, in_read(compile, node, task));
+    CHECK(compile, batch_until_read(compile, task));
     CHECK(compile, variables_read(compile, node, spec));
     CHECK(compile, batch_read(compile, task, spec));
     if (node_get(task->source, "while", &part))

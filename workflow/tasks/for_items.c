@@ -7,12 +7,11 @@
 enum pawl_error for_items_open(struct decide *decide, struct run *run, struct token *token)
 {
     struct task_frame *frame = wf_token_top(token);
-    const struct for_spec *spec = wf_run_task(run, frame)->spec;
     struct place place;
     struct bytes items;
     struct value_head head;
     TRY(wf_place_of_input(decide, run, token, frame, &place));
-    TRY(wf_render(decide, run, &place, spec->in, &items));
+    TRY(wf_render(decide, run, &place, wf_run_task(run, frame)->items, &items));
     struct value_cursor cursor = value_cursor_of(items);
     TRY(value_next(&cursor, &head));
     if (head.kind != VALUE_ARRAY)

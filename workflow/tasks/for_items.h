@@ -5,7 +5,6 @@
 #include "workflow/run/eval/run.h"
 
 struct for_spec {
-    const struct template *in;
     const struct expression *condition; /* while; NULL: none */
     uint32_t item_slot, round_slot;     /* variables */
     /* Of a batch: */

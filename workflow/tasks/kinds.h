@@ -27,6 +27,8 @@ struct for_spec;
  * the loop's variables declared, before the body is read. */
 MUST_USE enum pawl_error batch_read(struct compile *compile, struct task *task,
                                     struct for_spec *spec);
+/* Reads `until`. It belongs to no item, so the loop's variables must not exist yet. */
+MUST_USE enum pawl_error batch_until_read(struct compile *compile, struct task *task);
 /* Checks a loop whose body has been read. It is the `read_metadata` of both kinds. */
 MUST_USE enum pawl_error batch_body_check(struct compile *compile, struct bytes options,
                                           struct task *task);

@@ -388,7 +388,7 @@ components:
           type: string
           description: >-
             `unknown-argument`, `arguments-computed`, `step-accepted`, `not-compensated`,
-            `attempt-started` or `repeats-step`.
+            `attempt-started`, `fields-not-computed` or `repeats-step`.
         message: {type: string}
     ChildWorkflow:
       type: object

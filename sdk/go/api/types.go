@@ -749,7 +749,7 @@ type SetRequest struct {
 type SetWarning struct {
 	Message string `json:"message"`
 	// "unknown-argument", "arguments-computed", "step-accepted", "not-compensated",
-	// "attempt-started" or "repeats-step".
+	// "attempt-started", "fields-not-computed" or "repeats-step".
 	Reason string `json:"reason"`
 }
 

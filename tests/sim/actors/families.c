@@ -22,6 +22,7 @@ static const struct sim_definition *definition_draw(struct workload *workload,
     options.has_batches = random_chance(random, 500000);
     options.is_padded = random_chance(random, 300000);
     uint64_t shape = random_below(random, UINT32_MAX);
+    options.ends_early = shape % 3 == 0;
     struct buffer text = {0};
     shape_write(level, options, &shape, &text);
     const char *source = arena_string(&workload->arena, buffer_bytes(&text));
@@ -32,8 +33,7 @@ static const struct sim_definition *definition_draw(struct workload *workload,
     return definition;
 }
 
-/* Appends an intent, and prepares the one that follows it. */
-static void intent_chain(struct workload *workload, struct random *random, struct intent *intent)
+void intent_add_next(struct workload *workload, struct random *random, struct intent *intent)
 {
     intent->request = random_id(random);
     *intent_add(workload) = *intent;
@@ -53,12 +53,12 @@ static void commands_add(struct workload *workload, struct random *random, struc
         intent.task = intent.act == CONTROL_MOVE ? "/do/0/all/do/0/t0" : NULL;
         intent.step = (uint32_t)random_between(random, 1, 6);
         intent.sizes = random_between(random, 1, UINT32_MAX);
-        intent_chain(workload, random, &intent);
+        intent_add_next(workload, random, &intent);
         if (intent.act != CONTROL_SET && intent.act != CONTROL_PAUSE)
             continue;
         intent.act = intent.act == CONTROL_SET ? CONTROL_RETRY : CONTROL_RESUME;
         intent.at_us += random_below(random, PAUSE_US_MAX / 4);
-        intent_chain(workload, random, &intent);
+        intent_add_next(workload, random, &intent);
     }
 }
 
@@ -71,7 +71,7 @@ void workload_add_families(struct workload *workload, const struct random *root,
         return;
     for (unsigned level = SHAPE_LEVELS; level-- > 0;) {
         deploy.own = definition_draw(workload, &random, level);
-        intent_chain(workload, &random, &deploy);
+        intent_add_next(workload, &random, &deploy);
     }
     for (uint32_t i = 0; i < RUN_COUNT; i++) {
         struct intent start = deploy;
@@ -79,7 +79,7 @@ void workload_add_families(struct workload *workload, const struct random *root,
         start.starter = i % plan->starter_count;
         start.at_us = random_between(&random, plan->start_from_us, plan->start_until_us);
         (void)snprintf(start.workflow_id, sizeof start.workflow_id, "family-%u", (unsigned)i);
-        intent_chain(workload, &random, &start);
+        intent_add_next(workload, &random, &start);
         commands_add(workload, &random, start);
     }
 }

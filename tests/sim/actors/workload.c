@@ -434,6 +434,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     workload_add_documents(workload, root, plan);
     workload_add_gatherings(workload, root, plan);
     workload_add_shared_forks(workload, root, plan);
+    workload_add_processes(workload, root, plan);
     workload_add_captures(workload, root, plan);
     workload_add_batch_loops(workload, root, plan);
     workload_add_signals(workload, root, plan);
@@ -528,7 +529,7 @@ static void control_encode(const struct intent *intent, struct buffer *out)
     }
     if (intent->act == CONTROL_MIGRATE)
         control.version = bytes_string(sim_versions[intent->version]);
-    if (intent->act == CONTROL_MIGRATE && sim_definitions[intent->definition].calls_it_final) {
+    if (intent->act == CONTROL_MIGRATE && intent->own == NULL && sim_definitions[intent->definition].calls_it_final) {
         pack_map(&map, 1);
         pack_text(&map, names[1 - intent->version]);
         pack_text(&map, names[intent->version]);

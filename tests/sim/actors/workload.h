@@ -62,6 +62,11 @@ struct intent *intent_add(struct workload *workload);
 /* repairs.c */
 void workload_add_repairs(struct workload *workload, const struct random *root,
                           const struct plan *plan);
+/* families.c: appends an intent, and prepares the one that follows it. */
+void intent_add_next(struct workload *workload, struct random *random, struct intent *intent);
+/* processes.c */
+void workload_add_processes(struct workload *workload, const struct random *root,
+                            const struct plan *plan);
 /* shared_forks.c */
 void workload_add_shared_forks(struct workload *workload, const struct random *root,
                                const struct plan *plan);

@@ -13,6 +13,7 @@ document:
                                         each: { running: 1 }, keys: { a: { weight: 2 } },
                                         breaker: { failures: 50%, least: 4, probes: 2, window: 9s,
                                                    wait: 5s, slow: 1s, errors: [timeout] } } },
+                      onSet: [ $context + . ],
                       runBy: [ other ], tool: true, request: { title: An order, outcome: [] },
                       steps: { stock.look: { input: true, output: true } },
                       schedule: { timeZone: UTC, overlap: skip, catchUp: PT1M, input: { a: 1 } } } }
@@ -120,7 +121,7 @@ do:
         - rest: { wait: PT1S, timeout: { after: PT2S } }
   - batch:
       for: { in: .items }
-      metadata: { pawl: { concurrency: 2, tolerate: 1, collect: $error } }
+      metadata: { pawl: { concurrency: 2, tolerate: 1, collect: $error, until: any } }
       do: [ { count: { set: { n: 1 } } } ]
   - beside:
       fork:

@@ -20,6 +20,7 @@ struct scenario {
     uint64_t outcome_count; /* of a step; five of them are failures */
     bool is_shown, has_batches, is_padded;
     bool has_families;   /* see shapes.h; workers and the operator also have more choices */
+    bool has_blocks;     /* the family is one designed process (designs.h), which often migrates */
     bool states_effects; /* of a family: workers do, and the operator also follows `why` */
     bool rejects_retried_children;    /* see books.h */
     bool has_defects;                 /* in every fifth seed */

@@ -3,10 +3,11 @@
  * effects.h and books.h check the outcome.
  *
  *   workflow_repair_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--batches]
- *                        [--families] [--effects]
+ *                        [--families] [--effects] [--blocks]
  *
  * With --families, definitions have work IDs and every shape, and some have `defaults: safe`.
  * With --effects, their workers also state effects, and the operator also follows `why` blindly.
+ * With --blocks, a designed process (designs.h) migrates between two versions.
  * With a mutant, the test succeeds if a seed detects it. */
 #include <assert.h>
 #include <inttypes.h>
@@ -16,6 +17,7 @@
 #include <unistd.h>
 
 #include "tests/workflow/repair/scenario.h"
+#include "tests/workflow/support/designs.h"
 #include "workflow/rows/mutant.h"
 
 enum { ACTIONS = 120 };
@@ -158,6 +160,7 @@ static void level_deploy(struct scenario *scenario, unsigned level, uint64_t see
                                     .is_safe = is_family && repair_draw(scenario, 2) < seed % 3,
                                     .namespace_name = "test",
                                     .prefix = "level"};
+    options.ends_early = seed % 11 >= 8;
     options.avoids_child_retry = options.is_safe || scenario->is_migrating;
     const uint64_t random = scenario->world.random;
     for (int i = 0; i <= scenario->is_migrating; i++) {
@@ -165,7 +168,11 @@ static void level_deploy(struct scenario *scenario, unsigned level, uint64_t see
         scenario->world.random = random;
         options.version = versions[i];
         options.is_safe ^= i == 1 && (random & 1) == 0;
-        shape_write(level, options, &scenario->world.random, &text);
+        if (scenario->has_blocks)
+            design_write((struct design_options){"test", "level0", versions[i], random, i == 1},
+                         &text);
+        else
+            shape_write(level, options, &scenario->world.random, &text);
         if (scenario->is_shown)
             (void)fwrite(text.data, 1, text.size, stdout);
         (void)repair_decide(scenario, (struct command){.kind = CMD_DEPLOY,
@@ -189,6 +196,8 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     scenario->run_count = 0;
     scenario->is_migrating = scenario->has_families && repair_draw(scenario, 6) == 0;
     scenario->is_restrained = scenario->has_families && repair_draw(scenario, 2) == 0;
+    if (scenario->has_blocks)
+        scenario->is_migrating = scenario->is_restrained = true;
     scenario->has_defects = seed % 5 == 0;
     scenario->is_padded = seed % 4 == 1;
     scenario->is_fragile = seed % 13 == 6;
@@ -198,7 +207,7 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     const enum pawl_error error = dispatch_session_put(world->dispatch, world_id(1), types, 2,
                                                        2 + (uint32_t)repair_draw(scenario, 8));
     assert(error == PAWL_OK);
-    for (unsigned level = 0; level < SHAPE_LEVELS; level++)
+    for (unsigned level = 0; level < (scenario->has_blocks ? 1 : SHAPE_LEVELS); level++)
         level_deploy(scenario, level, seed);
     (void)repair_decide(scenario,
                         (struct command){.kind = CMD_START,
@@ -317,6 +326,8 @@ int main(int argc, char **argv)
             scenario.has_batches = true;
         else if (strcmp(argv[i], "--families") == 0)
             scenario.has_families = true;
+        else if (strcmp(argv[i], "--blocks") == 0)
+            scenario.has_families = scenario.has_blocks = true;
         else if (strcmp(argv[i], "--effects") == 0)
             scenario.has_families = scenario.states_effects = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
@@ -342,9 +353,10 @@ int main(int argc, char **argv)
     }
     printf("%" PRIu64 " seeds: %" PRIu64 " retries, %" PRIu64 " moves, %" PRIu64 " forks, %" PRIu64
            " quarantines, %" PRIu64 " effects, %" PRIu64 " compensated, %" PRIu64 " named, %" PRIu64
-           " settled\n",
+           " settled, %" PRIu64 " migrations\n",
            count, scenario.accepted[CONTROL_RETRY], scenario.accepted[CONTROL_MOVE],
            scenario.accepted[CONTROL_FORK], scenario.quarantined_count, scenario.effect_count,
-           scenario.compensated_count, scenario.named_count, scenario.accepted[CONTROL_SETTLE]);
+           scenario.compensated_count, scenario.named_count, scenario.accepted[CONTROL_SETTLE],
+           scenario.accepted[CONTROL_MIGRATE]);
     return is_mutant || failure_count > 0;
 }

@@ -212,7 +212,10 @@ static void batch_write(struct author *author)
     say(author, "for: { in: '%s' }, metadata: { pawl: { ", arrays[pick(author, 4)]);
     if (concurrency > 0)
         say(author, "concurrency: %u, ", is_turned(author) ? concurrency % 3 + 1 : concurrency);
-    say(author, "tolerate: %u, ", pick(author, 4));
+    const unsigned tolerated = pick(author, 4);
+    say(author, "tolerate: %u, ", tolerated);
+    if (tolerated % 2 == 1 || author->number % 3 == 1) /* the second condition can fail */
+        say(author, "until: '%s', ", tolerated < 3 ? "length >= 2" : ".[-1].n == 1");
     say(author, "collect: '%s' } }, ", results[pick(author, 4)]);
     if (concurrency == 0 && chance(author, 20))
         say(author, "while: '.n != 2', ");

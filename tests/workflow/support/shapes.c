@@ -213,6 +213,8 @@ static void batch_write(struct writer *writer)
     put(writer, "'[range(%u)]' }, metadata: { pawl: { ", draw(writer, 5));
     if (concurrency > 0)
         put(writer, "concurrency: %u, ", concurrency);
+    if (writer->options.ends_early)
+        put(writer, "until: 'length >= %u', ", 1 + writer->task_count % 2);
     put(writer, "tolerate: %u, collect: '$error.status' } }, do: ", draw(writer, 4));
     writer->concurrent_count += concurrency > 0;
     list_write(writer, 1, 3);

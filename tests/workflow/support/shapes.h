@@ -16,6 +16,7 @@ struct shape_options {
      * >, the key of the effect, or the run if the outcome is unknown. */
     bool is_fragile;
     bool has_batches; /* most loops have `concurrency`, `tolerate` or `collect` */
+    bool ends_early;  /* those loops also have `until` */
     bool is_padded;   /* the arguments of steps have sizes from sizes.h */
     /* Steps have work IDs (books.h), and some have no compensation. There are also functions,
      * `raise`, `then: end`, and more commits, races and fallbacks. */

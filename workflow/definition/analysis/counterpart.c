@@ -98,31 +98,84 @@ static uint32_t usual_find(const struct counterparts *found, const struct task *
     if (outermost->owner != 0 && around == 0)
         return 0;
     for (uint32_t i = around + 1; i <= to->tasks[around]->last; i = to->tasks[i]->last + 1)
-        if (list_number(to, to->tasks[i]) == list && bytes_equal(to->tasks[i]->name, task->name))
+        if (list_number(to, to->tasks[i]) == list &&
+            bytes_equal(to->tasks[i]->name, found->renaming.names[task->index]))
             return layer_find(to->tasks[i], task);
     return 0;
+}
+
+/* Only a name that is unique in both versions matches wherever it is. */
+static uint32_t namesake_find(const struct counterparts *found, const struct task *task)
+{
+    const bool is_unique = task_find(found->from, task->name) == task->index;
+    return is_unique ? task_find(found->to, found->renaming.names[task->index]) : 0;
+}
+
+static void others_match(struct counterparts *found, bool is_anywhere)
+{
+    for (uint32_t i = 1; i < found->from->task_count; i++) { /* an owner precedes its tasks */
+        if (found->there[i] != 0)
+            continue;
+
+        uint32_t other = usual_find(found, found->from->tasks[i]);
+        if (other == 0 && is_anywhere)
+            other = namesake_find(found, found->from->tasks[i]);
+        if (other == 0 || found->back[other] != 0)
+            continue;
+        found->there[i] = other;
+        found->back[other] = i;
+    }
+}
+
+static enum pawl_error names_find(struct counterparts *found, struct arena *arena)
+{
+    const struct definition *from = found->from;
+    for (uint32_t i = 1; i < from->task_count; i++)
+        found->renaming.names[i] = from->tasks[i]->name;
+
+    for (uint32_t i = 1; found->is_by_block && i < from->task_count; i++) {
+        const struct task *task = from->tasks[i];
+        const uint32_t other = task_has_design(task) ? namesake_find(found, task) : 0;
+        if (other != 0)
+            TRY(block_branches_rename(from, task, found->to->tasks[other], arena,
+                                      &found->renaming));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error all_match(struct counterparts *found, struct bytes map, struct arena *arena,
+                                 struct pawl_diag *diag)
+{
+    found->there = arena_array(arena, found->from->task_count, sizeof(uint32_t));
+    found->back = arena_array(arena, found->to->task_count, sizeof(uint32_t));
+    found->renaming.names = arena_array(arena, found->from->task_count, sizeof(struct bytes));
+    if (found->there == NULL || found->back == NULL || found->renaming.names == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    TRY(map_take(found, map, diag));
+    TRY(names_find(found, arena));
+    others_match(found, false);
+    if (found->is_by_block)
+        others_match(found, true);
+    return PAWL_OK;
 }
 
 enum pawl_error counterparts_find(const struct definition *from, const struct definition *to,
                                   struct bytes map, struct arena *arena,
                                   struct counterparts *found_out, struct pawl_diag *diag)
 {
-    struct counterparts found = {.from = from,
-                                 .to = to,
-                                 .there = arena_array(arena, from->task_count, sizeof(uint32_t)),
-                                 .back = arena_array(arena, to->task_count, sizeof(uint32_t))};
-    if (found.there == NULL || found.back == NULL)
-        return PAWL_E_NO_MEMORY;
-    TRY(map_take(&found, map, diag));
-    for (uint32_t i = 1; i < from->task_count; i++) { /* who stands around it comes before it */
-        const uint32_t other = found.there[i] == 0 ? usual_find(&found, from->tasks[i]) : 0;
-        if (other == 0 || found.back[other] != 0)
-            continue;
-        found.there[i] = other;
-        found.back[other] = i;
-    }
-    *found_out = found;
-    return PAWL_OK;
+    *found_out = (struct counterparts){.from = from, .to = to};
+    return all_match(found_out, map, arena, diag);
+}
+
+enum pawl_error counterparts_find_by_block(const struct definition *from,
+                                           const struct definition *to, struct bytes map,
+                                           struct arena *arena, struct counterparts *found_out,
+                                           struct pawl_diag *diag)
+{
+    const bool are_designed = definition_is_designed(from) && definition_is_designed(to);
+    *found_out = (struct counterparts){.from = from, .to = to, .is_by_block = are_designed};
+    return all_match(found_out, map, arena, diag);
 }
 
 /* ---- where they stand ---- */
@@ -130,6 +183,8 @@ enum pawl_error counterparts_find(const struct definition *from, const struct de
 uint32_t counterpart_entry(const struct counterparts *found, const struct task *task)
 {
     const struct task *entry = found->to->tasks[found->there[task->index]];
+    if (found->is_by_block && task->owner != 0 && found->there[task->owner] == 0)
+        return 0; /* its wrapper is gone */
     while (entry->index != 0 && entry->owner != found->there[task->owner])
         entry = found->to->tasks[entry->owner];
     return entry->index != 0 && list_number(found->to, entry) == list_number(found->from, task)
@@ -139,33 +194,10 @@ uint32_t counterpart_entry(const struct counterparts *found, const struct task *
 
 /* ---- blocks ---- */
 
-static bool has_design(struct bytes node)
+static bool is_plain_list(const struct task *task)
 {
-    const struct bytes metadata = value_map_part(node, BYTES_LITERAL("metadata"));
-    return value_map_part(metadata, BYTES_LITERAL("designer")).size > 0;
-}
-
-bool definition_is_designed(const struct definition *definition)
-{
-    return has_design(value_map_part(definition->value, BYTES_LITERAL("document")));
-}
-
-void counterparts_match_blocks(struct counterparts *found)
-{
-    found->is_by_block = definition_is_designed(found->from) && definition_is_designed(found->to);
-    for (uint32_t i = 1; found->is_by_block && i < found->from->task_count; i++) {
-        const struct task *task = found->from->tasks[i];
-        if (found->there[i] != 0)
-            continue;
-
-        uint32_t other = usual_find(found, task);
-        if (other == 0 && task_find(found->from, task->name) == i)
-            other = task_find(found->to, task->name);
-        if (other == 0 || found->back[other] != 0)
-            continue;
-        found->there[i] = other;
-        found->back[other] = i;
-    }
+    return task->extension == NULL && node_pairs_of(task->source).left == 1 &&
+           value_map_part(task->source, BYTES_LITERAL("do")).size > 0;
 }
 
 /* Starting a wrapper decides nothing, and finishing it changes nothing. */
@@ -175,10 +207,7 @@ static bool is_wrapper(const struct definition *definition, const struct task *t
         definition->tasks[task->owner]->kind->has_branches)
         return false;
 
-    const uint32_t key_count = node_pairs_of(task->source).left;
-    return task->catch_spec != NULL
-               ? key_count == 2
-               : key_count == 1 && value_map_part(task->source, BYTES_LITERAL("do")).size > 0;
+    return task->catch_spec != NULL ? node_pairs_of(task->source).left == 2 : is_plain_list(task);
 }
 
 bool counterpart_leaves(const struct counterparts *found, const struct task *around,
@@ -193,14 +222,31 @@ bool counterpart_leaves(const struct counterparts *found, const struct task *aro
     return wrapper == 0 || inner < wrapper || inner > found->to->tasks[wrapper]->last;
 }
 
+/* Returns the new race in whose first branch a task of the new version is, or else the task. */
+static const struct task *new_race_around(const struct counterparts *found, const struct task *task)
+{
+    const struct task *rival = found->to->tasks[task->owner];
+    const struct task *race = found->to->tasks[rival->owner];
+    const bool is_new = task_is_block_race(found->to, race) && found->back[race->index] == 0;
+    return is_new && race->first == rival->index && is_plain_list(rival) ? race : task;
+}
+
 uint32_t counterpart_started_entry(const struct counterparts *found, const struct task *task)
 {
     const struct definition *from = found->from, *to = found->to;
-    if (!found->is_by_block || task->last == task->index)
+    if (!found->is_by_block)
+        return counterpart_entry(found, task);
+
+    /* A step starts again inside a new race. Anything else continues to wait there. */
+    const struct task *old = task, *fresh = to->tasks[found->there[task->index]];
+    const struct task *race = new_race_around(found, fresh);
+    const bool is_step = task->call_type.size > 0 && !task->is_human;
+    if (race != fresh && race->owner == found->there[task->owner] && !is_step)
+        return fresh->index;
+    if (task->last == task->index)
         return counterpart_entry(found, task);
 
     /* Climbs through the wrappers of each version, to the nearest task that stays around it. */
-    const struct task *old = task, *fresh = to->tasks[found->there[task->index]];
     while (counterpart_leaves(found, from->tasks[old->owner], task))
         old = from->tasks[old->owner];
     while (fresh->owner != found->there[old->owner]) {
@@ -221,7 +267,7 @@ bool counterpart_has_kind(const struct counterparts *found, const struct task *t
 /* The bookkeeping and the correction forms of "Send back" move when its range changes. */
 static bool may_move(const struct counterparts *found, const struct task *task, bool is_past)
 {
-    return found->is_by_block && !has_design(task->source) &&
+    return found->is_by_block && !task_has_design(task) &&
            (task->call_type.size == 0 || (task->is_human && is_past));
 }
 
@@ -257,7 +303,8 @@ bool counterpart_has_branches(const struct counterparts *found, const struct tas
         a = found->from->tasks[a]->last + 1;
         b = found->to->tasks[b]->last + 1;
     }
-    return a > task->last && b > other->last;
+    const bool may_grow = found->is_by_block && task_is_block_race(found->to, other);
+    return a > task->last && (b > other->last || may_grow);
 }
 
 static bool tolerates(const struct task *task)
@@ -271,6 +318,8 @@ static bool tolerates(const struct task *task)
 bool batch_can_become(const struct task *task, const struct task *other)
 {
     if (task->is_batch != other->is_batch || (task->concurrency > 0) != (other->concurrency > 0))
+        return false;
+    if ((task->until != NULL) != (other->until != NULL)) /* it relies on the form of the results */
         return false;
     return !task->is_batch || task->concurrency > 0 || tolerates(task) || !tolerates(other);
 }

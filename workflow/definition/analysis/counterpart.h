@@ -5,17 +5,19 @@
  * 2. No two tasks have the same one.
  * 3. The designer gives each block a unique name, and generates wrappers around blocks: `do` and
  * `try` tasks without options. Between two designed versions, a name matches wherever it is.
+ * 4. A block can also gain a race (blocks.h), or further branches at the end of its race.
  */
 #ifndef PAWL_WORKFLOW_DEFINITION_COUNTERPART_H
 #define PAWL_WORKFLOW_DEFINITION_COUNTERPART_H
 
-#include "workflow/definition/clauses/task.h"
+#include "workflow/definition/analysis/blocks.h"
 
 struct counterparts {
     const struct definition *from, *to;
     uint32_t *there; /* by index in `from`: that in `to`; 0: none. The workflow's is the workflow */
     uint32_t *back;  /* the other way round */
     bool is_by_block;
+    struct renaming renaming;
 };
 
 /* map: what a person names, {task: task}, each by its pointer, or by its name if no other task has
@@ -25,10 +27,12 @@ MUST_USE enum pawl_error counterparts_find(const struct definition *from,
                                            struct arena *arena, struct counterparts *found_out,
                                            struct pawl_diag *diag);
 
-/* Returns whether the console's designer has written the definition. */
-bool definition_is_designed(const struct definition *definition);
-/* If both versions are designed, also matches the remaining tasks that have unique names. */
-void counterparts_match_blocks(struct counterparts *found);
+/* The same, with rule 3 if both versions are designed. */
+MUST_USE enum pawl_error counterparts_find_by_block(const struct definition *from,
+                                                    const struct definition *to, struct bytes map,
+                                                    struct arena *arena,
+                                                    struct counterparts *found_out,
+                                                    struct pawl_diag *diag);
 /* Returns whether `around` is a wrapper that no longer contains `task` in the other version. */
 bool counterpart_leaves(const struct counterparts *found, const struct task *around,
                         const struct task *task);
@@ -45,7 +49,7 @@ uint32_t counterpart_entry(const struct counterparts *found, const struct task *
 enum task_order { ORDER_KEPT, ORDER_AGAIN, ORDER_PASSED };
 enum task_order counterpart_order(const struct counterparts *found, uint32_t task, uint32_t entry,
                                   uint32_t other);
-/* Its branches are those of the task. */
+/* Its branches are those of the task, except that the race of a block can have more. */
 bool counterpart_has_branches(const struct counterparts *found, const struct task *task);
 /* Returns false if the task is a loop that cannot continue with the options of the other. */
 bool batch_can_become(const struct task *task, const struct task *other);

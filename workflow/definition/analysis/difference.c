@@ -219,6 +219,8 @@ static bool around_check(struct difference *difference, const struct task *task,
         because = "is missing in the new version; map it to its replacement";
     else if (counterpart_started_entry(tasks, around) != there)
         because = "is inside another task in the new version";
+    else if ((around->until != NULL) != (tasks->to->tasks[there]->until != NULL))
+        because = "gains or loses 'until' in the new version";
     else if (!batch_can_become(around, tasks->to->tasks[there]))
         because = "gains or loses concurrency, tolerate or collect in the new version";
     else if (!counterpart_has_kind(tasks, around))

@@ -91,9 +91,11 @@ struct task {
     bool is_commit;
     bool is_human;        /* a call of pawl.human */
     bool is_operation;    /* a lane of pawl.code runs its own copy (run/decision/operations.h) */
-    bool is_batch;        /* a `for` with `concurrency`, `tolerate` or `collect` */
+    bool is_batch;        /* a `for` with options in metadata.pawl */
     uint32_t concurrency; /* of a batch; 0: it is sequential */
     uint32_t scope;
+    const struct template *items;           /* of a `for` */
+    const struct expression *until;         /* of a batch; NULL: it runs every item */
     const struct extension_spec *extension; /* NULL: it is a task of the document itself */
 };
 
@@ -147,6 +149,7 @@ struct definition {
     const struct schedule *schedule;   /* when they begin by themselves; NULL: they do not */
     struct task **tasks;
     const struct template *request_title; /* over the input; NULL: none */
+    const struct template **on_set;       /* a list that ends with NULL; NULL: it has no `onSet` */
     uint32_t task_count;
     struct definition_warning *warnings;
     size_t warning_count;

@@ -297,9 +297,11 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
         return meet(migration, IS_BEGUN, frame->task);
     if (is_begun && !listen_is_same(tasks, from))
         return meet(migration, HAS_EVENTS, frame->task);
+    /* A task that starts again also starts a new race around it. */
+    const uint32_t restart = from->last == from->index ? counterpart_entry(tasks, from) : entry;
     if (!is_begun && (entry != to->index || !listen_is_same(tasks, from) ||
                       !call_is_same(tasks->from, from, tasks->to, to)))
-        place->anew = entry;
+        place->anew = restart;
     bool has_child = false;
     if (place->anew != 0)
         TRY(wf_child_has_begun(migration->decide, migration->run, step, &has_child));
@@ -319,7 +321,7 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     if (place->anew == 0 && (has_input || !needs_input) && !(is_stale && is_given))
         return PAWL_OK;
     if (is_set && is_given && !is_begun && !step->is_child) /* its arguments are made of that */
-        place->anew = entry;
+        place->anew = restart;
     TRY(input_find(migration, place, &place->input));
     if (place->input == 0 && place->anew == to->index && ignores_input(to) &&
         migration->decide->context->level >= LEVEL_WIDER_MIGRATION)
@@ -455,6 +457,15 @@ static enum pawl_error places_open(struct migration *migration)
     return PAWL_OK;
 }
 
+/* Until its round is undone, a "Send back" is an error that has the name of its correction. */
+static bool may_hold_exit(const struct place *place)
+{
+    for (uint32_t i = 0; i < place->frame_count; i++)
+        if (place->frames[i].phase == PHASE_CATCH)
+            return true;
+    return branch_is_in_drain(place->row);
+}
+
 static enum pawl_error wrappers_check(struct migration *migration)
 {
     const struct place *places = migration->places, *end = places + migration->place_count;
@@ -462,6 +473,8 @@ static enum pawl_error wrappers_check(struct migration *migration)
         const uint32_t kept_count = place->frame_count - (place->anew != 0);
         if (wf_wrappers_differ(&migration->tasks, place->frames, kept_count))
             migration->changes_wrappers = true;
+        if (migration->tasks.renaming.has_send_back && may_hold_exit(place))
+            TRY(meet(migration, IS_BUSY, top_of(place)->task));
     }
 
     for (const struct place *place = places; migration->changes_wrappers && place < end; place++)
@@ -677,11 +690,10 @@ static enum pawl_error tasks_find(struct migration *migration)
     TRY(wf_version_get(decide, &other, &to));
     /* A repeated renewal finds runs at the target version, to which its map no longer applies. */
     const bool is_there = bytes_equal(control->version, migration->run->row.version);
-    const enum pawl_error error = counterparts_find(
+    const bool is_by_block = decide->context->level >= LEVEL_PROCESSES && !control->ignores_blocks;
+    const enum pawl_error error = (is_by_block ? counterparts_find_by_block : counterparts_find)(
         migration->run->definition, to, is_there ? bytes_of(NULL, 0) : control->map, decide->arena,
         &migration->tasks, &decide->decision->diag);
-    if (error == PAWL_OK && decide->context->level >= LEVEL_PROCESSES && !control->ignores_blocks)
-        counterparts_match_blocks(&migration->tasks);
     if (error == PAWL_E_INVALID)
         decide->decision->reason =
             REASON_WITH(decide->arena, INVALID_TASK_MAP, named_text("version", control->version));

@@ -9,6 +9,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/repair/variables.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
@@ -344,8 +345,10 @@ static enum pawl_error item_set(struct decide *decide, struct run *run, struct t
     struct bytes before, after;
     if (last->after == 0 || last->before != frame->context) {
         last->before = frame->context;
-        TRY(wf_value_get(decide, run, frame->context, &before));
-        TRY(wf_lay_over(decide, before, given, &after));
+        /* An idle lane has no variables, and `onSet` must not see only the given ones. */
+        const bool borrows = frame->context == 0 && run->definition->on_set != NULL;
+        TRY(wf_value_get(decide, run, borrows ? run->row.context : frame->context, &before));
+        TRY(wf_variables_merge(decide, run, before, given, &after));
         TRY(wf_value_add(decide, run, after, &last->after));
     }
     frame->context = last->after;
@@ -365,10 +368,10 @@ static enum pawl_error branches_set(struct decide *decide, struct run *run,
             wf_run_task(run, &frames[i])->shares_context)
             continue;
         TRY(wf_value_get(decide, run, frames[i].context, &before));
-        TRY(wf_lay_over(decide, before, given, &after));
+        TRY(wf_variables_merge(decide, run, before, given, &after));
         TRY(wf_value_add(decide, run, after, &frames[i].context));
         TRY(wf_value_get(decide, run, frames[i].context_before, &before));
-        TRY(wf_lay_over(decide, before, given, &after));
+        TRY(wf_variables_merge(decide, run, before, given, &after));
         TRY(wf_value_add(decide, run, after, &frames[i].context_before));
     }
     return PAWL_OK;
@@ -380,7 +383,7 @@ static enum pawl_error variables_set(struct decide *decide, struct run *run, str
     const struct token_row *failed = run->failed.elements;
     struct replaced last = {0, 0};
     TRY(wf_value_get(decide, run, run->row.context, &setting->before));
-    TRY(wf_lay_over(decide, setting->before, given, &setting->after));
+    TRY(wf_variables_merge(decide, run, setting->before, given, &setting->after));
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         TRY(branches_set(decide, run, token->frames, token->frame_count, given, &last));
     for (size_t i = 0; i < run->failed.count; i++)
@@ -399,8 +402,10 @@ enum pawl_error wf_set(struct decide *decide, struct run *run)
                          "nothing to set; specify variables or an input");
     TRY(tokens_find(decide, run, &first));
     TRY(expecting_find(decide, run, first, &expecting));
-    if (control->variables.size > 0)
+    if (control->variables.size > 0) {
+        TRY(wf_variables_check(decide, run, first, control->variables));
         TRY(variables_set(decide, run, control->variables, &run->variables_set));
+    }
     if (control->input.size > 0)
         TRY(input_set(decide, run, first, control->input, &run->input_set));
     else

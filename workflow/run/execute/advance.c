@@ -298,7 +298,7 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     uint32_t number;
     struct bytes output = {NULL, 0};
     if (run->tokens->next != NULL) {
-        if (task->kind->has_branches)
+        if (task->kind->has_branches || task->until != NULL)
             TRY(wf_drain_before_move(decide, run, token, token->frame_count));
         if (token->move.kind == MOVE_NONE)
             return PAWL_OK;

@@ -48,7 +48,10 @@ static enum pawl_error task_check(struct decide *decide, const struct run *run,
         return PAWL_OK;
     const bool needs_upgrade = batch_can_become(from, to) && !batch_is_same(from, to) &&
                                decide->context->level < LEVEL_WIDER_MIGRATION;
-    if (!batch_can_become(from, to))
+    if ((from->until != NULL) != (to->until != NULL))
+        reason = "a running loop cannot gain or lose 'until': let it finish, or move the run out "
+                 "of it";
+    else if (!batch_can_become(from, to))
         reason = "a running loop cannot gain or lose 'concurrency' or its list of results, and a "
                  "sequential one cannot gain 'tolerate': let it finish, or move the run out of it";
     else if (needs_upgrade)

@@ -6,7 +6,6 @@
 #include "workflow/expression/truth.h"
 #include "workflow/shape/lint/field_use.h"
 #include "workflow/shape/lint/routing.h"
-#include "workflow/tasks/for_items.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
@@ -186,9 +185,8 @@ static void template_follow(const struct attempt *attempt, const struct template
 static bool list_varies(const struct attempt *attempt, const struct task *loop,
                         const struct field_set *input)
 {
-    const struct for_spec *spec = loop->spec;
-    const struct field_use use = template_reads(spec->in, SLOT_CONTEXT);
-    return template_varies(attempt, spec->in, input, input) ||
+    const struct field_use use = template_reads(loop->items, SLOT_CONTEXT);
+    return template_varies(attempt, loop->items, input, input) ||
            field_sets_overlap(&use.read, &attempt->context) ||
            field_sets_overlap(&use.read, &attempt->exported[loop->index]);
 }

@@ -43,8 +43,7 @@ enum pawl_error versions_compare(const struct definition *from, const struct def
     struct arena shapes = {.limit = 0};
     struct counterparts tasks;
     struct data_check check;
-    TRY(counterparts_find(from, to, bytes_of(NULL, 0), arena, &tasks, NULL));
-    counterparts_match_blocks(&tasks);
+    TRY(counterparts_find_by_block(from, to, bytes_of(NULL, 0), arena, &tasks, NULL));
     enum pawl_error error = data_check_init(&check, &tasks, &shapes);
     if (error == PAWL_OK)
         error = difference_pack(&tasks, task_check, &check, arena, out);
