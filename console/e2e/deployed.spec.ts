@@ -1,6 +1,8 @@
 // The pages of a designed process after its deployment.
 import type { Page } from '@playwright/test';
 import type { Schemas } from '../src/api/client';
+import * as kit from '../src/designer/model/models/kit';
+import type { Block, Branch, Process } from '../src/designer/model/process';
 import { definitionOf, rental } from '../src/process/rental.fixture';
 import { expect, expectAccessible, logIn, test } from './fixtures';
 import { ROOT, type Cluster } from './support/cluster';
@@ -55,8 +57,12 @@ for (const [namespace, format] of [
     };
 
     await deploy(definitionOf({ ...rental(), ...format }, namespace));
-    await request(60);
+    const rejected = await request(60);
     await decide({ answer: 'Reject' });
+    await page.goto(`${pages}/workflow?run=${rejected.id}`);
+    await expect(main).toContainText('Not reached');
+    await expect(page.locator('.block-card[data-state=decided]')).toContainText('Reject');
+    await look(page, 'rejected');
     const { id } = await request(3);
 
     await page.goto(`${pages}/definition?name=rental`);
@@ -69,6 +75,7 @@ for (const [namespace, format] of [
 
     await deploy(definitionOf(rental({ sendsBack: true }), namespace, '1.1.0'));
     await visit(page, pages, 'Reaches no user');
+    await expect(page.getByRole('row', { name: /60 days/ })).toContainText('Rejected');
     await visit(page, `${pages}/definition?name=rental&tab=diff`, '“Send back” added');
     await look(page, 'comparison');
 
@@ -143,6 +150,125 @@ for (const [namespace, format] of [
     await expect(page.getByRole('row', { name: /Site manager Send back/ })).toContainText('50%');
     await expect(page.locator('.block-heat').first()).toBeAttached();
     await look(page, 'heat');
+
+    await cluster.api('POST', `${api}/runs/${(await request(5)).id}/cancel`, {});
+    await visit(page, `${pages}/statistics?name=rental`, 'Cancelled by');
+    await expect(page.getByRole('row', { name: /^Cancelled by/ })).toContainText('33');
+    await visit(page, `${pages}/statistics?name=rental&tab=tasks`, '2 of the 3 workflows');
+  });
+
+/** Starts a process, and returns what a program can do with its run. */
+async function started(cluster: Cluster, namespace: string, process: Process, input: object) {
+  const api = `/v1/namespaces/${namespace}`;
+  const deploy = (design: Process, version?: string) =>
+    cluster.api(
+      'POST',
+      `${api}/definitions`,
+      JSON.stringify(definitionOf(design, namespace, version)),
+    );
+  await deploy(process);
+  const { run } = await cluster.api<{ run: string }>('POST', `${api}/workflows`, {
+    definition: 'rental',
+    workflowId: 'r',
+    input,
+  });
+
+  const tasks = async () =>
+    (await cluster.api<Schemas['HumanTaskList']>('GET', `${api}/tasks`)).tasks.map(({ id }) => id);
+  const control = (name: string, body = {}) =>
+    cluster.api('POST', `${api}/runs/${run}/${name}`, body);
+  return {
+    run,
+    tasks,
+    control,
+    set: (request: object) => control('set', { variables: { request } }),
+    serve: (type: string) => serve(cluster, api, type, { outcome: 'completed', output: {} }),
+    decide: async (data: object) =>
+      cluster.api('POST', `${api}/tasks/${(await tasks())[0]}/complete`, { data }),
+    migrate: (design: Process, version: string) =>
+      deploy(design, version).then(() => control('migrate', { version })),
+  };
+}
+
+const approval = (id: string, ...more: Branch[]) =>
+  kit.person(id, {}, kit.answer('Yes'), kit.answer('No', kit.stop('Rejected')), ...more);
+const PAY = kit.service('pay', { action: kit.request('pay', { total: '{request.total}' }) });
+const RENTAL = { email: 'ada@example.com', length: 3, rate: 500 };
+
+test(
+  'a service gets the total of the API’s edits, after a vote of three',
+  { tag: '@first' },
+  async ({ cluster }) => {
+    const columns = [
+      kit.field('cost', 'integer'),
+      kit.field('gross', 'integer', { formula: 'cost * 2' }),
+    ];
+    const fields = [
+      kit.field('fee', 'integer'),
+      kit.field('lines', 'list', { columns }),
+      kit.field('total', 'integer', { formula: 'sum(lines.gross) + fee' }),
+      kit.field('yes', 'integer', { formula: 'count(lines, "Done")' }),
+    ];
+    const until = { tests: [{ field: 'request.yes', is: '>=', value: '2' }] };
+    const vote = { ...kit.each('e', 'lines', approval('line')), atATime: 3, until } as Block;
+    const process = kit.processOf(fields, [approval('boss'), vote, PAY], 'Paid');
+    const run = await started(cluster, 'edits', process, { fee: 1, lines: [{ cost: 500 }] });
+
+    await run.set({ lines: Array(3).fill({ cost: 10 }) });
+    await expect(run.set({ total: 5 })).rejects.toThrow('total is computed');
+    await expect(run.set({ fee: 'x' })).rejects.toThrow('nothing was changed');
+    await run.decide({ answer: 'Yes' });
+
+    await expect(run.set({ lines: [] })).rejects.toThrow('running with the old list');
+    await run.control('pause');
+    await run.control('move', { task: 'e-block', input: {} });
+    await run.set({ lines: Array(3).fill({ cost: 20 }) });
+    await run.control('resume');
+
+    expect(await run.tasks()).toHaveLength(3);
+    await run.decide({ answer: 'Yes' });
+    await run.set({ fee: 7 });
+    await run.decide({ answer: 'Yes' });
+    expect(await run.tasks()).toEqual([]);
+    expect(await run.set({ fee: 9 })).toMatchObject({ warning: { reason: 'arguments-computed' } });
+    expect(await run.serve('api.company')).toMatchObject({ body: { total: 87 } });
+
+    const old = await started(cluster, 'old-edits', { ...rental(), format: 1 }, RENTAL);
+    expect(await old.set(RENTAL)).toMatchObject({ warning: { reason: 'fields-not-computed' } });
+  },
+);
+
+for (const [namespace, format] of [
+  ['old-cases', { format: 1 }],
+  ['cases', {}],
+] as const)
+  test(`a waiting request migrates to new cases and reminders: ${namespace}`, async ({
+    page,
+    cluster,
+  }) => {
+    const design = (cases: Branch[], ...reminders: Branch[]) => {
+      const rest = kit.otherwise(approval('boss', ...reminders), kit.back('differs', 'length'));
+      const differs = kit.choice('differs', kit.when('length < 2'), ...cases, rest);
+      return kit.processOf(rental().fields, [differs, PAY], 'Paid');
+    };
+    const limit = (days: number) => kit.when(`length > ${days}`, kit.stop('Too long'));
+    const reminder = (id: string) =>
+      kit.every('3 days', kit.mail(id, 'Please decide', { mayRepeat: true }));
+    const run = await started(cluster, namespace, { ...design([]), ...format }, RENTAL);
+    const open = await run.tasks();
+
+    await run.migrate(design([limit(30)], reminder('one')), '1.1.0');
+    await run.migrate(design([limit(30)], reminder('one'), reminder('two')), '1.2.0');
+    expect(await run.tasks()).toEqual(open);
+    await page.goto(`/n/${namespace}/workflow?run=${run.run}`);
+    await expect(page.getByRole('main')).toContainText('→ Otherwise');
+    await expect(why(page).getByText(/boss: Reminder/)).toHaveCount(2);
+    await look(page, 'timeline');
+
+    await run.decide({ answer: 'Yes' });
+    await run.migrate(design([limit(60), limit(30)]), '1.3.0');
+    await run.decide({ answer: 'Submit again', length: 1 });
+    expect(await run.serve('api.company')).toMatchObject({ body: { total: 500 } });
   });
 
 test('a form has people, times, several choices and comparisons', async ({ page, cluster }) => {

@@ -47,6 +47,8 @@ export interface Overlay {
   /** With an open incident. */
   stopped?: readonly string[];
   compensated?: readonly string[];
+  /** For each switch of a block, the words for the branches that it chose last. */
+  chosen?: Readonly<Record<string, string>>;
   marks?: Readonly<Record<string, readonly Mark[]>>;
   heat?: Readonly<Record<string, Heat>>;
   runs?: Readonly<Record<string, RunCount>>;

@@ -7,9 +7,11 @@ import { valueAt } from '../lib/json';
 import { literal } from '../pages/search/completion';
 import { Empty, Table } from '../ui';
 import { Bar, Figure, type FigureData } from './Figure';
-import { COMPLETED, formatShare, linkTo, tasksOf, type Statistics } from './statistics';
+import { COMPLETED, formatShare, linkTo, STOPPED, tasksOf, type Statistics } from './statistics';
 
 const VARYING = 'Depends on the request';
+/** Such a request reaches no end of its design, so it has no outcome of its own. */
+const CANCELLED = 'Cancelled by the requester or an operator';
 
 /** A design of format 1 sets no attribute, so this counts the tasks at which it ends. */
 function endsOf(report: Statistics, version: string, graph: Graph): [string, number][] {
@@ -42,8 +44,9 @@ export function Outcomes({ name, ...data }: FigureData<Statistics> & { name: str
     completed,
   ]);
 
+  const cancelled = [CANCELLED, report.runs.cancelled + report.runs.terminated] as const;
   const counts = new Map<string, number>();
-  for (const [outcome, count] of [...ends, ...groups])
+  for (const [outcome, count] of [...ends, ...groups, cancelled])
     if (count > 0) counts.set(outcome, (counts.get(outcome) ?? 0) + count);
   const total = [...counts.values()].reduce((a, b) => a + b, 0);
   const rows = [...counts]
@@ -51,6 +54,10 @@ export function Outcomes({ name, ...data }: FigureData<Statistics> & { name: str
     .sort((a, b) => b.count - a.count);
 
   const subject = ends.length > 0 ? '@request' : 'outcome';
+  const linkOf = (outcome: string) =>
+    outcome === CANCELLED
+      ? linkTo(scope, STOPPED)
+      : linkTo(scope, COMPLETED, `${subject} = ${literal(outcome)}`);
   return (
     <Figure {...data} title="Outcomes" rows={() => rows} flush>
       <Table
@@ -62,13 +69,7 @@ export function Outcomes({ name, ...data }: FigureData<Statistics> & { name: str
           {
             header: 'Outcome',
             cell: ({ outcome }) =>
-              outcome === VARYING ? (
-                outcome
-              ) : (
-                <Link to={linkTo(scope, COMPLETED, `${subject} = ${literal(outcome)}`)}>
-                  {outcome}
-                </Link>
-              ),
+              outcome === VARYING ? outcome : <Link to={linkOf(outcome)}>{outcome}</Link>,
           },
           { header: 'Count', right: true, cell: ({ count }) => formatNumber(count) },
           { header: 'Share', right: true, cell: ({ share }) => formatShare(share) },

@@ -4,11 +4,12 @@ import type { Schemas } from '../api/client';
 import { useVersions } from '../api/definitions';
 import { useApi } from '../api/queries';
 import { isDesigned } from '../designer/model/marker';
+import { formatNumber } from '../lib/format';
 import { useSearchParam } from '../lib/hooks';
 import { BlocksContext, useBlocks } from '../process/context';
 import { definitionLink, pageLink } from '../shell/links';
 import { useNamespace } from '../shell/session';
-import { Page, Table, Tabs } from '../ui';
+import { Notice, Page, Table, Tabs } from '../ui';
 import { Attributes } from './Attributes';
 import { Choice, countColumns, Figure, type FigureData } from './Figure';
 import './measure.css';
@@ -174,6 +175,13 @@ function DefinitionStatistics({ name, period }: { name: string; period: Period }
                     <Percentiles {...data} />
                     <Distribution {...data} />
                   </div>
+                )}
+                {tab === 'tasks' && busiest && versions.length > 1 && (
+                  <Notice tone="warning">
+                    This tab counts one version at a time. It shows {busiest.version}, with{' '}
+                    {formatNumber(busiest.runs.started)} of the {formatNumber(report.runs.started)}{' '}
+                    workflows.
+                  </Notice>
                 )}
                 {tab === 'tasks' && busiest && (
                   <Tasks key={busiest.version} {...data} name={name} version={busiest.version} />

@@ -30,7 +30,7 @@ describe.each([{ format: 1 as const }, {}])('a design with %o', (format) => {
     );
   });
 
-  test('an event asks for its fields, and an edit for none that is computed', () => {
+  test('an event asks for its fields, and an edit for none that follows it', () => {
     expect(fieldsOf(eventSchema(document, pointerOf('invoice-on0')))).toMatchObject([
       {
         name: 'invoice',
@@ -42,6 +42,7 @@ describe.each([{ format: 1 as const }, {}])('a design with %o', (format) => {
       'email',
       'length',
       'rate',
+      ...('format' in format ? ['total'] : []),
       'billed',
     ]);
   });

@@ -1,47 +1,32 @@
 // The record of a running process, as an operator edits it or sends values to it.
 import { isComputed, type Field } from '../designer/model/process';
 import { read } from '../designer/model/read';
-import { computeJq, formSchema, withDefinitions } from '../designer/model/record';
+import { formSchema } from '../designer/model/record';
 import { placesOf, recordsOf } from '../designer/model/tree';
 import { taskName } from '../lib/format';
 import { valueAt } from '../lib/json';
 import { branchOf, ownerOf } from './names';
 
-/** The rows come first, because a total reads their computed columns. */
-function recordFilter(fields: Field[], zone: string): string {
-  const lists = fields.map(({ key, columns }) =>
-    columns ? ` | if .${key} then .${key} |= map(${recordFilter(columns, zone)}) else . end` : '',
-  );
-  return `.${lists.join('')}${computeJq(fields, zone)}`;
-}
-
-/** Returns a jq program that computes the fields of each record in a part of `$context`. */
-export function recomputeJq(document: unknown): string {
-  const process = read(document);
-  if (!process) return '.';
-
-  const filters = [...recordsOf(process)].map(
-    ([name, fields]) =>
-      `if .${name} then .${name} |= (${recordFilter(fields, process.zone)}) else . end`,
-  );
-  return withDefinitions(filters.join(' | '));
-}
-
-function editable(fields: Field[]): Field[] {
+function editable(fields: Field[], withComputed = false): Field[] {
   return fields
-    .filter((field) => !isComputed(field))
+    .filter((field) => withComputed || !isComputed(field))
     .map(({ later, askIf, columns, ...field }) => ({
       ...field,
+      formula: undefined,
+      table: undefined,
       // The limits apply to what people enter, and a service may have stored any value.
       min: undefined,
       max: undefined,
-      optional: Boolean(field.optional || later || askIf),
-      columns: columns && editable(columns),
+      optional: Boolean(field.optional || later || askIf || isComputed(field)),
+      columns: columns && editable(columns, withComputed),
     }));
 }
 
-export const recordSchema = (document: unknown) =>
-  formSchema(editable(read(document)?.fields ?? []));
+/** Nothing follows an edit in format 1, so the operator also enters its computed fields. */
+export function recordSchema(document: unknown) {
+  const process = read(document);
+  return formSchema(editable(process?.fields ?? [], process?.format === 1));
+}
 
 interface Group {
   required: string[];

@@ -32,6 +32,9 @@ const BLOCK_TYPE = 'application/x-pawl-block';
 
 export const STATES = {
   visited: 'Reached',
+  decided: 'Decided',
+  unfinished: 'Not finished',
+  unreached: 'Not reached',
   current: 'Waiting',
   failed: 'Failed',
   undone: 'Undone',
@@ -39,6 +42,9 @@ export const STATES = {
   error: 'Has an error',
 };
 export type State = keyof typeof STATES;
+
+/** The task at the end of a process. It has a state while a run has not reached it. */
+export const END = 'request-exit';
 
 /** A number on a card. */
 export interface Figure {
@@ -331,7 +337,11 @@ export function Canvas(props: CanvasProps) {
             <List blocks={process.blocks} at={{ branch: 0 }} name="the process" />
           </Latest>
           <div className="block-terminal">
-            <Icon name="check" size={12} />
+            {props.states.has(END) ? (
+              <span className="muted">{STATES.unreached}:</span>
+            ) : (
+              <Icon name="check" size={12} />
+            )}
             <span className="truncate">{withNames(process.outcome, fields)}</span>
           </div>
           {gestures && process.blocks.length === 0 && (

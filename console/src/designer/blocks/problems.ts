@@ -3,6 +3,7 @@ import { adoptionNotes } from '../model/adopt';
 import { mistakesOf, type Mistake } from '../model/check';
 import { approvalWarnings } from '../model/decisions/approvals';
 import { alwaysUndone, lostEntries } from '../model/decisions/futile';
+import { interruptedSteps } from '../model/decisions/votes';
 import { blockAt } from '../model/read';
 import type { Lint, Problem } from '../useLint';
 import { adviceFor, FORBIDDEN } from './advice';
@@ -29,7 +30,12 @@ export function designProblems(design: Design, stored = design.process): Problem
   if (errors.length > 0) return problems('error', errors);
 
   const outdated = adoptionNotes(stored).length > 0 ? [{ message: NOT_ADOPTED }] : [];
-  return problems('warning', [...outdated, ...approvalWarnings(design), ...lostEntries(design)]);
+  return problems('warning', [
+    ...outdated,
+    ...approvalWarnings(design),
+    ...lostEntries(design),
+    ...interruptedSteps(design),
+  ]);
 }
 
 export const hasErrors = (problems: Problem[]) =>

@@ -1,7 +1,7 @@
 import type { Heat, Overlay } from '../../diagram/overlay';
 import { formatNumber, taskName } from '../../lib/format';
 import { blockAt } from '../model/read';
-import type { Figure, State } from './Canvas';
+import { END, type Figure, type State } from './Canvas';
 import type { Design } from './context';
 
 /** Returns how far a run has come with each block. */
@@ -13,6 +13,14 @@ export function statesOf({ places }: Design, overlay: Overlay): Map<string, Stat
   };
   for (const pointer of new Set(overlay.path))
     for (const name of pointer.split('/')) if (name.endsWith('-block')) mark('visited', [name]);
+  if (overlay.path?.every((pointer) => taskName(pointer) !== END)) states.set(END, 'unreached');
+
+  // An answer may be a rejection, so neither of these has the colour of success.
+  mark(
+    'unfinished',
+    overlay.unfinished?.filter((pointer) => places.has(taskName(pointer))),
+  );
+  mark('decided', Object.keys(overlay.chosen ?? {}));
   mark('undone', overlay.compensated);
   mark('current', overlay.current);
   // An exit and a caught error are turns of the process, so only an incident is a failure here.
@@ -20,9 +28,13 @@ export function statesOf({ places }: Design, overlay: Overlay): Map<string, Stat
   return states;
 }
 
-/** Returns the number of runs in each block, or the heat of its call or else of its hottest task. */
-export function figuresOf({ places }: Design, { runs = {}, heat = {} }: Overlay) {
+/** Returns each block's answers, its number of runs, or the heat of its call or hottest task. */
+export function figuresOf({ places }: Design, { runs = {}, heat = {}, chosen = {} }: Overlay) {
   const figures = new Map<string, Figure[]>();
+  for (const [pointer, text] of Object.entries(chosen))
+    if (!/-correction\d/.test(pointer))
+      figures.set(blockAt(pointer, places) ?? '', [{ text, tone: 'neutral' }]);
+
   const rank = ([pointer, { value }]: [string, Heat]) =>
     places.has(taskName(pointer)) ? 2 : value;
   const bestLast = Object.entries(heat).sort((a, b) => rank(a) - rank(b));

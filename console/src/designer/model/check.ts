@@ -269,7 +269,6 @@ function checkSettings(block: Block, at: At): void {
     if (block.undo) checkTarget(block.undo, at);
   } else if (block.kind === 'each' && block.until) {
     checkCondition(block.until, at);
-    if ((block.atATime ?? 1) > 1) at.report('A loop that ends early must run one item at a time.');
   } else if (block.kind === 'set') {
     for (const value of Object.values(block.values)) checkTemplate(value, at, false);
   }

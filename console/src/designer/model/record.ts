@@ -113,7 +113,7 @@ function dependentsOf(fields: Field[], written: string[]): Field[] {
   );
 }
 
-function computedJq(field: Field, fields: Field[], zone: string): string {
+export function computedJq(field: Field, fields: Field[], zone: string): string {
   let jq: string;
   try {
     jq = field.table ? tableJq(field, field.table, fields) : formulaJq(field, fields, zone);

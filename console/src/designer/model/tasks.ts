@@ -82,33 +82,25 @@ export function preparing(block: Block, scope: Scope): Task[] {
 }
 
 /**
- * Returns the tasks before and after an item's blocks that end a loop early. The list changes only
- * when its loop ends, so the condition reads a copy with the items that `ID_done` has collected.
+ * Returns the expressions of a loop that ends early. Items can finish in any order, so each result
+ * has its index. The list changes only when its loop ends, so the condition reads a copy.
  */
-export function endingEarly(loop: Block & Each, outer: Scope, item: Scope): [Task[], Task[]] {
-  const { id, list, until } = loop;
-  if (!until) return [[], []];
+export function endingEarly({ id, list, until }: Block & Each, outer: Scope) {
+  if (!until) return undefined;
 
   const { record, records, process } = outer;
-  const done = `($context.${id}_done // {})`;
-  const pending = `(.value | if ${IS_STOPPED} then . else . + {outcome: null} end)`;
-  const items = `.${list} | to_entries | map(${done}[.key | tostring] // ${pending})`;
-  const compute = computeJq(records.get(record) ?? [], process.zone, [list]);
-  const copy = `$context + {${record}: ($context.${record} | . + {${list}: (${items})}${compute})}`;
-  const holds = `(${copy}) as $now | ${conditionJq(until, readerOf(records, '$now'))}`;
+  const itemsWith = (unfinished: string) =>
+    `(add as $done | $context.${record}.${list} | to_entries | map($done[.key | tostring] // ` +
+    `(.value | if ${IS_STOPPED} then . else . + ${unfinished} end)))`;
 
-  const noting = (jq: string) => ({
-    set: expression(jq),
-    export: { as: `$context + {${id}_done: .}` },
-  });
-  const skip = { ...ending(NOT_NEEDED, true, item), then: 'exit' };
-  return [
-    [
-      task(`${id}-first`, { if: '$index == 0', ...noting('{}') }),
-      task(`${id}-decided`, { if: withDefinitions(holds), ...skip }),
-    ],
-    [task(`${id}-counted`, noting(`${done} + {($index | tostring): $context.${id}}`))],
-  ];
+  const compute = computeJq(records.get(record) ?? [], process.zone, [list]);
+  const copy = `$context.${record} + {${list}: ${itemsWith('{outcome: null}')}}${compute}`;
+  const holds = conditionJq(until, readerOf(records, '$now'));
+  return {
+    collect: `{($index | tostring): $context.${id}}`,
+    until: withDefinitions(`($context + {${record}: (${copy})}) as $now | ${holds}`),
+    items: itemsWith(`{outcome: "${NOT_NEEDED}", is_stopped: true}`),
+  };
 }
 
 /** Gives a request or an item its outcome. An item that was stopped earlier stays as it is. */

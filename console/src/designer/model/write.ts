@@ -16,6 +16,7 @@ import {
   stepCall,
   type Scope,
 } from './calls';
+import { onSetJq } from './decisions/edits';
 import { startFields } from './facts';
 import {
   DONE,
@@ -281,15 +282,18 @@ function looping(block: Block & { kind: 'each' }, outer: Scope): Members {
     then: 'exit',
   });
   const skips = isOld || block.withStopped ? [] : [skip];
-  const [before, after] = endingEarly(block, outer, scope);
-  const tasks = [opening(id, item), ...before, ...skips, scopeTask(DONE, scope), ...after];
+  const { items, ...options } = endingEarly(block, outer) ?? {
+    items: '.',
+    collect: `$context.${id}`,
+  };
+  const tasks = [opening(id, item), ...skips, scopeTask(DONE, scope)];
   if (block.final) tasks.push(task(`${id}-final`, { call: 'pawl.commit' }));
   return {
     for: { in: `$context.${outer.record}.${list}` },
     do: tasks,
-    output: { as: `{${list}: .}` },
+    output: { as: `{${list}: ${items}}` },
     ...storing(outer, [list]),
-    metadata: { pawl: { collect: `$context.${id}`, ...(atATime > 1 && { concurrency: atATime }) } },
+    metadata: { pawl: { ...options, ...(atATime > 1 && { concurrency: atATime }) } },
   };
 }
 
@@ -452,6 +456,7 @@ export function write(process: Process, base: unknown): Members {
   const metadata = valueAt(base, 'document', 'metadata');
   const pawl = merged(valueAt(metadata, 'pawl'), {
     defaults: 'safe',
+    onSet: process.format === 1 ? undefined : onSetJq(records, zone),
     request: requestOf(process, scope),
     schedule: schedule && { timeZone: zone, overlap: 'skip', catchUp: 'PT1H' },
   });

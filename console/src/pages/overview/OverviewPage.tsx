@@ -214,7 +214,7 @@ export function OverviewPage() {
     async (query, signal) => {
       const { workflows, next } = await api.get('/v1/namespaces/{namespace}/workflows', {
         path: { namespace },
-        query,
+        query: { ...query, details: true },
         signal,
       });
       return { rows: workflows, next };

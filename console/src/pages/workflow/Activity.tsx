@@ -13,6 +13,7 @@ import { isGenerated, titleOf } from '../../process/names';
 import { ProcessDiagram } from '../../process/ProcessDiagram';
 import { Button, Loaded, Tabs } from '../../ui';
 import { isOpen } from '../common';
+import { lastChoices, sourceVersionOf, withCases } from './cases';
 import { Children, childrenOf } from './Children';
 import { Data } from './Data';
 import { hasEarlier, type History, type HistoryEvent } from './history';
@@ -41,14 +42,23 @@ function omissionOf(history: History | undefined): string | undefined {
 
 /** The diagram, and next to it the timeline, history and data. Selecting a task filters them. */
 export function Activity({ workflow, definition, current, history }: ActivityProps) {
-  const { namespace, run, status } = workflow;
+  const { namespace, run, status, version } = workflow;
   const hasTurns = isFunction(definition.data?.definition);
   const firstTab = hasTurns ? 'operations' : 'timeline';
   const [wantedTab, setTab] = useSearchParam('tab', firstTab);
   const [selected, setSelected] = useState<string | null>(null);
   const stored = history.data?.events ?? NO_EVENTS;
   const hasCode = isCode(definition.data?.definition);
-  const events = useMemo(() => (hasCode ? withLines(stored) : stored), [hasCode, stored]);
+  const blocks = useContext(BlocksContext);
+  const versions = useMemo(
+    () => (blocks ? [version, ...stored.flatMap((event) => sourceVersionOf(event) ?? [])] : []),
+    [blocks, version, stored],
+  );
+  const designs = useGraphs(namespace, workflow.definition, versions);
+  const events = useMemo(() => {
+    if (hasCode) return withLines(stored);
+    return blocks ? withCases(stored, version, designs) : stored;
+  }, [hasCode, stored, blocks, version, designs]);
 
   const targets = useMemo(() => events.flatMap((event) => targetVersionOf(event) ?? []), [events]);
   const graphs = useGraphs(namespace, workflow.definition, targets);
@@ -56,7 +66,10 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
 
   const hasFailed = status === 'faulted';
   const overlay = useMemo(
-    () => overlayOf(aligned.events, hasFailed ? [] : aligned.current),
+    () => ({
+      ...overlayOf(aligned.events, hasFailed ? [] : aligned.current),
+      chosen: lastChoices(aligned.events),
+    }),
     [aligned, hasFailed],
   );
   const children = useMemo(() => childrenOf(workflow, events), [workflow, events]);
@@ -81,7 +94,6 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
       selected ? events.filter((_, at) => isWithin(aligned.events[at]?.task, selected)) : events,
     [events, aligned, selected],
   );
-  const blocks = useContext(BlocksContext);
   const spans = useMemo(
     () =>
       (tab === 'timeline' || tab === 'human' ? spansOf(aligned.events, aligned.current) : [])

@@ -44,12 +44,13 @@ function matches(event: HistoryEvent, words: string[]): boolean {
 }
 
 function Details({ event }: { event: HistoryEvent }) {
+  const blocks = useContext(BlocksContext);
   return (
     <>
       <Facts
         items={[
           ['Time', event.time],
-          ['Task', event.task],
+          ['Task', !blocks && event.task],
           ['Item', event.items?.join(', ')],
           ['Type', event.type],
           ['Step', event.step],
@@ -92,7 +93,10 @@ export function HistoryList({ run, events, isComplete, isHidden }: HistoryListPr
     download(
       `${run}.jsonl`,
       events
-        .map((event) => `${stringifyJson({ ...event, key: undefined, code: undefined })}\n`)
+        .map(
+          (event) =>
+            `${stringifyJson({ ...event, key: undefined, code: undefined, chosen: undefined })}\n`,
+        )
         .join(''),
     );
   return (

@@ -1,8 +1,10 @@
+import { useContext } from 'react';
 import type { Schemas } from '../../api/client';
 import { capitalize, formatDuration } from '../../lib/format';
 import { useNow } from '../../lib/hooks';
-import { useTaskName } from '../../process/context';
+import { BlocksContext, useTaskName } from '../../process/context';
 import { Empty, Facts, JsonView, type Tone } from '../../ui';
+import { detailOf } from './history';
 import { HumanTask } from './HumanTasks';
 import type { Span } from './progress';
 import { Rows } from './Rows';
@@ -21,7 +23,7 @@ function noteOf({ kind, state, first, last, opened }: Span): string {
   if (opened && last?.event === 'step-completed') return `decided by ${last.actor}`;
   if (state === 'overdue') return 'deadline passed';
   if (kind === 'operator') return first.actor ?? '';
-  if (kind === 'task') return first.detail ? `→ ${first.detail}` : '';
+  if (kind === 'task') return detailOf(first) ? `→ ${detailOf(first)}` : '';
   const attempt = kind === 'step' && (first.attempt ?? 1) > 1 && `attempt ${first.attempt}`;
   const outcome = (state === 'failed' || state === 'abandoned') && state;
   const remark = last?.event === 'step-abandoned' && last.detail;
@@ -39,6 +41,7 @@ function noteOf({ kind, state, first, last, opened }: Span): string {
 
 function Details({ span, workflow, now }: { span: Span; workflow: Workflow; now: number }) {
   const { first, last, start, dispatched, end = now } = span;
+  const blocks = useContext(BlocksContext);
   const isStep = first.step !== undefined;
   const input =
     span.state === 'open'
@@ -51,13 +54,13 @@ function Details({ span, workflow, now }: { span: Span; workflow: Workflow; now:
     <>
       <Facts
         items={[
-          first.code ? ['Line', first.code.line] : ['Task', first.task],
+          first.code ? ['Line', first.code.line] : ['Task', !blocks && first.task],
           ['Type', first.type],
           ['Started', first.time],
           ['Queued for', isStep && formatDuration((dispatched ?? end) - start)],
           ['Ran for', dispatched && formatDuration(end - dispatched)],
           ['Due', first.dueAt],
-          ['Detail', !isStep && first.detail],
+          ['Detail', !isStep && detailOf(first)],
           [
             'Arguments',
             isStep && input === undefined && (

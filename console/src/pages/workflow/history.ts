@@ -7,10 +7,17 @@ export type HistoryEvent = Schemas['HistoryEvent'] & {
   key: number;
   /** The operation that the event starts, in a workflow written as code. */
   code?: { line?: string; arguments: unknown };
+  /** The words for the branch that a block has chosen, in place of `detail`. */
+  chosen?: string;
 };
 
 /** Returns the detail for display. The stored ones of a compensation say "undo" and "2 undone". */
-export function detailOf({ event, detail }: Pick<HistoryEvent, 'event' | 'detail'>) {
+export function detailOf({
+  event,
+  detail,
+  chosen,
+}: Pick<HistoryEvent, 'event' | 'detail' | 'chosen'>) {
+  if (chosen !== undefined) return chosen;
   if (event === 'step-scheduled' && detail === 'undo') return 'compensation';
   return event === 'compensation-completed' ? detail?.replace(/ .*/, ' compensated') : detail;
 }

@@ -145,6 +145,28 @@ test('a loop ends once its vote is decided, and counts from zero in the next rou
   run(blocks, { line: [YES, NO, YES], boss: [NO, YES], pay }, 'Done', fields);
 });
 
+test('a concurrent vote ends without the items that still wait', () => {
+  const fields = [
+    field('yes', 'integer', { formula: 'count(lines, "Done")' }),
+    field('spared', 'integer', { formula: 'count(lines, "Not needed")' }),
+  ];
+  const until = { tests: [{ field: 'request.yes', is: '>=' as const, value: '1' }] };
+  const blocks = [
+    loop('e', { until, atATime: 2 }, LINE),
+    loop('f', {}, sending('book', 'f.cost')),
+    sending('pay', 'total', 'spared'),
+    deciding('boss', [], [back('e')]),
+  ];
+  const pay = [5000, 20].map((total) => ({ ...receiving({ total, spared: 1 }), times: 1 }));
+  const book = [5000, 20].map((cost) => ({ ...receiving({ cost }), times: 1 }));
+  run(blocks, { line: [SILENCE, YES, YES, SILENCE], boss: [NO, YES], book, pay }, 'Done', fields);
+
+  const booking = loop('e', { until, atATime: 2 }, LINE, sending('book', 'e.cost'));
+  expect(problemsOf([booking], fields)).toEqual([
+    expect.stringMatching(/^warning at book: It can take effect/),
+  ]);
+});
+
 test('an item can end the whole request, while other items wait', () => {
   const veto = deciding('line', [], [{ kind: 'stop', outcome: 'Vetoed', endsRequest: true }]);
   const blocks = [service('order', UNDO), loop('e', { atATime: 2 }, veto), PAY];

@@ -9,7 +9,6 @@ import { JsonField } from '../../../forms/JsonField';
 import { capitalize, taskName, taskSelector } from '../../../lib/format';
 import { useDebounced } from '../../../lib/hooks';
 import { isObject, parseJson, stringifyJson, tryParseJson, valueAt } from '../../../lib/json';
-import { useComputed } from '../../../process/computed';
 import { BlocksContext } from '../../../process/context';
 import { startsBlock, titleOf, withTitles } from '../../../process/names';
 import { RenamedTasks, type TaskMap } from '../../../repairs/RenamedTasks';
@@ -114,8 +113,7 @@ const TASK_HINTS: Partial<Record<Operation, string>> = {
   move: 'A task in the current list or in an enclosing one.',
 };
 
-const RECORD_EFFECT =
-  'Computed fields follow, and the page of the request shows the change. Approvals are not repeated.';
+const RECORD_EFFECT = 'The page of the request shows the change. Approvals are not repeated.';
 
 interface TaskFieldProps {
   tasks: readonly string[];
@@ -210,12 +208,10 @@ export function ControlDialog({
       (choices ?? repairs)?.some(({ request }) => (request as ControlBody).newKey),
     );
   const edited = fields.find(({ name }) => name === 'variables');
-  const computed = useComputed(document, edited?.value);
   const [isJson, setJson] = useState(false);
   const hasRecord = isSet && blocks !== undefined && isObject(valueAt(variables, 'request'));
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
-    variables: computed.variables,
     task: form.task,
     taskMap,
     incident: verdict ? asked.incident : pointedAt,
@@ -231,7 +227,6 @@ export function ControlDialog({
   else if (fields.some(({ error }) => error)) missing = 'Correct the JSON first.';
   else if (isSet && fields.every(({ value }) => value === undefined))
     missing = 'Change a value to see its effect.';
-  else if (computed.obstacle) missing = computed.obstacle;
   else if (isMove && !body.task) missing = 'Choose the task to continue at.';
   else if (isMigrate && !body.version) missing = 'Deploy another version of the definition first.';
   const dryRun = useDryRun(live.workflow, operation, missing ? undefined : body);
