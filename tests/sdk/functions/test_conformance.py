@@ -8,7 +8,7 @@ import pytest
 from conformance import histories, peers
 from conformance.harness import Fault, Run
 from conformance.scenarios import CANCEL, HOUR, MINUTE, SMALL, Scenario, guarded, op, sleep, step, wide
-from conformance.sequential import languages_of, scenario_in
+from conformance.sequential import scenario_in
 
 
 def slow(*values):
@@ -30,7 +30,7 @@ def play(request, workers):
 
 @pytest.mark.parametrize(('name', 'fault', 'language'), [
     (pytest.param if fault is Fault.EVICTION or name == 'saga' else slow)(name, fault, language)
-    for name in SMALL for fault in Fault for language in languages_of(name)
+    for name in SMALL for fault in Fault for language in peers.LANGUAGES
 ], ids=str)
 def test_a_fault_at_every_turn_changes_nothing(play, name, fault, language):
     scenario = scenario_in(language, name)
@@ -72,7 +72,7 @@ def test_an_unshielded_clean_up_finishes_or_is_listed(play, clean_up, language):
     assert owing and all(each.listed for each in owing)
 
 
-@pytest.mark.parametrize('language', sorted({*peers.LANGUAGES} - {*peers.SEQUENTIAL}))
+@pytest.mark.parametrize('language', sorted({*peers.LANGUAGES} - {'go'}))  # Go needs a shield.
 @pytest.mark.parametrize('wait', [sleep(1), op('child', step('a'))], ids=['sleep', 'child'])
 def test_a_clean_up_that_waits_outside_a_shield_gets_a_warning(play, wait, language):
     for clean_up, count in ((wait, 1), (op('shield', wait), 0)):
@@ -108,7 +108,7 @@ def check_cancelled(scenario, outcome):
 @pytest.mark.parametrize('fault', [Fault.EVICTION, slow(Fault.CARRIED_TURN)], ids=str)
 def test_a_cancel_at_every_turn_leaves_nothing_owed(play, name, fault):
     found = {}  # by program
-    for language in languages_of(name):
+    for language in peers.LANGUAGES:
         scenario = scenario_in(language, name)
         runs = [play(language, scenario, fault, cancel_at=point)
                 for point in range(play(language, scenario, fault).points)]

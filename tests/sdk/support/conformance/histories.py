@@ -6,7 +6,7 @@ import sys
 from conformance import peers
 from conformance.harness import Run
 from conformance.scenarios import BASIC, SMALL
-from conformance.sequential import languages_of, scenario_in
+from conformance.sequential import scenario_in
 
 FOLDER = peers.FOLDER / 'histories'
 
@@ -32,8 +32,7 @@ def _record(tree, worker, scenarios):
 def main(release, tree):
     for language in peers.LANGUAGES:
         scenarios = {name: scenario_in(language, name)
-                     for name in (BASIC if release == '0.5.0' else SMALL)
-                     if language in languages_of(name)}
+                     for name in (BASIC if release == '0.5.0' else SMALL)}
         with peers.interpreter(language, tree) as worker:
             found = dict(_record(tree, worker, scenarios))
         text = json.dumps({name: turns for name, turns in found.items() if turns})

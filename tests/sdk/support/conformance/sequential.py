@@ -2,11 +2,13 @@
 import dataclasses
 
 from conformance import peers
+from conformance.harness import Outcome
 from conformance.scenarios import (
     HOUR,
     MINUTE,
     SECOND,
     SMALL,
+    Scenario,
     guarded,
     hold,
     op,
@@ -15,10 +17,6 @@ from conformance.scenarios import (
     step,
     wide,
 )
-
-# Only a concurrent branch, or a closure without an input, can make these mistakes.
-IMPOSSIBLE = ('late-work', 'late-work-during-the-compensation', 'late-work-of-the-function',
-              'late-work-of-a-handler', 'inline-steps-without-inputs')
 
 _RACE = op('race', branches=[[sleep(HOUR)], [sleep(MINUTE)]])
 _TIMEOUT = op('timeout', sleep(HOUR), ms=MINUTE)
@@ -46,6 +44,26 @@ PROGRAMS = {
     'committed-loser': [op('start', step('a', compensate=True), name='x'), _RACE, op('commit')],
 }
 
+# The originals need a branch that outlives a compensation, or a step without recorded arguments.
+# These are the nearest programs, and make no such mistake, so each has its own outcome.
+SCENARIOS = {
+    'late-work': Scenario(
+        [op('start', step('slow', compensate=True), name='x'), sleep(SECOND), op('compensate'),
+         op('await', name='x')],
+        Outcome(['slow', 'undo slow']), owes={'slow': 'undo slow'}),
+    'late-work-during-the-compensation': Scenario(
+        [hold('a'), op('start', hold('b'), name='x'), op('compensate')],
+        Outcome(['hold a', 'hold b', 'undo hold b', 'undo hold a'])),
+    'late-work-of-the-function': Scenario(
+        [op('start', sleep(MINUTE), name='x'), op('compensate'), op('await', name='x'), hold('a')],
+        Outcome(['hold a'])),
+    'late-work-of-a-handler': Scenario(
+        [sleep(2 * MINUTE), op('compensate'), op('take', hold('a'), type='go')],
+        Outcome(['hold a'], replies=[1]), [(MINUTE, 'update', 'go', 1)]),
+    'inline-steps-without-inputs': dataclasses.replace(
+        SMALL['inline-steps-without-inputs'], warns=False),
+}
+
 
 def _wide_programs(count):
     receiver = op('child', op('repeat', op('receive', type='go'), count=count), step('received'),
@@ -59,14 +77,11 @@ def _wide_programs(count):
     }
 
 
-def languages_of(name):
-    """Return the languages in which a small scenario can be written."""
-    return [each for each in peers.LANGUAGES
-            if each not in peers.SEQUENTIAL or name not in IMPOSSIBLE]
-
-
 def scenario_in(language, name, count=None):
     """Return a small scenario, or with `count` a wide one."""
+    if language in peers.SEQUENTIAL and name in SCENARIOS:
+        return SCENARIOS[name]
+
     scenario = (wide(count) if count else SMALL)[name]
     program = (_wide_programs(count) if count else PROGRAMS).get(name)
     if language in peers.SEQUENTIAL and program:
