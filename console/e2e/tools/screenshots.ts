@@ -1,9 +1,9 @@
 /** Saves every page of the demo to build/screenshots, to review the design: npm run screenshots */
 
 import { join } from 'node:path';
-import { expect, test } from './fixtures';
-import { ROOT } from './support/cluster';
-import { button, DEMO_PAGES, task, visit, workflowUrl } from './support/pages';
+import { expect, test } from '../fixtures';
+import { ROOT } from '../support/cluster';
+import { button, DEMO_PAGES, task, visit, workflowUrl } from '../support/pages';
 
 const VARIANTS = [
   ['light', 1280],

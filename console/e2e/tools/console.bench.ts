@@ -1,12 +1,12 @@
 /** The measurements of scripts/bench console. Each is the median of five runs. */
 
 import type { Page } from '@playwright/test';
-import type { Schemas } from '../src/api/client';
-import { emptyProcess, newBlock } from '../src/designer/model/palette';
-import { render } from '../src/designer/model/text';
-import { write } from '../src/designer/model/write';
-import { expect, test } from './fixtures';
-import type { Cluster } from './support/cluster';
+import type { Schemas } from '../../src/api/client';
+import { emptyProcess, newBlock } from '../../src/designer/model/palette';
+import { render } from '../../src/designer/model/text';
+import { write } from '../../src/designer/model/write';
+import { expect, test } from '../fixtures';
+import type { Cluster } from '../support/cluster';
 
 const WORKFLOWS = Number(process.env.PAWL_BENCH_WORKFLOWS ?? 1_000_000);
 const RUNS = 5;
