@@ -3,15 +3,25 @@
  * mistakes on the way. The tests judge by what the services and the mail server receive.
  */
 
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
 import { parseSource } from '../src/designer/edit/source';
 import { render } from '../src/designer/model/text';
 import { expect, expectAccessible } from './fixtures';
-import { addField, field, group, openPlainTasks, problems, result, type } from './support/analyst';
+import {
+  addField,
+  field,
+  group,
+  openPlainTasks,
+  problems,
+  result,
+  screenshot,
+  type,
+} from './support/analyst';
 import { addInside, addNamed, card, choose, insert } from './support/blocks';
-import { ROOT } from './support/cluster';
+import { BUILD, ROOT } from './support/cluster';
 import { addColumn, answer, begin, deploy, openTask, step, testIn } from './support/company';
 import { button } from './support/pages';
 
@@ -75,6 +85,16 @@ async function addTo(page: Page, branch: string, kind: string, name: string): Pr
 const letChange = (page: Page, label: string) =>
   field(group(page, 'The person fills in or changes'), label).check();
 
+/** Returns what the command line prints about the draft. */
+async function lintOfDownload(page: Page): Promise<string> {
+  const download = page.waitForEvent('download');
+  await button(page, 'File').click();
+  await page.getByRole('menuitem', { name: 'Download' }).click();
+
+  const words = ['def', 'lint', await (await download).path()];
+  return spawnSync(join(BUILD, 'bin/pawl'), words, { encoding: 'utf8' }).output.join('');
+}
+
 async function expectNoUndoAtDeadline(page: Page, block: string): Promise<void> {
   await button(page, 'Run test').click();
   await choose(page.getByRole('tabpanel'), block, 'Deadline');
@@ -91,7 +111,9 @@ test('a rental pays what was approved, for an invoice that names its reference',
   await step(page, 'rental-fields', async () => {
     await begin(page, 'works', 'Rental', 'An employee, with a form');
     await addField(page, 'Equipment', 'Text');
-    await addField(page, 'First day', 'Date');
+    const start = await addField(page, 'First day', 'Date');
+    await start.getByText('Limits and help').click();
+    await choose(start, 'Allowed dates', 'Today or later');
     await addField(page, 'Delivery', 'Time of day');
     const end = await addField(page, 'Last day', 'Date');
     await end.getByText('Limits and help').click();
@@ -163,6 +185,8 @@ test('a rental pays what was approved, for an invoice that names its reference',
     await field(page, 'It is for the requester').check();
     await letChange(page, 'Last day');
     await expect(problems(page)).toContainText('It changes Total after "Engineer" has approved it');
+    expect(await lintOfDownload(page)).toContain('Extension: It changes Total after "Engineer"');
+    await expect(problems(page).getByText('It changes Total')).toHaveCount(1);
 
     await addNamed(page, 'Approval', 'Clerk');
     await type(page, 'Groups', 'site');
@@ -210,6 +234,11 @@ test('a rental pays what was approved, for an invoice that names its reference',
     await button(renter, 'Submit').click();
     await expect(field(renter, 'Last day')).toHaveAttribute('aria-invalid', 'true');
     await field(renter, 'Last day').fill('2040-03-07');
+    await field(renter, 'First day').fill('2020-03-05');
+    await button(renter, 'Submit').click();
+    await expect(renter.getByRole('main')).toContainText('must not be before today');
+    await screenshot(renter, 'rental-past');
+    await field(renter, 'First day').fill('2040-03-05');
     await button(renter, 'Submit').click();
     await renter.getByRole('link', { name: 'Rental' }).click();
     await expect(button(renter, /^Withdraw/)).toBeVisible();
@@ -372,6 +401,49 @@ test('a review publishes the document for which enough people voted', async ({
     expect.stringMatching(/filename="final.txt".*\r\n\r\nfinal\r\n/s),
   ]);
   expect(office.mails).toEqual([expect.stringContaining(btoa('final'))]);
+});
+
+test('a closing step announces a rejection, which can no longer be withdrawn', async ({
+  page,
+  cluster,
+  office,
+  colleague,
+}) => {
+  await step(page, 'closing', async () => {
+    await begin(page, 'works', 'Permit', 'An employee, with a form');
+    await field(page, 'The requester can withdraw it, which undoes its steps').check();
+    await addNamed(page, 'Approval', 'Warden');
+    await type(page, 'Groups', 'wardens');
+
+    const closing = field(page, 'It runs after every outcome, also after a rejection');
+    await addService(page, 'the process', 'Report', '/reports');
+    await closing.check();
+    await choose(page, 'Send a field', 'Outcome');
+
+    // No worker takes this step, so the request stays open.
+    await addNamed(page, 'Worker', 'File it');
+    await type(page, 'Step type', 'permit.file');
+    await closing.check();
+  });
+  const warden = await colleague('warden', 'work', 'wardens');
+  await deploy(page, /File it/);
+
+  const api = '/v1/namespaces/works';
+  const { id } = await cluster.api<{ id: string }>('POST', `${api}/requests`, {
+    definition: 'permit',
+    input: {},
+  });
+  await answer(warden, 'Warden', 'Reject', 'Too late');
+  await expect.poll(() => office.bodies).toEqual([{ outcome: 'Rejected' }]);
+  await expect(cluster.api('POST', `${api}/requests/${id}/withdraw`, {})).rejects.toThrow(
+    /: 40[39] /,
+  );
+
+  await step(page, 'closing-run', async () => {
+    await page.goto(`/n/works/workflow?run=${id}`);
+    await expect(card(page, 'File it')).toHaveAttribute('data-state', 'current');
+  });
+  await cluster.api('POST', `${api}/runs/${id}/terminate`, {});
 });
 
 test('a draft of format 1 says what changes, and adopts that with its first edit', async ({

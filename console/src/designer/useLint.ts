@@ -14,6 +14,7 @@ import { exitOf, waitingOf } from './edit/waiting';
 import type { Editor } from './editor';
 import { plainMessage } from './findings';
 import { isDesigned } from './model/marker';
+import { read } from './model/read';
 import { review } from './review';
 
 export const TYPING_PAUSE_MS = 250;
@@ -39,8 +40,11 @@ export interface Lint {
 async function lint(source: Source, signal: AbortSignal) {
   const { text } = source;
   const { findings } = await api.post('/v1/authoring/lint', { body: { source: text }, signal });
+  // The editor of blocks finds its own problems, so it does not need those that it has saved.
+  const shown = findings.filter(({ reason }) => reason !== 'design-problem' || !read(source.value));
+
   let graph: Graph | undefined;
-  const problems = findings.map((finding): Problem => {
+  const problems = shown.map((finding): Problem => {
     const { severity, message, line, column } = finding;
     const range = tokenAt(text, line, column);
     graph ??= buildGraph(source.value);

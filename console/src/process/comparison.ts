@@ -16,6 +16,7 @@ const WORDS: Partial<Record<string, string>> = {
   askIf: 'when it is asked',
   atATime: 'items at a time',
   call: 'target',
+  closing: 'when it runs',
   custom: 'YAML',
   except: 'who may not answer',
   format: 'rules of the designer',
@@ -24,6 +25,7 @@ const WORDS: Partial<Record<string, string>> = {
   min: 'minimum',
   request: 'page of a request',
   show: 'shown fields',
+  today: 'allowed dates',
   zone: 'time zone',
 };
 

@@ -28,10 +28,10 @@ import {
   newName,
   removeBlock,
   replaceBlock,
+  splitAtOutcome,
   withIds,
   type Slot,
 } from '../model/tree';
-import { write } from '../model/write';
 import { AddTaskDialog, Palette } from '../Palette';
 import { Problems } from '../Problems';
 import type { Template, TemplateGroups } from '../templates';
@@ -47,7 +47,7 @@ import { BlockInspector } from './BlockInspector';
 import { Canvas, type Gestures } from './Canvas';
 import { designOf, EditingContext, namedFields } from './context';
 import './inspector.css';
-import { designProblems, hasErrors, withOwn } from './problems';
+import { designProblems, hasErrors, withOwn, writeChecked } from './problems';
 import { ProcessInspector } from './ProcessInspector';
 import { trialOf } from './rounds';
 import { showDefaults, showingDefaults } from './shown';
@@ -126,7 +126,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
       // A deployed task shows no further field unless the analyst checks it.
       const isNew = (id: string) => !draft.basedOn || undeployed.current.has(id);
       const next = showDefaults(withOrigin(edited), showingDefaults(design, edited).filter(isNew));
-      const value = write(next, base);
+      const value = writeChecked(next, base);
       editor.replaceSource((old) => remember(rewrite(old, value), next));
     });
   const insert = (block: Block, next: Process) => {
@@ -150,7 +150,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
   };
   const after = place
     ? { ...place.slot, index: place.slot.index + 1 }
-    : { branch: 0, index: process.blocks.length };
+    : { branch: 0, index: splitAtOutcome(process)[0].length };
   const copy = (original: Block) => {
     const block = copyOf(process, original);
     insert(block, insertBlock(process, after, block));

@@ -10,7 +10,7 @@ import {
   type Each,
   type Step,
 } from '../model/process';
-import { allBlocks, replaceBlock, type Place, type Slot } from '../model/tree';
+import { allBlocks, isClosing, replaceBlock, type Place, type Slot } from '../model/tree';
 import { ActionEditor, ResultsEditor } from './ActionEditor';
 import { backExit, BranchEditor, ConditionEditor, ValueField } from './BranchEditor';
 import { useEditing, useOffered, type Editing } from './context';
@@ -119,8 +119,9 @@ function AskSettings({ block, change }: Props<Ask>) {
 }
 
 function StepSettings({ block, change }: Props<Step>) {
-  const { stepTypes, availability } = useEditing();
-  const { action, undo } = block;
+  const { process, stepTypes, availability } = useEditing();
+  const { action, undo, closing } = block;
+  const isLast = process.blocks.findLast((each) => !isClosing(each)) === block;
   const chooseUndo = (type: Action['type'] | '') => {
     const own = type === action.type && { call: action.call };
     const removal = type === 'service' && { method: 'delete' };
@@ -128,6 +129,13 @@ function StepSettings({ block, change }: Props<Step>) {
   };
   return (
     <>
+      {(closing || isLast) && (
+        <Toggle
+          label="It runs after every outcome, also after a rejection"
+          value={closing}
+          onChange={(on) => change({ closing: on })}
+        />
+      )}
       <ActionEditor action={action} onChange={(next) => change({ action: next })} />
       {action.type !== 'mail' && (
         <Section title="Result">
@@ -138,31 +146,33 @@ function StepSettings({ block, change }: Props<Step>) {
           />
         </Section>
       )}
-      <Section title="Undo">
-        <ChoiceField
-          label="Undo with"
-          value={undo?.type ?? ''}
-          options={[
-            ['', 'Nothing'],
-            ['service', 'A service'],
-            ['sql', 'SQL'],
-            ['mail', 'A mail'],
-            ['worker', 'A worker'],
-          ]}
-          onChange={chooseUndo}
-        />
-        {undo ? (
-          <Offering available={availability.blocks.get(block.id)?.undo}>
-            <ActionEditor action={undo} onChange={(next) => change({ undo: next })} />
-          </Offering>
-        ) : (
-          <Toggle
-            label="It may repeat when the request is sent back"
-            value={block.mayRepeat}
-            onChange={(mayRepeat) => change({ mayRepeat })}
+      {(!closing || undo) && (
+        <Section title="Undo">
+          <ChoiceField
+            label="Undo with"
+            value={undo?.type ?? ''}
+            options={[
+              ['', 'Nothing'],
+              ['service', 'A service'],
+              ['sql', 'SQL'],
+              ['mail', 'A mail'],
+              ['worker', 'A worker'],
+            ]}
+            onChange={chooseUndo}
           />
-        )}
-      </Section>
+          {undo ? (
+            <Offering available={availability.blocks.get(block.id)?.undo}>
+              <ActionEditor action={undo} onChange={(next) => change({ undo: next })} />
+            </Offering>
+          ) : (
+            <Toggle
+              label="It may repeat when the request is sent back"
+              value={block.mayRepeat}
+              onChange={(mayRepeat) => change({ mayRepeat })}
+            />
+          )}
+        </Section>
+      )}
     </>
   );
 }
@@ -291,7 +301,7 @@ function Branches({ place, onAdd }: { place: Place; onAdd: (slot: Slot) => void 
   const set = (next: Branch[]) =>
     editing.edit(replaceBlock(editing.process, { ...block, branches: next }));
   const additions = Object.entries(additionsTo(place, editing));
-  if (additions.length === 0) return null;
+  if (additions.length === 0 || (isClosing(block) && branches.length === 0)) return null;
 
   const isFixed = ({ on }: Branch) =>
     on === 'otherwise' || branches.length <= Number(kind !== 'ask' && kind !== 'step');

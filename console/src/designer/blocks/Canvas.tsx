@@ -22,7 +22,7 @@ import { isEqual } from '../edit/changes';
 import { offerOf, type Offered } from '../model/palette';
 import { isAsked, type Block, type Branch, type Exit } from '../model/process';
 import { scheduleWords } from '../model/schedule';
-import type { Slot } from '../model/tree';
+import { isClosing, type Slot } from '../model/tree';
 import './canvas.css';
 import { namedFields, type Design, type Named } from './context';
 import { Viewport } from './Viewport';
@@ -209,6 +209,7 @@ function BlockView({ block }: { block: Block }) {
   const reminders = branches.flatMap(({ on, blocks }) => (on === 'reminder' ? blocks : []));
   return (
     <div className="block" data-holds={branches.some(isColumn) || undefined}>
+      {isClosing(block) && <span className="block-label">After every outcome</span>}
       <Card
         id={block.id}
         title={block.title}

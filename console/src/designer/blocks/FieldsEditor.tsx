@@ -178,6 +178,14 @@ function CompareField({ field, others, change }: FieldProps) {
   );
 }
 
+const DATE_LIMITS: Options<Relation | ''> = [
+  ['', 'Any date'],
+  ['>=', 'Today or later'],
+  ['>', 'After today'],
+  ['<=', 'Today or earlier'],
+  ['<', 'Before today'],
+];
+
 function OptionsEditor({ field: { options, optionsFrom, later }, change }: FieldProps) {
   const columns = useEditing().process.fields.flatMap((list) =>
     (list.columns ?? [])
@@ -252,6 +260,14 @@ function FormOptions({ field, others, change }: FieldProps) {
             />
           </div>
         )}
+        {type === 'date' && (
+          <ChoiceField
+            label="Allowed dates"
+            value={field.today ?? ''}
+            options={DATE_LIMITS}
+            onChange={(today) => change({ today: today || undefined })}
+          />
+        )}
         <CompareField field={field} others={others} change={change} />
         <TextField
           label="Help"
@@ -284,6 +300,7 @@ function FieldEditor(props: FieldProps & { noun: Noun; buttons: ReactNode }) {
       options: type === 'choice' || type === 'choices' ? [] : undefined,
       optionsFrom: undefined,
       compare: undefined,
+      today: undefined,
       columns: type === 'list' ? [] : undefined,
       min: undefined,
       max: undefined,
@@ -298,6 +315,7 @@ function FieldEditor(props: FieldProps & { noun: Noun; buttons: ReactNode }) {
       later: source === 'later' || undefined,
       ...((source === 'formula' || source === 'table') && {
         compare: undefined,
+        today: undefined,
         searchable: undefined,
       }),
       formula: source === 'formula' ? '' : undefined,

@@ -1,4 +1,5 @@
 import { createContext, useContext } from 'react';
+import { memoized } from '../../lib/memoized';
 import { availabilityOf, type Availability, type Available } from '../model/availability';
 import type { Field, Process, Ref } from '../model/process';
 import { reversalsOf, type Reversals } from '../model/reversals';
@@ -13,12 +14,13 @@ export interface Design {
   availability: Availability;
 }
 
-export function designOf(process: Process): Design {
+/** An edit asks for the design of its result several times. */
+export const designOf = memoized((process: Process): Design => {
   const records = recordsOf(process);
   const reversals = reversalsOf(process, records);
   const availability = availabilityOf(process, records, reversals);
   return { process, records, places: placesOf(process), reversals, availability };
-}
+});
 
 /** A field that a block can read, under a name that no other field there has. */
 export interface Named {

@@ -1,16 +1,30 @@
 // The design errors and the linter's findings, each at its block.
+import { memoized } from '../../lib/memoized';
 import { adoptionNotes } from '../model/adopt';
 import { mistakesOf, type Mistake } from '../model/check';
+import { closingMistakes } from '../model/closing';
 import { approvalWarnings } from '../model/decisions/approvals';
 import { alwaysUndone, lostEntries } from '../model/decisions/futile';
+import type { Process } from '../model/process';
 import { blockAt } from '../model/read';
+import { write } from '../model/write';
 import type { Lint, Problem } from '../useLint';
 import { adviceFor, FORBIDDEN } from './advice';
-import type { Design } from './context';
+import { designOf, type Design } from './context';
 
 const START = 'Start';
 
 const NOT_ADOPTED = 'It still follows older rules. Edit it to adopt the newer ones.';
+
+const errorsOf = memoized((design: Design) => [
+  ...mistakesOf(design.process),
+  ...alwaysUndone(design),
+  ...closingMistakes(design),
+]);
+const warningsOf = memoized((design: Design) => [
+  ...approvalWarnings(design),
+  ...lostEntries(design),
+]);
 
 /** `stored` is the process as the text has it, which may be of an older format. */
 export function designProblems(design: Design, stored = design.process): Problem[] {
@@ -25,11 +39,19 @@ export function designProblems(design: Design, stored = design.process): Problem
       to: 0,
     }));
 
-  const errors = [...mistakesOf(design.process), ...alwaysUndone(design)];
+  const errors = errorsOf(design);
   if (errors.length > 0) return problems('error', errors);
 
   const outdated = adoptionNotes(stored).length > 0 ? [{ message: NOT_ADOPTED }] : [];
-  return problems('warning', [...outdated, ...approvalWarnings(design), ...lostEntries(design)]);
+  return problems('warning', [...outdated, ...warningsOf(design)]);
+}
+
+/** Writes the process with its problems, so that every other way to deploy it shows them too. */
+export function writeChecked(process: Process, base: unknown) {
+  const problems = designProblems(designOf(process)).map(
+    ({ place, message }) => `${place}: ${message}`,
+  );
+  return write(process, base, problems.length > 0 ? problems : undefined);
 }
 
 export const hasErrors = (problems: Problem[]) =>

@@ -35,9 +35,10 @@ function exampleOf(field: Field, setup: TestSetup): unknown {
     return Array<Data>(Math.min(Math.max(EXAMPLE_ITEMS, min), max)).fill(
       examplesOf(field.columns?.filter(isAsked) ?? [], setup),
     );
+  const distanceMs = field.today?.startsWith('<') ? -EXAMPLE_DATE_MS : EXAMPLE_DATE_MS;
   const examples: Data = {
     email: 'someone@example.com',
-    date: new Date(Date.parse(startOf(setup)) + EXAMPLE_DATE_MS).toISOString().slice(0, 10),
+    date: new Date(Date.parse(startOf(setup)) + distanceMs).toISOString().slice(0, 10),
     boolean: true,
     time: '09:00',
     person: 'approver',

@@ -1,9 +1,9 @@
 // Turns a definition of plain tasks into a process of blocks, and lists what behaves differently.
 import { buildGraph, valueAt } from '../../diagram/graph';
+import { writeChecked } from '../blocks/problems';
 import { keptKey } from '../data/kept';
 import type { Process } from '../model/process';
 import { RESERVED } from '../model/tree';
-import { write } from '../model/write';
 import { schemaOf } from './calls';
 import { membersOf, reject, rejectValue, type Conversion } from './conversion';
 import { fieldsOf, templateOf } from './data';
@@ -78,5 +78,8 @@ export function convert(definition: unknown, zone: string): Converted {
 
   const [own = zone] = at.zones;
   const process = { fields: at.fields, blocks, outcome: exit.outcome, zone: own, request };
-  return { definition: write(process, { document }), changes: [...at.changes, ...COMMON_CHANGES] };
+  return {
+    definition: writeChecked(process, { document }),
+    changes: [...at.changes, ...COMMON_CHANGES],
+  };
 }

@@ -1,4 +1,5 @@
 // The fields that can have a value at each point of a process, on at least one path.
+import { REQUEST_OUTCOME } from './facts';
 import { inputsOf } from './formula';
 import {
   isAsked,
@@ -13,7 +14,15 @@ import {
 import { computedInOrder } from './record';
 import type { Reversals } from './reversals';
 import { sendersTo, stageOf } from './stages';
-import { allBlocks, EARLIER_OUTCOME, hasAnswer, ownBlocks, writtenBy, type Records } from './tree';
+import {
+  allBlocks,
+  EARLIER_OUTCOME,
+  hasAnswer,
+  splitAtOutcome,
+  ownBlocks,
+  writtenBy,
+  type Records,
+} from './tree';
 
 export type Available = ReadonlySet<Ref>;
 
@@ -150,9 +159,13 @@ function visitList(blocks: Block[], before: string[], scope: Scope): string[] {
   return keys;
 }
 
+const askedKeys = (scope: Scope) =>
+  fieldsOf(scope)
+    .filter(isAsked)
+    .map(({ key }) => key);
+
 function visitRecord(scope: Scope): Available {
-  const asked = fieldsOf(scope).filter(isAsked);
-  const keys = asked.map(({ key }) => key);
+  const keys = askedKeys(scope);
   return refsOf(visitList(scope.blocks, [...keys, ...leftByLoops(scope)], scope), scope);
 }
 
@@ -175,9 +188,16 @@ export function availabilityOf(
   const loops = all.filter((block) => block.kind === 'each');
 
   const found: Availability['blocks'] = new Map();
-  const request = { record: REQUEST, blocks, outer: new Set<Ref>() };
-  return {
-    blocks: found,
-    end: visitRecord({ ...request, records, reversals, targets, loops, found }),
-  };
+  const [deciding, closing] = splitAtOutcome(process);
+  const request = { record: REQUEST, blocks: deciding, outer: new Set<Ref>() };
+  const scope = { ...request, records, reversals, targets, loops, found };
+  const end = visitRecord(scope);
+
+  // Every exit leads to the closing steps.
+  const stored = ownBlocks(deciding).flatMap((block) => storedBy(block));
+  visitList(closing, [...askedKeys(scope), ...stored, REQUEST_OUTCOME.key], {
+    ...scope,
+    outer: end,
+  });
+  return { blocks: found, end };
 }

@@ -182,7 +182,7 @@ function editedFields({ fields }: Ask, scope: Scope): Field[] {
 }
 
 function formOf(block: Block & Ask, shown: Members, scope: Scope): Members {
-  const form = formSchema(editedFields(block, scope));
+  const form = formSchema(editedFields(block, scope), scope.process.zone);
   const properties = { ...shown, ...form.properties };
   const answers = block.branches.filter((branch) => branch.on === 'answer');
   if (answers.length === 0) return { ...form, properties };

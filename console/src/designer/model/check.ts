@@ -1,7 +1,7 @@
 // The mistakes in the designer's forms: a missing setting, or a field of the wrong type or scope.
 // What a process does is the linter's business.
 import { hasBody, hasFile, namesIn, sentField } from './bodies';
-import { LINK, usesFact } from './facts';
+import { LINK, REQUEST_OUTCOME, usesFact } from './facts';
 import { checkFormula, FormulaError } from './formula';
 import {
   DONE,
@@ -25,6 +25,7 @@ import { SEARCHABLE_MAX } from './tasks';
 import {
   endingsOf,
   fieldAt,
+  isClosing,
   placesOf,
   recordsOf,
   writtenBy,
@@ -51,6 +52,7 @@ interface Checker {
 interface At extends Pick<Place, 'records'> {
   checker: Checker;
   report: Report;
+  hasOutcome: boolean;
 }
 
 const isBlank = (text: string) => text.trim() === '';
@@ -136,6 +138,8 @@ function reach(ref: Ref, at: At): Field | undefined {
   if (!field) at.report('It uses a field or an answer that was removed.');
   else if (!isInReach(ref, at))
     at.report(`${field.label} belongs to an item, so it can be used only inside that loop.`);
+  else if (field.key === REQUEST_OUTCOME.key && !at.hasOutcome)
+    at.report('Only a step that runs after every outcome can use the outcome.');
   return field;
 }
 
@@ -296,7 +300,7 @@ function checkExit({ exit }: Branch, targets: Block[], at: At): void {
 
 function checkBlock({ block, records, targets }: Place, checker: Checker): void {
   const report = (message: string) => void checker.mistakes.push({ block: block.id, message });
-  const at: At = { checker, records, report };
+  const at: At = { checker, records, report, hasOutcome: isClosing(block) };
   if (!block.custom) checkSettings(block, at);
 
   for (const branch of block.branches) {
@@ -316,7 +320,7 @@ export function mistakesOf(process: Process): Mistake[] {
   const mistakes: Mistake[] = [];
   const checker = { records, places: placesOf(process), mistakes };
   const report = (message: string) => void mistakes.push({ message });
-  const at: At = { checker, records: [REQUEST], report };
+  const at: At = { checker, records: [REQUEST], report, hasOutcome: false };
   checkFields(records.get(REQUEST)?.slice(0, fields.length) ?? [], process, report);
 
   if (fields.filter(({ searchable }) => searchable).length > SEARCHABLE_MAX)

@@ -38,10 +38,24 @@ export const LINK: Field = {
   type: 'text',
 };
 
+export const REQUEST_OUTCOME: Field = {
+  key: 'request.outcome',
+  name: 'outcome',
+  label: 'Outcome',
+  type: 'text',
+  later: true,
+  source: `$context.${REQUEST}.outcome`,
+};
+
 export function factsOf({ fields, request, schedule, origin = '' }: Process): Field[] {
   const page = JSON.stringify(`${origin}/inbox?view=requests&namespace=`);
   const link = { ...LINK, source: `(${page} + ${NAMESPACE} + "&request=" + $workflow.id)` };
-  const facts = [...(schedule ? [] : [REQUESTER]), REFERENCE, ...(request ? [ADDRESS, link] : [])];
+  const facts = [
+    ...(schedule ? [] : [REQUESTER]),
+    REFERENCE,
+    ...(request ? [ADDRESS, link] : []),
+    REQUEST_OUTCOME,
+  ];
 
   // Texts name fields by their labels, so the labels must differ.
   return facts.map((fact) => {

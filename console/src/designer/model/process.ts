@@ -58,6 +58,8 @@ export interface Field {
   askIf?: { key: string; value: string };
   /** A form accepts it only in this relation to another field of its record. */
   compare?: { is: Relation; key: string };
+  /** A form accepts a new date only in this relation to the current one. */
+  today?: Relation;
   /** Operators can find a request by it. */
   searchable?: boolean;
   formula?: string;
@@ -157,6 +159,8 @@ export interface Step {
   undo?: Action;
   /** It may run again without an undo when the request is sent back. */
   mayRepeat?: boolean;
+  /** It runs once the request has an outcome, whichever that is. */
+  closing?: boolean;
 }
 
 export interface Each {

@@ -65,21 +65,23 @@ function isUsable({ zone }: Process): boolean {
 }
 
 function readOrThrow(definition: unknown): Process | undefined {
-  const { format, ...settings } = settingsOf(definition) as Omit<Process, 'format'> & {
+  // The problems are not part of the format: a later release may find or word them differently.
+  const { format, problems, ...settings } = settingsOf(definition) as Omit<Process, 'format'> & {
     format: unknown;
+    problems?: string[];
   };
   if (format !== FORMAT && format !== 1) return undefined;
   const process: Process = {
     ...settings,
     ...(format === 1 && { format }),
-    blocks: heldBy(valueAt(definition, 'do'), `${REQUEST}-0`),
+    blocks: [0, 1].flatMap((at) => heldBy(valueAt(definition, 'do'), `${REQUEST}-${at}`)),
   };
   const blocks = allBlocks(process.blocks);
   if (new Set(blocks.map(({ id }) => id)).size < blocks.length) return undefined;
 
   // Each pass makes the innermost blocks that were changed by hand custom.
   for (;;) {
-    const written = write(process, definition);
+    const written = write(process, definition, problems);
     if (isEqual(written, definition)) return isUsable(process) ? process : undefined;
 
     const [actual, expected] = [tasksByName(definition), tasksByName(written)];

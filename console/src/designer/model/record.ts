@@ -37,10 +37,14 @@ export function shownSchema(field: Field): Members {
   };
 }
 
-function askedSchema(field: Field): Members {
-  const { type, optional, help, min, max, compare, options = [], optionsFrom } = field;
+function askedSchema(field: Field, zone?: string): Members {
+  const { type, optional, help, min, max, compare, today, options = [], optionsFrom } = field;
   const hasItems = type === 'list' || type === 'choices';
   const suffix = isNumeric(field) ? 'imum' : hasItems ? 'Items' : 'Length';
+  const comparisons = [
+    ...(compare ? [{ is: compare.is, field: compare.key }] : []),
+    ...(today && zone ? [{ is: today, today: zone }] : []),
+  ];
   const schema: Members = {
     title: field.label,
     ...(help && { description: help }),
@@ -50,9 +54,9 @@ function askedSchema(field: Field): Members {
     ...(type === 'money' && { 'x-currency': field.currency }),
     ...(type === 'choice' && !optionsFrom && { enum: [...options, ...(optional ? [null] : [])] }),
     ...(type === 'choices' && { items: optionsFrom ? { type: 'string' } : { enum: options } }),
-    ...(compare && { 'x-compare': [{ is: compare.is, field: compare.key }] }),
+    ...(comparisons.length > 0 && { 'x-compare': comparisons }),
     ...(field === ADDRESS_INPUT && { 'x-requester': 'email' }),
-    ...(type === 'list' && { items: formSchema((field.columns ?? []).filter(isAsked)) }),
+    ...(type === 'list' && { items: formSchema((field.columns ?? []).filter(isAsked), zone) }),
     ...(min !== undefined && { [`min${suffix}`]: min }),
     ...(max !== undefined && { [`max${suffix}`]: max }),
   };
@@ -73,7 +77,8 @@ export const whenOneOf = (key: string, values: unknown[]) => ({
   properties: { [key]: { enum: values } },
 });
 
-export function formSchema(fields: Field[]): Form {
+/** Without a zone, dates are not compared with today. */
+export function formSchema(fields: Field[], zone?: string): Form {
   const allOf = fields.flatMap(({ key, askIf, optional }) => {
     const other = fields.find((each) => each.key === askIf?.key);
     if (!askIf || !other) return [];
@@ -86,7 +91,7 @@ export function formSchema(fields: Field[]): Form {
   return {
     type: 'object',
     required: fields.filter(isRequired).map(({ key }) => key),
-    properties: Object.fromEntries(fields.map((field) => [field.key, askedSchema(field)])),
+    properties: Object.fromEntries(fields.map((field) => [field.key, askedSchema(field, zone)])),
     ...(allOf.length > 0 && { allOf }),
   };
 }

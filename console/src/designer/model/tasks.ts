@@ -72,13 +72,16 @@ export function restoring(name: string, branch: Branch, scope: Scope): Task[] {
   ];
 }
 
+/** Ends the requester's permission to withdraw. */
+export const bindingTask = (name: string, scope: Scope) =>
+  task(`${name}-record-binding`, { set: { withdrawable: false }, ...exporting(scope, []) });
+
 /** Returns the tasks that precede a block. */
 export function preparing(block: Block, scope: Scope): Task[] {
   const saved = saving(`${block.id}-record-save`, block, scope);
   if (scope.process.request?.withdrawUntil !== block.id) return saved;
 
-  const binding = { set: { withdrawable: false }, ...exporting(scope, []) };
-  return [task(`${block.id}-record-binding`, binding), ...saved];
+  return [bindingTask(block.id, scope), ...saved];
 }
 
 /**

@@ -76,6 +76,14 @@ export const isApproval = (block: Block) =>
 export const changesSystem = (block: Block) =>
   block.kind === 'step' && block.action.type !== 'mail' && !isRead(block.action);
 
+export const isClosing = (block: Block) => block.kind === 'step' && block.closing === true;
+
+/** Returns the blocks that lead to the request's outcome, and the closing steps that follow it. */
+export function splitAtOutcome({ blocks }: Process): [Block[], Block[]] {
+  const end = blocks.findLastIndex((block) => !isClosing(block)) + 1;
+  return [blocks.slice(0, end), blocks.slice(end)];
+}
+
 /** Returns the keys of the fields that the block itself writes. */
 export function writtenBy(block: Block): string[] {
   const received = block.branches.flatMap((branch) =>

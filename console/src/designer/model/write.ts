@@ -35,6 +35,7 @@ import { tidyJq } from './snapshots';
 import { clearedBy, correctionOf, senderName, sendersTo, stageOf } from './stages';
 import {
   attributesTask,
+  bindingTask,
   ending,
   endingEarly,
   indexing,
@@ -45,7 +46,17 @@ import {
   task,
   type Task,
 } from './tasks';
-import { allBlocks, endingsOf, hasAnswer, OUTCOME, ownBlocks, recordsOf, writtenBy } from './tree';
+import {
+  allBlocks,
+  endingsOf,
+  hasAnswer,
+  isClosing,
+  OUTCOME,
+  ownBlocks,
+  recordsOf,
+  splitAtOutcome,
+  writtenBy,
+} from './tree';
 import { conditionJq, escaped, readerOf, textOf, valueOf } from './values';
 
 export const FORMAT = 2;
@@ -236,8 +247,8 @@ function waiting(block: Block, scope: Scope): Task[] {
 }
 
 /** Runs the blocks of a request or an item, and gives its record an outcome. */
-function scopeTask(outcome: string, scope: Scope): Task {
-  const { record, blocks } = scope;
+function scopeTask(outcome: string, scope: Scope, blocks = scope.blocks): Task {
+  const { record } = scope;
   const reached = ending(textOf(outcome, readerOf(scope.records)), false, scope);
   const tasks = [...listTasks(blocks, scope), task(`${record}-exit`, reached)];
 
@@ -405,6 +416,14 @@ function listTasks(blocks: Block[], scope: Scope): Task[] {
   return tasks;
 }
 
+function closingTasks(steps: Block[], scope: Scope): Task[] {
+  if (steps.length === 0) return [];
+
+  // A withdrawal must not undo a request whose outcome is being announced.
+  const binding = scope.process.request?.mayWithdraw ? [bindingTask(REQUEST, scope)] : [];
+  return [task(`${REQUEST}-1`, { do: [...binding, ...listTasks(steps, scope)] })];
+}
+
 /** By key, the schemas that show fields. The items of a loop's list also have their outcomes. */
 export function shownSchemas(fields: Field[], blocks: Block[]): Members {
   const loops = ownBlocks(blocks).filter(({ kind }) => kind === 'each');
@@ -423,7 +442,7 @@ function requestOf({ request, fields, blocks }: Process, scope: Scope): Members 
   return {
     ...(request.title !== '' && { title: textOf(request.title, ofInput) }),
     outcome: ['outcome'],
-    ...((seen.length > 0 || request.withdrawUntil !== undefined) && {
+    ...((seen.length > 0 || request.withdrawUntil !== undefined || blocks.some(isClosing)) && {
       record: REQUEST,
       fields: shownSchemas(seen, blocks),
     }),
@@ -438,12 +457,16 @@ function merged(base: unknown, members: Members): Members {
   return Object.fromEntries(all.filter(([, value]) => value !== undefined));
 }
 
-/** Returns `base` with the process in it. Its name, version and other settings stay. */
-export function write(process: Process, base: unknown): Members {
+/**
+ * Returns `base` with the process in it. Its name, version and other settings stay. The linter
+ * repeats each of the `problems`.
+ */
+export function write(process: Process, base: unknown, problems?: string[]): Members {
   const { fields, blocks, schedule, zone } = process;
   const records = recordsOf(process);
   const reversals = reversalsOf(process, records);
   const scope: Scope = { process, records, reversals, record: REQUEST, blocks };
+  const [deciding, closing] = splitAtOutcome(process);
   const asked = startFields(process);
   const entered = fields.filter(isAsked).map(({ key }) => key);
   const hasSnapshots = reversals.byBranch.size + reversals.prefilled.size > 0;
@@ -455,17 +478,25 @@ export function write(process: Process, base: unknown): Members {
     request: requestOf(process, scope),
     schedule: schedule && { timeZone: zone, overlap: 'skip', catchUp: 'PT1H' },
   });
-  const designer = plain({ ...process, format: process.format ?? FORMAT, blocks: undefined });
+  const designer = plain({
+    ...process,
+    format: process.format ?? FORMAT,
+    blocks: undefined,
+    problems,
+  });
   return merged(base, {
     document: merged(valueAt(base, 'document'), { metadata: merged(metadata, { pawl, designer }) }),
     schedule: schedule && { cron: cronOf(schedule) },
     input:
-      asked.length > 0 || process.request ? { schema: { document: formSchema(asked) } } : undefined,
+      asked.length > 0 || process.request
+        ? { schema: { document: formSchema(asked, zone) } }
+        : undefined,
     do: [
       opening(REQUEST, recordJq(fields, 'form', zone)),
       ...indexing(`${REQUEST}-open`, entered, scope),
-      scopeTask(process.outcome, scope),
+      scopeTask(process.outcome, scope, deciding),
       ...(process.format === 1 ? [] : [attributesTask(REQUEST, ['outcome'])]),
+      ...closingTasks(closing, scope),
       task(`${REQUEST}-result`, { set: expression(`$context.${REQUEST}${tidy}`) }),
     ],
   });

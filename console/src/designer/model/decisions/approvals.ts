@@ -22,8 +22,10 @@ import {
   endingsOf,
   fieldAt,
   isApproval,
+  isClosing,
   isRefusal,
   ownBlocks,
+  splitAtOutcome,
   writtenBy,
   type Place,
   type Records,
@@ -123,7 +125,9 @@ function warn(standing: Standing, step: Block, label: string, walk: Walk): void 
     note(
       standing.by,
       `After "${standing.answer}", ${title(step.id)} can still receive ${label}. ` +
-        `Stop at that answer, or move ${title(step.id)} into an answer that accepts.`,
+        (isClosing(step)
+          ? 'Send that value in a step that does not run after every outcome.'
+          : `Stop at that answer, or move ${title(step.id)} into an answer that accepts.`),
     );
   else if (standing.is === 'unread')
     note(
@@ -408,6 +412,24 @@ function returning({ block, branch, exit, state }: Walk['exits'][number], walk: 
   walk.returns.set(exit.to, joined(walk.returns.get(exit.to) ?? next, next));
 }
 
+/** A request can also end at a correction, which the requester gives up. */
+function endsRequest({ block, exit }: Walk['exits'][number], walk: Walk): boolean {
+  const isOwn = recordOf(block, walk) === REQUEST;
+  return exit.kind === 'back'
+    ? isOwn && exit.correct !== undefined
+    : isOwn || exit.endsRequest === true;
+}
+
+function visitProcess(start: State, walk: Walk): void {
+  const [deciding, closing] = splitAtOutcome(walk.process);
+  const reached = visitList(deciding, start, walk);
+  if (closing.length === 0) return;
+
+  const exits = walk.exits.filter((exit) => endsRequest(exit, walk));
+  const ended = anyOf([reached, ...exits.map(({ state }) => state)]);
+  if (ended) visitList(closing, ended, walk);
+}
+
 export function approvalWarnings(subject: Subject): Mistake[] {
   const { process, places } = subject;
   const cells = cellsOf(process, places);
@@ -419,7 +441,7 @@ export function approvalWarnings(subject: Subject): Mistake[] {
   for (let returns = new Map<string, State>(); ;) {
     const fresh = { entries: new Map(), passed: [], exits: [], refusing: [], warnings: new Map() };
     const walk: Walk = { ...subject, ...fresh, cells, returns: new Map(returns) };
-    visitList(process.blocks, start, walk);
+    visitProcess(start, walk);
     for (const exit of walk.exits) returning(exit, walk);
 
     if ([...walk.returns].every(([id, state]) => returns.get(id) === state))

@@ -1,7 +1,7 @@
 // Exits and refusals apply to the record, and a design that evades a decision gets a problem.
 import { expect, test } from 'vitest';
 import { designOf } from '../../blocks/context';
-import { designProblems } from '../../blocks/problems';
+import { designProblems, writeChecked } from '../../blocks/problems';
 import {
   after,
   answer,
@@ -31,7 +31,9 @@ import {
 } from '../models/kit';
 import { BRANCHES } from '../palette';
 import type { Block, Each, Exit, Field } from '../process';
-import { failuresOf } from '../proof/engine';
+import { definitionOf, failuresOf, findingsOf } from '../proof/engine';
+import { read } from '../read';
+import { write } from '../write';
 
 const FIELDS = [
   field('nights', 'integer'),
@@ -339,4 +341,46 @@ test.each([
 ])('the formula %s is explained', (formula, expected) => {
   const problems = problemsOf([loop('e', {}, LINE)], [field('n', 'integer', { formula })]);
   expect(problems).toEqual([expect.stringContaining(expected)]);
+});
+
+const closing = (block: Block) => ({ ...block, closing: true }) as Block;
+const REPORT = closing(sending('report', 'request.request.outcome'));
+
+test.each([
+  ['Done', YES, []],
+  ['Rejected', NO, ['api.company']],
+  ['No answer in time', SILENCE, []],
+])('a closing step sends the outcome "%s"', (outcome, boss, undone) => {
+  const blocks = [service('order', UNDO), BOSS, REPORT];
+  const sent = (text: string) => ({ boss, order: gives({}), report: receiving({ outcome: text }) });
+  run(blocks, sent(outcome), outcome, [], undone);
+
+  const scenario = { input: INPUT, steps: sent('Another') };
+  expect(failuresOf(processOf(FIELDS, blocks, 'Done'), scenario)).not.toEqual([]);
+});
+
+test.each<[string, Block[]]>([
+  ['Only a step that runs after every outcome', [sending('early', 'request.request.outcome')]],
+  ['move it to the end', [REPORT, BOSS]],
+  ['move it to the end', [deciding('boss', [REPORT], [stop('Rejected')])]],
+  ['code may be empty', [BOSS, update('note', { code: '1' }), closing(sending('report', 'code'))]],
+  ['remove its undo', [closing(service('order', UNDO))]],
+  ['After "No", "pay" can still receive rent', [BOSS, closing(PAY)]],
+  [
+    'After "No", "pay" can still receive rent',
+    [deciding('boss', [], [back('boss', 'nights')]), closing(PAY)],
+  ],
+])('a wrong closing step has a problem: %s', (words, blocks) => {
+  expect(problemsOf(blocks)).toEqual([expect.stringContaining(words)]);
+});
+
+test('the command line repeats the problems of a design until an edit fixes them', () => {
+  const wrong = processOf(FIELDS, [BOSS, EXTEND, PAY], 'Done');
+  const exported = writeChecked(wrong, definitionOf(wrong));
+  const fixed = writeChecked({ ...wrong, blocks: [EXTEND, BOSS, PAY] }, exported);
+
+  const findings = findingsOf([exported, fixed]);
+  expect(findings).toMatchObject([{ trial: 0, reason: 'design-problem' }]);
+  expect(findings[0]?.text).toContain('extend: It changes rent after "boss" has approved it');
+  expect(read(write(wrong, exported, ['Another wording']))).toEqual(wrong);
 });

@@ -1,0 +1,47 @@
+// The mistakes in closing steps, which every exit of the request reaches.
+import type { Availability } from './availability';
+import type { Mistake } from './check';
+import type { Subject } from './decisions/approvals';
+import { REQUEST, type Action, type Block, type Field } from './process';
+import { allBlocks, splitAtOutcome, writtenBy } from './tree';
+import { refsIn } from './values';
+
+const hasExit = (block: Block) =>
+  allBlocks([block]).some(({ branches }) => branches.some(({ exit }) => exit));
+
+function uses(action: Action, { key }: Field): boolean {
+  const named = action.type === 'mail' ? [action.table, ...(action.attachments ?? [])] : [];
+  return [...refsIn(JSON.stringify(action)), ...named].includes(`${REQUEST}.${key}`);
+}
+
+export function closingMistakes(subject: Subject & { availability: Availability }): Mistake[] {
+  const { process, places, availability } = subject;
+  const [deciding, closing] = splitAtOutcome(process);
+
+  // The linter finds empty fields too, but it does not follow an exit to the closing steps.
+  const beforeExit = availability.blocks.get(deciding.find(hasExit)?.id ?? '')?.before;
+  const skipped = process.fields.filter(
+    ({ key, optional }) =>
+      beforeExit?.has(`${REQUEST}.${key}`) === false &&
+      !optional &&
+      !closing.flatMap(writtenBy).includes(key),
+  );
+
+  return [...places.values()].flatMap(({ block }) => {
+    if (block.kind !== 'step' || !block.closing) return [];
+
+    const remedies = skipped
+      .filter((field) => uses(block.action, field))
+      .map(
+        ({ label }) => `${label} may be empty. Fill it before the first exit, or make it optional`,
+      );
+    if (!closing.includes(block)) remedies.push('move it to the end of the process');
+    if (block.undo || block.branches.length > 0)
+      remedies.push('remove its undo, exits and reminder');
+
+    return remedies.map((remedy) => ({
+      block: block.id,
+      message: `It runs after every outcome, so ${remedy}.`,
+    }));
+  });
+}
