@@ -18,9 +18,11 @@ import {
   StateEffect,
   StateField,
   type Extension,
+  type Text,
 } from '@codemirror/state';
 import { Decoration, EditorView, keymap, lineNumbers, type DecorationSet } from '@codemirror/view';
 import { buildGraph, type Graph } from '../diagram/graph';
+import { memoized } from '../lib/memoized';
 import { createStore, type Store } from '../lib/store';
 import { editorAppearance } from '../ui/codemirror';
 import type { Action } from './edit/actions';
@@ -58,6 +60,9 @@ export interface Editor {
   /** CodeMirror parses the text after each edit to highlight it, which a hidden text can skip. */
   setVisible: (isVisible: boolean) => void;
 }
+
+// One edit reads the whole text several times.
+const textOf = memoized((doc: Text) => doc.toString());
 
 const YAML = yaml();
 const language = new Compartment();
@@ -111,7 +116,7 @@ export function createEditor(
     clearTimeout(timer);
     const { state } = view;
     const before = store.get();
-    const current = state.doc.toString();
+    const current = textOf(state.doc);
     const source =
       parsed ?? (current === before.source.text ? before.source : parseSource(current));
     const good = source.error ? before.good : source;
@@ -149,7 +154,7 @@ export function createEditor(
       keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap, ...lintKeymap]),
       EditorView.contentAttributes.of({ 'aria-label': 'YAML', tabindex: '0' }),
       EditorView.updateListener.of(({ docChanged, selectionSet, transactions, state }) => {
-        if (docChanged) onChange(state.doc.toString());
+        if (docChanged) onChange(textOf(state.doc));
         if (transactions.some((each) => each.annotation(byDesigner))) return;
         if (docChanged && state.doc.length > INSTANT_PARSE_CHARACTERS) {
           clearTimeout(timer);
@@ -163,13 +168,13 @@ export function createEditor(
 
   const write = (next: string) =>
     view.dispatch({
-      changes: difference(view.state.doc.toString(), next),
+      changes: difference(textOf(view.state.doc), next),
       annotations: [byDesigner.of(true), isolateHistory.of('full')],
     });
 
   const change = (edit: (source: Source) => Source): Source => {
     const { source } = store.get();
-    if (source.text !== view.state.doc.toString()) {
+    if (source.text !== textOf(view.state.doc)) {
       throw new EditError('The YAML has just changed. Try again.');
     }
     const edited = edit(source);
@@ -205,7 +210,7 @@ export function createEditor(
     },
     replaceSource: (edit) => void publish(null, change(edit)),
     replaceText(next) {
-      if (next === view.state.doc.toString()) return;
+      if (next === textOf(view.state.doc)) return;
       write(next);
       publish(store.get().selected);
     },

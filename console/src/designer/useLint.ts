@@ -7,6 +7,7 @@ import { buildGraph, valueAt, type Graph } from '../diagram/graph';
 import type { Mark } from '../diagram/overlay';
 import { capitalize } from '../lib/format';
 import { useDebounced } from '../lib/hooks';
+import { memoized } from '../lib/memoized';
 import { isEqual } from './edit/changes';
 import { taskAt, tokenAt, type Range } from './edit/positions';
 import { entryAt, nodeAt, type Source } from './edit/source';
@@ -18,6 +19,11 @@ import { read } from './model/read';
 import { review } from './review';
 
 export const TYPING_PAUSE_MS = 250;
+
+let revisions = 0;
+
+/** Identifies a source in a query's key. With its text there, each render would serialize it. */
+export const revisionOf = memoized<Source, number>(() => ++revisions);
 
 export interface Problem extends Mark, Range {
   /** The name of its task. Only a text that cannot be read has a line instead. */
@@ -91,7 +97,7 @@ async function lint(source: Source, signal: AbortSignal) {
 export function useLint({ view }: Editor, source: Source): Lint {
   const settled = useDebounced(source, TYPING_PAUSE_MS);
   const { data, error } = useQuery({
-    queryKey: ['designer', 'lint', settled.text],
+    queryKey: ['designer', 'lint', revisionOf(settled)],
     queryFn: ({ signal }) => lint(settled, signal),
     placeholderData: keepPreviousData,
     structuralSharing: false,

@@ -125,7 +125,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
     attempts.attempt(() => {
       // A deployed task shows no further field unless the analyst checks it.
       const isNew = (id: string) => !draft.basedOn || undeployed.current.has(id);
-      const next = showDefaults(withOrigin(edited), showingDefaults(design, edited).filter(isNew));
+      const next = showDefaults(withOrigin(edited), showingDefaults(design, edited, isNew));
       const value = writeChecked(next, base);
       editor.replaceSource((old) => remember(rewrite(old, value), next));
     });

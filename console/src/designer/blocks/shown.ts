@@ -41,10 +41,15 @@ export function showDefaults(process: Process, ids: string[]): Process {
  * Returns the tasks that show their default fields, and whose choice the edit leaves alone. Outer
  * tasks come first, so that replacing one in this order discards no change inside it.
  */
-export function showingDefaults(old: Design, next: Process): string[] {
+export function showingDefaults(
+  old: Design,
+  next: Process,
+  isNew: (id: string) => boolean = () => true,
+): string[] {
   return allBlocks(next.blocks).flatMap((block) => {
     const previous = old.places.get(block.id)?.block;
-    if (block.kind !== 'ask' || previous?.kind !== 'ask' || block.custom) return [];
+    if (block.kind !== 'ask' || previous?.kind !== 'ask' || block.custom || !isNew(block.id))
+      return [];
 
     const isDefault = isEqual(previous.show, defaultShown(block.id, old));
     return isDefault && isEqual(block.show, previous.show) ? block.id : [];

@@ -101,11 +101,13 @@ function applyToText(tree: Tree, value: unknown, change: Change, style: Style): 
 
 export function isEqual(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || !a || !b) return Object.is(a, b);
-  const entries = Object.entries(a);
+  if (a === b) return true;
+
+  const keys = Object.keys(a) as (keyof object)[];
   return (
     Array.isArray(a) === Array.isArray(b) &&
-    entries.length === Object.keys(b).length &&
-    entries.every(([key, item]) => isEqual(item, valueAt(b, [key])))
+    keys.length === Object.keys(b).length &&
+    keys.every((key) => isEqual(a[key], Object.hasOwn(b, key) ? b[key] : undefined))
   );
 }
 

@@ -85,6 +85,15 @@ export function resultsJq(results: Results, origin: Origin, scope: Scope): Recor
 
 export const originOf = ({ type }: Action): Origin => (type === 'sql' ? 'sql' : 'service');
 
+const PATH_PART =
+  'if . == null or . == "" then error("a field in the path is empty") else @uri end';
+
+/** With an empty field, `/orders/{id}` would address all orders. A query may have empty values. */
+function pathOf(path: string, reader: Reader): string {
+  const end = path.search(/\?|$/);
+  return textOf(path.slice(0, end), reader, PATH_PART) + textOf(path.slice(end), reader, '@uri');
+}
+
 function argumentsOf(action: Action, reader: Reader, { format }: Process): Members {
   const value = (template: string) => sentValue(template, reader);
   const text = (template: string) => textOf(template, reader);
@@ -97,7 +106,9 @@ function argumentsOf(action: Action, reader: Reader, { format }: Process): Membe
       const flat = Object.keys(values).length > 0 && { [place]: mapValues(values, value) };
       return {
         method,
-        ...(path !== '' && { path: textOf(path, reader, '@uri') }),
+        ...(path !== '' && {
+          path: format === 1 ? textOf(path, reader, '@uri') : pathOf(path, reader),
+        }),
         ...(hasBody(action) && format !== 1 ? bodyArguments(action, reader) : flat),
       };
     }

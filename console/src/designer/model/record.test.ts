@@ -23,7 +23,7 @@ import {
   when,
 } from './models/kit';
 import type { Action, Branch } from './process';
-import { failuresOf } from './proof/engine';
+import { definitionOf, failuresOf, verdictsOf } from './proof/engine';
 
 const FILE = {
   $file: `default/${'0'.repeat(64)}`,
@@ -202,4 +202,21 @@ test('the default title of a task has no field that the page of the request hide
   const steps = { a: { with: { title: 'a: Sales, requester' }, output: {} } };
   const scenario = { input: { illness: 'Flu', team: 'Sales' }, steps };
   expect(failuresOf({ ...process, request: { title: '', sees: ['team'] } }, scenario)).toEqual([]);
+});
+
+test.each([null, ''])('a path with the value %j opens an incident, and is not called', (id) => {
+  const fields = [field('id', 'text', { later: true, optional: true })];
+  const removal = request('orders/{request.id}', {}, 'delete');
+  const cancel = person('ask', {}, answer('Keep'), answer('Cancel', stop('Cancelled')));
+  const steps = { order: gives({ id }), remove: gives({}), ask: gives({ answer: 'Cancel' }) };
+
+  const order = { results: { id: 'id' } };
+  for (const blocks of [
+    [service('order', order), service('remove', { action: removal }), cancel],
+    [service('order', { ...order, undo: removal }), cancel, service('remove')],
+  ]) {
+    const scenario = { steps, expect: { status: 'incident', compensations: [] } };
+    const definition = definitionOf(processOf(fields, blocks, 'Done'));
+    expect(verdictsOf([{ definition, scenarios: { scenario } }])).toMatchObject([{ failures: [] }]);
+  }
 });

@@ -3,6 +3,7 @@ import { isObject } from '../../lib/json';
 import { applyChanges, isEqual, type Change } from '../edit/changes';
 import { DEFAULT_STYLE, renderFlow, renderKey } from '../edit/render';
 import { parseTree, type Source } from '../edit/source';
+import type { Members } from './record';
 
 const WIDTH = 100;
 
@@ -25,7 +26,8 @@ function flow(value: unknown, room: number): string | undefined {
   if (typeof value !== 'object' || value === null) return scalar(value);
   const isList = Array.isArray(value);
   let text = '';
-  for (const [key, item] of Object.entries(value)) {
+  for (const key in value) {
+    const item = (value as Members)[key];
     text += `${text && ', '}${isList ? '' : `${scalar(key)}: `}`;
     const inner = text.length < room ? flow(item, room - text.length) : undefined;
     if (inner === undefined || (text += inner).length > room) return undefined;
@@ -36,8 +38,12 @@ function flow(value: unknown, room: number): string | undefined {
 export function render(definition: unknown): string {
   const lines: string[] = [];
   const members = (value: object, indent: string, first: string) => {
-    for (const [index, [key, item]] of Object.entries<unknown>({ ...value }).entries()) {
-      const head = `${index === 0 ? first : indent}${scalar(key)}:`;
+    let prefix = first;
+    for (const key in value) {
+      const item = (value as Members)[key];
+      const head = `${prefix}${scalar(key)}:`;
+      prefix = indent;
+
       const inline = flow(item, Math.max(WIDTH - head.length, WIDTH / 2));
       lines.push(inline === undefined ? head : `${head} ${inline}`);
       if (inline !== undefined) continue;

@@ -5,7 +5,7 @@ import { stringAt } from '../../diagram/graph';
 import type { Overlay } from '../../diagram/overlay';
 import { useDebounced } from '../../lib/hooks';
 import type { Source } from '../edit/source';
-import { TYPING_PAUSE_MS } from '../useLint';
+import { revisionOf, TYPING_PAUSE_MS } from '../useLint';
 import { scenarioWithEvents } from './events';
 import { mockedTasks, mockOf, type TestSetup } from './setup';
 
@@ -91,7 +91,7 @@ export function useTestRun(
   const settled = useDebounced(latest, TYPING_PAUSE_MS);
   const [chosen, show] = useState<string>();
   const query = useQuery({
-    queryKey: ['designer', 'test', settled.source.text, settled.setup],
+    queryKey: ['designer', 'test', revisionOf(settled.source), settled.setup],
     async queryFn({ signal }) {
       const prepared = (await prepare?.(settled.source, settled.setup, signal)) ?? settled.setup;
       return { ...settled, setup: prepared, results: await run(settled.source, prepared, signal) };
