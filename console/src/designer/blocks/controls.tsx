@@ -100,13 +100,13 @@ export function Offering({ available, children }: { available?: Available; child
 export function TemplateField(props: TextProps & { value: Template; fields?: Named[] }) {
   const { readable } = useEditing();
   const offered = useOffered();
-  const { fields = readable, value, onChange } = props;
+  const { fields = offered, value, onChange } = props;
   return (
     <TextField
       {...props}
-      value={withNames(value, fields)}
-      insertions={(props.fields ?? offered).map(({ name }) => [name, `{${name}}`])}
-      onChange={(text) => onChange(withRefs(text, fields))}
+      value={withNames(value, readable)}
+      insertions={fields.map(({ name }) => [name, `{${name}}`])}
+      onChange={(text) => onChange(withRefs(text, readable))}
     />
   );
 }

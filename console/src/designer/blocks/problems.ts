@@ -4,6 +4,7 @@ import { adoptionNotes } from '../model/adopt';
 import { mistakesOf, type Mistake } from '../model/check';
 import { closingMistakes } from '../model/closing';
 import { approvalWarnings } from '../model/decisions/approvals';
+import { keptAfterWithdrawal, outdatedByCorrection } from '../model/decisions/effects';
 import { alwaysUndone, lostEntries } from '../model/decisions/futile';
 import type { Process } from '../model/process';
 import { blockAt } from '../model/read';
@@ -23,7 +24,7 @@ const errorsOf = memoized((design: Design) => [
 ]);
 const warningsOf = memoized((design: Design) => [
   ...approvalWarnings(design),
-  ...lostEntries(design),
+  ...lostEntries(design), ...keptAfterWithdrawal(design), ...outdatedByCorrection(design),
 ]);
 
 /** `stored` is the process as the text has it, which may be of an older format. */

@@ -225,6 +225,9 @@ export function checkFormula(field: Field, fields: Field[], zone: string): void 
       `${list.label} has no such column. To count an outcome, write count(${list.label}, "Done").`,
     );
 
+  if (tokens.some(({ text }) => text === '%'))
+ throw new FormulaError('Write a percentage as a factor, such as 0.8 for 80%.');
+
   formulaJq(field, fields, zone);
   checkOutcomes(parseFormula(field.formula ?? '', fields));
 }

@@ -32,6 +32,7 @@ import {
 } from '../tree';
 import { onlyRef, refsIn } from '../values';
 import { cellsOf, isWithin, type Cell, type Cells } from './cells';
+import { risingFields } from './rising';
 import {
   afterWrite,
   anyOf,
@@ -79,7 +80,7 @@ const pathsOf = ({ keys, lists }: Part): string[] => [
 
 // ---- what blocks read ----
 
-function sentBy(action: Action): Ref[] {
+export function sentBy(action: Action): Ref[] {
   if (action.type === 'mail') return [];
   if (action.type === 'sql') return action.parameters.flatMap(refsIn);
   return [action.type === 'service' ? action.path : '', ...Object.values(action.values)].flatMap(
@@ -115,7 +116,10 @@ function warn(standing: Standing, step: Block, label: string, walk: Walk): void 
     const key = `${standing.is} ${block}`;
     if (!walk.warnings.has(key)) walk.warnings.set(key, { block, message });
   };
-  if (standing.is === 'changed')
+  if (standing.is === 'changed' && walk.places.get(standing.writer)?.block.kind === 'each')
+    note(standing.writer, `A stopped item can raise ${label} after ${title(standing.by)} has approved it. Approve it ` +
+ 'after the loop. If only negative entries cause this, give those fields a minimum of 0.');
+  else if (standing.is === 'changed')
     note(
       standing.writer,
       `It changes ${label} after ${title(standing.by)} has approved it, and ${title(step.id)} ` +
@@ -132,21 +136,18 @@ function warn(standing: Standing, step: Block, label: string, walk: Walk): void 
   else if (standing.is === 'unread')
     note(
       standing.by,
-      `${title(step.id)} runs even if every item is rejected. Count the outcomes in a formula ` +
-        'and test it in a Choice, or let a rejection end the whole request.',
+      `${title(step.id)} runs even if every item is rejected. After the loop, test a count or a ` +
+        'sum of its list in a Choice, or let a rejection end the whole request.',
     );
 }
 
-function sending(step: Block, action: Action, before: State, walk: Walk): State {
-  const refs = sentBy(action);
-  const state = reading(before, refs, walk);
-  for (const ref of refs)
+function checkSent(step: Block, action: Action, state: State, walk: Walk): void {
+  for (const ref of sentBy(action))
     for (const standing of walk.cells.sent(ref).flatMap((cell) => standingsOf(state, cell)))
       warn(standing, step, fieldAt(walk.records, ref)?.label ?? ref, walk);
 
   for (const [key, standings] of state)
     if (typeof key === 'string') for (const standing of standings) warn(standing, step, '', walk);
-  return state;
 }
 
 /** A copy of an approved value is approved, and a copy of a rejected one is rejected. */
@@ -237,9 +238,8 @@ function visitWaiting(block: Block, before: State, walk: Walk): State | undefine
   const reminded = (state: State) =>
     joined(state, ...reminders.map((branch) => visitBranch(block, branch, state, walk)));
 
-  let state = before;
-  if (kind === 'step' && changesSystem(block)) state = sending(block, block.action, state, walk);
-  state = reminded(state);
+  if (kind === 'step' && changesSystem(block)) checkSent(block, block.action, before, walk);
+  let state = reminded(before);
 
   let done: State | undefined;
   const body = branches.find(({ on }) => on === 'body');
@@ -315,6 +315,20 @@ function isVote({ branches }: Block): boolean {
   return refusals.some(endsItem) && !allBlocks(inner).some(changesSystem);
 }
 
+/** An approval of a number also covers the lower one that stopped items leave, but no higher one. */
+function cellsRaisedBy(loop: Block & Each, walk: Walk): Cell[] {
+  const stopsItem = ({ exit }: Branch) =>
+    exit?.kind === 'back' ? exit.correct : exit && exit.kind !== 'finish' && !exit.endsRequest;
+  const inner = ownBlocks(loop.branches[0]?.blocks ?? []);
+  if (!loop.until && !inner.some(({ branches }) => branches.some(stopsItem))) return [];
+
+  const record = recordOf(loop, walk);
+  const list = walk.cells.pathOf(`${record}.${loop.list}`);
+  return risingFields(loop.list, walk.records.get(record) ?? [])
+    .flatMap(({ key }) => walk.cells.sent(`${record}.${key}`))
+    .filter(({ stored }) => isWithin(stored, list));
+}
+
 function visitLoop(loop: Block & Each, outer: State, walk: Walk): State {
   const list = `${recordOf(loop, walk)}.${loop.list}`;
   const before = reading(outer, [list], walk);
@@ -333,7 +347,7 @@ function visitLoop(loop: Block & Each, outer: State, walk: Walk): State {
 
   // The people in the loop also approve what they see of the request. A refusal ends an item.
   const after = new Map(
-    updated(before, [...before.keys()], (all, key) => [
+    updated(outer, [...outer.keys()], (all, key) => [
       ...all,
       ...standingsOf(counting, key).filter(({ is }) => is === 'approved'),
     ]),
@@ -343,7 +357,10 @@ function visitLoop(loop: Block & Each, outer: State, walk: Walk): State {
 
   // An interrupted loop leaves its list as it was.
   walk.passed.length = start;
-  return after;
+  return updated(after, cellsRaisedBy(loop, walk), (all, cell) => [
+    ...all,
+    ...standingsOf(outer, cell).filter(({ is }) => is === 'approved').map((old) => afterWrite(old, loop.id)),
+  ]);
 }
 
 function visitBlock(block: Block, state: State, walk: Walk): State | undefined {

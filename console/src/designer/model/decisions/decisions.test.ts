@@ -64,6 +64,7 @@ const BOSS = approval('boss');
 const EXTEND = person('extend', { fields: ['nights'] });
 const PAY = sending('pay', 'rent');
 const LINE = approval('line');
+const ANY_LEFT = choice('any', when('total = 0', stop('Nothing')));
 const UNDO = { undo: request('orders/{request.request.reference}', {}, 'delete') };
 const [YES, NO] = [gives({ answer: 'Yes' }), gives({ answer: 'No' })];
 const receiving = (sent: object) => ({ with: { body: sent }, output: {} });
@@ -93,7 +94,7 @@ test.each([
   const blocks = [
     loop('e', {}, LINE),
     loop('f', {}, sending('book', 'f.cost')),
-    sending('pay', 'total', 'lines'),
+ANY_LEFT, sending('pay', 'total', 'lines'),
   ];
   const lines = [
     { cost: 20, agreed: null, outcome: 'Done', line: { answer: 'Yes', by: 'approver' } },
@@ -115,7 +116,7 @@ test('a design can ask for stopped items and their outcomes', () => {
     field(key, 'integer', { formula }),
   );
   const blocks = [
-    loop('e', { atATime: 2 }, LINE),
+    loop('e', { atATime: 2 }, LINE), ANY_LEFT,
     loop(
       'f',
       { withStopped: true },
@@ -139,7 +140,7 @@ test('a loop ends once its vote is decided, and counts from zero in the next rou
   const fields = [field('yes', 'integer', { formula: 'count(lines, "Done")' })];
   const until = { tests: [{ field: 'request.yes', is: '>=' as const, value: '1' }] };
   const blocks = [
-    loop('e', { until }, LINE),
+    loop('e', { until }, LINE), ANY_LEFT,
     sending('pay', 'total'),
     deciding('boss', [], [back('e')]),
   ];
@@ -383,4 +384,22 @@ test('the command line repeats the problems of a design until an edit fixes them
   expect(findings).toMatchObject([{ trial: 0, reason: 'design-problem' }]);
   expect(findings[0]?.text).toContain('extend: It changes rent after "boss" has approved it');
   expect(read(write(wrong, exported, ['Another wording']))).toEqual(wrong);
+});
+
+test.each<[string | undefined, Block[], string[]]>([
+  [undefined, [BOSS, PAY], ['pay']],
+  [undefined, [service('order', UNDO), BOSS, REPORT], []],
+  ['pay', [BOSS, PAY], []],
+  ['boss', [PAY, BOSS], ['pay']],
+  ['boss', [choice('c', when('nights > 1', BOSS)), PAY], ['pay']],
+  ['e', [loop('e', {}, PAY)], []],
+])('withdrawal until %s must not leave an effect (%#)', (withdrawUntil, blocks, warned) => {
+  const page = { title: '', sees: [], mayWithdraw: true, withdrawUntil };
+  const design = designOf({ ...processOf(FIELDS, blocks, 'Done'), request: page });
+  expect(designProblems(design).map(({ task }) => task)).toEqual(warned);
+});
+
+test('a percentage in a formula is explained', () => {
+  const share = field('share', 'integer', { formula: 'min(5, total * 80%)' });
+  expect(problemsOf([], [share])).toEqual([expect.stringContaining('0.8')]);
 });
