@@ -304,7 +304,7 @@ test.each<[string, Block[]]>([
   ],
   [
     'warning at line: After "No"',
-    [loop('e', {}, deciding('line', [], [finish('No')])), sending('pay', 'total')],
+    [loop('e', {}, deciding('line', [], [finish('No')])), ANY_LEFT, sending('pay', 'total')],
   ],
   ['warning at e: "pay" runs even if every item is rejected', [loop('e', {}, LINE), PAY]],
   ['warning at use: "Send back" discards the new value of nights', extensions(back('use'))],
