@@ -435,9 +435,7 @@ test('a closing step announces a rejection, which can no longer be withdrawn', a
   });
   await answer(warden, 'Warden', 'Reject', 'Too late');
   await expect.poll(() => office.bodies).toEqual([{ outcome: 'Rejected' }]);
-  await expect(cluster.api('POST', `${api}/requests/${id}/withdraw`, {})).rejects.toThrow(
-    /: 409 /,
-  );
+  await expect(cluster.api('POST', `${api}/requests/${id}/withdraw`, {})).rejects.toThrow(/: 409 /);
 
   await step(page, 'closing-run', async () => {
     await page.goto(`/n/works/workflow?run=${id}`);

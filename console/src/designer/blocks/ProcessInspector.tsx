@@ -124,7 +124,9 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
         <Section title="The page of a request">
           <TemplateField
             label="Title of a request"
-            fields={readable.filter(({ field }) => isAsked(field) && !field.source && !field.columns)}
+            fields={readable.filter(
+              ({ field }) => isAsked(field) && !field.source && !field.columns,
+            )}
             value={request.title}
             onChange={(title) => change({ request: { ...request, title } })}
           />

@@ -24,7 +24,9 @@ const errorsOf = memoized((design: Design) => [
 ]);
 const warningsOf = memoized((design: Design) => [
   ...approvalWarnings(design),
-  ...lostEntries(design), ...keptAfterWithdrawal(design), ...outdatedByCorrection(design),
+  ...lostEntries(design),
+  ...keptAfterWithdrawal(design),
+  ...outdatedByCorrection(design),
 ]);
 
 /** `stored` is the process as the text has it, which may be of an older format. */

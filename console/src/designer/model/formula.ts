@@ -226,7 +226,7 @@ export function checkFormula(field: Field, fields: Field[], zone: string): void 
     );
 
   if (tokens.some(({ text }) => text === '%'))
- throw new FormulaError('Write a percentage as a factor, such as 0.8 for 80%.');
+    throw new FormulaError('Write a percentage as a factor, such as 0.8 for 80%.');
 
   formulaJq(field, fields, zone);
   checkOutcomes(parseFormula(field.formula ?? '', fields));

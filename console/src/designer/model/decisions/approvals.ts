@@ -117,8 +117,11 @@ function warn(standing: Standing, step: Block, label: string, walk: Walk): void 
     if (!walk.warnings.has(key)) walk.warnings.set(key, { block, message });
   };
   if (standing.is === 'changed' && walk.places.get(standing.writer)?.block.kind === 'each')
-    note(standing.writer, `A stopped item can raise ${label} after ${title(standing.by)} has approved it. Approve it ` +
- 'after the loop. If only negative entries cause this, give those fields a minimum of 0.');
+    note(
+      standing.writer,
+      `A stopped item can raise ${label} after ${title(standing.by)} has approved it. Approve it ` +
+        'after the loop. If only negative entries cause this, give those fields a minimum of 0.',
+    );
   else if (standing.is === 'changed')
     note(
       standing.writer,
@@ -359,7 +362,9 @@ function visitLoop(loop: Block & Each, outer: State, walk: Walk): State {
   walk.passed.length = start;
   return updated(after, cellsRaisedBy(loop, walk), (all, cell) => [
     ...all,
-    ...standingsOf(outer, cell).filter(({ is }) => is === 'approved').map((old) => afterWrite(old, loop.id)),
+    ...standingsOf(outer, cell)
+      .filter(({ is }) => is === 'approved')
+      .map((old) => afterWrite(old, loop.id)),
   ]);
 }
 

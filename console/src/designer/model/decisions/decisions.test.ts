@@ -94,7 +94,8 @@ test.each([
   const blocks = [
     loop('e', {}, LINE),
     loop('f', {}, sending('book', 'f.cost')),
-ANY_LEFT, sending('pay', 'total', 'lines'),
+    ANY_LEFT,
+    sending('pay', 'total', 'lines'),
   ];
   const lines = [
     { cost: 20, agreed: null, outcome: 'Done', line: { answer: 'Yes', by: 'approver' } },
@@ -116,7 +117,8 @@ test('a design can ask for stopped items and their outcomes', () => {
     field(key, 'integer', { formula }),
   );
   const blocks = [
-    loop('e', { atATime: 2 }, LINE), ANY_LEFT,
+    loop('e', { atATime: 2 }, LINE),
+    ANY_LEFT,
     loop(
       'f',
       { withStopped: true },
@@ -140,7 +142,8 @@ test('a loop ends once its vote is decided, and counts from zero in the next rou
   const fields = [field('yes', 'integer', { formula: 'count(lines, "Done")' })];
   const until = { tests: [{ field: 'request.yes', is: '>=' as const, value: '1' }] };
   const blocks = [
-    loop('e', { until }, LINE), ANY_LEFT,
+    loop('e', { until }, LINE),
+    ANY_LEFT,
     sending('pay', 'total'),
     deciding('boss', [], [back('e')]),
   ];

@@ -13,7 +13,11 @@ export function keptAfterWithdrawal({ process: { request }, places }: Subject): 
   const exposed = [...places.values()].find((place) => {
     const { block } = place;
     const stays = block.kind === 'step' && changesSystem(block) && !block.undo;
-    return stays && !isClosing(block) && !inRequest(place).targets.some(({ id }) => id === request.withdrawUntil);
+    return (
+      stays &&
+      !isClosing(block) &&
+      !inRequest(place).targets.some(({ id }) => id === request.withdrawUntil)
+    );
   });
   if (!exposed) return [];
 
@@ -43,7 +47,9 @@ export function outdatedByCorrection({ process, places, records }: Subject): Mis
         .map(({ stored }) => stored);
       for (const step of blocksBefore(target)) {
         const sent = step.kind === 'step' && changesSystem(step) ? sentBy(step.action) : [];
-        const ref = sent.find((each) => cells.sent(each).some(({ stored }) => corrected.includes(stored)));
+        const ref = sent.find((each) =>
+          cells.sent(each).some(({ stored }) => corrected.includes(stored)),
+        );
         if (!ref) continue;
 
         const message =

@@ -18,14 +18,17 @@ function isNeverNegative(formula: Formula, fields: Field[]): boolean {
   const record = (formula.column && formula.field.columns) ?? fields;
   if (text !== undefined) return isNeverNegative(parseFormula(text, record), record);
   if (!table) return min >= 0;
-  return [table.otherwise, ...table.rows.map(({ value }) => value)].every((each) => Number(each) >= 0);
+  return [table.otherwise, ...table.rows.map(({ value }) => value)].every(
+    (each) => Number(each) >= 0,
+  );
 }
 
 const combined = (trends: Trend[]): Trend =>
   trends.includes('any') ? 'any' : trends.includes('falls') ? 'falls' : 'stays';
 
 function fieldTrend(field: Field, list: string, fields: Field[]): Trend {
-  if (field.formula !== undefined) return trendOf(parseFormula(field.formula, fields), list, fields);
+  if (field.formula !== undefined)
+    return trendOf(parseFormula(field.formula, fields), list, fields);
 
   const inputs = fields.filter(({ key }) => field.table?.inputs.includes(key));
   return inputs.every((input) => fieldTrend(input, list, fields) === 'stays') ? 'stays' : 'any';

@@ -3,14 +3,33 @@
 import { afterAll, expect, test } from 'vitest';
 import { designOf } from '../../blocks/context';
 import { designProblems } from '../../blocks/problems';
-import { answer, back, choice, each, field, person, processOf, refusal, request, service, stop, when } from '../models/kit';
+import {
+  answer,
+  back,
+  choice,
+  each,
+  field,
+  person,
+  processOf,
+  refusal,
+  request,
+  service,
+  stop,
+  when,
+} from '../models/kit';
 import { startSimulator } from './books';
 import { definitionOf } from './engine';
 
-const FORMULAS = ['min(5000, sum(lines.cost) * 2)', '5000 - sum(lines.cost)', 'sum(lines.cost) / max(1, count(lines))'];
+const FORMULAS = [
+  'min(5000, sum(lines.cost) * 2)',
+  '5000 - sum(lines.cost)',
+  'sum(lines.cost) / max(1, count(lines))',
+];
 const VARIANTS = FORMULAS.flatMap((formula) =>
   [0, undefined].flatMap((min) =>
-    ['reserve', 'boss'].flatMap((to) => [true, false].map((checksRest) => ({ formula, min, to, checksRest }))),
+    ['reserve', 'boss'].flatMap((to) =>
+      [true, false].map((checksRest) => ({ formula, min, to, checksRest })),
+    ),
   ),
 );
 

@@ -85,7 +85,8 @@ function randomDesign(dice: Dice): Process {
     for (let left = 1 + dice(4 - depth); left > 0; left--) {
       const tasks = blocks.filter(({ kind }) => kind === 'ask').map(({ id }) => id);
       blocks.push(block(record, [...outer, ...tasks], depth));
-      if (blocks.at(-1)?.kind === 'each') blocks.push(choice(`b${count++}`, when('total = 0', stop('Nothing'))));
+      if (blocks.at(-1)?.kind === 'each')
+        blocks.push(choice(`b${count++}`, when('total = 0', stop('Nothing'))));
     }
     return blocks;
   };
