@@ -6,6 +6,7 @@ import { closingMistakes } from '../model/closing';
 import { approvalWarnings } from '../model/decisions/approvals';
 import { keptAfterWithdrawal, outdatedByCorrection } from '../model/decisions/effects';
 import { alwaysUndone, lostEntries } from '../model/decisions/futile';
+import { interruptedSteps } from '../model/decisions/votes';
 import type { Process } from '../model/process';
 import { blockAt } from '../model/read';
 import { write } from '../model/write';
@@ -25,6 +26,7 @@ const errorsOf = memoized((design: Design) => [
 const warningsOf = memoized((design: Design) => [
   ...approvalWarnings(design),
   ...lostEntries(design),
+  ...interruptedSteps(design),
   ...keptAfterWithdrawal(design),
   ...outdatedByCorrection(design),
 ]);
