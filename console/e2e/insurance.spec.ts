@@ -101,6 +101,7 @@ test('a claim is checked again when the customer changes it', async ({ page }) =
   await type(page, 'Signal', 'changed');
   await choose(page, 'Fill a field', 'Amount');
   await choose(page, 'Then', 'Send back to an earlier block');
+  await field(page, 'Keep Amount').check();
 
   await addInside(page, 'Handling, branch 1', 'Form', 'Classify');
   await type(page, 'Groups', 'clerks');
