@@ -22,14 +22,17 @@ import {
   endingsOf,
   fieldAt,
   isApproval,
+  isClosing,
   isRefusal,
   ownBlocks,
+  splitAtOutcome,
   writtenBy,
   type Place,
   type Records,
 } from '../tree';
 import { onlyRef, refsIn } from '../values';
 import { cellsOf, isWithin, type Cell, type Cells } from './cells';
+import { risingFields } from './rising';
 import {
   afterWrite,
   anyOf,
@@ -77,7 +80,7 @@ const pathsOf = ({ keys, lists }: Part): string[] => [
 
 // ---- what blocks read ----
 
-function sentBy(action: Action): Ref[] {
+export function sentBy(action: Action): Ref[] {
   if (action.type === 'mail') return [];
   if (action.type === 'sql') return action.parameters.flatMap(refsIn);
   return [action.type === 'service' ? action.path : '', ...Object.values(action.values)].flatMap(
@@ -113,7 +116,13 @@ function warn(standing: Standing, step: Block, label: string, walk: Walk): void 
     const key = `${standing.is} ${block}`;
     if (!walk.warnings.has(key)) walk.warnings.set(key, { block, message });
   };
-  if (standing.is === 'changed')
+  if (standing.is === 'changed' && walk.places.get(standing.writer)?.block.kind === 'each')
+    note(
+      standing.writer,
+      `A stopped item can raise ${label} after ${title(standing.by)} has approved it. Approve it ` +
+        'after the loop. If only negative entries cause this, give those fields a minimum of 0.',
+    );
+  else if (standing.is === 'changed')
     note(
       standing.writer,
       `It changes ${label} after ${title(standing.by)} has approved it, and ${title(step.id)} ` +
@@ -123,26 +132,25 @@ function warn(standing: Standing, step: Block, label: string, walk: Walk): void 
     note(
       standing.by,
       `After "${standing.answer}", ${title(step.id)} can still receive ${label}. ` +
-        `Stop at that answer, or move ${title(step.id)} into an answer that accepts.`,
+        (isClosing(step)
+          ? 'Send that value in a step that does not run after every outcome.'
+          : `Stop at that answer, or move ${title(step.id)} into an answer that accepts.`),
     );
   else if (standing.is === 'unread')
     note(
       standing.by,
-      `${title(step.id)} runs even if every item is rejected. Count the outcomes in a formula ` +
-        'and test it in a Choice, or let a rejection end the whole request.',
+      `${title(step.id)} runs even if every item is rejected. After the loop, test a count or a ` +
+        'sum of its list in a Choice, or let a rejection end the whole request.',
     );
 }
 
-function sending(step: Block, action: Action, before: State, walk: Walk): State {
-  const refs = sentBy(action);
-  const state = reading(before, refs, walk);
-  for (const ref of refs)
+function checkSent(step: Block, action: Action, state: State, walk: Walk): void {
+  for (const ref of sentBy(action))
     for (const standing of walk.cells.sent(ref).flatMap((cell) => standingsOf(state, cell)))
       warn(standing, step, fieldAt(walk.records, ref)?.label ?? ref, walk);
 
   for (const [key, standings] of state)
     if (typeof key === 'string') for (const standing of standings) warn(standing, step, '', walk);
-  return state;
 }
 
 /** A copy of an approved value is approved, and a copy of a rejected one is rejected. */
@@ -233,9 +241,8 @@ function visitWaiting(block: Block, before: State, walk: Walk): State | undefine
   const reminded = (state: State) =>
     joined(state, ...reminders.map((branch) => visitBranch(block, branch, state, walk)));
 
-  let state = before;
-  if (kind === 'step' && changesSystem(block)) state = sending(block, block.action, state, walk);
-  state = reminded(state);
+  if (kind === 'step' && changesSystem(block)) checkSent(block, block.action, before, walk);
+  let state = reminded(before);
 
   let done: State | undefined;
   const body = branches.find(({ on }) => on === 'body');
@@ -311,6 +318,20 @@ function isVote({ branches }: Block): boolean {
   return refusals.some(endsItem) && !allBlocks(inner).some(changesSystem);
 }
 
+/** An approval of a number also covers the lower one that stopped items leave, but no higher one. */
+function cellsRaisedBy(loop: Block & Each, walk: Walk): Cell[] {
+  const stopsItem = ({ exit }: Branch) =>
+    exit?.kind === 'back' ? exit.correct : exit && exit.kind !== 'finish' && !exit.endsRequest;
+  const inner = ownBlocks(loop.branches[0]?.blocks ?? []);
+  if (!loop.until && !inner.some(({ branches }) => branches.some(stopsItem))) return [];
+
+  const record = recordOf(loop, walk);
+  const list = walk.cells.pathOf(`${record}.${loop.list}`);
+  return risingFields(loop.list, walk.records.get(record) ?? [])
+    .flatMap(({ key }) => walk.cells.sent(`${record}.${key}`))
+    .filter(({ stored }) => isWithin(stored, list));
+}
+
 function visitLoop(loop: Block & Each, outer: State, walk: Walk): State {
   const list = `${recordOf(loop, walk)}.${loop.list}`;
   const before = reading(outer, [list], walk);
@@ -329,7 +350,7 @@ function visitLoop(loop: Block & Each, outer: State, walk: Walk): State {
 
   // The people in the loop also approve what they see of the request. A refusal ends an item.
   const after = new Map(
-    updated(before, [...before.keys()], (all, key) => [
+    updated(outer, [...outer.keys()], (all, key) => [
       ...all,
       ...standingsOf(counting, key).filter(({ is }) => is === 'approved'),
     ]),
@@ -339,7 +360,12 @@ function visitLoop(loop: Block & Each, outer: State, walk: Walk): State {
 
   // An interrupted loop leaves its list as it was.
   walk.passed.length = start;
-  return after;
+  return updated(after, cellsRaisedBy(loop, walk), (all, cell) => [
+    ...all,
+    ...standingsOf(outer, cell)
+      .filter(({ is }) => is === 'approved')
+      .map((old) => afterWrite(old, loop.id)),
+  ]);
 }
 
 function visitBlock(block: Block, state: State, walk: Walk): State | undefined {
@@ -408,6 +434,24 @@ function returning({ block, branch, exit, state }: Walk['exits'][number], walk: 
   walk.returns.set(exit.to, joined(walk.returns.get(exit.to) ?? next, next));
 }
 
+/** A request can also end at a correction, which the requester gives up. */
+function endsRequest({ block, exit }: Walk['exits'][number], walk: Walk): boolean {
+  const isOwn = recordOf(block, walk) === REQUEST;
+  return exit.kind === 'back'
+    ? isOwn && exit.correct !== undefined
+    : isOwn || exit.endsRequest === true;
+}
+
+function visitProcess(start: State, walk: Walk): void {
+  const [deciding, closing] = splitAtOutcome(walk.process);
+  const reached = visitList(deciding, start, walk);
+  if (closing.length === 0) return;
+
+  const exits = walk.exits.filter((exit) => endsRequest(exit, walk));
+  const ended = anyOf([reached, ...exits.map(({ state }) => state)]);
+  if (ended) visitList(closing, ended, walk);
+}
+
 export function approvalWarnings(subject: Subject): Mistake[] {
   const { process, places } = subject;
   const cells = cellsOf(process, places);
@@ -419,7 +463,7 @@ export function approvalWarnings(subject: Subject): Mistake[] {
   for (let returns = new Map<string, State>(); ;) {
     const fresh = { entries: new Map(), passed: [], exits: [], refusing: [], warnings: new Map() };
     const walk: Walk = { ...subject, ...fresh, cells, returns: new Map(returns) };
-    visitList(process.blocks, start, walk);
+    visitProcess(start, walk);
     for (const exit of walk.exits) returning(exit, walk);
 
     if ([...walk.returns].every(([id, state]) => returns.get(id) === state))

@@ -1,7 +1,7 @@
 // Exits and refusals apply to the record, and a design that evades a decision gets a problem.
 import { expect, test } from 'vitest';
 import { designOf } from '../../blocks/context';
-import { designProblems } from '../../blocks/problems';
+import { designProblems, writeChecked } from '../../blocks/problems';
 import {
   after,
   answer,
@@ -31,7 +31,9 @@ import {
 } from '../models/kit';
 import { BRANCHES } from '../palette';
 import type { Block, Each, Exit, Field } from '../process';
-import { failuresOf } from '../proof/engine';
+import { definitionOf, failuresOf, findingsOf } from '../proof/engine';
+import { read } from '../read';
+import { write } from '../write';
 
 const FIELDS = [
   field('nights', 'integer'),
@@ -62,6 +64,7 @@ const BOSS = approval('boss');
 const EXTEND = person('extend', { fields: ['nights'] });
 const PAY = sending('pay', 'rent');
 const LINE = approval('line');
+const ANY_LEFT = choice('any', when('total = 0', stop('Nothing')));
 const UNDO = { undo: request('orders/{request.request.reference}', {}, 'delete') };
 const [YES, NO] = [gives({ answer: 'Yes' }), gives({ answer: 'No' })];
 const receiving = (sent: object) => ({ with: { body: sent }, output: {} });
@@ -91,6 +94,7 @@ test.each([
   const blocks = [
     loop('e', {}, LINE),
     loop('f', {}, sending('book', 'f.cost')),
+    ANY_LEFT,
     sending('pay', 'total', 'lines'),
   ];
   const lines = [
@@ -114,6 +118,7 @@ test('a design can ask for stopped items and their outcomes', () => {
   );
   const blocks = [
     loop('e', { atATime: 2 }, LINE),
+    ANY_LEFT,
     loop(
       'f',
       { withStopped: true },
@@ -138,6 +143,7 @@ test('a loop ends once its vote is decided, and counts from zero in the next rou
   const until = { tests: [{ field: 'request.yes', is: '>=' as const, value: '1' }] };
   const blocks = [
     loop('e', { until }, LINE),
+    ANY_LEFT,
     sending('pay', 'total'),
     deciding('boss', [], [back('e')]),
   ];
@@ -153,6 +159,7 @@ test('a concurrent vote ends without the items that still wait', () => {
   const until = { tests: [{ field: 'request.yes', is: '>=' as const, value: '1' }] };
   const blocks = [
     loop('e', { until, atATime: 2 }, LINE),
+    ANY_LEFT,
     loop('f', {}, sending('book', 'f.cost')),
     sending('pay', 'total', 'spared'),
     deciding('boss', [], [back('e')]),
@@ -323,7 +330,7 @@ test.each<[string, Block[]]>([
   ],
   [
     'warning at line: After "No"',
-    [loop('e', {}, deciding('line', [], [finish('No')])), sending('pay', 'total')],
+    [loop('e', {}, deciding('line', [], [finish('No')])), ANY_LEFT, sending('pay', 'total')],
   ],
   ['warning at e: "pay" runs even if every item is rejected', [loop('e', {}, LINE), PAY]],
   ['warning at use: "Send back" discards the new value of nights', extensions(back('use'))],
@@ -361,4 +368,64 @@ test.each([
 ])('the formula %s is explained', (formula, expected) => {
   const problems = problemsOf([loop('e', {}, LINE)], [field('n', 'integer', { formula })]);
   expect(problems).toEqual([expect.stringContaining(expected)]);
+});
+
+const closing = (block: Block) => ({ ...block, closing: true }) as Block;
+const REPORT = closing(sending('report', 'request.request.outcome'));
+
+test.each([
+  ['Done', YES, []],
+  ['Rejected', NO, ['api.company']],
+  ['No answer in time', SILENCE, []],
+])('a closing step sends the outcome "%s"', (outcome, boss, undone) => {
+  const blocks = [service('order', UNDO), BOSS, REPORT];
+  const sent = (text: string) => ({ boss, order: gives({}), report: receiving({ outcome: text }) });
+  run(blocks, sent(outcome), outcome, [], undone);
+
+  const scenario = { input: INPUT, steps: sent('Another') };
+  expect(failuresOf(processOf(FIELDS, blocks, 'Done'), scenario)).not.toEqual([]);
+});
+
+test.each<[string, Block[]]>([
+  ['Only a step that runs after every outcome', [sending('early', 'request.request.outcome')]],
+  ['move it to the end', [REPORT, BOSS]],
+  ['move it to the end', [deciding('boss', [REPORT], [stop('Rejected')])]],
+  ['code may be empty', [BOSS, update('note', { code: '1' }), closing(sending('report', 'code'))]],
+  ['remove its undo', [closing(service('order', UNDO))]],
+  ['After "No", "pay" can still receive rent', [BOSS, closing(PAY)]],
+  [
+    'After "No", "pay" can still receive rent',
+    [deciding('boss', [], [back('boss', 'nights')]), closing(PAY)],
+  ],
+])('a wrong closing step has a problem: %s', (words, blocks) => {
+  expect(problemsOf(blocks)).toEqual([expect.stringContaining(words)]);
+});
+
+test('the command line repeats the problems of a design until an edit fixes them', () => {
+  const wrong = processOf(FIELDS, [BOSS, EXTEND, PAY], 'Done');
+  const exported = writeChecked(wrong, definitionOf(wrong));
+  const fixed = writeChecked({ ...wrong, blocks: [EXTEND, BOSS, PAY] }, exported);
+
+  const findings = findingsOf([exported, fixed]);
+  expect(findings).toMatchObject([{ trial: 0, reason: 'design-problem' }]);
+  expect(findings[0]?.text).toContain('extend: It changes rent after "boss" has approved it');
+  expect(read(write(wrong, exported, ['Another wording']))).toEqual(wrong);
+});
+
+test.each<[string | undefined, Block[], string[]]>([
+  [undefined, [BOSS, PAY], ['pay']],
+  [undefined, [service('order', UNDO), BOSS, REPORT], []],
+  ['pay', [BOSS, PAY], []],
+  ['boss', [PAY, BOSS], ['pay']],
+  ['boss', [choice('c', when('nights > 1', BOSS)), PAY], ['pay']],
+  ['e', [loop('e', {}, PAY)], []],
+])('withdrawal until %s must not leave an effect (%#)', (withdrawUntil, blocks, warned) => {
+  const page = { title: '', sees: [], mayWithdraw: true, withdrawUntil };
+  const design = designOf({ ...processOf(FIELDS, blocks, 'Done'), request: page });
+  expect(designProblems(design).map(({ task }) => task)).toEqual(warned);
+});
+
+test('a percentage in a formula is explained', () => {
+  const share = field('share', 'integer', { formula: 'min(5, total * 80%)' });
+  expect(problemsOf([], [share])).toEqual([expect.stringContaining('0.8')]);
 });
