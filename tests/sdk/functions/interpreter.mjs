@@ -82,7 +82,6 @@ const instructions = {
     frame.scopes[name] = frame.ctx.scope(() => run(block, frame));
   },
   await: ({ name }, { scopes }) => scopes[name],
-  first: ({ names }, { scopes }) => Promise.race(names.map((name) => scopes[name])),
   cancel({ name }, { scopes }) {
     scopes[name].cancel();
     return joined(scopes[name]);

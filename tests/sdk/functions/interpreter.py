@@ -151,10 +151,6 @@ class Frame:
         await tasks[winner]
         self.notes.append(winner)
 
-    def do_first(self, it):
-        tasks = [self.tasks[name] for name in it['names']]
-        return asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
-
     async def do_timeout(self, it):
         try:
             async with asyncio.timeout(seconds(it, 'ms')):

@@ -9,11 +9,11 @@ import {
   WorkflowCodeError,
 } from './errors.js';
 import type { Execution } from './execution.js';
-import { Future, ignore, isUnread } from './future.js';
 import type { Command, Input } from './protocol.js';
 import type { Scope } from './scope.js';
 import { listOf, sourcesOf } from './source.js';
 import { checked } from './values.js';
+import { Future, ignore, isUnread } from './wait.js';
 
 export const FOREIGN =
   'the function awaits something that is not recorded; use ctx.sleep, and do I/O in a step';

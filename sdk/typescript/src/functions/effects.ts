@@ -2,14 +2,14 @@
  * Finds the reversible work that the end of a function would keep in silence. The cluster cannot,
  * because it does not know the function's scopes.
  *
- * - A *loser* is completed work whose result is discarded, or whose scope is abandoned.
+ * - A *loser* is completed work whose result is unread, or whose scope is abandoned.
  * - *Late work* is started after a `ctx.compensate()` by a branch that has not waited for it.
  */
 import { WorkflowCodeError } from './errors.js';
-import { type Readers, readersOf } from './future.js';
 import type { Command } from './protocol.js';
 import type { Scope } from './scope.js';
 import { listOf, type Site } from './source.js';
+import { isUnread } from './wait.js';
 
 /** A run holds no more compensations. */
 const LOSERS_MAX = 1024;
@@ -21,7 +21,8 @@ const LATE_REMEDY =
 interface Work extends Site {
   readonly id: number;
   readonly scope: Scope;
-  readonly readers: Readers | undefined;
+  /** Dropped if it is read when the work completes, because it holds the result. */
+  promise: Promise<unknown> | undefined;
   isCompleted: boolean;
   /** It was running or completed at a `ctx.commit()`. */
   isCommitted: boolean;
@@ -44,8 +45,7 @@ export class Effects {
 
   noteWork(id: number, command: Command, scope: Scope, promise: Promise<unknown>): void {
     const { name = command.command, source } = command;
-    const readers = readersOf(promise);
-    const work = { id, name, source, scope, readers, isCompleted: false, isCommitted: false };
+    const work = { id, name, source, scope, promise, isCompleted: false, isCommitted: false };
     this.#works.set(id, work);
     this.#recent.push(work);
     if (!this.#compensator) return;
@@ -86,7 +86,10 @@ export class Effects {
   noteResult(id: number): void {
     this.#unfinished.delete(id);
     const work = this.#works.get(id);
-    if (work) work.isCompleted = true;
+    if (!work) return;
+
+    work.isCompleted = true;
+    if (!isUnread(work.promise)) work.promise = undefined;
   }
 
   /** The cluster accounts for work that has failed or was cancelled. */
@@ -100,8 +103,7 @@ export class Effects {
    * itself. It cannot list those whose compensation a commit has discarded, so they get a warning.
    */
   losers(): { ids: number[]; warning: string | undefined } {
-    const hasLost = ({ readers, scope }: Work): boolean =>
-      readers?.isDiscarded || scope.isAbandoned;
+    const hasLost = ({ promise, scope }: Work): boolean => isUnread(promise) || scope.isAbandoned;
     const losers = [...this.#works.values()].filter(hasLost);
     const completed = losers.filter(({ isCompleted }) => isCompleted);
     const ids = completed.slice(-LOSERS_MAX).map(({ id }) => id);

@@ -9,14 +9,13 @@ import { Conclusion, FOREIGN } from './conclusion.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
 import { CancelledError, StepFailedError, WorkflowCodeError } from './errors.js';
-import { Future, readersOf } from './future.js';
 import { runAlone, whenDrained } from './idle.js';
 import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
 import { Scope } from './scope.js';
 import { framesOf, type Site, sourcesOf } from './source.js';
 import { checked, parsed } from './values.js';
-import { Wait } from './wait.js';
+import { Future, Wait } from './wait.js';
 import type { AnyFunction } from './workflow.js';
 
 /** The operations that the cancel of a run can end without listing them. */
@@ -281,8 +280,7 @@ export class Execution {
       scope.isForfeited ||= scope.isWaiting;
       cancel('scope');
     };
-    const result = this.rules === 1 ? closed : Future.adopt(closed);
-    scope.readers = readersOf(result);
+    const result = (scope.promise = this.rules === 1 ? closed : Future.adopt(closed));
     return Object.assign(result, { cancel: cancelOnRequest });
   }
 

@@ -1,9 +1,8 @@
 /** The scopes of a function, which cancel their waits together. */
 import type { CancelledError } from './errors.js';
 import type { Execution } from './execution.js';
-import type { Readers } from './future.js';
 import { type Observer, storage } from './idle.js';
-import type { Wait } from './wait.js';
+import { isUnread, type Wait } from './wait.js';
 
 /** The whole function, one call of a handler, or what `ctx.scope` or `ctx.shield` has started. */
 type Kind = 'function' | 'handler' | 'branch' | 'shield';
@@ -13,8 +12,8 @@ export class Scope implements Observer {
   /** The call of a handler that the scope belongs to. */
   readonly handler: Scope | undefined;
   readonly waits = new Set<Wait>();
-  /** Those of the promise that `ctx.scope` has returned. */
-  readers: Readers | undefined;
+  /** What `ctx.scope` has returned. */
+  promise: Promise<unknown> | undefined;
   /** The function has cancelled the scope, which has not returned a result since. */
   isForfeited = false;
   readonly #kind: Kind;
@@ -70,7 +69,7 @@ export class Scope implements Observer {
 
   /** Whether the scope, or one around it, is cancelled, left running or unread. */
   get isAbandoned(): boolean {
-    const isLeft = this.#isClosed ? this.readers?.isDiscarded : this.isWaiting;
+    const isLeft = this.#isClosed ? isUnread(this.promise) : this.isWaiting;
     if (this.#kind === 'branch' && (this.isForfeited || isLeft)) return true;
     return this.#parent?.isAbandoned ?? false;
   }

@@ -1,7 +1,46 @@
-/** The open waits of a function. */
+/** The promises that the SDK gives to a function. */
 import type { CancelledError } from './errors.js';
-import { Future, ignore } from './future.js';
 import type { Scope } from './scope.js';
+
+export const ignore = (): void => undefined;
+
+/**
+ * A promise that knows whether the function has awaited it, combined it or added a callback.
+ *
+ * The language specifies that `await`, `then` and the combinators read a promise's `constructor`.
+ * They wrap the promise unless that is `Promise`, which would change the winner of a race.
+ */
+export class Future<Result> extends Promise<Result> {
+  isRead = false;
+
+  static {
+    Reflect.defineProperty(this.prototype, 'constructor', {
+      get(this: Future<unknown>) {
+        this.isRead = true;
+        return Promise;
+      },
+    });
+  }
+
+  /** Converts the promise itself, because a wrapper would settle later. */
+  static adopt<Result>(promise: Promise<Result>): Future<Result> {
+    const future = Object.setPrototypeOf(promise, Future.prototype) as Future<Result>;
+    future.isRead = false;
+    return future;
+  }
+
+  /** Keeps Node.js from reporting a rejection, without reading it. */
+  silence(): void {
+    const { isRead } = this;
+    this.catch(ignore);
+    this.isRead = isRead;
+  }
+}
+
+/** Runs under rules 1 get native promises, and all of those count as read. */
+export function isUnread(promise: Promise<unknown> | undefined): boolean {
+  return (promise as Partial<Future<unknown>> | undefined)?.isRead === false;
+}
 
 /** Something that a function can await: an operation, a signal or a condition. */
 export class Wait {

@@ -157,10 +157,6 @@ RULES = {
         Outcome(['hold a'], replies=[1]), [(MINUTE, 'update', 'go', 1)], warns=True),
     'unread-branch': Scenario(
         [op('start', hold('a'), name='x'), sleep(MINUTE)], Outcome(['hold a'], listed=['hold a'])),
-    'uncancelled-loser': Scenario(
-        [op('start', sleep(MINUTE), hold('a'), name='x'), op('start', hold('b'), name='y'),
-         op('first', names=['x', 'y']), sleep(HOUR)],
-        Outcome(['hold b', 'hold a'], listed=['hold a'])),
     'branch-left-running': Scenario(
         [op('start', hold('a'), sleep(HOUR), name='x'), sleep(MINUTE)],
         Outcome(['hold a'], listed=['hold a'])),

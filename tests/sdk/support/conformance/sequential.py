@@ -40,7 +40,6 @@ PROGRAMS = {
         op('start', sleep(HOUR), name='x'), guarded(sleep(HOUR), then=[step('a'), op('crash')])],
     'branch-left-running': [
         op('start', hold('a'), name='x'), op('start', sleep(HOUR), name='y'), sleep(MINUTE)],
-    'uncancelled-loser': [hold('b'), op('start', hold('a'), name='x'), sleep(HOUR)],
     'committed-loser': [op('start', step('a', compensate=True), name='x'), _RACE, op('commit')],
 }
 
