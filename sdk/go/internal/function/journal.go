@@ -122,21 +122,6 @@ func marshal(value any) []byte {
 	return text
 }
 
-// marshalCommand copies the encoded data of a command, which encoding/json would scan again.
-func marshalCommand(command Event) []byte {
-	arguments, value := command.Arguments, command.Value
-	command.Arguments, command.Value = nil, nil
-	text := bytes.TrimSuffix(marshal(&command), []byte("}"))
-
-	if len(arguments) > 0 {
-		text = append(append(text, `,"arguments":`...), arguments...)
-	}
-	if len(value) > 0 {
-		text = append(append(text, `,"value":`...), value...)
-	}
-	return append(text, '}')
-}
-
 func (d *draft) addInput(input *Event, isOwn bool) {
 	reference := struct {
 		Input  string `json:"input"`
@@ -153,7 +138,7 @@ func (d *draft) addInput(input *Event, isOwn bool) {
 // pack moves commands into a turn while it has space. The first command always fits.
 func (j *journal) pack(d *draft) {
 	for ; len(j.unsent) > 0; j.unsent = j.unsent[1:] {
-		text := marshalCommand(*j.unsent[0])
+		text := marshal(j.unsent[0])
 		if d.commands == commandsMax || (d.commands > 0 && len(d.events)+len(text) > turnBytesMax) {
 			return
 		}
