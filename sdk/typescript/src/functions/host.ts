@@ -91,7 +91,8 @@ export class FunctionHost {
     const entry = await this.#acquire(run);
     try {
       const journal = await this.#catchUp(entry, assigned, read, turn, fence);
-      const next = await journal.next(inputs);
+      // An older signal, which an outdated assignment does not have, may have to come first.
+      const next = journal.gainedAt > turn ? undefined : await journal.next(inputs);
       if (next) return this.#withTurn(assigned, entry, next, { outcome: 'completed', members: '' });
 
       this.#release(run, entry);

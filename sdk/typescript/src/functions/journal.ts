@@ -73,6 +73,8 @@ export class Journal {
   fence = '';
   /** The highest ID of an operation in those turns. */
   lastId = 0;
+  /** The last turn in which the function began to wait for another type of signal. */
+  gainedAt = 0;
   /** Commands that no turn has yet, from the index `#sent` on. */
   #commands: Command[] = [];
   #sent = 0;
@@ -136,10 +138,9 @@ export class Journal {
     for (const input of cancel ? [cancel] : inputs) {
       if (this.hasUnsent) break;
       if (!execution.wants(input)) continue;
-      const wanted = execution.mailbox.types();
       try {
         if (input.input === 'error' && this.#pausesAt(input)) throw new Uncaught(input.id);
-        const commands = await execution.deliver(input);
+        const commands = await this.#deliver(input);
         visible = this.#visible();
         this.#queue(commands);
       } catch (error) {
@@ -152,9 +153,19 @@ export class Journal {
       events.push(referenceTo(input, isOwn));
       this.#send(events, room);
       // An older signal of a newly wanted type must not be overtaken by the remaining inputs.
-      if (execution.mailbox.types().some((type) => !wanted.includes(type))) break;
+      if (this.gainedAt > this.turn) break;
     }
     return events.length > 0 ? { text: this.#text(events, visible), isReusable: true } : undefined;
+  }
+
+  async #deliver(input: Input): Promise<Command[]> {
+    const { execution } = this;
+    const wanted = execution.mailbox.types();
+    const commands = await execution.deliver(input);
+
+    const hasGained = execution.mailbox.types().some((type) => !wanted.includes(type));
+    if (hasGained) this.gainedAt = this.turn + 1;
+    return commands;
   }
 
   /** Under rules 1, a cancellation discards the other inputs and the unsent commands. */
@@ -243,7 +254,7 @@ export class Journal {
     }
 
     try {
-      this.#queue(await this.execution.deliver(input));
+      this.#queue(await this.#deliver(input));
     } catch (error) {
       if (!(error instanceof Uncaught)) throw error;
       throw this.#defect(
