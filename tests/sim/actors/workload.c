@@ -529,7 +529,8 @@ static void control_encode(const struct intent *intent, struct buffer *out)
     }
     if (intent->act == CONTROL_MIGRATE)
         control.version = bytes_string(sim_versions[intent->version]);
-    if (intent->act == CONTROL_MIGRATE && intent->own == NULL && sim_definitions[intent->definition].calls_it_final) {
+    if (intent->act == CONTROL_MIGRATE && intent->own == NULL &&
+        sim_definitions[intent->definition].calls_it_final) {
         pack_map(&map, 1);
         pack_text(&map, names[1 - intent->version]);
         pack_text(&map, names[intent->version]);

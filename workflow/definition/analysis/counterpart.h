@@ -10,7 +10,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_COUNTERPART_H
 #define PAWL_WORKFLOW_DEFINITION_COUNTERPART_H
 
-#include "workflow/definition/analysis/blocks.h"
+#include "workflow/definition/read/blocks.h"
 
 struct counterparts {
     const struct definition *from, *to;

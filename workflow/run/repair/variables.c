@@ -1,7 +1,7 @@
 #include "workflow/run/repair/variables.h"
 
 #include "proto/reasons/reasons.h"
-#include "workflow/definition/analysis/blocks.h"
+#include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"

@@ -1,4 +1,4 @@
-#include "workflow/definition/analysis/blocks.h"
+#include "workflow/definition/read/blocks.h"
 
 #include <stdio.h>
 
