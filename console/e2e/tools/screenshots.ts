@@ -29,7 +29,7 @@ test('screenshots', async ({ page }) => {
   await task(page, 'charge').click();
   await save('designer');
   const dialogs = [
-    ['edit-data', workflowUrl('shop', 'refund-2'), 'Edit data', 'Change a value'],
+    ['edit-data', workflowUrl('shop', 'refund-3'), 'Edit data', 'Change a value'],
     ['retry', workflowUrl('shop', 'refund-3'), 'Retry', 'Status'],
     ['signal', workflowUrl('shop', 'refund-1'), 'Send signal', 'Approved'],
     ['start', '/n/shop/definition?name=refund', 'Start', 'Amount'],
