@@ -1,5 +1,5 @@
 /* Scenarios: what workers answer to a definition, and what is to come of it.
- * docs/guides/authoring.md says how people write them.
+ * docs/reference/authoring.md says how people write them.
  *
  * 1. Everything that is wrong with a file of scenarios is found before one is played, with its
  *    place.

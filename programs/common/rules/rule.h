@@ -1,5 +1,5 @@
 /* A rule turns a message from outside, such as a Kafka record or a webhook, into a start, a signal
- * or an event. docs/guides/kafka.md describes the rules. */
+ * or an event. docs/guides/webhooks.md describes the rules. */
 #ifndef PAWL_RULES_RULE_H
 #define PAWL_RULES_RULE_H
 

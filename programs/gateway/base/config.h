@@ -1,4 +1,4 @@
-/* The gateway's settings and fixed limits. docs/operating/gateway.md lists both. */
+/* The gateway's settings and fixed limits. docs/reference/gateway.md lists both. */
 #ifndef PAWL_GATEWAY_CONFIG_H
 #define PAWL_GATEWAY_CONFIG_H
 

@@ -1,4 +1,4 @@
-/* The gateway's Prometheus metrics. docs/operating/gateway.md lists them. */
+/* The gateway's Prometheus metrics. docs/reference/gateway.md lists them. */
 #ifndef PAWL_GATEWAY_METRICS_H
 #define PAWL_GATEWAY_METRICS_H
 

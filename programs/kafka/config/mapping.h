@@ -1,4 +1,4 @@
-/* The mapping file of pawl kafka, as docs/guides/kafka.md describes it. Immutable once read. */
+/* The mapping file of pawl kafka, as docs/guides/webhooks.md describes it. Immutable once read. */
 #ifndef PAWL_KAFKA_MAPPING_H
 #define PAWL_KAFKA_MAPPING_H
 
