@@ -335,7 +335,7 @@ SCRIPTS = {
 
 
 def deploy(gateway: Gateway) -> None:
-    assert {path.name.split('.')[0] for path in PATTERNS.iterdir()} == SCRIPTS.keys()
+    assert {path.name.split('.')[0] for path in PATTERNS.glob('*.yaml')} == SCRIPTS.keys()
     for name in SCRIPTS:
         text = (PATTERNS / f'{name}.yaml').read_text()
         text = text.replace(*SHORTER[name]) if name in SHORTER else text
