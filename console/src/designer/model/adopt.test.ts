@@ -4,7 +4,7 @@ import { designOf } from '../blocks/context';
 import { designProblems } from '../blocks/problems';
 import { parseSource } from '../edit/source';
 import { adopt, adoptionNotes } from './adopt';
-import { gives } from './models/kit';
+import { gives, request, service } from './models/kit';
 import type { Process } from './process';
 import { failuresOf } from './proof/engine';
 import { read } from './read';
@@ -37,6 +37,14 @@ test('an edit adopts format 2, and the designer says what changes', () => {
       "A task without a title of its own also names its request or item in the inbox.",
     ]
   `);
+});
+
+test.each([
+  ['orders/{request.total}', 1],
+  ['orders?total={request.total}', 0],
+])('the designer says whether an empty field in %s stops the call', (path, count) => {
+  const blocks = [service('call', { action: request(path) })];
+  expect(adoptionNotes({ ...old, blocks })).toHaveLength(count);
 });
 
 test('an adopted process keeps its counter and its names, and pays only what was approved', () => {

@@ -6,6 +6,7 @@ import { BRANCHES } from './palette';
 import type { Action, Block, Branch, Process } from './process';
 import { keysOf, reversalsOf } from './reversals';
 import { allBlocks, fieldAt, mapBlocks, ownBlocks, placesOf, recordsOf, type Place } from './tree';
+import { refsIn } from './values';
 import type { Subject } from './decisions/approvals';
 
 const { time: DEFAULT_TIME, exit: DEFAULT_EXIT } = BRANCHES.deadline;
@@ -94,12 +95,17 @@ function changesAt({ block, records }: Place, subject: Subject, hasUndo: boolean
         `A stopped item of ${labelOf(block.list)} no longer counts in sums, lists or later loops.`,
       );
   }
-  for (const action of block.kind === 'step' ? [block.action, block.undo] : [])
-    for (const value of action?.type === 'service' ? Object.values(action.values) : []) {
+  for (const action of block.kind === 'step' ? [block.action, block.undo] : []) {
+    if (action?.type !== 'service') continue;
+
+    if (refsIn(action.path.replace(/\?.*/, '')).length > 0)
+      changes.push('An empty field in its path opens an incident, and nothing is sent.');
+    for (const value of Object.values(action.values)) {
       const field = sentField(value, subject.records);
       if (hasFile(field))
         changes.push(`It sends the contents of ${field?.label}, not a reference.`);
     }
+  }
   return changes;
 }
 
