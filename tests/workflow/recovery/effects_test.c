@@ -78,6 +78,18 @@ static void test_an_accepted_step_and_its_compensation_are_sent_once(void **stat
     STATUS("cancelled");
 }
 
+static void test_a_statement_keeps_the_compensation_of_a_handled_accepted_step(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(GUARD(SAGA("a"), "") WORK("b")));
+    fails("/a/", EFFECT_DONE, 500);
+    ACCEPTED(NOT_HAPPENED, .key = key_of("/a/"));
+    SHOWS(".unknownSteps // []", "[]");
+
+    ACCEPTED(CONTROL_CANCEL);
+    DISPATCHED("a b -a");
+}
+
 static void test_no_policy_repeats_a_step_whose_error_was_handled(void **state)
 {
     (void)state;
@@ -1031,6 +1043,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_an_accepted_step_waits_for_its_result),
         CASE(test_an_accepted_step_and_its_compensation_are_sent_once),
+        CASE(test_a_statement_keeps_the_compensation_of_a_handled_accepted_step),
         CASE(test_no_policy_repeats_a_step_whose_error_was_handled),
         AT_EACH_POSITION(test_a_handled_step_that_was_accepted_is_listed_until_it_is_settled),
         CASE(test_a_handled_step_that_is_compensated_is_not_listed),

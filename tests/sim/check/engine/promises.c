@@ -432,6 +432,8 @@ static void step_reported(const struct page *page, struct story *story,
                  (ull)event->fence.index);
     step->is_out = false;
     step->is_completed = event->kind == EV_STEP_COMPLETED;
+    if (!step->is_undo)
+        story->is_accepted = event->kind == EV_STEP_FAILED && event->effect == EFFECT_DONE;
     report_accepted(page, story, event);
 }
 
@@ -643,6 +645,11 @@ static void step_skipped(const struct page *page, struct story *story,
 static void step_settled(struct story *story, const struct journal_event *event)
 {
     assert(story->is_doubted);
+
+    /* An accepted step that the run has left keeps its compensation, whatever an operator says. */
+    if (story->is_accepted && story->is_cancelled)
+        return;
+
     if (step_effect_parse(value_map_string(event->value, BYTES_LITERAL("effect"))) == EFFECT_NONE)
         story->undo_count = 0;
 }

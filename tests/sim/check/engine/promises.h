@@ -78,6 +78,7 @@ struct story { /* of one run */
     bool is_draining;       /* after a cancel of its function */
     bool is_function;       /* the effect ledger alone follows its compensations */
     bool is_doubted;        /* an operator decides about its only compensation */
+    bool is_accepted;       /* its last step has failed after its effect */
     bool is_in_ledger;      /* `undos` stays empty: promises.effects follows the run */
     uint64_t first_set_index, last_set_index; /* of the entries with `set --input`; 0: none */
     struct story_report *reports;
