@@ -62,6 +62,13 @@ void books_report(struct books *books, const struct msg_report *report)
         assignment_perform(books, assignment);
 }
 
+void books_report_again(struct books *books, const struct msg_report *report)
+{
+    const struct book_assignment *assignment = assignment_find(books, report->run, &report->fence);
+    if (assignment != NULL && !assignment->is_compensation && report->outcome == REPORT_COMPLETED)
+        assignment->entry->is_claimed = true;
+}
+
 void books_straggle(struct books *books, uint64_t odds)
 {
     assert(odds > 0);

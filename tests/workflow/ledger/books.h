@@ -52,6 +52,8 @@ void books_done(struct books *books);
 void books_perform(struct books *books, struct id128 run, const struct msg_fence *fence);
 /* Records a report that a worker is about to send. A success implies the effect. */
 void books_report(struct books *books, const struct msg_report *report);
+/* Records a further report of an attempt. It may contradict the first, and implies no effect. */
+void books_report_again(struct books *books, const struct msg_report *report);
 /* Performs some of the assignments that ended without a certain outcome, each with a chance of one
  * in `odds`. It stands in for the handlers of tests that have none. */
 void books_straggle(struct books *books, uint64_t odds);

@@ -136,7 +136,7 @@ void book_name_check(struct books *books, struct bytes shown, const struct book_
 {
     const struct bytes listing = listing_of(shown, entry->key);
     if (has_member(value_map_part(listing, BYTES_LITERAL("lateReport")), "effect", "done") &&
-        !entry->is_performed)
+        !entry->is_performed && !entry->is_claimed)
         book_violation(books, "misrecorded: a late report proves what did not happen", entry->key);
 
     const bool may_be_abandoned = entry->is_in_branch || entry->run->is_migrated;

@@ -17,6 +17,7 @@ struct book_entry {
     bool is_performed, is_compensated;
     bool is_late; /* it was performed after its compensation */
     bool had_final_error;
+    bool is_claimed; /* by a second report of an attempt, which may be false */
 
     /* According to the history and the answers: */
     bool is_recorded;   /* as completed */

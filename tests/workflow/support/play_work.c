@@ -115,7 +115,9 @@ void play_report(struct play *play)
                               .report = report_of(play, &handout.handout)};
     enum fate before = play->fates[at];
     uint8_t accepted = play->outcomes[at];
-    if (before != FATE_ACCEPTED) /* a second report may contradict the first */
+    if (before == FATE_ACCEPTED)
+        books_report_again(&play->books, &command.report);
+    else
         books_report(&play->books, &command.report);
     const struct decision *decision = play_decide(play, &command);
     bool is_taken = decision->rejection == PAWL_OK && decision->write_count > 0;
