@@ -260,7 +260,8 @@ public final class Workflow<O extends @Nullable Object> {
   }
 
   /**
-   * Returns what the function exposes, or null before it has exposed anything. It needs no worker.
+   * Returns what the function exposes, or null before it has exposed anything. It needs no worker,
+   * so it does not wait until the function has taken an earlier signal. Use an update for that.
    *
    * @throws PawlException LIMIT while the state exceeds 16 KiB
    */

@@ -8,11 +8,13 @@ import static example.pawl.FunctionTest.OTHER;
 import static example.pawl.FunctionTest.function;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import example.pawl.function.FunctionOptions;
 import example.pawl.function.Schedule;
 import example.pawl.function.StepOptions;
+import example.pawl.function.UpdateType;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.test.PawlTest;
@@ -74,6 +76,35 @@ class FunctionWorkerTest {
     assertEquals(11, run.updateWithStart(sum, 10, ADD, 1, once));
     assertEquals(11, run.updateWithStart(sum, 10, ADD, 1, once));
     assertEquals(6, run.result());
+  }
+
+  @Test
+  void anUpdateSeesEarlierSignalsThatTheStateDoesNotHaveYet(Client client, Worker worker) {
+    UpdateType<Void, String> read = new UpdateType<>("read") {};
+    var main =
+        function(
+            (ctx, input) -> {
+              String seen = "";
+              while (true) {
+                ctx.expose(seen);
+                var query = ctx.next(read);
+                var signal = ctx.next(A);
+                if (ctx.first(query, signal) == query) {
+                  query.get().reply(seen);
+                } else {
+                  seen += ctx.start(ECHO, signal.get()).get();
+                }
+              }
+            });
+    worker.register(main).handle(ECHO, (input, step) -> input).start().close();
+
+    var run = client.start(main, 0);
+    Stream.of("1", "2", "3").map(A::with).forEach(run::signal);
+    assertNull(run.state(String.class));
+
+    worker.start();
+    assertEquals("123", run.update(read, null));
+    assertEquals("123", run.state(String.class));
   }
 
   @Test

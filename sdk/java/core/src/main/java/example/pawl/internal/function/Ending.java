@@ -141,12 +141,12 @@ final class Ending {
                 ? new Program.Uncaught(failed.id)
                 : Defects.at(failed.source, text));
       }
-      program.warn("error", failed.source, text);
+      program.warnOnce("error", failed.source, text);
     }
 
     for (Operations.Started open : operations.open()) {
       if (open.policy.isWork()) {
-        program.warn(
+        program.warnOnce(
             "dropped",
             open.source,
             "the function ends while "
@@ -155,7 +155,7 @@ final class Ending {
       }
     }
     for (Operation loser : operations.committedLosers) {
-      program.warn(
+      program.warnOnce(
           "committed",
           loser.source,
           "the function never read the result of "
@@ -176,7 +176,7 @@ final class Ending {
       if (continues) {
         throw program.abort(Defects.at(message.source(), text + ", and retry"));
       }
-      program.warn("unread", message.source(), text);
+      program.warn(message.source(), text);
     }
   }
 }

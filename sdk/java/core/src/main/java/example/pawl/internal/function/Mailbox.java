@@ -126,7 +126,7 @@ public final class Mailbox {
         unread.remove(message.order());
         unanswered.remove(signal);
         sendRejection(signal, "the message " + name + " is invalid: " + e.getMessage());
-        program.warn("message", source, "rejected a message " + name + ": " + e.getMessage());
+        program.warn(source, "rejected a message " + name + ": " + e.getMessage());
         return;
       }
 

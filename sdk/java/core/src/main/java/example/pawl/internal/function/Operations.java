@@ -66,7 +66,7 @@ public final class Operations {
     if (program.waits().isCancelled()
         && started.shield == 0
         && UNLISTED.contains(command.path("command").asText())) {
-      program.warn(
+      program.warnOnce(
           "shield",
           started.source,
           "the clean-up waits outside ctx.shield; in a finally block, a cancel that arrives during"
@@ -180,7 +180,7 @@ public final class Operations {
                   "the result of %s is invalid: %s; correct its declared type and retry, or fork the run"
                       .formatted(name, e.getMessage())));
         }
-        program.warn("event", source, "ignored an event " + name + ": " + e.getMessage());
+        program.warn(source, "ignored an event " + name + ": " + e.getMessage());
         issue(listen.deepCopy(), null);
         return;
       }

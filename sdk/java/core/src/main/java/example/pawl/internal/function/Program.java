@@ -11,6 +11,7 @@ import example.pawl.internal.Json;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class Program {
   private final Mailbox mailbox = new Mailbox(this);
   private final Waits waits = new Waits(this);
   private final Ending ending = new Ending(this);
+  private final Set<String> warned = new HashSet<>();
 
   private JsonNode start = NullNode.instance;
   private JsonNode current = NullNode.instance;
@@ -183,7 +185,7 @@ public final class Program {
       WorkflowCodeException misuse =
           Defects.at(source.isEmpty() ? code().source() : source, message);
       failure = misuse;
-      log(Level.ERROR, "thread", source, message);
+      logDefect("thread", source, message);
       if (caller != null) { // Its own run must not take the exception for that of a step.
         throw caller.abort(misuse);
       }
@@ -212,7 +214,7 @@ public final class Program {
             + "; catch Exception instead of Throwable or Error, and do not return from a finally"
             + " block";
     swallowed = Defects.at(evictedAt, message);
-    log(Level.ERROR, "eviction" + consequence, evictedAt, message);
+    logDefect("eviction" + consequence, evictedAt, message);
   }
 
   /** Applies inputs until the condition holds. */
@@ -294,16 +296,24 @@ public final class Program {
     return ending.continueWith(input);
   }
 
-  /** Logs each kind of warning once for a line, and never in a replay. */
-  void warn(String kind, String source, String message) {
+  /** Logs a warning about this run, except in a replay. */
+  void warn(String source, String message) {
     if (!isSilent()) {
-      log(Level.WARNING, kind, source, message);
+      Failures.LOG.log(Level.WARNING, logPrefix() + source + ": " + message);
     }
   }
 
-  private void log(Level level, String kind, String source, String message) {
+  /** Logs one warning of a kind for all operations that a line has started in this run. */
+  void warnOnce(String kind, String source, String message) {
+    if (!isSilent() && warned.add(kind + " " + source)) {
+      warn(source, message);
+    }
+  }
+
+  /** Logs a defect of the code once for all runs. */
+  private void logDefect(String kind, String source, String message) {
     if (served.isNewWarning(kind, source)) {
-      Failures.LOG.log(level, logPrefix() + source + ": " + message);
+      Failures.LOG.log(Level.ERROR, logPrefix() + source + ": " + message);
     }
   }
 
