@@ -1,5 +1,6 @@
 #include "programs/cli/files/references.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <search.h>
 #include <stdio.h>
@@ -25,6 +26,8 @@ static int key_compare(const void *a, const void *b)
 
 static void listed_add(struct unlisted *unlisted, struct bytes key)
 {
+    assert(key.data != NULL);
+
     char *copy = strndup((const char *)key.data, key.size);
     char **found = copy != NULL ? (char **)tsearch(copy, &unlisted->listed, key_compare) : NULL;
     if (found == NULL || *found != copy)

@@ -6,10 +6,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-void memory_require(bool is_allocated)
+void memory_exit(void)
 {
-    if (is_allocated)
-        return;
     fputs("error[PAWL_NO_MEMORY]: out of memory\n", stderr);
     _exit(EXIT_FAILURE);
 }

@@ -11,7 +11,15 @@ struct texts {
     size_t count;
 };
 
-void memory_require(bool is_allocated);
+_Noreturn void memory_exit(void);
+
+/* Inline, so that the static analyzer sees that no caller continues without its memory. */
+static inline void memory_require(bool is_allocated)
+{
+    if (!is_allocated)
+        memory_exit();
+}
+
 char *texts_format(struct arena *arena, const char *format, ...)
     __attribute__((format(printf, 2, 3), returns_nonnull));
 /* Copies of the list keep their elements. */

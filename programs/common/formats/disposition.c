@@ -1,5 +1,6 @@
 #include "programs/common/formats/disposition.h"
 
+#include <assert.h>
 #include <sodium.h>
 
 #include "programs/common/formats/charset.h"
@@ -99,6 +100,8 @@ static bool word_take(struct bytes *rest, struct bytes *charset_out, struct buff
 
 bool disposition_decode(struct bytes value, struct bytes charset, struct buffer *out)
 {
+    assert(value.data != NULL || value.size == 0);
+
     struct buffer joined = {0}; /* a character can span two words */
     struct bytes declared = {0};
     bool is_encoded = true;

@@ -1,5 +1,6 @@
 #include "programs/connect/file/pages.h"
 
+#include <assert.h>
 #include <strings.h>
 
 #include "programs/common/formats/charset.h"
@@ -95,6 +96,8 @@ static const char *fallback_of(struct call *call, const struct file_reference *f
 enum pawl_error pages_next(struct call *call, const struct upload *upload,
                            struct page_request request, struct buffer *out)
 {
+    assert(upload != NULL);
+
     const struct file_reference *file = &upload->file;
     struct pawl_diag diag = {0}, doubt = {0};
     struct source source = {.call = call, .upload = upload};

@@ -1,5 +1,7 @@
 #include "programs/connect/stream/stored_list.h"
 
+#include <assert.h>
+
 #include "programs/common/results/reduction.h"
 #include "programs/common/results/row_file.h"
 #include "programs/connect/call/values.h"
@@ -107,6 +109,8 @@ static enum pawl_error list_write(struct call *call, struct bytes list, struct b
 /* `list` is a view into `result`. No enclosing value records its size in bytes. */
 static enum pawl_error list_replace(struct call *call, struct bytes list, struct buffer *result)
 {
+    assert(result->data != NULL);
+
     const size_t start = (size_t)(list.data - result->data), end = start + list.size;
     struct buffer changed = {0};
     buffer_append(&changed, result->data, start);

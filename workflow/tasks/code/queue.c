@@ -62,6 +62,8 @@ enum pawl_error code_queue_add(struct decide *decide, struct run *run,
                                const struct code_operation *operation, size_t offset)
 {
     struct code_row *code = run_code(&run->row);
+    assert(code != NULL);
+
     const enum queue_kind kind = code_queue_kind(run, operation->task);
     if (queue_of(run, kind) == NULL) {
         struct code_queue *queues = arena_array(decide->arena, QUEUE_OF_STEPS, sizeof *queues);
