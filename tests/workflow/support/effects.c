@@ -496,6 +496,11 @@ bool effects_follow(struct effects *ledger, const struct view *view,
             replay_follow(ledger, run, &events[i]);
         else
             event_follow(ledger, view, run, &events[i]);
+
+        /* After a migration, a skip has the task's new path, and its incident the one that ran. */
+        const bool follows_skip = i > 0 && events[i - 1].kind == EV_STEP_SKIPPED;
+        if (follows_skip && events[i].kind == EV_INCIDENT_RESOLVED && !record->is_past)
+            skip_follow(ledger, run, events[i].task);
     }
     return ledger->violation[0] == '\0';
 }
