@@ -6,17 +6,16 @@ import pytest
 from cluster import SHIPPED, wait_until
 from gateway import Gateway, token_of
 from ingress import behind
-from proxy import Canned, Deck, Proxy, script
+from proxy import Canned, Deck, Proxy
 from tenants import PROGRAMS, Tenants
 
 pytestmark = pytest.mark.parametrize('program', PROGRAMS)
 
 
-def shared_routes(proxy):
-    """Return the routes of the calls that were sent for all namespaces."""
-    return {call['path'].partition('?')[0].rpartition('/')[2]
-            for request in proxy.seen('calls') if request.path == '/v1/namespaces/-/calls'
-            for call in json.loads(request.body)['calls']}
+def shared_routes(request):
+    """Return the routes of its calls, if the request is for all namespaces."""
+    calls = json.loads(request.body)['calls'] if request.path == '/v1/namespaces/-/calls' else []
+    return {call['path'].partition('?')[0].rpartition('/')[2] for call in calls}
 
 
 @pytest.mark.parametrize('fault', ['pass', 'delay-response', Canned(403, 'unknown path')],
@@ -24,10 +23,18 @@ def shared_routes(proxy):
 def test_an_idle_namespace_holds_up_no_other(test, program, route, fault):
     test.cluster(1, worker_lease='10m').form()  # An idle poll then waits for two minutes.
     gateway = Gateway(test).start()
-    proxy = Proxy(test, [gateway.url], script('calls', then=fault))
+    wanted, seen = {'workflows', 'poll'}, set()
+
+    def plan(request):
+        """An early fault in another group could end combining before starts or polls have met."""
+        routes = shared_routes(request) & wanted
+        seen.update(routes)
+        return fault if request.route == 'calls' and (routes or seen == wanted) else 'pass'
+
+    proxy = Proxy(test, [gateway.url], plan)
     tenants = Tenants(test, program, behind(test, route, proxy.url), gateway.token)
 
-    wait_until('shared requests', lambda: shared_routes(proxy) >= {'workflows', 'poll'})
+    wait_until('shared requests', lambda: seen == wanted)
     tenants.wait_progress()
     tenants.stop_and_check()
     assert {line['attempt'] for line in tenants.lines('begin')} == {1}

@@ -5,6 +5,7 @@ import sys
 
 import ledger
 from cluster import ROOT, wait_until
+from drivers import COMMANDS
 
 # Only the calls beyond the eighth are combined, so the first group has those of `c` and `d`.
 TENANTS = {'a': {}, 'b': {}, 'c': {}, 'd': {}, 'idle': {'open': 0}}
@@ -12,6 +13,7 @@ PROGRAMS = {
     'python': ['env', f'PYTHONPATH={ROOT}/sdk/python/src', sys.executable,
                f'{ROOT}/tests/sdk/drivers/python/many_tenants.py'],
     'typescript': ['node', f'{ROOT}/tests/sdk/drivers/typescript/tenants.mjs'],
+    'java': [*COMMANDS['java'], 'tenants'],
 }
 
 

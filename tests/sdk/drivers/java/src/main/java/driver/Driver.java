@@ -48,9 +48,13 @@ public final class Driver {
 
   private Driver() {}
 
-  public static void main(String[] words) throws IOException {
+  public static void main(String[] words) throws IOException, InterruptedException {
     if ("rehearse".equals(words[0])) {
       Rehearsal.run();
+      return;
+    }
+    if ("tenants".equals(words[0])) {
+      new Tenants(Path.of(words[1]), Path.of(words[2])).run(words[3]);
       return;
     }
     Connection.Builder connection = Connection.builder();

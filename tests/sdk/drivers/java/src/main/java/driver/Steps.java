@@ -122,11 +122,11 @@ final class Steps {
     }
   }
 
-  private void write(Object... pairs) {
+  void write(Object... pairs) {
     append(ledger, Driver.JSON.valueToTree(Driver.object(pairs)).toString());
   }
 
-  private void begin(Step step) {
+  void begin(Step step) {
     write(
         "event",
         "begin",

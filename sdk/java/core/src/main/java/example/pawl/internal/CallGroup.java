@@ -28,8 +28,32 @@ final class CallGroup {
   /** Behind a proxy that buffers the response, a slow workflow would hold back other results. */
   private static final long FIRST_LINE_TIMEOUT_MS = 2000;
 
-  /** Longer than any attempt. */
-  private static final long TIMEOUT_MS = 60_000;
+  /** It must be shorter than the wait of an idle poll, which ends a buffered response. */
+  private static final long STEPS_FIRST_LINE_TIMEOUT_MS = 800;
+
+  private static final String ALL_NAMESPACES = "-";
+
+  /** An attempt as an element of "calls". Its JSON has no path, which depends on the group. */
+  record Item(Lane lane, String namespace, Attempt attempt, byte[] json) {
+    static Item of(Lane lane, String namespace, Attempt attempt) {
+      Map<String, Object> item = new HashMap<>();
+      item.put("method", attempt.method());
+      item.put("waitMs", attempt.isForSteps() ? 0 : attempt.waitMs()); // A poll has it in its body.
+      item.computeIfAbsent("idempotencyKey", name -> header(attempt, "Idempotency-Key"));
+      item.computeIfAbsent("traceparent", name -> header(attempt, name));
+      if (attempt.body() != null) {
+        item.put("body", Json.raw(attempt.body()));
+      }
+      return new Item(lane, namespace, attempt, Json.write(item));
+    }
+
+    /** The path is percent-encoded, so it needs no escapes in JSON. */
+    private void write(ByteArrayOutputStream out, boolean withNamespace) {
+      String path = withNamespace ? namespace + "/" + attempt.path() : attempt.path();
+      out.writeBytes(("{\"path\":\"" + path + "\",").getBytes(UTF_8));
+      out.write(json, 1, json.length - 1);
+    }
+  }
 
   /** The response to one attempt. */
   record Line(int index, int status, long retryAfterMs, byte[] body) {
@@ -66,21 +90,23 @@ final class CallGroup {
 
   /** One attempt. */
   final class Member {
-    private final byte[] item;
+    private final Item item;
     private final CountDownLatch done = new CountDownLatch(1);
     private @Nullable Line line;
     private @Nullable AttemptException failure;
 
-    private Member(byte[] item) {
+    private Member(Item item) {
       this.item = item;
     }
 
-    /** Returns null if the attempt was not made, and has to be sent alone. */
-    @Nullable Line await(long timeoutMs) throws AttemptException {
-      long first = Math.min(timeoutMs, FIRST_LINE_TIMEOUT_MS);
+    /** Returns null if the attempt has to be sent alone. */
+    @Nullable Line await() throws AttemptException {
+      long timeoutMs = item.attempt.timeoutMs();
+      long first =
+          Math.min(timeoutMs, isForSteps ? STEPS_FIRST_LINE_TIMEOUT_MS : FIRST_LINE_TIMEOUT_MS);
       try {
         if (!done.await(first, TimeUnit.MILLISECONDS)) {
-          failUnlessStreaming(first);
+          leaveUnlessStreaming(this, first);
           if (!done.await(timeoutMs - first, TimeUnit.MILLISECONDS)) {
             leave(this, "TIMEOUT", "no response within " + timeoutMs + " ms");
           }
@@ -101,10 +127,14 @@ final class CallGroup {
   }
 
   private final Gateway gateway;
-  private final Runnable pauseCombining;
+  private final boolean isForSteps;
   private final List<Member> members = new ArrayList<>();
+
+  /** The unanswered calls of each lane. A lane counts the request only while it has some. */
+  private final Map<Lane, Integer> waiting = new HashMap<>();
+
   private int bytes;
-  private int waiting;
+  private boolean isMixed;
   private int lines;
   private boolean isStreaming;
   private Runnable dropConnections = () -> {};
@@ -112,23 +142,9 @@ final class CallGroup {
   /** Set while the request is in flight. An interrupt aborts the request. */
   private @Nullable Thread sender;
 
-  CallGroup(Gateway gateway, Runnable pauseCombining) {
+  CallGroup(Gateway gateway, boolean isForSteps) {
     this.gateway = gateway;
-    this.pauseCombining = pauseCombining;
-  }
-
-  /** Returns an attempt as an element of "calls". */
-  static byte[] itemOf(Attempt attempt) {
-    Map<String, Object> item = new HashMap<>();
-    item.put("method", attempt.method());
-    item.put("path", attempt.path());
-    item.put("waitMs", attempt.waitMs());
-    item.computeIfAbsent("idempotencyKey", name -> header(attempt, "Idempotency-Key"));
-    item.computeIfAbsent("traceparent", name -> header(attempt, name));
-    if (attempt.body() != null) {
-      item.put("body", Json.raw(attempt.body()));
-    }
-    return Json.write(item);
+    this.isForSteps = isForSteps;
   }
 
   /** Strips the value, as HTTP does in a single request. */
@@ -140,39 +156,36 @@ final class CallGroup {
     return members.size() >= CALLS_MAX || bytes >= BYTES_MAX;
   }
 
-  synchronized Member add(byte[] item) {
+  synchronized Member add(Item item) {
     Member member = new Member(item);
     members.add(member);
-    bytes += item.length;
-    waiting++;
+    bytes += item.attempt.path().length() + item.json.length;
+    if (waiting.merge(item.lane, 1, Integer::sum) == 1) {
+      item.lane.requests.incrementAndGet();
+    }
     return member;
   }
 
   /** Makes the request, and returns when no member waits. No member may be added afterwards. */
-  void send(String path, Map<String, String> shared) {
-    byte[] body = begin();
-    if (body == null) {
+  void send(Map<String, String> shared) {
+    Attempt request = begin(shared);
+    if (request == null) {
       return;
     }
-    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    headers.putAll(shared);
-    headers.put("Content-Type", "application/json");
-    headers.put("Accept", MEDIA_TYPE);
     try {
       gateway.exchange(
-          path,
-          new Attempt("POST", path, headers, body, TIMEOUT_MS, 0, false),
+          request.path(),
+          request,
           (fields, status, rest) -> isStream(status, fields) ? rest : null,
           this::linesOf);
       end(gateway.failure("NETWORK", "the response is incomplete", Outcome.UNKNOWN, null));
     } catch (AttemptException e) {
-      // After a rejection, for example by an older gateway, no call has run.
-      end(e.problem != null && e.outcome == Outcome.NONE ? null : e);
+      end(e);
     }
   }
 
-  /** Returns the body of the request, or null if there is nothing to combine. */
-  private synchronized byte @Nullable [] begin() {
+  /** Returns the request, or null if there is nothing to combine. */
+  private synchronized @Nullable Attempt begin(Map<String, String> shared) {
     members.removeIf(Member::isDone);
     if (members.size() < 2) {
       members.forEach(member -> settle(member, null, null));
@@ -180,11 +193,31 @@ final class CallGroup {
     }
     sender = Thread.currentThread();
     dropConnections = gateway.connectionDropper();
-    ByteArrayOutputStream body = new ByteArrayOutputStream(bytes + members.size() + 16);
+
+    String first = members.get(0).item.namespace;
+    long timeoutMs = 0;
+    for (Member member : members) {
+      isMixed |= !member.item.namespace.equals(first);
+      timeoutMs = Math.max(timeoutMs, member.item.attempt.timeoutMs());
+    }
+    // Gateways before 0.6.0 reject a request for all namespaces as a whole. In any other, they
+    // would answer each poll and report with a final error.
+    boolean isForAll = isMixed || isForSteps;
+    String path = "/v1/namespaces/" + (isForAll ? ALL_NAMESPACES : first) + "/calls";
+
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    headers.putAll(shared);
+    headers.put("Content-Type", "application/json");
+    headers.put("Accept", MEDIA_TYPE);
+    return new Attempt("POST", path, headers, encode(isForAll), timeoutMs, 0, false);
+  }
+
+  private byte[] encode(boolean withNamespaces) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream(bytes + 80 * members.size());
     body.writeBytes("{\"calls\":".getBytes(UTF_8));
     for (int i = 0; i < members.size(); i++) {
       body.write(i == 0 ? '[' : ',');
-      body.writeBytes(members.get(i).item);
+      members.get(i).item.write(body, withNamespaces);
     }
     body.writeBytes("]}".getBytes(UTF_8));
     return body.toByteArray();
@@ -210,23 +243,33 @@ final class CallGroup {
     }
   }
 
-  private synchronized void end(@Nullable AttemptException failure) {
+  private synchronized void end(AttemptException failure) {
     sender = null;
-    boolean isUnsent = failure != null && failure.outcome == Outcome.NONE;
-    if (!isStreaming && !isUnsent && waiting > 0) {
-      pauseCombining.run();
+    boolean isRejected = failure.problem != null || failure.foreignStatus != 0;
+    boolean isUnsent = !isRejected && failure.outcome == Outcome.NONE;
+    if (isStreaming || isUnsent) {
+      members.forEach(member -> settle(member, null, failure));
+      return;
     }
-    members.forEach(member -> settle(member, null, failure));
+
+    // An older gateway, or a proxy that checks paths, may still take the calls of one namespace.
+    waiting.keySet().forEach(isRejected && isMixed ? Lane::confine : Lane::pause);
+    members.forEach(member -> settleUnstreamed(member, failure));
   }
 
-  private synchronized void failUnlessStreaming(long waitedMs) {
+  /** The other members continue to wait, because their clients may have longer timeouts. */
+  private synchronized void leaveUnlessStreaming(Member member, long waitedMs) {
     if (sender != null && !isStreaming) {
-      sender.interrupt();
       dropConnections.run();
-      end(
-          gateway.failure(
-              "TIMEOUT", "no response within " + waitedMs + " ms", Outcome.UNKNOWN, null));
+      member.item.lane.pause();
+      String message = "no response within " + waitedMs + " ms";
+      settleUnstreamed(member, gateway.failure("TIMEOUT", message, Outcome.UNKNOWN, null));
     }
+  }
+
+  /** A call is sent alone if it has not run. A poll or a report is always safe to repeat. */
+  private void settleUnstreamed(Member member, AttemptException failure) {
+    settle(member, null, isForSteps || failure.outcome == Outcome.NONE ? null : failure);
   }
 
   private synchronized void leave(Member member, String code, String message) {
@@ -239,8 +282,11 @@ final class CallGroup {
     if (!member.isDone()) {
       member.line = line;
       member.failure = failure;
+      if (waiting.compute(member.item.lane, (lane, n) -> n == 1 ? null : n - 1) == null) {
+        member.item.lane.requests.decrementAndGet();
+      }
       member.done.countDown();
-      if (--waiting == 0 && lines < members.size() && sender != null) {
+      if (waiting.isEmpty() && lines < members.size() && sender != null) {
         sender.interrupt();
       }
     }

@@ -5,59 +5,83 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 
-/** Sends concurrent attempts of starts, signals and waits in one request to the route "calls". */
+/** Decides which attempts of one client or worker share a request to the route "calls". */
 final class Combiner {
-  /** The attempts in flight before further ones are combined. */
-  private static final int SINGLE_CALLS_MAX = 8;
-
   private static final long GROUP_DELAY_MS = 1;
   private static final Set<String> PER_CALL_HEADERS =
       Set.of("Idempotency-Key", "traceparent", "Prefer", "Content-Type");
 
-  /** With up to two processors, HttpClient.sendAsync would start a thread for each response. */
-  private static final Executor SENDERS =
-      Executors.newCachedThreadPool(task -> Service.thread("pawl-calls", task));
+  private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]{0,62}");
 
-  private record Destination(Lane lane, boolean isDelayed, Map<String, String> headers) {}
-
+  private final String namespace;
   private final String base;
-  private final AtomicInteger inFlight = new AtomicInteger();
-  private final Map<Destination, CallGroup> open = new HashMap<>();
+
+  /** An invalid namespace must get the error of its own request. */
+  private final boolean hasValidNamespace;
+
   private final Map<Lane.Key, Lane> lanes = new ConcurrentHashMap<>();
 
   /** The base is the path of the namespace. */
-  Combiner(String base) {
+  Combiner(String namespace, String base) {
+    this.namespace = namespace;
     this.base = base;
+    this.hasValidNamespace = NAMESPACE.matcher(namespace).matches();
   }
 
   /** Makes the attempt, alone or in a group. */
   <T> T exchange(Gateway gateway, Attempt attempt, Responses.Reader<T> reader)
       throws AttemptException {
     Lane lane = lanes.computeIfAbsent(new Lane.Key(gateway, Lane.Kind.of(attempt)), Lane::new);
+    Traffic.Key key = new Traffic.Key(gateway.route, attempt.authorization(), attempt.isForSteps());
+    Traffic traffic = Traffic.enter(key, lane);
     try {
-      if (inFlight.incrementAndGet() <= SINGLE_CALLS_MAX
-          || !attempt.isSmall()
-          || lane.isPaused()
-          || Thread.currentThread().isInterrupted()) {
-        return alone(lane, attempt, reader);
-      }
-      long delayMs = lane.extraDelayMs();
-      if (delayMs > 0 && attempt.waitMs() > 0 && attempt.isStart()) {
-        return exchange(gateway, attempt.withoutWait(), reader);
-      }
-      Map<String, String> shared = new HashMap<>(attempt.headers());
-      shared.keySet().removeAll(PER_CALL_HEADERS);
-      CallGroup.Line line =
-          join(new Destination(lane, delayMs > 0, shared), delayMs, CallGroup.itemOf(attempt))
-              .await(attempt.timeoutMs());
-      return line == null ? alone(lane, attempt, reader) : line.decode(gateway.url, reader);
+      return traffic.isWorthCombining() && mayCombine(lane, attempt)
+          ? combined(traffic, lane, attempt, reader)
+          : alone(lane, attempt, reader);
     } finally {
-      inFlight.decrementAndGet();
+      traffic.leave(lane);
     }
+  }
+
+  boolean mayCombine(Lane lane, Attempt attempt) {
+    return hasValidNamespace
+        && attempt.isSmall()
+        && !lane.isPaused()
+        && !(attempt.isForSteps() && isConfined(lane, attempt))
+        && !Thread.currentThread().isInterrupted();
+  }
+
+  /** Several clusters may accept a JWT, and a proxy can choose one by the namespace in the URL. */
+  private static boolean isConfined(Lane lane, Attempt attempt) {
+    return lane.isConfined() || attempt.authorization().contains(".");
+  }
+
+  private <T> T combined(Traffic traffic, Lane lane, Attempt attempt, Responses.Reader<T> reader)
+      throws AttemptException {
+    long extraDelayMs = lane.extraDelayMs();
+    if (extraDelayMs > 0 && attempt.waitMs() > 0 && attempt.isStart()) {
+      return exchange(lane.gateway, attempt.withoutWait(), reader);
+    }
+
+    Map<String, String> shared = new HashMap<>(attempt.headers());
+    shared.keySet().removeAll(PER_CALL_HEADERS);
+    Traffic.Destination to =
+        new Traffic.Destination(
+            Lane.Kind.of(attempt),
+            extraDelayMs > 0,
+            isConfined(lane, attempt) ? namespace : null,
+            shared);
+    // Idle workers have polls in flight too, so a delay would add to the latency of every step.
+    long delayMs = attempt.isForSteps() ? 0 : GROUP_DELAY_MS + extraDelayMs;
+
+    long joined = Pacer.now();
+    CallGroup.Line line =
+        traffic.join(to, delayMs, CallGroup.Item.of(lane, namespace, attempt)).await();
+    return line == null
+        ? alone(lane, attempt.shortenedBy(Pacer.now() - joined), reader)
+        : line.decode(lane.gateway.url, reader);
   }
 
   /** Makes the attempt in a request of its own. A wait never queues behind other waits. */
@@ -78,30 +102,6 @@ final class Combiner {
       }
     } finally {
       lane.requests.decrementAndGet();
-    }
-  }
-
-  private synchronized CallGroup.Member join(Destination to, long extraDelayMs, byte[] item) {
-    CallGroup group = open.get(to);
-    if (group == null || group.isFull()) {
-      CallGroup opened = new CallGroup(to.lane.gateway, to.lane::pause);
-      SENDERS.execute(() -> send(to, GROUP_DELAY_MS + extraDelayMs, opened));
-      open.put(to, opened);
-      group = opened;
-    }
-    return group.add(item);
-  }
-
-  private void send(Destination to, long delayMs, CallGroup group) {
-    Pacer.sleep(delayMs);
-    synchronized (this) {
-      open.remove(to, group);
-    }
-    to.lane.requests.incrementAndGet();
-    try {
-      group.send(base + "calls", to.headers);
-    } finally {
-      to.lane.requests.decrementAndGet();
     }
   }
 }

@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class Gateway {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
+  /** Gateways with equal routes can send each other's calls. */
+  record Route(String url, @Nullable URI proxy, @Nullable SSLContext sslContext) {}
+
   final String url;
+  final Route route;
   private final Connection connection;
   private final @Nullable URI proxy;
   private final AtomicReference<@Nullable HttpClient> pool = new AtomicReference<>();
@@ -36,6 +41,7 @@ final class Gateway {
     this.connection = connection;
     this.proxy =
         connection.httpClient() == null ? Proxies.forGateway(address, System::getenv) : null;
+    this.route = new Route(url, proxy, connection.sslContext());
   }
 
   private HttpClient client() {

@@ -42,6 +42,14 @@ final class Gateways {
       return "POST".equals(method) && ("workflows".equals(path) || path.startsWith("workflows?"));
     }
 
+    boolean isForSteps() {
+      return path.startsWith("workers/");
+    }
+
+    String authorization() {
+      return headers.get("Authorization");
+    }
+
     Attempt shortenedBy(long ms) {
       return new Attempt(method, path, headers, body, timeoutMs - ms, waitMs, isCombinable);
     }
@@ -93,7 +101,7 @@ final class Gateways {
     }
     namespace = firstOf(connection.namespace(), System.getenv("PAWL_NAMESPACE"), "default");
     base = "/v1/namespaces/" + Request.segment(namespace) + "/";
-    combiner = own == null ? new Combiner(base) : null;
+    combiner = own == null ? new Combiner(namespace, base) : null;
     tokens = Tokens.of(connection);
     codec = connection.codec();
     headers.put("User-Agent", "pawl-java/" + Version.VERSION);

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The requests of one kind to one gateway. Lanes share neither a request nor a limit, so that waits
- * cannot hold back starts.
+ * The requests of one kind from one client or worker to one gateway. Lanes share no limit, so that
+ * waits hold back neither starts nor the calls of another client.
  */
 final class Lane {
   private static final int CROWDED_REQUESTS = 128;
@@ -19,7 +19,9 @@ final class Lane {
   enum Kind {
     WRITES(64),
     POLLS(16),
-    WAITS(256);
+    WAITS(256),
+    /** The polls and reports of a worker, which its threads already limit. */
+    STEPS(Integer.MAX_VALUE);
 
     final int connectionsMax;
 
@@ -28,6 +30,9 @@ final class Lane {
     }
 
     static Kind of(Gateways.Attempt attempt) {
+      if (attempt.isForSteps()) {
+        return STEPS;
+      }
       if (attempt.waitMs() > 0) {
         return WAITS;
       }
@@ -47,6 +52,7 @@ final class Lane {
   private final Semaphore slots;
 
   private volatile long pausedUntil;
+  private volatile long confinedUntil;
 
   Lane(Key key) {
     gateway = key.gateway;
@@ -65,6 +71,15 @@ final class Lane {
 
   boolean isPaused() {
     return Pacer.now() < pausedUntil;
+  }
+
+  void confine() {
+    confinedUntil = Pacer.now() + PAUSE_MS;
+  }
+
+  /** Returns whether its calls are combined only with those of the same namespace. */
+  boolean isConfined() {
+    return Pacer.now() < confinedUntil;
   }
 
   /** Takes a slot. It leaves at least half of the timeout for the request. */

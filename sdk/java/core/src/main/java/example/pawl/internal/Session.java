@@ -128,6 +128,18 @@ final class Session {
   }
 
   private void poll(boolean waits) throws AttemptException {
+    try {
+      pollOnce(waits);
+    } catch (AttemptException e) {
+      if (!e.is("STALE")) {
+        throw e;
+      }
+      // The leader has seen the poll twice, as after a combined request that a proxy held back.
+      pollOnce(false);
+    }
+  }
+
+  private void pollOnce(boolean waits) throws AttemptException {
     // The bounds leave time to abandon a silent gateway and renew the lease through another.
     long waitMs = waits ? gateways.allowedWait(leaseMs / 5) : 0;
     Map<String, Object> poll = new HashMap<>(service.identity);
@@ -212,7 +224,7 @@ final class Session {
         body,
         timeoutMs,
         waitMs,
-        false);
+        "poll".equals(route) || "reports".equals(route));
   }
 
   /** Commits a checkpoint. */
