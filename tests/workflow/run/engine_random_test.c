@@ -223,5 +223,9 @@ int main(int argc, char **argv)
            "%" PRIu64 " events taken, %" PRIu64 " replies, %" PRIu64 " signals forwarded\n",
            plan.seed_count, play.decisions, play.completed, play.faulted, play.paused,
            play.migrated, play.forked, play.taken_count, play.reply_count, play.forwarded_count);
-    return plan.mutant != NULL ? 1 : 0;
+
+    const uint64_t unaudited_max = 2 + plan.seed_count / 100;
+    printf("%" PRIu64 " seeds had no final audit; the limit is %" PRIu64 "\n", play.unaudited_count,
+           unaudited_max);
+    return plan.mutant != NULL || play.unaudited_count > unaudited_max ? 1 : 0;
 }

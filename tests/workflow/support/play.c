@@ -309,18 +309,36 @@ static void records_follow(struct play *play, const struct decision *decision)
     books_straggle(&play->books, 8);
 }
 
-void play_audit(struct play *play)
+/* Returns false if the messages outgrow the limit, as when an endless loop starts children. */
+static bool deliver_messages(struct play *play)
 {
-    const struct view view = world_view(&play->world);
+    enum { TIMERS_MAX = 2000 };
     const struct shelf_row *row;
+    int fired = 0;
+
     /* Each round carries the messages between runs one level further. Time passes, so that a run
      * that never waits cannot prolong a round. */
     for (int round = 0; round < 2 * DEFINITIONS; round++) {
         play->world.now_us++;
         while ((row = world_first(&play->world, TABLE_TIMER)) != NULL &&
-               timer_key_due_us(row->key) < play->world.now_us && play->violation[0] == '\0')
+               timer_key_due_us(row->key) < play->world.now_us && play->violation[0] == '\0') {
+            if (++fired > TIMERS_MAX)
+                return false;
             play_timer(play);
+        }
     }
+    return true;
+}
+
+void play_audit(struct play *play)
+{
+    /* The audit would take a message that is still under way for a lost one. */
+    if (!deliver_messages(play)) {
+        play->unaudited_count++;
+        return;
+    }
+
+    const struct view view = world_view(&play->world);
     books_straggle(&play->books, 1);
     if (!books_audit(&play->books, &view))
         (void)play_fail(play, play->books.violation);

@@ -75,6 +75,7 @@ struct play {
     bool has_batches;   /* most loops have `concurrency`, `tolerate` or `collect` */
     bool is_mapped;     /* a person has said that one task is another: so it has that one's keys */
     uint64_t completed, faulted, paused, migrated, forked, decisions, taken_count;
+    uint64_t unaudited_count; /* scenarios that had too many messages for play_audit */
 };
 
 /* ---- The model: play.c. ---- */
