@@ -1,6 +1,6 @@
 import { useMemo } from 'react';
 import { capitalize } from '../lib/format';
-import type { HistoryEvent } from '../pages/workflow/history';
+import type { HistoryEvent } from '../pages/workflow/history/history';
 import { Rows } from '../pages/workflow/Rows';
 import { Badge, Empty, Facts, JsonView, type Tone } from '../ui';
 import { operationsOf, type Operation } from './turns';

@@ -4,7 +4,7 @@
  */
 
 import { valueAt } from '../lib/json';
-import type { HistoryEvent } from '../pages/workflow/history';
+import type { HistoryEvent } from '../pages/workflow/history/history';
 
 export const markerOf = (document: unknown) =>
   valueAt(document, 'document', 'metadata', 'pawl-code');

@@ -16,12 +16,12 @@ import { isOpen } from '../common';
 import { lastChoices, sourceVersionOf, withCases } from './cases';
 import { Children, childrenOf } from './Children';
 import { Data } from './Data';
-import { hasEarlier, type History, type HistoryEvent } from './history';
+import { hasEarlier, type History, type HistoryEvent } from './history/history';
 import { HistoryList } from './HistoryList';
 import { HumanTasks } from './HumanTasks';
 import type { useHistory } from './live';
-import { alignHistory, targetVersionOf } from './migrations';
-import { isWithin, overlayOf, spansOf } from './progress';
+import { alignHistory, targetVersionOf } from './history/migrations';
+import { isWithin, overlayOf, spansOf } from './history/progress';
 import { Timeline } from './Timeline';
 
 interface ActivityProps {

@@ -3,7 +3,7 @@ import type { Schemas } from '../../api/client';
 import { capitalize, taskName } from '../../lib/format';
 import { searchLink } from '../../shell/links';
 import { Table } from '../../ui';
-import type { HistoryEvent } from './history';
+import type { HistoryEvent } from './history/history';
 import { childLink } from './Why';
 
 interface Child {

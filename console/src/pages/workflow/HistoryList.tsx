@@ -6,8 +6,8 @@ import { useStore } from '../../lib/store';
 import { formatAbsolute, formatClock, offsetAt, timeStyle } from '../../lib/time';
 import { BlocksContext } from '../../process/context';
 import { Button, Empty, Facts, Input, JsonView, type Tone } from '../../ui';
-import { detailOf, isExit, type HistoryEvent } from './history';
-import { itemName } from './loops';
+import { detailOf, isExit, type HistoryEvent } from './history/history';
+import { itemName } from './history/loops';
 import { Rows } from './Rows';
 
 function Clock({ value }: { value: string }) {

@@ -4,7 +4,7 @@ import { Shown } from '../../inbox/Shown';
 import { displayValue, valueAt } from '../../lib/json';
 import { useTaskName } from '../../process/context';
 import { Badge, Facts, Time, type Tone } from '../../ui';
-import type { Span } from './progress';
+import type { Span } from './history/progress';
 
 function namesOf(args: unknown, key: string): string {
   const names = valueAt(args, key);

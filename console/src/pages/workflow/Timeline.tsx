@@ -4,9 +4,9 @@ import { capitalize, formatDuration } from '../../lib/format';
 import { useNow } from '../../lib/hooks';
 import { BlocksContext, useTaskName } from '../../process/context';
 import { Empty, Facts, JsonView, type Tone } from '../../ui';
-import { detailOf } from './history';
+import { detailOf } from './history/history';
 import { HumanTask } from './HumanTasks';
-import type { Span } from './progress';
+import type { Span } from './history/progress';
 import { Rows } from './Rows';
 
 type Workflow = Schemas['Workflow'];

@@ -1,6 +1,6 @@
 import { formatNumber, plural } from '../../lib/format';
 import { Notice } from '../../ui';
-import type { HistoryEvent } from './history';
+import type { HistoryEvent } from './history/history';
 
 const SHOWN_MAX = 5;
 

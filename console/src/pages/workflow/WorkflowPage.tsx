@@ -27,7 +27,7 @@ import { literal } from '../search/completion';
 import { Activity } from './Activity';
 import { ControlDialog } from './actions/ControlDialog';
 import { useHistory, useLiveUpdates, useRun, type RunState } from './live';
-import { loopFacts } from './loops';
+import { loopFacts } from './history/loops';
 import {
   hasIncident,
   isFailedFunction,

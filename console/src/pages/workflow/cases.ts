@@ -5,8 +5,8 @@ import type { Graph } from '../../diagram/graph';
 import { capitalize } from '../../lib/format';
 import { valueAt } from '../../lib/json';
 import { branchOf } from '../../process/names';
-import type { HistoryEvent } from './history';
-import { targetVersionOf } from './migrations';
+import type { HistoryEvent } from './history/history';
+import { targetVersionOf } from './history/migrations';
 
 const SWITCH = /\/do\/\d+\/\w+-switch$/;
 

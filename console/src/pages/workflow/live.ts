@@ -6,7 +6,7 @@ import { api, type Schemas } from '../../api/client';
 import { queryClient, refetchInterval } from '../../api/queries';
 import { urlOf } from '../../api/request';
 import { isOpen, type Status } from '../common';
-import { extendHistory, hasEarlier, type History } from './history';
+import { extendHistory, hasEarlier, type History } from './history/history';
 
 export interface RunPath {
   namespace: string;

@@ -7,7 +7,7 @@ import { fieldLabel, titleOf, withTitles } from '../../../process/names';
 import { Facts, Time } from '../../../ui';
 import { StatusBadge } from '../../common';
 import { changesOf } from './changes';
-import { collectedFacts } from '../loops';
+import { collectedFacts } from '../history/loops';
 
 /** Shows what an operation would do. */
 export function DryRun({

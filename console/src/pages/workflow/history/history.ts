@@ -1,6 +1,6 @@
 /** Loads a run's history incrementally: the newest page first, then earlier and later ones. */
 
-import type { Schemas } from '../../api/client';
+import type { Schemas } from '../../../api/client';
 
 export type HistoryEvent = Schemas['HistoryEvent'] & {
   /** Identifies the event in this tab; it does not change when earlier events are loaded. */

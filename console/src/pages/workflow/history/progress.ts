@@ -1,6 +1,6 @@
 /** Derives what the diagram and the timeline show from a run's history. */
 
-import type { Overlay } from '../../diagram/Diagram';
+import type { Overlay } from '../../../diagram/Diagram';
 import { deleteAround, endingsOf, isEnd, isWithin, VISITS } from './endings';
 import { isExit, type HistoryEvent } from './history';
 

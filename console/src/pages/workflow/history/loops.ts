@@ -1,6 +1,6 @@
-import type { Schemas } from '../../api/client';
-import { formatBytes, formatNumber, plural, taskSelector } from '../../lib/format';
-import { titleOf } from '../../process/names';
+import type { Schemas } from '../../../api/client';
+import { formatBytes, formatNumber, plural, taskSelector } from '../../../lib/format';
+import { titleOf } from '../../../process/names';
 
 const LOOPS_SHOWN = 4;
 

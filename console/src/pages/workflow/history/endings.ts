@@ -1,6 +1,6 @@
 /** Derives how tasks ended. The history has no event for the end of a container or a `listen`. */
 
-import type { Overlay } from '../../diagram/Diagram';
+import type { Overlay } from '../../../diagram/Diagram';
 import type { HistoryEvent } from './history';
 
 export const VISITS = new Set<HistoryEvent['event']>([

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { buildGraph } from '../../diagram/graph';
-import { traceProgress } from '../../diagram/overlay';
+import { buildGraph } from '../../../diagram/graph';
+import { traceProgress } from '../../../diagram/overlay';
 import type { HistoryEvent } from './history';
 import { overlayOf } from './progress';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { buildGraph } from '../../diagram/graph';
+import { buildGraph } from '../../../diagram/graph';
 import type { HistoryEvent } from './history';
 import { alignHistory } from './migrations';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Schemas } from '../../api/client';
+import type { Schemas } from '../../../api/client';
 import { detailOf, extendHistory, hasEarlier, type History } from './history';
 
 const PAGE = 3;

@@ -1,8 +1,8 @@
 /** Rewrites the task paths in a migrated run's history to those of its current version. */
 
-import type { Graph } from '../../diagram/graph';
-import { taskName } from '../../lib/format';
-import { isObject, valueAt } from '../../lib/json';
+import type { Graph } from '../../../diagram/graph';
+import { taskName } from '../../../lib/format';
+import { isObject, valueAt } from '../../../lib/json';
 import type { HistoryEvent } from './history';
 
 /** Prefixes the path of a task without a counterpart, so that it matches none in the diagram. */
