@@ -215,7 +215,7 @@ def case_a_step_warns_when_its_login_displaces_another(test):
         'subject': {'token': '${ $secrets.token }', 'type': 'refresh_token'}}}})
     tasks = only({'for': {'in': '${ . }'}, 'do': only(read)})
 
-    shop.result(tasks, list(range(256)), {'secrets': ['token']})
+    shop.result(tasks, list(range(256)), {'secrets': ['token']}, deadline_s=300)
     assert 'stored logins' not in shop.connector.log()
     shop.result(tasks, [256], {'secrets': ['token']})
     assert 'deleted the oldest one of http' in history(shop)

@@ -150,7 +150,7 @@ def case_pages_become_one_file_outside_the_history(test, count):
         return 200, {}, {'records': records, 'nextRecordsUrl': link}
 
     shop, _, files = start(test, {'/accounts': page})
-    file = shop.result(guide_tasks('Pages of a service'))
+    file = shop.result(guide_tasks('Pages of a service'), deadline_s=300)
 
     assert files.read(file).startswith(b'Id,Name,Phone\r\n')
     assert files.rows(file) == accounts

@@ -160,7 +160,7 @@ class Prometheus:
         groups['pawl'].append({'targets': list(served), 'labels': {'cluster': 'served'}})
         self.address = test.unused_address()
         configuration = test.write('prometheus.yaml', yaml.safe_dump({
-            'global': {'scrape_interval': '500ms', 'evaluation_interval': '1s'},
+            'global': {'scrape_interval': '500ms', 'evaluation_interval': '3s'},
             'rule_files': [RULES],
             'scrape_configs': [{'job_name': job, 'static_configs': targets}
                                for job, targets in groups.items()]}))
@@ -182,7 +182,10 @@ class Prometheus:
 
     def has_numbers(self, query, since):
         """Evaluates the query over the whole time, and needs a number now."""
-        series = self.ask('query_range', query=query, start=since, end=time.time(), step=0.5)
+        # With a fixed step, each slow query would make the next one slower.
+        end = time.time()
+        step = max(0.5, round((end - since) / 20, 1))
+        series = self.ask('query_range', query=query, start=since, end=end, step=step)
         return series['result'] and any(result['value'][1] not in ('NaN', '+Inf')
                                         for result in self.now(query))
 

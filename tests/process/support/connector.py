@@ -34,14 +34,14 @@ class Shop:
         self.test.pawl_ok('def', 'deploy', self.test.write(f'{name}.json', json.dumps(definition)))
         return name
 
-    def run(self, tasks, given=None, use=None):
+    def run(self, tasks, given=None, use=None, **options):
         """The outcome of one run."""
         name = self.deploy(tasks, use)
         return self.test.pawl('-o', 'json', 'wf', 'start', name, '--id', name, '--wait', '-i',
-                              json.dumps(given or {}))
+                              json.dumps(given or {}), **options)
 
-    def result(self, tasks, given=None, use=None):
-        outcome = self.run(tasks, given, use)
+    def result(self, tasks, given=None, use=None, **options):
+        outcome = self.run(tasks, given, use, **options)
         self.test.check('it completes', outcome.code == 0, outcome)
         return outcome.json
 
