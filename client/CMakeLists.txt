@@ -19,6 +19,20 @@ target_link_options(pawl_shared PRIVATE -Wl,-z,nodelete
   -Wl,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/libpawl.map)
 target_link_libraries(pawl_shared PRIVATE $<LINK_ONLY:pawl_client>)
 
+# The relocations of the message schemas take a tenth of the library, unless they are packed.
+# Only glibc 2.36 and later can load packed ones.
+include(CheckCSourceCompiles)
+include(CheckLinkerFlag)
+check_c_source_compiles([[
+#include <features.h>
+_Static_assert(__GLIBC_PREREQ(2, 36), "glibc is too old");
+int main(void) { return 0; }
+]] PAWL_LOADS_PACKED_RELOCATIONS)
+check_linker_flag(C -Wl,--fatal-warnings,-z,pack-relative-relocs PAWL_LINKS_PACKED_RELOCATIONS)
+if(PAWL_LOADS_PACKED_RELOCATIONS AND PAWL_LINKS_PACKED_RELOCATIONS)
+  target_link_options(pawl_shared PRIVATE -Wl,-z,pack-relative-relocs)
+endif()
+
 # What programs read: three headers that need no other file of ours.
 find_program(AWK awk REQUIRED)
 set(headers "")
