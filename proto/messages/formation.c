@@ -299,7 +299,7 @@ enum pawl_error formation_credentials(const struct formation *formation, struct 
         const struct formation_credential *credential = &formation->credentials[i];
         all[i] = (struct msg_credential){.name = credential->name,
                                          .key = bytes_of(credential->public_key, KEY_BYTES),
-                                         .kind = kind_of(&credential->rights),
+                                         .kind = (uint8_t)kind_of(&credential->rights),
                                          .rights = credential->rights};
     }
     for (size_t i = 0; i < formation->member_count; i++)

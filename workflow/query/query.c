@@ -39,7 +39,7 @@ static enum pawl_error run_name(struct query *query, const struct msg_target *ta
 static struct reason failure_reason(struct query *query, enum run_status status)
 {
     return REASON_WITH(query->arena, WORKFLOW_FAILED,
-                       named_string("status", run_status_name(status)));
+                       named_string("status", run_status_name((uint8_t)status)));
 }
 
 /* It was ended from outside. */

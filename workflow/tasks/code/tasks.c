@@ -259,16 +259,17 @@ static enum pawl_error retry_describe(const struct task *fixed, struct code_oper
     if (own == NULL)
         return PAWL_E_NO_MEMORY;
 
-    own->policy = (struct retry_policy){.when = fixed->catch_spec->retry->when,
-                                        .delay = duration_of(retry->delay_us),
-                                        .backoff = BACKOFF_EXPONENTIAL,
-                                        .factor = retry->factor_permille / 1000.0,
-                                        .delay_max = duration_of(retry->delay_us_max),
-                                        .has_count = retry->has_count,
-                                        .count = retry->count,
-                                        .total_limit = {retry->total_us > 0, retry->total_us},
-                                        .jitter_from = duration_of(0),
-                                        .jitter_to = {retry->jitter_us > 0, retry->jitter_us}};
+    own->policy = (struct retry_policy){
+        .when = fixed->catch_spec->retry->when,
+        .delay = duration_of(retry->delay_us),
+        .backoff = BACKOFF_EXPONENTIAL,
+        .factor = retry->factor_permille / 1000.0,
+        .delay_max = duration_of(retry->delay_us_max),
+        .has_count = retry->has_count,
+        .count = retry->count,
+        .total_limit = {.is_given = retry->total_us > 0, .us = retry->total_us},
+        .jitter_from = duration_of(0),
+        .jitter_to = {.is_given = retry->jitter_us > 0, .us = retry->jitter_us}};
     own->clause = *fixed->catch_spec;
     own->clause.retry = &own->policy;
 
