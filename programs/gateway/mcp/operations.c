@@ -263,7 +263,8 @@ static enum pawl_error view_read(struct request *request, struct tool_call *call
 
 static void entry_call(struct request *request, struct tool_call *call, struct bytes entry)
 {
-    struct forward forward = {.route = route_of(request, entry), .headers = {{"Content-Type"}}};
+    struct forward forward = {.route = route_of(request, entry),
+                              .headers = {{"Content-Type", NULL}}};
     const struct operation *operation = forward.route.operation;
     struct buffer body = {0};
     if (!arguments_check(request, call, entry, operation))
