@@ -96,7 +96,7 @@ static enum pawl_error others_fail(struct decide *decide, struct run *run, struc
         if (other == token || wf_frames_shared(token, other) < token->frame_count)
             continue;
         decide->fault.is_final |= ends_item_compensation(run, other, token->frame_count - 1);
-        if (!wf_step_is_unrepeatable(step))
+        if (!wf_revoked_is_unrepeatable(decide, step))
             continue;
         decide->fault.is_final = true;
         decide->fault.step = other->row.step;

@@ -6,10 +6,11 @@
 #include "workflow/run/state/outcome.h"
 
 /* No policy retries a scope in which an at-most-once step of another branch may have run. */
-static bool has_unrepeatable_step(const struct run *run, const struct token *token)
+static bool has_unrepeatable_step(const struct decide *decide, const struct run *run,
+                                  const struct token *token)
 {
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
-        if (other != token && wf_step_is_unrepeatable(&other->row.awaited) &&
+        if (other != token && wf_revoked_is_unrepeatable(decide, &other->row.awaited) &&
             wf_is_in_scope(other, token, token->frame_count))
             return true;
     return false;
@@ -23,7 +24,7 @@ static enum pawl_error frames_ask(struct decide *decide, struct run *run, struct
         const struct task *task = wf_run_task(run, wf_token_top(token));
         if (task->kind->would_catch == NULL)
             continue;
-        decide->fault.is_final |= has_unrepeatable_step(run, token);
+        decide->fault.is_final |= has_unrepeatable_step(decide, run, token);
         const struct fault offered = decide->fault;
         const enum pawl_error error = task->kind->would_catch(decide, run, token, &plan->verdict);
         if (error == PAWL_E_EXPRESSION) {

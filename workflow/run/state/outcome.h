@@ -47,6 +47,8 @@ enum work_outcome wf_step_outcome(const struct step_row *step);
 bool wf_outcome_is_unrepeatable(const struct step_row *step);
 /* The same for a token's step, which a worker may still hold. */
 bool wf_step_is_unrepeatable(const struct step_row *step);
+/* The same for a step that the error of another branch is about to revoke. */
+bool wf_revoked_is_unrepeatable(const struct decide *decide, const struct step_row *step);
 /* Finds whether an operator must accept that the step of a halted or failed token runs again. */
 MUST_USE enum pawl_error wf_step_needs_consent(const struct changes *rows, struct id128 run,
                                                const struct token_row *token, bool *needs_out);
