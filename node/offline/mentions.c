@@ -61,10 +61,14 @@ static enum pawl_error blocks_search(struct mentions *mentions, struct block_rea
     return PAWL_OK;
 }
 
-static void mention_pack(const void *node, VISIT visit, void *out)
+/* twalk passes no argument on, and the archive's glibc 2.28 has no twalk_r. */
+static _Thread_local struct buffer *walk_output;
+
+static void mention_pack(const void *node, VISIT visit, int depth)
 {
+    (void)depth;
     if (visit == postorder || visit == leaf)
-        pack_text(out, *(const char *const *)node);
+        pack_text(walk_output, *(const char *const *)node);
 }
 
 enum pawl_error offline_mentions(const struct offline_options *options, struct buffer *answer_out,
@@ -85,7 +89,9 @@ enum pawl_error offline_mentions(const struct offline_options *options, struct b
         pack_map(answer_out, 1);
         pack_text(answer_out, "files");
         pack_array(answer_out, mentions.count);
-        twalk_r(mentions.tree, mention_pack, answer_out);
+        walk_output = answer_out;
+        twalk(mentions.tree, mention_pack);
+        walk_output = NULL;
     }
     tdestroy(mentions.tree, free);
     if (!answer_out->is_failed)
