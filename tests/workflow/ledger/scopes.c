@@ -8,13 +8,19 @@ static bool contains(struct bytes text, const char *part)
     return text.size > 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
 }
 
+/* Returns the last segment of a task's path, with its slash; empty for the root. */
+static struct bytes name_of(struct bytes pointer)
+{
+    const uint8_t *slash = pointer.size > 1 ? memrchr(pointer.data, '/', pointer.size) : NULL;
+    return bytes_of(slash, slash != NULL ? (size_t)(pointer.data + pointer.size - slash) : 0);
+}
+
 /* Returns the prefix of a work ID that ends with the task `scope`; empty if there is none. */
 static struct bytes iteration_of(struct bytes work, struct bytes scope)
 {
-    const uint8_t *slash = scope.size > 1 ? memrchr(scope.data, '/', scope.size) : NULL;
-    const size_t size = slash != NULL ? (size_t)(scope.data + scope.size - slash) : 0;
-    for (size_t end = size; size > 0 && end < work.size; end++) {
-        if (memcmp(work.data + end - size, slash, size) != 0 ||
+    const struct bytes name = name_of(scope);
+    for (size_t end = name.size; name.size > 0 && end < work.size; end++) {
+        if (memcmp(work.data + end - name.size, name.data, name.size) != 0 ||
             (work.data[end] != '/' && work.data[end] != '['))
             continue;
         while (end < work.size && work.data[end] != '/')
@@ -81,6 +87,21 @@ static void abandoned_check(const struct book_page *page, const struct journal_e
     }
 }
 
+/* Whether a migration has moved the entry's task into `scope`. Its name has stayed the same. */
+static bool has_moved_into(const struct book_page *page, const struct book_entry *entry,
+                           struct bytes scope)
+{
+    if (!page->run->is_migrated)
+        return false;
+
+    for (uint32_t i = 1; i < page->definition->task_count; i++) {
+        const struct bytes pointer = page->definition->tasks[i]->pointer;
+        if (book_is_inside(pointer, scope) && bytes_equal(name_of(pointer), name_of(entry->task)))
+            return true;
+    }
+    return false;
+}
+
 static void start_follow(const struct book_page *page, const struct task *task)
 {
     struct task *const *tasks = page->definition->tasks;
@@ -95,11 +116,16 @@ static void start_follow(const struct book_page *page, const struct task *task)
     page->run->compensates_widely |= page->definition->is_code && task->index != 0;
     page->run->owes_all |= task->index == 0;
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
-        if (!book_is_inside(entry->task, pointer))
+        const bool is_inside = book_is_inside(entry->task, pointer);
+
+        /* The steps of a compensated scope are new work when the scope runs again. A moved step
+         * is not followed as due, so it may be repeated only if an operator has skipped it. */
+        if (is_inside || (entry->is_waived && has_moved_into(page, entry, pointer)))
+            entry->may_be_repeated |= !book_is_child(entry) && task->index != 0;
+        if (!is_inside)
             continue;
+
         entry->is_in_scope = true;
-        /* The steps of a compensated scope are new work when the scope runs again. */
-        entry->may_be_repeated |= !book_is_child(entry) && task->index != 0;
         if (!entry->is_current || entry->work.size == 0 || task->catch_spec != NULL)
             continue;
         if (!entry->is_due || pointer.size > entry->scope.size)
