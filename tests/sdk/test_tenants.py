@@ -3,13 +3,16 @@ import json
 
 import pytest
 
-from cluster import SHIPPED, wait_until
+from cluster import DEADLINE_S, SHIPPED, wait_until
 from gateway import Gateway, token_of
 from ingress import behind
 from proxy import Canned, Deck, Proxy
 from tenants import PROGRAMS, Tenants
 
 pytestmark = pytest.mark.parametrize('program', PROGRAMS)
+
+# After one slow response, as while its runtime starts, an SDK sends single requests for a minute.
+SHARING_DEADLINE_S = 60 + DEADLINE_S
 
 
 def shared_routes(request):
@@ -34,7 +37,7 @@ def test_an_idle_namespace_holds_up_no_other(test, program, route, fault):
     proxy = Proxy(test, [gateway.url], plan)
     tenants = Tenants(test, program, behind(test, route, proxy.url), gateway.token)
 
-    wait_until('shared requests', lambda: seen == wanted)
+    wait_until('shared requests', lambda: seen == wanted, SHARING_DEADLINE_S)
     tenants.wait_progress()
     tenants.stop_and_check()
     assert {line['attempt'] for line in tenants.lines('begin')} == {1}
