@@ -118,9 +118,8 @@ static void start_follow(const struct book_page *page, const struct task *task)
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
         const bool is_inside = book_is_inside(entry->task, pointer);
 
-        /* The steps of a compensated scope are new work when the scope runs again. A moved step
-         * is not followed as due, so it may be repeated only if an operator has skipped it. */
-        if (is_inside || (entry->is_waived && has_moved_into(page, entry, pointer)))
+        /* The steps of a compensated scope are new work when the scope runs again. */
+        if (is_inside || has_moved_into(page, entry, pointer))
             entry->may_be_repeated |= !book_is_child(entry) && task->index != 0;
         if (!is_inside)
             continue;

@@ -14,10 +14,14 @@ static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32
     const bool is_hopeless =
         strstr(detail, "was terminated") != NULL || strstr(detail, "goes on with what") != NULL ||
         strstr(detail, "the result") != NULL || strstr(detail, "was forked") != NULL;
-    return repair_control(scenario,
-                          (struct msg_control){.run = run,
-                                               .act = is_hopeless ? CONTROL_SKIP : CONTROL_RETRY,
-                                               .incident = incident});
+    struct msg_control control = {
+        .run = run, .act = is_hopeless ? CONTROL_SKIP : CONTROL_RETRY, .incident = incident};
+    if (repair_control(scenario, control))
+        return true;
+
+    /* A partly done function has no result, and only the retry shows whether it needs one. */
+    control.act = CONTROL_SKIP;
+    return strstr(detail, "only in part") != NULL && repair_control(scenario, control);
 }
 
 /* Returns whether a command was accepted. */

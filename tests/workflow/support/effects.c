@@ -23,6 +23,7 @@ struct effect_run {
     struct id128 id, request; /* a child has no id until it starts */
     struct duty duty;
     uint8_t last_outcome; /* enum event_kind; 0: it never finished */
+    bool is_migrated;     /* the paths of its tasks may have changed */
     bool was_set;         /* an operator may have supplied the arguments of a compensation */
 };
 
@@ -400,10 +401,18 @@ static void keys_release(struct effects *ledger, const struct effect_run *run,
     }
 }
 
+/* A migration by block changes the path of a task, and keeps its name. */
+static bool is_same_task(const struct effect_run *run, struct bytes a, struct bytes b)
+{
+    if (!run->is_migrated)
+        return bytes_equal(a, b);
+    return bytes_equal(suffix_of(a, parent_of(a).size), suffix_of(b, parent_of(b).size));
+}
+
 static void skip_follow(struct effects *ledger, const struct effect_run *run, struct bytes task)
 {
     for (struct effect_assignment *each = ledger->assignments; each != NULL; each = each->next)
-        if (each->duty->owner == run && bytes_equal(each->duty->task, task))
+        if (each->duty->owner == run && is_same_task(run, each->duty->task, task))
             each->duty->is_waived = true;
 }
 
@@ -478,6 +487,7 @@ static void event_follow(struct effects *ledger, const struct view *view, struct
     if (event->kind == EV_CONTROLLED)
         command_follow(run);
     run->was_set |= is_command(event, "set");
+    run->is_migrated |= is_command(event, "migrate");
     if (event->kind == EV_WORKFLOW_COMPLETED || event->kind == EV_WORKFLOW_TERMINATED ||
         event->kind == EV_WORKFLOW_CANCELLED)
         run->last_outcome = event->kind;
@@ -496,11 +506,6 @@ bool effects_follow(struct effects *ledger, const struct view *view,
             replay_follow(ledger, run, &events[i]);
         else
             event_follow(ledger, view, run, &events[i]);
-
-        /* After a migration, a skip has the task's new path, and its incident the one that ran. */
-        const bool follows_skip = i > 0 && events[i - 1].kind == EV_STEP_SKIPPED;
-        if (follows_skip && events[i].kind == EV_INCIDENT_RESOLVED && !record->is_past)
-            skip_follow(ledger, run, events[i].task);
     }
     return ledger->violation[0] == '\0';
 }
