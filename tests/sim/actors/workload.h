@@ -40,6 +40,7 @@ struct intent {
     struct id128 run;         /* ... once that is known */
     bool wants_reply;         /* of a REQUEST_SIGNAL, which then has a start only with `own` */
     uint32_t consumed_count, reply_count; /* of that signal, in committed entries */
+    struct id128 keeper;                  /* the failed run in which the signal waits */
     struct id128 event_id; /* of that signal; a redelivery has that of an earlier intent */
     uint64_t first_received_us, last_received_us;
     bool is_done, is_acknowledged;

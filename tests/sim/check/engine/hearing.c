@@ -1,6 +1,7 @@
 #include "tests/sim/check/engine/hearing.h"
 
 #include "tests/sim/actors/definitions.h"
+#include "tests/sim/check/engine/signals.h"
 #include "tests/sim/sim.h"
 #include "workflow/rows/state.h"
 #include "workflow/rows/topic.h"
@@ -72,18 +73,22 @@ static struct bytes value_of(const struct page *page, struct id128 run,
 
 /* ---- taking ---- */
 
+static bool arrival_read(const struct page *page, struct id128 run, const struct run_row *row,
+                         uint32_t number, struct bytes *event_out)
+{
+    *event_out = inlined_value(&row->values, number);
+    return event_out->size > 0 ||
+           row_before(page, TABLE_VALUE, key_run_number(page->arena, run, number), event_out);
+}
+
 /* It was among those that the run had and no task had taken. */
 static bool was_waiting(const struct page *page, struct id128 run, const struct run_row *row,
                         struct bytes event)
 {
     const struct pending_event *arrivals = row->arrivals.elements;
     for (size_t i = 0; i < row->arrivals.count; i++) {
-        struct bytes value = inlined_value(&row->values, arrivals[i].value);
-        if (value.size == 0 &&
-            !row_before(page, TABLE_VALUE, key_run_number(page->arena, run, arrivals[i].value),
-                        &value))
-            continue;
-        if (bytes_equal(value, event))
+        struct bytes value;
+        if (arrival_read(page, run, row, arrivals[i].value, &value) && bytes_equal(value, event))
             return true;
     }
     return false;
@@ -201,6 +206,31 @@ static bool is_another(const struct journal_event *events, size_t at)
            !bytes_equal(events[at - 1].detail, events[at].detail);
 }
 
+/* A failed run keeps the signals that started it, for a retry or for the next run of its ID.
+ * Returns their number. */
+static size_t kept_note(const struct page *page, struct id128 run)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < page->entry->write_count; i++) {
+        const struct row_write *write = &page->entry->writes[i];
+        struct run_row row;
+        if (write->table != TABLE_INSTANCE || !bytes_equal(write->key, id128_bytes(&run)) ||
+            run_row_read(write->value, page->arena, &row) != PAWL_OK || row.status != RUN_FAULTED)
+            continue;
+
+        const struct pending_event *arrivals = row.arrivals.elements;
+        for (size_t k = 0; k < row.arrivals.count; k++) {
+            struct bytes event;
+            if (arrivals[k].mode != SIGNAL_INITIAL ||
+                !arrival_read(page, run, &row, arrivals[k].value, &event))
+                continue;
+            signals_keep(page->sim, run, value_map_string(event, BYTES_LITERAL("id")));
+            count++;
+        }
+    }
+    return count;
+}
+
 static void ended(const struct page *page, const struct journal_record *record)
 {
     const struct journal_event *events = record->events.elements;
@@ -215,6 +245,8 @@ static void ended(const struct page *page, const struct journal_record *record)
                 was_waiting(page, record->run, &row, value_of(page, record->run, &events[i]));
         told += events[i].kind == EV_EVENT_DROPPED || events[i].kind == EV_EVENT_FORWARDED;
     }
+    if (id128_is_none(row.behind)) /* else a queued run takes the ID, and nothing is kept */
+        left -= kept_note(page, record->run);
     if (left != told)
         sim_fail(page->sim, "P7", "entry %llu: %.*s ends with %zu events and tells of %zu",
                  (ull)page->index, (int)row.workflow_id.size, (const char *)row.workflow_id.data,

@@ -30,6 +30,8 @@ static void event_check(struct sim *sim, unsigned long long index, uint64_t time
             intent->first_received_us = time_us;
         intent->last_received_us = time_us;
     }
+    if (event->kind == EV_EVENT_DROPPED)
+        intent->keeper = (struct id128){{0}};
     const bool has_expired = intent->last_received_us >= intent->first_received_us + DEDUP_US_MIN;
     if (event->kind == EV_EVENT_TAKEN && ++intent->consumed_count > 1u + has_expired)
         sim_fail(sim, "P7", "entry %llu: %s consumes a signal again", index, intent->workflow_id);
@@ -66,6 +68,24 @@ bool signals_are_over(const struct sim *sim)
     return true;
 }
 
+void signals_keep(struct sim *sim, struct id128 run, struct bytes event_id)
+{
+    struct intent *intent = sender_of(sim, event_id);
+    if (intent != NULL)
+        intent->keeper = run;
+}
+
+/* Only the newest run of an ID may keep a signal, because the next one must take it over. */
+static bool is_kept(const struct sim *sim, const struct intent *intent)
+{
+    for (size_t i = sim->promises.story_count; i-- > 0;) {
+        const struct story *story = &sim->promises.stories[i];
+        if (strcmp(story->workflow_id, intent->workflow_id) == 0)
+            return id128_equal(story->run, intent->keeper);
+    }
+    return false;
+}
+
 void signals_end(struct sim *sim)
 {
     for (size_t i = 0; i < sim->workload.intent_count && !sim_has_failed(sim); i++) {
@@ -75,7 +95,8 @@ void signals_end(struct sim *sim)
         char id[37];
         id128_format(intent->event_id, id);
         intent = sender_of(sim, bytes_string(id));
-        if ((!intent->wants_reply || intent->own != NULL) && intent->consumed_count == 0)
+        if ((!intent->wants_reply || intent->own != NULL) && intent->consumed_count == 0 &&
+            !is_kept(sim, intent))
             sim_fail(sim, "P7", "no run of %s has consumed an acknowledged signal with start",
                      intent->workflow_id);
         if (intent->wants_reply && intent->reply_count != intent->consumed_count)

@@ -9,6 +9,8 @@ struct sim;
 
 /* Checks a committed entry. */
 void signals_entry(struct sim *sim, uint64_t index, const struct entry *entry);
+/* Notes that a failed run keeps the signal with which it started. */
+void signals_keep(struct sim *sim, struct id128 run, struct bytes event_id);
 /* Returns true if no run that a signal or another run has started is open. */
 bool signals_are_over(const struct sim *sim);
 /* Checks the end of the simulation, when every run has finished. */
