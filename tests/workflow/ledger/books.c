@@ -198,6 +198,17 @@ static void replay_follow(const struct books *books, const struct journal_event 
                 each->entry->is_waived = each->entry->is_forked = true;
 }
 
+static void doubt_copy(const struct book_page *page, const struct journal_event *event)
+{
+    if (event->kind != EV_LEASE_LOST && event->kind != EV_STEP_HANDED_OVER)
+        return;
+
+    struct book_doubt *doubt = ARENA_NEW(&page->books->arena, struct book_doubt);
+    assert(doubt != NULL);
+    *doubt = (struct book_doubt){page->run->doubts, event->step};
+    page->run->doubts = doubt;
+}
+
 /* Resolving an incident removes a name, so the final audit would not see it. */
 static void names_check(const struct book_page *page)
 {
@@ -235,6 +246,7 @@ bool books_follow(struct books *books, const struct view *view, const struct jou
         const struct journal_event *event = &page.events[i];
         if (record->is_past) {
             replay_follow(books, event);
+            doubt_copy(&page, event);
             continue;
         }
         book_scope_follow(&page, event);

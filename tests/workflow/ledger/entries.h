@@ -61,6 +61,12 @@ struct book_assignment {
     bool may_straggle;    /* it has ended, and its handler may still be running */
 };
 
+/* A step whose worker was interrupted in the history that a fork has copied. */
+struct book_doubt {
+    struct book_doubt *next;
+    uint32_t step;
+};
+
 struct book_run {
     struct book_run *next;
     struct id128 id;
@@ -68,6 +74,7 @@ struct book_run {
     struct book_entry *origin; /* in its parent; NULL: no run awaits it */
     struct book_entry *entries;
     struct book_assignment *assignments;
+    struct book_doubt *doubts;
     uint8_t outcome; /* enum event_kind; 0: it is open */
     bool owes_all;   /* it was cancelled, or has compensated because of an error */
     bool is_given_up, is_migrated, is_independent;

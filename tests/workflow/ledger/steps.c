@@ -144,6 +144,8 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
             book_violation(page->books, "resent: no operator has allowed that", entry->key);
         entry->is_ruled_out = entry->is_dropped = false;
         entry->lost_with = NULL;
+        for (const struct book_doubt *doubt = page->run->doubts; doubt != NULL; doubt = doubt->next)
+            entry->is_doubtful |= doubt->step == event->step;
         entry->is_in_branch |= book_branch_of(page->definition, event->task) != NULL;
         if (!entry->is_recorded)
             entry_describe(page, entry, event->task);
