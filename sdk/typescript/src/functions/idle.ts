@@ -19,6 +19,8 @@ type Emit = (event: string, ...details: unknown[]) => boolean;
 
 /** The promises of functions that had no handler when they were rejected, and have none yet. */
 const unhandled = new WeakSet<object>();
+/** The observer of the exception that was just raised for a rejection. */
+let raisedFor: Observer | undefined;
 let watchers = 0;
 let restoreEmit: (() => void) | undefined;
 let idle: Promise<void> | undefined;
@@ -32,17 +34,23 @@ export function storage(): Storage {
 /** Handles an event of the process if it concerns a function's promise, and then returns true. */
 function intercept(event: string, [first, second]: unknown[]): boolean {
   if (event === 'rejectionHandled') return unhandled.delete(first as object);
-  const observer = storage().getStore();
-  if (!observer) return false;
 
   if (event === 'unhandledRejection') {
+    // Some builds of Node.js clear the storage after an uncaught exception.
+    const observer = storage().getStore() ?? raisedFor;
+    raisedFor = undefined;
+    if (!observer) return false;
+
     unhandled.add(second as object);
     observer.noteUnhandled(first, () => unhandled.has(second as object));
     return true;
   }
+
   // With --unhandled-rejections=strict, these two come first.
   const isException = event === 'uncaughtException' || event === 'uncaughtExceptionMonitor';
-  return isException && second === 'unhandledRejection';
+  if (!isException || second !== 'unhandledRejection') return false;
+  raisedFor = storage().getStore();
+  return raisedFor !== undefined;
 }
 
 /**
