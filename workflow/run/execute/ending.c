@@ -130,7 +130,7 @@ static enum pawl_error doubt_keep(struct decide *decide, struct run *run, const 
     if (error != PAWL_OK || !step.is_undo)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 
-    if (step.fence.index == decide->context->index) /* no worker has seen this attempt */
+    if (wf_attempt_is_unseen(decide, &step))
         step.fence = (struct msg_fence){.index = 0};
     if (step_is_awaited(&step))
         wf_outcome_record(decide, &step);

@@ -8,6 +8,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/failure.h"
+#include "workflow/run/state/outcome.h"
 
 /* An assignment of this very decision has not reached its worker, and can be taken back. */
 bool wf_drain_awaits_step(const struct decide *decide, const struct run *run,
@@ -15,7 +16,7 @@ bool wf_drain_awaits_step(const struct decide *decide, const struct run *run,
 {
     const struct step_row *step = &token->row.awaited;
     return run->definition->is_safe && step_state_of(step) == STEP_OUT && !step->is_child &&
-           !step->is_undo && step->fence.index != decide->context->index &&
+           !step->is_undo && !wf_attempt_is_unseen(decide, step) &&
            wf_compensated_frames(run, token) > 0 && !WF_MUTANT(SCOPE_NOT_DRAINED);
 }
 

@@ -37,7 +37,7 @@ static void step_keep(struct token_row *place, uint32_t number, const struct ste
 static void running_keep(const struct decide *decide, struct token_row *place)
 {
     struct step_row step = place->awaited;
-    if (step.fence.index != decide->context->index) /* else no worker has seen it */
+    if (!wf_attempt_is_unseen(decide, &step))
         wf_outcome_record(decide, &step);
     step_keep(place, place->step, &step);
 }
@@ -68,7 +68,7 @@ static void place_keep(const struct decide *decide, const struct token *token, b
     if (step_state_of(&token->row.awaited) != STEP_SHELVED)
         activity_keep(decide, token, has_failed, place);
     /* The failure takes back an assignment of this decision, so no worker has seen the step. */
-    if (place->awaited.is_at_most_once && place->awaited.fence.index == decide->context->index)
+    if (place->awaited.is_at_most_once && wf_attempt_is_unseen(decide, &place->awaited))
         place->awaited.fence = (struct msg_fence){.index = 0};
 }
 

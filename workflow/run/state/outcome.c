@@ -63,11 +63,15 @@ bool wf_step_is_unrepeatable(const struct step_row *step)
            (step->is_at_most_once && step_was_out(step) && !is_accounted_for);
 }
 
+bool wf_attempt_is_unseen(const struct decide *decide, const struct step_row *step)
+{
+    return step->fence.index == decide->context->index;
+}
+
 bool wf_revoked_is_unrepeatable(const struct decide *decide, const struct step_row *step)
 {
-    /* An assignment of this decision is taken back before a worker sees it. */
-    const bool is_unseen = step_state_of(step) == STEP_OUT && !step->is_child &&
-                           step->fence.index == decide->context->index;
+    const bool is_unseen =
+        step_state_of(step) == STEP_OUT && !step->is_child && wf_attempt_is_unseen(decide, step);
     return is_unseen ? wf_outcome_is_unrepeatable(step) : wf_step_is_unrepeatable(step);
 }
 

@@ -41,6 +41,9 @@ bool wf_step_records_outcome(const struct step_row *step);
 /* The same, but also false for a compensation. Its outcome decides only its repairs, because it is
  * neither listed nor compensated. */
 bool wf_step_has_outcome(const struct step_row *step);
+/* Returns whether the current decision has assigned the step. No worker has seen that attempt, and
+ * the decision can still take it back. */
+bool wf_attempt_is_unseen(const struct decide *decide, const struct step_row *step);
 /* Returns the outcome that the step would have if it were revoked now. */
 enum work_outcome wf_step_outcome(const struct step_row *step);
 /* Returns whether the recorded outcome makes the step unrepeatable. */

@@ -7,6 +7,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/storage/unknown.h"
 #include "workflow/tasks/code/queue.h"
 #include "workflow/tasks/code/tasks.h"
@@ -151,7 +152,7 @@ static bool is_dropped(const struct decide *decide, const struct run *run,
         return false;
 
     const struct step_row *step = &code_lane_find(run, operation->id)->row.awaited;
-    return !step_is_running(step) || step->fence.index == decide->context->index;
+    return !step_is_running(step) || wf_attempt_is_unseen(decide, step);
 }
 
 enum pawl_error code_dropped_list(struct decide *decide, struct run *run)
