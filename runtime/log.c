@@ -119,6 +119,14 @@ static void record_open(struct log *log)
     put(log, uses_json ? "\"," : " ");
 }
 
+/* A command, such as that of a scheduled backup, starts each diagnostic with its level. */
+static const char *level_of_label(struct bytes line)
+{
+    if (bytes_have_prefix(line, BYTES_LITERAL("error")))
+        return "error";
+    return bytes_have_prefix(line, BYTES_LITERAL("warning: ")) ? "warn" : "info";
+}
+
 void log_forward(struct log *log, const char *line)
 {
     const struct bytes text = bytes_string(line);
@@ -128,7 +136,7 @@ void log_forward(struct log *log, const char *line)
         put(log, line + uses_json);
         put(log, "\n");
     } else if (text.size > 0) {
-        log_begin(log, bytes_have_prefix(text, BYTES_LITERAL("error")) ? "error" : "info", line);
+        log_begin(log, level_of_label(text), line);
         log_end(log);
     }
 }

@@ -300,8 +300,13 @@ enum exit_code backup_verify(const struct arguments *arguments)
     if (code == EXIT_OK && error == PAWL_OK)
         error = copies_verify(arguments, buffer_bytes(&summary), &diag);
     buffer_done(&summary);
-    return error == PAWL_OK ? completeness_report(arguments, code)
-                            : error_print(arguments, error, diag.text, NULL);
+    if (error != PAWL_OK)
+        return error_print(arguments, error, diag.text, NULL);
+
+    const enum exit_code verdict = completeness_report(arguments, code);
+    if (verdict == EXIT_OK && !wants_json(arguments))
+        puts("no damage was found");
+    return verdict;
 }
 
 static enum exit_code node_restore(const struct arguments *arguments, struct pawld_words words,

@@ -69,7 +69,8 @@ def test_a_backup_without_the_store_names_the_missing_files(test: Any, outage: s
     release()
     assert created.code != 0 and 'missing 1 of the 2 files' in created.err
     assert shop.manual.read_bytes() == complete
-    assert not test.pawl_ok('backup', 'verify', shop.manual).err
+    verified = test.pawl_ok('backup', 'verify', shop.manual)
+    assert not verified.err and 'no damage was found' in verified.out
 
     incomplete = Path(f'{shop.manual}.missing-files')
     assert test.pawl('backup', 'inspect', incomplete).code != 0
@@ -119,6 +120,7 @@ def test_a_changed_byte_is_found_and_never_copied(test: Any) -> None:
     for options in ((), ('--boot',)):
         verified = test.pawl('backup', 'verify', shop.manual, *options)
         assert verified.code != 0 and named(verified) == [key]
+        assert 'no damage' not in verified.out
 
     stored.unlink()
     restored = shop.restore(shop.manual)
@@ -302,4 +304,4 @@ def test_backups_do_not_go_to_the_disk_below_a_missing_mount(test: Any) -> None:
 
     (machine.data / 'parts/backups.mount').unlink()
     wait_until('a local backup', lambda: list(shop.backups.glob('*.backup')))
-    machine.wait_log("on the node's own disk")
+    machine.wait_log('level=warn msg="warning: this backup is on the node\'s own disk')
