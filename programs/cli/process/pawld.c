@@ -90,9 +90,19 @@ static void members_print(struct bytes answer)
         {"CLIENT", "clientAddress"},
         {0},
     };
-    struct bytes members;
-    if (value_map_get(answer, BYTES_LITERAL("members"), &members))
-        table_print(members, columns);
+    static const struct column backup_columns[] = {
+        {"NAME", "name"},
+        {"CLIENT", "clientAddress"},
+        {0},
+    };
+    struct bytes members, member;
+    if (!value_map_get(answer, BYTES_LITERAL("members"), &members))
+        return;
+
+    bool has_roles = false;
+    EACH_ELEMENT (member, members)
+        has_roles |= value_map_string(member, BYTES_LITERAL("role")).size > 0;
+    table_print(members, has_roles ? columns : backup_columns);
 }
 
 static void answer_print(const struct arguments *arguments, struct bytes answer)

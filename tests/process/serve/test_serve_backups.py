@@ -71,6 +71,7 @@ def test_a_backup_without_the_store_names_the_missing_files(test: Any, outage: s
     assert shop.manual.read_bytes() == complete
     verified = test.pawl_ok('backup', 'verify', shop.manual)
     assert not verified.err and 'no damage was found' in verified.out
+    assert re.search(r'^NAME +CLIENT$', verified.out, re.M)
 
     incomplete = Path(f'{shop.manual}.missing-files')
     assert test.pawl('backup', 'inspect', incomplete).code != 0
