@@ -50,6 +50,10 @@ publishes their events to Kafka topics.")
 
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME libpawl0)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libs)
+if(PAWL_LOADS_PACKED_RELOCATIONS AND PAWL_LINKS_PACKED_RELOCATIONS)
+  # dpkg-shlibdeps looks only at symbols.
+  set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "libc6 (>= 2.36)")
+endif()
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_CONTROL_EXTRA ${scripts}/triggers)
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION
   "The shared library with which C programs start workflows on a pawl cluster

@@ -45,6 +45,7 @@ def _packages(test):
     for name, library in (('kafka', 'librdkafka1'), ('sql', 'libpq5'), ('sql', 'libmariadb3')):
         assert library not in needed
         assert library in _run('dpkg-deb', '--field', packages[f'pawl-{name}'], 'Depends')
+    assert 'libc6 (>= 2.36)' in _run('dpkg-deb', '--field', packages['libpawl0'], 'Depends')
     return packages
 
 
