@@ -531,6 +531,27 @@ static void a_fork_replays_the_recorded_turns(void **state)
     turn("copy", RESULT(2) RETURN(1), "");
 }
 
+/* Under rules 1, a cancel forgets all operations. A replay adds others in the same decision. */
+static void a_fork_replays_a_clean_up(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ""), "");
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED WORK(2, ""), "");
+    const uint32_t step = assigned("w", 2).handout.step;
+    carry("w", 2, RESULT(2) RETURN(1));
+
+    const struct msg_control fork = {.act = CONTROL_FORK,
+                                     .task = bytes_string(text("%u", step)),
+                                     .new_id = BYTES_INITIAL("copy")};
+    if (driver_control("w", fork) != PAWL_OK)
+        fail_msg("%s", driven.decision.diag.text);
+
+    assert_string_equal(running("copy"), "work");
+    carry("copy", 2, RESULT(2) RETURN(1));
+    assert_json(driver_show("copy", "[.status]"), "['cancelled']");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -563,6 +584,7 @@ int main(void)
         FUNCTION_TEST(why_offers_no_retry_after_a_function_has_failed_its_run),
         FUNCTION_TEST(only_the_code_decides_where_the_run_goes),
         FUNCTION_TEST(a_fork_replays_the_recorded_turns),
+        FUNCTION_TEST(a_fork_replays_a_clean_up),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

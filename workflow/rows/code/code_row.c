@@ -2,7 +2,7 @@
 
 void code_row_clear(struct code_row *code)
 {
-    code->operations = (struct list){NULL, 0};
+    code->operations.count = 0; /* the array stays, because the loaded run knows its capacity */
     code_row_clear_open(code);
     code->is_holding = code->is_cancel_first = false;
     code->signals = bytes_of(NULL, 0);
