@@ -161,6 +161,8 @@ static enum pawl_error token_move(struct decide *decide, struct run *run, const 
     }
     if (is_backward)
         TRY(keys_renew(decide, run, goal));
+    if (frame->phase == PHASE_EVENT) /* else the output of the list would count as that event */
+        frame->phase = PHASE_BODY;
     if (frame->phase == PHASE_RETRY) { /* this is its next attempt */
         TRY(wf_limit_attempt(decide, run, token, frame));
         frame->forgiven = ++frame->retries;
