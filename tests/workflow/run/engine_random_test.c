@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "proto/base/random.h"
 #include "tests/workflow/support/author.h"
 #include "tests/workflow/support/play.h"
 #include "workflow/rows/mutant.h"
@@ -96,7 +97,7 @@ static bool play_run(struct play *play, uint64_t seed)
     play->sizes = seed % 3 != 2 ? seed : 0;
     play->request_last = play->signal_count = 0;
     memset(play->has_session, 0, sizeof play->has_session);
-    play->world.random = seed * 0x9e3779b97f4a7c15u;
+    play->world.random = random_mix(seed);
     play->world.is_checked_inside = play->world.misses_rows = !play->is_mutant;
     play_deploy(play);
     play_session(play);
