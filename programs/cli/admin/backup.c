@@ -291,21 +291,25 @@ enum exit_code backup_verify(const struct arguments *arguments)
     const enum exit_code code = pawld_ask(arguments, &words);
 
     /* The answer of a trial does not describe the backup. */
+    const bool has_summary = !must_run || is_regular_file(arguments->words[0]);
     enum pawl_error error = PAWL_OK;
-    if (code == EXIT_OK && must_run && is_regular_file(arguments->words[0])) {
+    if (code == EXIT_OK && must_run && has_summary) {
         buffer_reset(&summary);
         error = pawld_read("--inspect", arguments->words[0], &summary, &diag);
     }
 
+    bool may_miss_files = false;
     if (code == EXIT_OK && error == PAWL_OK)
-        error = copies_verify(arguments, buffer_bytes(&summary), &diag);
+        error = copies_verify(arguments, buffer_bytes(&summary), &may_miss_files, &diag);
     buffer_done(&summary);
     if (error != PAWL_OK)
         return error_print(arguments, error, diag.text, NULL);
 
     const enum exit_code verdict = completeness_report(arguments, code);
     if (verdict == EXIT_OK && !wants_json(arguments))
-        puts("no damage was found");
+        puts(may_miss_files || !has_summary
+                 ? "the workflows are intact, but stored files may be missing"
+                 : "no damage was found");
     return verdict;
 }
 

@@ -31,7 +31,7 @@ static bool uses_files(struct bytes summary)
     return value_map_is_true(summary, BYTES_LITERAL("usesFiles"));
 }
 
-static void absence_warn(const struct walk *walk, const char *backup)
+static void absence_warn(struct walk *walk, const char *backup)
 {
     const bool is_stream = strcmp(backup, "-") == 0;
     fprintf(stderr,
@@ -39,6 +39,7 @@ static void absence_warn(const struct walk *walk, const char *backup)
             "unless the file store still has them, copy them there before you start a restored "
             "node\n",
             is_stream ? "it" : walk->from, is_stream ? "is a stream" : "does not exist");
+    walk->may_miss_files = true;
 }
 
 static enum pawl_error mentions_list(struct walk *walk, const char *backup, const char *store)
@@ -83,6 +84,7 @@ static enum pawl_error list_read(struct walk *walk, const char *backup, struct b
             "warning: stored files may be missing, because %s cannot be read or is not this "
             "backup's list; copy its folder again, including the names that start with a dot\n",
             path);
+    walk->may_miss_files = true;
     buffer_reset(list);
     return folder_list(walk);
 }
@@ -135,13 +137,13 @@ static enum pawl_error store_check(struct walk *walk, const char *backup, struct
     if (walk->list.is_failed)
         return diag_fail(walk->diag, PAWL_E_NO_MEMORY, "no memory for the list of stored files");
 
-    if (!layout_is_incomplete(backup))
-        references_check(walk, backup, store);
+    if (!layout_is_incomplete(backup) && !references_check(walk, backup, store))
+        walk->may_miss_files = true;
     return listed_check(walk, (char *)walk->list.data, store);
 }
 
 enum pawl_error copies_verify(const struct arguments *arguments, struct bytes summary,
-                              struct pawl_diag *diag)
+                              bool *may_miss_files_out, struct pawl_diag *diag)
 {
     const char *backup = arguments->words[0];
     struct walk walk = {.diag = diag};
@@ -151,6 +153,8 @@ enum pawl_error copies_verify(const struct arguments *arguments, struct bytes su
         error = store_check(&walk, backup, summary, walk.from);
     else if (uses_files(summary))
         absence_warn(&walk, backup);
+
+    *may_miss_files_out = walk.may_miss_files;
     walk_done(&walk);
     return error;
 }

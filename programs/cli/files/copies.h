@@ -5,9 +5,10 @@
 
 #include "programs/common/shell/command.h"
 
-/* Fails if a file is missing or corrupt, and prints each. Warns if there is no folder or list. */
+/* Fails if a file is missing or corrupt, and prints each. Warns, and sets `may_miss_files_out`, if
+ * there is no folder or list, or if the list may not have every referenced file. */
 MUST_USE enum pawl_error copies_verify(const struct arguments *arguments, struct bytes summary,
-                                       struct pawl_diag *diag);
+                                       bool *may_miss_files_out, struct pawl_diag *diag);
 /* Copies the intact files into the store of the restored node, and checks that store likewise. */
 MUST_USE enum pawl_error copies_restore(const struct arguments *arguments, struct bytes summary,
                                         struct pawl_diag *diag);

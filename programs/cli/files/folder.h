@@ -15,8 +15,9 @@ struct walk {
     struct arena arena;
     const char *from, *to;
     enum pawl_error (*visit)(struct walk *walk, const char *key);
-    int snapshot_fd;    /* is touched as a sign of progress; -1: none */
-    bool trusts_copies; /* a file that `to` has in its full size is not read again */
+    int snapshot_fd;     /* is touched as a sign of progress; -1: none */
+    bool trusts_copies;  /* a file that `to` has in its full size is not read again */
+    bool may_miss_files; /* a check has warned of files that it cannot vouch for */
     uint64_t count, oldest_s;
     uint64_t size;            /* of the file that is being visited */
     struct buffer erased;     /* the keys that were deleted on purpose, each with its NUL */

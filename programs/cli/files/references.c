@@ -125,14 +125,14 @@ bool references_keep(struct walk *walk, const char *backup)
     return true;
 }
 
-void references_check(const struct walk *walk, const char *backup, const char *store)
+bool references_check(const struct walk *walk, const char *backup, const char *store)
 {
     char key[PATH_MAX];
     struct unlisted unlisted;
     struct bytes reference;
     uint64_t absent_count = 0;
     if (!unlisted_init(&unlisted, backup, buffer_bytes(&walk->list)))
-        return;
+        return false;
 
     EACH_ELEMENT (reference, unlisted.references)
         if (is_unlisted(&unlisted, reference, key) && !folder_has_erased(store, key) &&
@@ -142,4 +142,5 @@ void references_check(const struct walk *walk, const char *backup, const char *s
         }
     unlisted_done(&unlisted);
     absence_explain(absent_count, "");
+    return absent_count == 0;
 }

@@ -9,7 +9,8 @@
  * those, and of the files without a copy. A lost file without a copy sets `skipped`.
  * Returns false if the references cannot be read. */
 bool references_keep(struct walk *walk, const char *backup);
-/* Warns of each referenced file outside `list` that is neither intact nor deleted in `store`. */
-void references_check(const struct walk *walk, const char *backup, const char *store);
+/* Warns of each referenced file outside `list` that is neither intact nor deleted in `store`.
+ * Returns false if there is such a file, or if the references cannot be read. */
+bool references_check(const struct walk *walk, const char *backup, const char *store);
 
 #endif

@@ -222,7 +222,9 @@ def test_a_namespace_with_unrecorded_deletions_fails_no_backup(test: Any) -> Non
         assert ran.code == 0 and 'refers to 12 file(s)' in ran.err
         return re.findall(r'^warning: not in the backup: (.*)', ran.err, re.M)
     assert warned(shop.pawl('backup', 'create', shop.manual)) == [lost, *typed[:9]]
-    assert warned(test.pawl('backup', 'verify', shop.manual)) == [lost, *typed]
+    verified = test.pawl('backup', 'verify', shop.manual)
+    assert warned(verified) == [lost, *typed]
+    assert verified.out.endswith('but stored files may be missing\n')
 
     shop.site.settings['backup'] = {'every': '1d', 'keep': 1, 'to': str(shop.backups)}
     shop.site.write()

@@ -189,12 +189,20 @@ def test_a_restore_reports_the_files_that_are_missing(test):
     assert 'stored files' not in test.pawl_ok(*verify).err
     machine.stop()
 
+    for options in ((), ('--boot',)):
+        streamed = subprocess.check_output(test.words('backup', 'verify', '-', *options),
+                                           input=Path(backup).read_bytes())
+        assert streamed.endswith(b'but stored files may be missing\n')
+
     intact = folder.rename(test.path('intact'))
     shutil.rmtree(machine.data)
     for command in (verify, restore):
         assert f'{folder} does not exist' in test.pawl_ok(*command).err
+    assert test.pawl_ok(*verify).out.endswith('but stored files may be missing\n')
     folder.mkdir()
-    assert 'stored files may be missing' in test.pawl_ok(*verify).err
+    unlisted = test.pawl_ok(*verify)
+    assert 'stored files may be missing' in unlisted.err
+    assert unlisted.out.endswith('but stored files may be missing\n')
 
     shutil.copytree(intact, folder, dirs_exist_ok=True)
     (folder / lost['$file']).unlink()
