@@ -264,6 +264,32 @@ static void test_a_gathered_list_reaches_the_limit_of_nodes_exactly(void **state
     assert_gathered_too_much("true");
 }
 
+static void test_no_move_enters_the_round_of_an_event_that_does_not_fit(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD(
+        "all", "1.0.0",
+        ", metadata: { pawl: { defaults: safe } }") "do:\n"
+                                                    "- all:\n"
+                                                    "    listen: { to: { any: [{ with: { type: e } "
+                                                    "}], until: 'length == 3' } }\n"
+                                                    "    foreach: { do: [{ grow: { set: '${ "
+                                                    "[range($item)] }' } }] }\n"
+                                                    "- last: { set: { done: true } }\n");
+    driver_start("all", "w", "{}");
+    signal_send(VALUE_NODES_MAX - 2);
+    assert_gathered_too_much("false");
+    signal_send(1);
+    assert_gathered_too_much("true");
+
+    const struct msg_control inside = {.act = CONTROL_MOVE, .task = BYTES_INITIAL("grow")};
+    assert_int_equal(driver_control("w", inside), PAWL_E_CONFLICT);
+
+    const struct msg_control past = {.act = CONTROL_MOVE, .task = BYTES_INITIAL("last")};
+    assert_int_equal(driver_control("w", past), PAWL_OK);
+    assert_string_equal(driver_show("w", ".status"), "\"completed\"");
+}
+
 static void test_a_gathered_list_reaches_the_limit_of_bytes_exactly(void **state)
 {
     enum { LIST_HEAD_BYTES = 1, STRING_HEAD_BYTES = 5, FIRST_BYTES = 900000 };
@@ -330,6 +356,7 @@ int main(void)
         DRIVEN(test_patches_begin_when_the_cluster_is_upgraded),
         DRIVEN(test_a_run_with_a_corrupt_patch_can_be_terminated),
         DRIVEN(test_a_gathered_list_reaches_the_limit_of_nodes_exactly),
+        DRIVEN(test_no_move_enters_the_round_of_an_event_that_does_not_fit),
         DRIVEN(test_a_gathered_list_reaches_the_limit_of_bytes_exactly),
         DRIVEN(test_a_gathered_list_counts_as_a_level),
         DRIVEN(test_gathered_results_keep_their_order_through_merges),

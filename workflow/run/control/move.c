@@ -20,6 +20,12 @@ static bool is_named(const struct task *task, struct bytes wanted)
     return bytes_equal(wanted, task->pointer) || bytes_equal(wanted, task->name);
 }
 
+/* Returns whether a `listen` has taken an event, and has failed to store it. */
+static bool has_unstored_event(const struct run *run, const struct task_frame *frame)
+{
+    return frame->phase == PHASE_EVENT && wf_run_task(run, frame)->kind->take != NULL;
+}
+
 /* The list that the task of that frame runs now; of branches the one that the token is in. */
 static uint32_t list_of(const struct run *run, const struct token *token, uint32_t depth)
 {
@@ -27,6 +33,8 @@ static uint32_t list_of(const struct run *run, const struct token *token, uint32
     const struct task *task = wf_run_task(run, frame);
     if (branch_place(&token->row) == BRANCH_LISTENING && depth + 1 == token->frame_count)
         return 0; /* what it does with an event needs one */
+    if (has_unstored_event(run, frame) && run->reliving == NULL)
+        return 0; /* the round would have no item; earlier releases accepted the move */
     if (token_row_lacks_arguments(&token->row) && depth + 1 == token->frame_count)
         return 0; /* a function that has completed */
     if (branch_parked_move(&token->row) == MOVE_LEAVE && depth + 1 == token->frame_count &&
@@ -161,8 +169,8 @@ static enum pawl_error token_move(struct decide *decide, struct run *run, const 
     }
     if (is_backward)
         TRY(keys_renew(decide, run, goal));
-    if (frame->phase == PHASE_EVENT) /* else the output of the list would count as that event */
-        frame->phase = PHASE_BODY;
+    if (frame->phase == PHASE_EVENT && !has_unstored_event(run, frame))
+        frame->phase = PHASE_BODY; /* else a subscription takes the round's output for a message */
     if (frame->phase == PHASE_RETRY) { /* this is its next attempt */
         TRY(wf_limit_attempt(decide, run, token, frame));
         frame->forgiven = ++frame->retries;
