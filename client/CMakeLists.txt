@@ -31,6 +31,7 @@ int main(void) { return 0; }
 check_linker_flag(C -Wl,--fatal-warnings,-z,pack-relative-relocs PAWL_LINKS_PACKED_RELOCATIONS)
 if(PAWL_LOADS_PACKED_RELOCATIONS AND PAWL_LINKS_PACKED_RELOCATIONS)
   target_link_options(pawl_shared PRIVATE -Wl,-z,pack-relative-relocs)
+  set_target_properties(pawl_shared PROPERTIES PAWL_GLIBC_MIN 2.36)
 endif()
 
 # What programs read: three headers that need no other file of ours.

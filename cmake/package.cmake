@@ -50,9 +50,10 @@ publishes their events to Kafka topics.")
 
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME libpawl0)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libs)
-if(PAWL_LOADS_PACKED_RELOCATIONS AND PAWL_LINKS_PACKED_RELOCATIONS)
+get_target_property(glibc_min pawl_shared PAWL_GLIBC_MIN)
+if(glibc_min)
   # dpkg-shlibdeps looks only at symbols.
-  set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "libc6 (>= 2.36)")
+  set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "libc6 (>= ${glibc_min})")
 endif()
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_CONTROL_EXTRA ${scripts}/triggers)
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION
