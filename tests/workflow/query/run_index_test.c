@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "proto/base/random.h"
 #include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 #include "workflow/rows/attribute.h"
@@ -322,7 +323,7 @@ static void history_play(uint64_t seed, uint32_t accepted[CONTROL_FORK + 1], siz
     enum { OPERATIONS = 300 };
     const int upgrade_at = (int)(seed % 4) * 50;
     struct command piece = {.kind = CMD_INDEX};
-    driven.random = seed * 0x9e3779b97f4a7c15u + 1;
+    driven.random = random_mix(seed);
     driven.level = LEVEL_RUN_INDEX - 1;
     deploy_all();
     retain("other", "", 10);
