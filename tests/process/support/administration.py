@@ -221,13 +221,13 @@ class Load:
     def wait_served(self) -> None:
         count = len(self.acknowledged)
         wait_until('more orders', lambda: self.failures or len(self.acknowledged) >= count + 4)
-        assert self.failures == []
+        assert not self.failures, self.failures
 
     def settle(self) -> None:
         self.is_over.set()
         for client in self.clients:
             client.join()
-        assert self.failures == []
+        assert not self.failures, self.failures
 
         def look() -> bool:
             count = self.cluster.pawl('wf', 'count', 'status = completed')['count']
