@@ -379,6 +379,14 @@ static bool is_reached_by_compensation(const struct journal_event *event)
     return event->kind == EV_STEP_SCHEDULED && bytes_equal(event->detail, BYTES_LITERAL("undo"));
 }
 
+/* A migration by block changes the path of a task, and keeps its name. */
+static bool is_same_task(const struct effect_run *run, struct bytes a, struct bytes b)
+{
+    if (!run->is_migrated)
+        return bytes_equal(a, b);
+    return bytes_equal(suffix_of(a, parent_of(a).size), suffix_of(b, parent_of(b).size));
+}
+
 /* Notes which keys of the run may change or recur from now on. */
 static void keys_release(struct effects *ledger, const struct effect_run *run,
                          const struct journal_event *event)
@@ -391,7 +399,7 @@ static void keys_release(struct effects *ledger, const struct effect_run *run,
         if (event->kind == EV_COMPENSATION_STARTED)
             effect->may_be_replaced |= is_renewed_by_compensation(effect->duty.task, event->task);
         else if (is_reached_by_compensation(event))
-            effect->may_be_replaced |= bytes_equal(effect->duty.task, event->task);
+            effect->may_be_replaced |= is_same_task(run, effect->duty.task, event->task);
         else if (is_command(event, "retry") && !effect->is_applied)
             effect->may_be_replaced |= value_map_is_true(event->value, BYTES_LITERAL("newKey"));
         else if (is_command(event, "move"))
@@ -399,14 +407,6 @@ static void keys_release(struct effects *ledger, const struct effect_run *run,
         else if (is_retry)
             effect->may_recur |= is_inside(effect->duty.task, event->task);
     }
-}
-
-/* A migration by block changes the path of a task, and keeps its name. */
-static bool is_same_task(const struct effect_run *run, struct bytes a, struct bytes b)
-{
-    if (!run->is_migrated)
-        return bytes_equal(a, b);
-    return bytes_equal(suffix_of(a, parent_of(a).size), suffix_of(b, parent_of(b).size));
 }
 
 static void skip_follow(struct effects *ledger, const struct effect_run *run, struct bytes task)
