@@ -134,6 +134,13 @@ static void start_follow(const struct book_page *page, const struct task *task)
     }
 }
 
+/* A compensation that covers running branches also reaches steps that began after it did. Like the
+ * earlier ones, they are new work when their branch runs them again. */
+static void reach_follow(struct book_entry *entry)
+{
+    entry->may_be_repeated |= entry->run->compensates_widely && !book_is_child(entry);
+}
+
 void book_compensation_follow(struct books *books, struct book_entry *entry)
 {
     const struct book_run *run = entry->run;
@@ -143,6 +150,7 @@ void book_compensation_follow(struct books *books, struct book_entry *entry)
     if (entry->is_ruled_out && bytes_equal(entry->holder, entry->task) && !entry->is_forked)
         book_violation(books, "phantom: the step was settled as not happened", entry->key);
     entry->is_undoing = true;
+    reach_follow(entry);
     if (!entry->is_due || iteration.size == 0)
         return;
     for (struct book_entry *other = run->entries; other != NULL; other = other->next)
@@ -194,8 +202,11 @@ static void incident_follow(const struct book_page *page, const struct journal_e
         /* A task that waits for an operator has not finished, although its step may have. */
         if (is_meant(page, event, entry) && !entry->is_undoing)
             entry->is_current = false;
-        if (is_meant(page, event, entry) && contains(event->detail, "may have taken effect"))
-            entry->had_incident |= book_is_named(shown, entry->key, true);
+        if (is_meant(page, event, entry) && contains(event->detail, "may have taken effect") &&
+            book_is_named(shown, entry->key, true)) {
+            entry->had_incident = true;
+            reach_follow(entry);
+        }
     }
     if (contains(event->detail, "is quarantined")) /* which takes all steps from their workers */
         for (const struct book_assignment *each = page->run->assignments; each != NULL;
