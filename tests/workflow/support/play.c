@@ -332,10 +332,16 @@ static bool deliver_messages(struct play *play)
 
 void play_audit(struct play *play)
 {
-    /* The audit would take a message that is still under way for a lost one. */
-    if (!deliver_messages(play)) {
-        play->unaudited_count++;
-        return;
+    enum { TERMINATIONS_MAX = 4 };
+
+    /* The audit would take a message that is still under way for a lost one. An endless loop sends
+     * more of them until it is terminated. */
+    for (int terminations = 0; !deliver_messages(play); terminations++) {
+        if (terminations == TERMINATIONS_MAX) {
+            play->unaudited_count++;
+            return;
+        }
+        play_terminate_all(play);
     }
 
     const struct view view = world_view(&play->world);

@@ -118,6 +118,8 @@ void play_signals_follow(struct play *play, const struct decision *decision);
 /* ---- What a person does: play_person.c. ---- */
 
 void play_control(struct play *play);
+/* Terminates every open run. */
+void play_terminate_all(struct play *play);
 /* Sets the input of a failed run, and retries it. */
 void play_repair(struct play *play);
 /* Migrates a run, has it go on in some way, and looks at it. */

@@ -86,6 +86,33 @@ void play_control(struct play *play)
         control_ask(play, &command);
 }
 
+void play_terminate_all(struct play *play)
+{
+    /* A termination changes the rows, so the runs are listed first. */
+    struct arena arena = {.limit = 0};
+    const struct shelf *shelf = &play->world.shelf;
+    struct id128 *runs = arena_array(&arena, shelf->count, sizeof *runs);
+    size_t count = 0;
+    assert(runs != NULL);
+    for (size_t i = 0; i < shelf->count; i++) {
+        struct run_row row;
+        if (shelf->row[i].table == TABLE_INSTANCE &&
+            run_row_read(shelf->row[i].value, &arena, &row) == PAWL_OK &&
+            run_status_is_open(row.status))
+            memcpy(&runs[count++], shelf->row[i].key.data, sizeof *runs);
+    }
+
+    for (size_t i = 0; i < count; i++) {
+        const struct command command = {.kind = CMD_CONTROL,
+                                        .request = world_id(++play->request_last),
+                                        .control = {.namespace_name = BYTES_LITERAL("test"),
+                                                    .run = runs[i],
+                                                    .act = CONTROL_TERMINATE}};
+        control_ask(play, &command);
+    }
+    arena_done(&arena);
+}
+
 void play_repair(struct play *play)
 {
     struct arena arena = {.limit = 0};
