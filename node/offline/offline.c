@@ -352,7 +352,7 @@ static void put_pause(struct buffer *out, const struct restoring *restoring)
     pack_text(out, is_paused ? "no step runs and no timer fires until you run pawl cluster resume"
                              : "workflows continue when the node starts, and repeat what they did "
                                "after the backup. To look first, restore again with --paused, into "
-                               "an empty directory");
+                               "an empty data directory");
 }
 
 /* `cluster` and `members` describe the backup. A repeated restore does not know whether the node

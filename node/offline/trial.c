@@ -1,7 +1,6 @@
 #include "node/offline/trial.h"
 
 #include <poll.h>
-#include <stdio.h>
 
 #include "node/daemon/running.h"
 #include "node/host/remove_tree.h"
@@ -113,9 +112,30 @@ static enum pawl_error run_on(struct lone_node *node, struct pawl_diag *diag)
 
 /* ---- the trial ---- */
 
+struct trial {
+    const char *folder;
+    struct bytes restored; /* the answer of the restore */
+};
+
+/* The caller needs `entry` and `usesFiles` to check the backup's stored files. */
+static void answer_put(struct buffer *out, const struct trial *trial, uint64_t decided_count)
+{
+    const bool uses_files = value_map_is_true(trial->restored, BYTES_LITERAL("usesFiles"));
+    pack_map(out, 2u + uses_files);
+    pack_pair_unsigned(out, "decidedWhileItRan", decided_count);
+
+    pack_text(out, "entry");
+    pack_value(out, value_map_part(trial->restored, BYTES_LITERAL("entry")));
+    if (uses_files) {
+        pack_text(out, "usesFiles");
+        pack_bool(out, true);
+    }
+}
+
 static enum pawl_error run_node(void *user, struct looking *looking)
 {
-    const char *path = user;
+    const struct trial *trial = user;
+    const char *path = trial->folder;
     struct arena arena = {0};
     struct data_dir dir;
     struct lone_node node = {.run.storage = {.path = path, .dir = &dir}};
@@ -128,8 +148,7 @@ static enum pawl_error run_node(void *user, struct looking *looking)
     if (error == PAWL_OK)
         error = run_on(&node, &looking->diag);
     running_close(&node.run); /* the replica ends with its process */
-    pack_map(&answer, 1);
-    pack_pair_unsigned(&answer, "decidedWhileItRan", node.last_index - node.first_index);
+    answer_put(&answer, trial, node.last_index - node.first_index);
     looking_answer(looking, &answer);
     return error;
 }
@@ -144,14 +163,15 @@ static enum pawl_error run_in(const char *folder, const struct offline_options *
                                           .client_address = "127.0.0.1:1",
                                           .join = ""};
     const struct offline_options aside = {.file = options->file, .daemon = &daemon};
-    struct buffer ignored = {0};
-    char path[PATH_BYTES];
-    snprintf(path, sizeof path, "%s", folder);
-    enum pawl_error error = offline_restore(&aside, &ignored, diag);
+    struct buffer restored = {0}, ignored = {0};
+    enum pawl_error error = offline_restore(&aside, &restored, diag);
+
+    struct trial trial = {.folder = folder, .restored = buffer_bytes(&restored)};
     if (error == PAWL_OK)
-        error = look_apart(run_node, path, answer_out, diag);
+        error = look_apart(run_node, &trial, answer_out, diag);
     if (error == PAWL_OK)
         error = rescue_check(&aside, &ignored, diag);
+    buffer_done(&restored);
     buffer_done(&ignored);
     return error;
 }

@@ -274,13 +274,6 @@ enum exit_code backup_inspect(const struct arguments *arguments)
     return completeness_report(arguments, pawld_ask(arguments, &words));
 }
 
-/* A stream cannot be read twice. */
-static bool is_regular_file(const char *path)
-{
-    struct stat file;
-    return strcmp(path, "-") != 0 && stat(path, &file) == 0 && S_ISREG(file.st_mode);
-}
-
 enum exit_code backup_verify(const struct arguments *arguments)
 {
     const bool must_run = arguments->values[OPTION_BOOT] != NULL;
@@ -290,16 +283,9 @@ enum exit_code backup_verify(const struct arguments *arguments)
         .word = {must_run ? "--trial" : "--verify", arguments->words[0]}, .answer_out = &summary};
     const enum exit_code code = pawld_ask(arguments, &words);
 
-    /* The answer of a trial does not describe the backup. */
-    const bool has_summary = !must_run || is_regular_file(arguments->words[0]);
     enum pawl_error error = PAWL_OK;
-    if (code == EXIT_OK && must_run && has_summary) {
-        buffer_reset(&summary);
-        error = pawld_read("--inspect", arguments->words[0], &summary, &diag);
-    }
-
     bool may_miss_files = false;
-    if (code == EXIT_OK && error == PAWL_OK)
+    if (code == EXIT_OK)
         error = copies_verify(arguments, buffer_bytes(&summary), &may_miss_files, &diag);
     buffer_done(&summary);
     if (error != PAWL_OK)
@@ -307,9 +293,8 @@ enum exit_code backup_verify(const struct arguments *arguments)
 
     const enum exit_code verdict = completeness_report(arguments, code);
     if (verdict == EXIT_OK && !wants_json(arguments))
-        puts(may_miss_files || !has_summary
-                 ? "the workflows are intact, but stored files may be missing"
-                 : "no damage was found");
+        puts(may_miss_files ? "the workflows are intact, but stored files may be missing"
+                            : "no damage was found");
     return verdict;
 }
 
@@ -335,8 +320,8 @@ enum exit_code backup_restore(const struct arguments *arguments, bool *has_node_
     const char *next =
         arguments->values[OPTION_CONFIG] == NULL
             ? NULL
-            : "restore on this machine only. Start pawl serve here, and with an empty "
-              "data directory on any other machine of the file";
+            : "start pawl serve here. On any other machine of the file, restore nothing, and "
+              "start it with an empty data directory";
     const struct pawld_words words = {.word = {"--restore", arguments->words[0]},
                                       .next = next,
                                       .passed = passed,

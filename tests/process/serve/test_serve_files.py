@@ -190,13 +190,15 @@ def test_a_restore_reports_the_files_that_are_missing(test):
     machine.stop()
 
     for options in ((), ('--boot',)):
-        streamed = subprocess.check_output(test.words('backup', 'verify', '-', *options),
-                                           input=Path(backup).read_bytes())
-        assert streamed.endswith(b'but stored files may be missing\n')
+        assert test.pawl_ok(*verify, *options).out.endswith('no damage was found\n')
+        streamed = subprocess.run(test.words('backup', 'verify', '-', *options), check=True,
+                                  input=Path(backup).read_bytes(), capture_output=True)
+        assert b'is a stream' in streamed.stderr
+        assert streamed.stdout.endswith(b'but stored files may be missing\n')
 
     intact = folder.rename(test.path('intact'))
     shutil.rmtree(machine.data)
-    for command in (verify, restore):
+    for command in (verify, (*verify, '--boot'), restore):
         assert f'{folder} does not exist' in test.pawl_ok(*command).err
     assert test.pawl_ok(*verify).out.endswith('but stored files may be missing\n')
     folder.mkdir()
