@@ -76,10 +76,12 @@ def case_a_signal_during_the_pause_counts_only_before_its_deadline(test):
     time.sleep(0.2)
     for name in deadlines:
         test.pawl_ok('wf', 'signal', name, 'returned')
-    test.pawl_ok('cluster', 'resume')
 
     def status(name):
         return test.pawl_ok('-o', 'json', 'wf', 'show', name).json['status']
+    assert status('timely') == 'waiting'
+
+    test.pawl_ok('cluster', 'resume')
     wait_until('the deadline', lambda: status('late') == 'faulted')
     assert status('timely') == 'completed'
 
