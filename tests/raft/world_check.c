@@ -1,6 +1,7 @@
 /* World check: what must hold, told by records kept outside of the nodes. */
 #include <stdio.h>
 
+#include "raft/state.h"
 #include "world.h"
 
 void world_fail(struct world *world, const char *what, raft_node node)
@@ -306,6 +307,14 @@ static bool is_in_step(const struct raft *follower, const struct raft *leader)
            raft_stable_index(follower) == raft_last_index(leader);
 }
 
+/* A pre-candidate that has granted a pre-vote has given up its campaign. It keeps the role until its
+ * election timer expires, which the inquiries of another removed node can postpone. */
+static bool is_quiet(const struct raft *raft)
+{
+    return raft_role(raft) == RAFT_FOLLOWER ||
+           (raft_role(raft) == RAFT_PRE_CANDIDATE && raft->promised == 0);
+}
+
 /* Who has left knows it, if it was ever told anything and knows anybody who still belongs. */
 static void check_left(struct world *world, uint32_t at, const struct raft_configuration *present)
 {
@@ -317,7 +326,7 @@ static void check_left(struct world *world, uint32_t at, const struct raft_confi
     if (host_has_member(known, at + 1) && raft_current_term(raft) > 0 && can_be_told &&
         !raft_is_removed(raft))
         world_fail(world, "liveness: a removed node was not told", at + 1);
-    if (raft_is_removed(raft) && raft_role(raft) != RAFT_FOLLOWER)
+    if (raft_is_removed(raft) && !is_quiet(raft))
         world_fail(world, "a removed node does not keep quiet", at + 1);
     world->counts.removals += raft_is_removed(raft);
 }
