@@ -307,8 +307,8 @@ static bool is_in_step(const struct raft *follower, const struct raft *leader)
            raft_stable_index(follower) == raft_last_index(leader);
 }
 
-/* A pre-candidate that has granted a pre-vote has given up its campaign. It keeps the role until its
- * election timer expires, which the inquiries of another removed node can postpone. */
+/* A pre-candidate that has granted a pre-vote has given up its campaign. It keeps the role until
+ * its election timer expires, which the inquiries of another removed node can postpone. */
 static bool is_quiet(const struct raft *raft)
 {
     return raft_role(raft) == RAFT_FOLLOWER ||
