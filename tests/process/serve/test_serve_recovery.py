@@ -163,7 +163,7 @@ def test_a_staging_copy(test: Any) -> None:
     machine.data = Path(test.path('again'))
     restored = test.pawl_ok('backup', 'restore', test.path('monday.pawl'), '--data', machine.data,
                             '--config', site.file)
-    assert 'Start pawl serve here' in restored.out and 'cluster voters' not in restored.out
+    assert 'start pawl serve here' in restored.out and 'cluster voters' not in restored.out
     assert 'paused: true' in restored.out and 'pawl cluster resume' in restored.out
     assert machine.start().wait_ready().pawl('node', 'status')['paused']
 
