@@ -107,7 +107,12 @@ enum {
     LEVEL_CONNECTOR_FACTS = 14,  /* warnings, login records, and run/recovery/http_step.h */
     LEVEL_FUNCTION_RULES = 14,   /* a run of a function records the rules that it began under */
     LEVEL_NAMED_SCHEDULES = 14,  /* schedules that a program creates */
-    RELEASE_LEVEL = 14,
+    LEVEL_UNBEGUN_STEPS = 15,    /* a worker names the assignments that it discarded unbegun */
+    LEVEL_MAINTENANCE = 15,      /* of a machine, with its connectors and its gateway */
+    LEVEL_NOTES = 15,            /* listed work that needs no operator; `harmless` */
+    LEVEL_COMMITTING_STEPS = 15, /* `commit: true` on a step */
+    LEVEL_ATTEMPT_TIMEOUTS = 15, /* a timeout that counts from each dispatch */
+    RELEASE_LEVEL = 15,
 };
 
 struct msg_peer_hello {

@@ -49,14 +49,14 @@ def test_one_learner_holds_the_version_until_it_is_removed(test):
     wait_until('no problem', lambda: _report(test)['problems'] == [])
 
     test.pawl_ok('cluster', 'remove', 'n2', at=leader)
-    _wait_for_log(leader, 'msg="cluster version" version=14')
+    _wait_for_log(leader, 'msg="cluster version" version=15')
     test.pawl_ok(*NEW_FEATURE, at=leader)
 
 
 def test_setting_does_not_lower_the_version_of_a_backup(test):
     (old,), backup = test.cluster(1).form().nodes, test.path('backup')
     test.pawl_ok('backup', 'create', backup)
-    assert 'clusterVersion: 14\n' in test.pawl_ok('backup', 'inspect', backup).out
+    assert 'clusterVersion: 15\n' in test.pawl_ok('backup', 'inspect', backup).out
     old.kill()
     ports = (int(address.split(':')[1]) for address in (old.peer, old.client))
     node = Node(test, 'renamed', test.path('restored'), *ports)
