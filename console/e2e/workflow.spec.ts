@@ -260,6 +260,7 @@ test('a signal waits for its reply, or starts a run @first', async ({ page, clus
   const prepare = async (at: string, delivery: string) => {
     await expect(why(page)).toContainText(`Waiting for an event at ${at}`);
     await button(why(page), 'Send signal').click();
+    await expect(dialog.getByRole('textbox', { name: 'Data' })).toHaveValue('');
     await dialog.getByRole('textbox', { name: 'Data' }).fill('{"n": 21}');
     await dialog.getByLabel('Delivery').selectOption(delivery);
   };

@@ -2,15 +2,15 @@ import { useState } from 'react';
 import { api, type Schemas } from '../../../api/client';
 import { ActionDialog } from '../../../forms/ActionDialog';
 import { PayloadEditor } from '../../../forms/PayloadEditor';
-import { defaultsOf, fieldsOf } from '../../../forms/schema';
+import { fieldsOf } from '../../../forms/schema';
 import { sentence } from '../../../lib/format';
-import { displayValue, stringifyJson, tryParseJson, valueAtPointer } from '../../../lib/json';
+import { displayValue, tryParseJson, valueAtPointer } from '../../../lib/json';
 import { useTaskName } from '../../../process/context';
 import { eventSchema } from '../../../process/record';
 import { Facts, Field, Input, Notice, Select, toast } from '../../../ui';
 import { andReload, type RunState } from '../live';
 import { ReplyDialog, type SentSignal } from './ReplyDialog';
-import { dataSchemaOf, expectedEvents, type ExpectedEvent } from './signals';
+import { dataSchemaOf, expectedEvents, initialData, type ExpectedEvent } from './signals';
 import { MovedOn, STALE_REASON, VisitFacts, visitOf } from './Visit';
 
 interface SignalDialogProps {
@@ -34,11 +34,12 @@ export default function SignalDialog({ opened, live, document, wait, onClose }: 
   const taskName = useTaskName();
   const at = visitOf(opened, live, wait?.task);
   const task = wait?.task && valueAtPointer(document, wait.task);
-  const fields = fieldsOf(eventSchema(document, wait?.task ?? '') ?? dataSchemaOf(task));
+  const schema = eventSchema(document, wait?.task ?? '') ?? dataSchemaOf(task);
+  const fields = fieldsOf(schema);
   const expected = expectedEvents(task, wait);
   const formOf = (index: number) => {
     const { data, ...event } = expected[index] ?? ANY_EVENT;
-    return { ...event, index, text: stringifyJson({ ...defaultsOf(fields), ...data }, 2) };
+    return { ...event, index, text: initialData(schema, data) };
   };
   const [form, setForm] = useState(() => formOf(0));
   const path = { namespace: workflow.namespace, run: workflow.run };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dataSchemaOf, expectedEvents } from './signals';
+import { dataSchemaOf, expectedEvents, initialData } from './signals';
 
 test('each open filter gives an event with the values that it expects', () => {
   const task = {
@@ -47,4 +47,10 @@ test.each([
   expect(dataSchemaOf({ listen: {}, output: { as, schema: { document } } })).toEqual(
     type && expect.objectContaining({ type }),
   );
+});
+
+test('a signal starts without data, unless a schema or a filter asks for some', () => {
+  expect(initialData(undefined, {})).toBe('');
+  expect(initialData({ type: 'object' }, {})).toBe('{}');
+  expect(JSON.parse(initialData(undefined, { order: 7 }))).toEqual({ order: 7 });
 });

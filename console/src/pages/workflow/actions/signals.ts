@@ -1,6 +1,7 @@
 /** Works out the events that a waiting `listen` task would accept. */
 
-import { isObject, valueAt } from '../../../lib/json';
+import { defaultsOf, fieldsOf } from '../../../forms/schema';
+import { isObject, stringifyJson, valueAt } from '../../../lib/json';
 
 export interface ExpectedEvent {
   /** Empty if the filter accepts any type. */
@@ -76,4 +77,13 @@ export function dataSchemaOf(task: unknown): unknown {
   return typeof as === 'string' && /^(\$\{)?\s*(\.\[0\]|first)\s*\}?$/.test(as)
     ? schema
     : undefined;
+}
+
+/**
+ * Returns the JSON text that a signal's data starts with. It is empty unless a schema or a filter
+ * asks for data, because a function that tests the signal's truth would take `{}` for a timeout.
+ */
+export function initialData(schema: unknown, expected: ExpectedEvent['data']): string {
+  if (schema === undefined && Object.keys(expected).length === 0) return '';
+  return stringifyJson({ ...defaultsOf(fieldsOf(schema)), ...expected }, 2);
 }
