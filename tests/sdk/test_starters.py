@@ -29,6 +29,15 @@ def start(test, project, name, script):
     return shell, log
 
 
+def check_empty_approvals(test):
+    """Data that a language takes for false is still an approval, and not a timeout."""
+    cart = '{"item": "book", "amount": 50, "address": "1 Main St"}'
+    for name, data in (('object', '{}'), ('string', '""')):
+        test.pawl_ok('wf', 'start', 'order', '--id', name, '-i', cart)
+        test.pawl_ok('wf', 'signal', name, 'approved', '--data', data)
+        assert 'shippedTo' in test.pawl_ok('wf', 'result', name).out, data
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize('words', [
     'python', 'ts', 'go', 'java', 'python --code', 'ts --code', 'go --code', 'java --code',
@@ -55,6 +64,8 @@ def test_the_readme(test, words):
     assert '{"shippedTo":"1 Main St"}' in run(order)
     assert 'PAWL_EXISTS' in run(f'! {order}')
     assert len(banner.read_text().splitlines()) == 5
+    if words.endswith('--code'):
+        check_empty_approvals(test)
     if words.startswith('go'):
         assert run('gofmt -l *.go && go vet . 2>/dev/null') == ''
 

@@ -51,7 +51,7 @@ approved = pawl.signal("approved")
 async def order(ctx: pawl.Context, cart: dict[str, Any]) -> dict[str, Any]:
     await reserve(cart["item"])
     await charge(cart["amount"])
-    if cart["amount"] > 40 and not await approved(timeout=2 * 86400):
+    if cart["amount"] > 40 and await approved(timeout=2 * 86400) is None:
         await ctx.compensate()
         return {"expired": True}
     return await ship(cart["address"])

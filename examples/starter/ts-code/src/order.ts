@@ -41,7 +41,7 @@ export const approved = signal('approved');
 export const order = workflow('order', '1.0.0', async (ctx, cart: Cart) => {
   await reserve(cart.item);
   await charge(cart.amount);
-  if (cart.amount > 40 && !(await approved({ timeoutMs: 2 * 86_400_000 }))) {
+  if (cart.amount > 40 && (await approved({ timeoutMs: 2 * 86_400_000 })) === undefined) {
     await ctx.compensate();
     return { expired: true };
   }
