@@ -1,4 +1,5 @@
 /* Opening and closing a handle. Here it learns whom to tell of the steps that come. */
+#include <assert.h>
 #include <errno.h>
 #include <signal.h>
 #include <sodium.h>
@@ -45,11 +46,13 @@ static void handle_free(struct pawl *pawl)
 }
 
 static enum pawl_error core_open(struct pawl *pawl, const struct pawl_options *options,
-                                 struct bytes fallback_nodes, struct pawl_diag *diag)
+                                 struct bytes fallback_nodes, uint64_t forward_to,
+                                 struct pawl_diag *diag)
 {
     char host[NAME_BYTES_MAX + 1] = "";
     struct client_options core = {.nodes = bytes_string(options->nodes),
                                   .fallback_nodes = fallback_nodes,
+                                  .forward_to = forward_to,
                                   .name = bytes_string(options->name),
                                   .version = bytes_string(options->version),
                                   .pid = (uint32_t)getpid()};
@@ -95,7 +98,7 @@ static enum pawl_error loop_join(struct pawl *pawl, const struct pawl_options *o
         loop_member_addresses(pawl->loop, &pawl->cluster, &learnt);
     const bool has_learnt = learnt.size > 0 && !learnt.is_failed;
     const enum pawl_error error = core_open(
-        pawl, options, has_learnt ? buffer_bytes(&learnt) : bytes_string(fallback_nodes), diag);
+        pawl, options, has_learnt ? buffer_bytes(&learnt) : bytes_string(fallback_nodes), 0, diag);
     buffer_done(&learnt);
     if (error == PAWL_OK)
         loop_add(pawl);
@@ -103,7 +106,8 @@ static enum pawl_error loop_join(struct pawl *pawl, const struct pawl_options *o
 }
 
 static enum pawl_error handle_start(struct pawl *pawl, const struct pawl_options *options,
-                                    const char *fallback_nodes, struct pawl_diag *diag)
+                                    const char *fallback_nodes, uint64_t forward_to,
+                                    struct pawl_diag *diag)
 {
     pawl->namespace_name = strdup(options->namespace_name);
     pawl->ids = calloc(1, sizeof *pawl->ids);
@@ -112,7 +116,7 @@ static enum pawl_error handle_start(struct pawl *pawl, const struct pawl_options
     TRY(mark_make(pawl, diag));
     if (pawl->loop != NULL)
         return loop_join(pawl, options, fallback_nodes, diag);
-    TRY(core_open(pawl, options, bytes_string(fallback_nodes), diag));
+    TRY(core_open(pawl, options, bytes_string(fallback_nodes), forward_to, diag));
     const struct wire_options wire = {.connections_max = 64, .has_few_threads = true};
     TRY(wire_new(&wire, &pawl->wire, diag));
     if (!thread_start(pawl))
@@ -147,7 +151,8 @@ static enum pawl_error label_check(const char *text, const char *what, struct pa
 }
 
 static enum pawl_error open_with(const struct pawl_options *options, const struct access *access,
-                                 struct pawl **pawl_out, struct pawl_diag *diag)
+                                 uint64_t forward_to, struct pawl **pawl_out,
+                                 struct pawl_diag *diag)
 {
     TRY(label_check(options->name, "name", diag));
     TRY(label_check(options->version, "version", diag));
@@ -160,7 +165,7 @@ static enum pawl_error open_with(const struct pawl_options *options, const struc
     scope_init(pawl, pawl);
     enum pawl_error error = keys_take(pawl, access, diag);
     if (error == PAWL_OK)
-        error = handle_start(pawl, options, access->members, diag);
+        error = handle_start(pawl, options, access->members, forward_to, diag);
     if (error != PAWL_OK) {
         handle_free(pawl);
         return error;
@@ -225,9 +230,29 @@ enum pawl_error pawl_open(const struct pawl_options *given, struct pawl **pawl_o
         TRY(options_take(&options, sizeof options, given, diag));
     enum pawl_error error = access_take(&options, &access, diag);
     if (error == PAWL_OK)
-        error = open_with(&options, &access, pawl_out, diag);
+        error = open_with(&options, &access, 0, pawl_out, diag);
     if (error == PAWL_OK)
         (*pawl_out)->has_first_abi = has_first_abi;
+    sodium_memzero(&access, sizeof access);
+    return error;
+}
+
+enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t node,
+                                   const char *address, struct pawl **pawl_out,
+                                   struct pawl_diag *diag)
+{
+    struct pawl_options own = *options;
+    struct access access;
+    assert(node != 0 && own.loop == NULL);
+
+    own.nodes = NULL;
+    enum pawl_error error = access_take(&own, &access, diag);
+    if (error == PAWL_OK) {
+        const bool is_socket = access.socket[0] != '\0';
+        own.nodes = is_socket ? access.socket : address;
+        access.members[0] = '\0';
+        error = open_with(&own, &access, is_socket ? node : 0, pawl_out, diag);
+    }
     sodium_memzero(&access, sizeof access);
     return error;
 }

@@ -1,10 +1,15 @@
-/* Closing a handle, for the programs of this project. */
+/* Opening and closing a handle, for the programs of this project. */
 #ifndef PAWL_CLIENT_OPEN_H
 #define PAWL_CLIENT_OPEN_H
 
+#include "client/pawl.h"
 #include "proto/base/bytes.h"
 
-struct pawl;
+/* Like pawl_open, for requests to one member, whose client address replaces `options->nodes`. A
+ * caller with a local socket has no key for that address, so its node forwards the connection. */
+enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t node,
+                                   const char *address, struct pawl **pawl_out,
+                                   struct pawl_diag *diag);
 
 /* Like pawl_close. Also appends the member addresses that the handle has learnt, as
  * "host:port,host:port", unless members_out is NULL. */

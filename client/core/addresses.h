@@ -21,7 +21,8 @@ struct address {
 struct addresses {
     struct address at[ADDRESSES_MAX];
     uint32_t backoff_ms_max;
-    bool is_socket; /* a node's, and the only address: who has come by it can dial no other */
+    bool is_socket;      /* a node's, and the only address: who has come by it can dial no other */
+    uint64_t forward_to; /* as in struct client_options */
 };
 
 /* PAWL_E_INVALID: text is neither "host:port,host:port" nor the path of a socket. */

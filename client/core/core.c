@@ -29,6 +29,7 @@ enum pawl_error client_new(const struct client_options *options, uint64_t now_ms
         return error;
     }
     addresses_add_fallbacks(&core->addresses, options->fallback_nodes, now_ms);
+    core->addresses.forward_to = options->forward_to;
     core->session = options->session;
     core->random = options->seed;
     core->now_ms = now_ms;

@@ -33,6 +33,7 @@ struct client_options {
     struct bytes name;  /* of the program; it, its version and the host are for people */
     struct bytes version, host;
     struct bytes fallback_nodes; /* like nodes; tried when those fail. May be empty */
+    uint64_t forward_to;         /* the member to which the socket's node forwards; 0: none */
     uint32_t pid;
     struct id128 session; /* fresh random */
     uint64_t seed;        /* random; of the reconnect jitter and of later sessions */

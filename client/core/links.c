@@ -156,7 +156,7 @@ void link_dialled(struct client_core *core, uint32_t slot, uint64_t connection)
         .cluster = core->cluster,
         .session = core->session,
         .name = label_bytes(&core->name),
-        .node = link->passed_to,
+        .node = link->passed_to != 0 ? link->passed_to : core->addresses.forward_to,
         .ancestor = core->ancestor,
         .term = core->welcome_term,
     };

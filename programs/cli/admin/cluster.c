@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "client/lib/receipts.h"
+#include "client/open.h"
 #include "programs/cli/admin/cluster.h"
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/admin/credential.h"
@@ -482,8 +483,12 @@ static enum pawl_error ask_at(struct session *session, const char *address, uint
 {
     enum { ASK_MS = 5000 };
     struct pawl *pawl = NULL;
-    TRY(open_at(session->arguments, address, session->timeout_ms > 0 ? session->timeout_ms : ASK_MS,
-                &pawl, &session->diag));
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    TRY(session_options(session->arguments, path, &options, &session->diag));
+    options.timeout_ms = session->timeout_ms > 0 ? session->timeout_ms : ASK_MS;
+    TRY(handle_open_member(&options, node, address, &pawl, &session->diag));
+
     enum pawl_error error = request(pawl, node, &session->answer, &session->diag);
     if (error == PAWL_E_NO_LEADER) /* nobody was asked */
         error =
