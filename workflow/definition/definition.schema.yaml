@@ -665,6 +665,9 @@ $defs:
       atMostOnce:
         description: It is never handed out again once it may have begun.
         type: boolean
+      harmless:
+        description: No operator is needed if the outcome of the step stays unknown.
+        type: boolean
       callback:
         description: The step sends a URL in place of this secret, and waits for a POST to it.
         type: object

@@ -98,6 +98,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, output_filter, 55, FIELD_STRING),
     FIELD(struct step_row, has_completed_before, 56, FIELD_BOOL),
     FIELD(struct step_row, empty_segment, 57, FIELD_U8),
+    FIELD(struct step_row, nature, 58, FIELD_U8),
     FIELD(struct step_row, assigned_s, 60, FIELD_U32),
 };
 SCHEMA_LOOPS(step_row)
@@ -234,6 +235,7 @@ static const struct field operation_fields[] = {
     FIELD(struct code_operation, has_argument_row, 24, FIELD_BOOL),
     FIELD(struct code_operation, stopping_step, 25, FIELD_U32),
     FIELD(struct code_operation, has_stopped, 26, FIELD_BOOL),
+    FIELD(struct code_operation, is_harmless, 27, FIELD_BOOL),
 };
 static const struct schema schema_operation =
     SCHEMA("operation", struct code_operation, operation_fields);
@@ -339,6 +341,8 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, submission, 65, FIELD_BINARY),
     FIELD(struct run_row, handled_count, 66, FIELD_U32),
     FIELD(struct run_row, may_have_rethrown, 67, FIELD_BOOL),
+    FIELD(struct run_row, note_count, 68, FIELD_U32),
+    FIELD(struct run_row, keeps_notes, 69, FIELD_BOOL),
     FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
     FIELD(struct run_row, request_outcome, 75, FIELD_STRING),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
@@ -453,6 +457,10 @@ static const struct field unknown_step_fields[] = {
     FIELD(struct unknown_step, numbers, 11, FIELD_U32, .is_list = true),
     FIELD(struct unknown_step, late, 12, FIELD_MESSAGE, .schema = &schema_late_report),
     FIELD(struct unknown_step, step, 20, FIELD_U32),
+    FIELD(struct unknown_step, nature, 21, FIELD_U8),
+    FIELD(struct unknown_step, is_undeclared, 22, FIELD_BOOL),
+    FIELD(struct unknown_step, sole_effect, 23, FIELD_U8),
+    FENCE(struct unknown_step, sole_attempt, 24),
 };
 static const struct schema schema_unknown_step =
     SCHEMA("unknown-step", struct unknown_step, unknown_step_fields);
@@ -482,6 +490,8 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, handled_before, 22, FIELD_U32),
     FIELD(struct errand, handled_count, 23, FIELD_U32),
     FIELD(struct errand, child_id, 24, FIELD_STRING),
+    FIELD(struct errand, notes_before, 25, FIELD_U32),
+    FIELD(struct errand, note_count, 26, FIELD_U32),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 

@@ -136,6 +136,13 @@ enum work_outcome {
     OUTCOME_DONE = 5,        /* the worker or an operator has stated that it happened */
 };
 
+/* What is known about a step before it runs, from LEVEL_NOTES on (derived/note.h). */
+enum step_nature {
+    NATURE_WRITE = 0,
+    NATURE_READ = 1,     /* according to the arguments of a connector */
+    NATURE_HARMLESS = 2, /* according to its author */
+};
+
 /* What idempotency keys call a task: in a run that has come to another version of its definition
  * what they did before. */
 struct task_name {
@@ -175,6 +182,7 @@ struct step_row {
     bool is_shelved;          /* its attempt has ended and has a row; this describes the next one */
     bool has_completed_before; /* like the next: see run/recovery/http_step.h */
     uint8_t empty_segment;
+    uint8_t nature;        /* enum step_nature */
     bool is_workless;      /* its child has failed without leaving any work */
     struct task_name name; /* of its task */
     struct bytes human;    /* struct human_task, encoded, while it has rows in the inbox */
@@ -343,6 +351,12 @@ struct unknown_step {
     uint8_t cause;       /* enum listing_cause; 1 and 2 imply `is_interrupted` */
     struct list numbers; /* uint32_t: the newest steps that had this key */
     struct late_report late;
+
+    /* From LEVEL_NOTES on: */
+    uint8_t nature;     /* enum step_nature; with a compensation or `atMostOnce`, it is a write */
+    bool is_undeclared; /* a write that its author could declare harmless */
+    struct msg_fence sole_attempt; /* the only one in doubt; index 0: there may be others */
+    uint8_t sole_effect; /* enum step_effect: what that attempt reported before any compensation */
 };
 
 /* In TABLE_ATTEMPT, under the run and the number 0, while `unknown_count` is above zero. */
@@ -390,6 +404,8 @@ struct run_row {
     bool is_cancelling;         /* it drains, and is cancelled afterwards */
     uint32_t unknown_count;     /* steps with an unknown outcome, including those of descendants */
     uint32_t handled_count;     /* of those; see run/recovery/handled.h */
+    uint32_t note_count;        /* of the others; see derived/note.h */
+    bool keeps_notes;           /* it has started at LEVEL_NOTES or later */
     bool may_have_rethrown;     /* when it last finished; `handled_count` then does not apply */
     struct list checkpoints;    /* struct checkpoint, oldest first */
     uint64_t stored_bytes;      /* of its journal, values, replies and turns, without their keys */
@@ -481,6 +497,7 @@ struct errand {
     bool repeats;                 /* RETRY: as in struct msg_control */
     uint32_t unknown_before, unknown_count; /* OUTCOMES */
     uint32_t handled_before, handled_count; /* likewise */
+    uint32_t notes_before, note_count;      /* likewise */
 };
 
 /* The ID of a deleted event. */
@@ -698,7 +715,7 @@ struct code_operation {
     uint32_t id;
     uint32_t task; /* enum code_task, or one of the `calls` */
     uint8_t state;
-    bool is_at_most_once, compensates_unknown, is_detached;
+    bool is_at_most_once, is_harmless, compensates_unknown, is_detached;
     struct bytes name, source;
     struct bytes type; /* of the step, event or signal; the definition of a child */
     union {

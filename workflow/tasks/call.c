@@ -4,6 +4,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/function.h"
+#include "workflow/definition/calls/reads.h"
 #include "workflow/definition/clauses/callback.h"
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/definition/clauses/record.h"
@@ -114,8 +115,9 @@ static enum pawl_error compensation_read(struct compile *compile, struct bytes n
 static enum pawl_error options_read(struct compile *compile, struct bytes node, struct task *task)
 {
     static const struct key_rule rules[] = {
-        {"compensate", NULL}, {"compensateOn", NULL}, {"atMostOnce", NULL}, {"failFast", NULL},
-        {"priority", NULL},   {"record", NULL},       {"callback", NULL},   {NULL, NULL}};
+        {"compensate", NULL}, {"compensateOn", NULL}, {"atMostOnce", NULL},
+        {"failFast", NULL},   {"priority", NULL},     {"record", NULL},
+        {"callback", NULL},   {"harmless", NULL},     {NULL, NULL}};
     struct bytes part;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a task", rules));
     CHECK(compile, compile_record(compile, node, &task->records_arguments));
@@ -148,10 +150,36 @@ static enum pawl_error options_read(struct compile *compile, struct bytes node, 
     return PAWL_OK;
 }
 
+static enum pawl_error harmless_read(struct compile *compile, struct bytes node, struct task *task)
+{
+    TRY(node_want_bool(compile, node, "harmless", &task->is_harmless));
+    compile_need_level(compile, LEVEL_NOTES);
+    if (!task->is_harmless)
+        return PAWL_OK;
+
+    if (task->kind == &task_function || task->is_human)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, MISPLACED_KEY, named_string("key", "harmless")),
+                            "'harmless' applies to the step of a worker or a connector; %s",
+                            task->is_human ? "remove it" : "set it inside the function");
+    if (task->compensation == NULL && !task->is_at_most_once)
+        return PAWL_OK;
+
+    const char *other = task->is_at_most_once ? "atMostOnce" : "compensate";
+    return compile_fail(compile, node, PAWL_E_INVALID,
+                        FINDING(compile, CONFLICTING_KEYS, named_string("key", "harmless"),
+                                named_string("otherKey", other)),
+                        "a step with '%s' has an effect that matters, so it cannot be 'harmless'; "
+                        "remove one of the two",
+                        other);
+}
+
 static enum pawl_error metadata_read(struct compile *compile, struct bytes node, struct task *task)
 {
-    struct bytes callback;
+    struct bytes callback, harmless;
     TRY(options_read(compile, node, task));
+    if (node_get(node, "harmless", &harmless))
+        CHECK(compile, harmless_read(compile, harmless, task));
     return node_get(node, "callback", &callback) ? compile_callback(compile, callback, task)
                                                  : PAWL_OK;
 }
@@ -192,6 +220,10 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(wf_keyless_recall(decide, run, token, &step));
     }
     step.has_callback = task->callback_secret.size > 0;
+    if (task->is_harmless)
+        step.nature = NATURE_HARMLESS;
+    else if (run->row.keeps_notes && !step.has_callback && step_is_read(step.type, arguments))
+        step.nature = NATURE_READ;
     step.fails_fast = task->fails_fast && decide->context->level >= LEVEL_SHEDDING;
     return wf_step_schedule(decide, run, token, arguments, &step);
 }

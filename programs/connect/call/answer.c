@@ -3,6 +3,8 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "proto/base/http_method.h"
+
 enum {
     SEE_OTHER = 303,
     TEMPORARY_REDIRECT = 307,
@@ -25,13 +27,7 @@ const char *answer_header(const struct answer *answer, const char *name)
 
 bool method_is_read(const char *method)
 {
-    static const char *const reads[] = {"GET",   "HEAD",     "OPTIONS", "TRACE",
-                                        "QUERY", "PROPFIND", "REPORT",  "SEARCH"};
-
-    for (size_t i = 0; i < sizeof reads / sizeof reads[0]; i++)
-        if (strcmp(method, reads[i]) == 0)
-            return true;
-    return false;
+    return http_method_is_safe(bytes_string(method));
 }
 
 static bool asks_for_retry(const struct answer *answer)

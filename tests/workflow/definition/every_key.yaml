@@ -87,6 +87,7 @@ do:
         pawl:
           atMostOnce: true
           failFast: false
+          harmless: false
           priority: 2
           compensateOn: [completed, unknown]
           compensate: { call: stock.forget, with: { sku: '${ $input.sku }' }, retry: patient }

@@ -73,6 +73,7 @@ struct task {
     struct bytes call_type;          /* of a call */
     struct bytes callback_secret;    /* of a call: it stands for its callback URL; empty: none */
     bool is_at_most_once;            /* of a call */
+    bool is_harmless;                /* of a call */
     bool records_arguments;          /* of its steps and of its compensation, in the history */
     bool fails_fast;                 /* likewise: while its type's breaker is open */
     const struct template *priority; /* of a call; NULL: that of its run */

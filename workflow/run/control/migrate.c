@@ -579,6 +579,8 @@ static void step_carry(const struct migration *migration, struct step_row *step)
     step->task = to->index;
     step->pointer = to->pointer;
     step->is_at_most_once |= to->is_at_most_once; /* from now on */
+    if (step->nature == NATURE_HARMLESS && !to->is_harmless)
+        step->nature = NATURE_WRITE;
 }
 
 /* A new `output.as` is the usual repair of a result that is too large. An assignment that a worker

@@ -11,6 +11,7 @@
 
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
+#include "workflow/definition/calls/reads.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -99,6 +100,9 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
 enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct bytes arguments,
                              struct step_row *step)
 {
+    if (step->nature == NATURE_READ && !step_is_read(step->type, arguments))
+        step->nature = NATURE_WRITE; /* an operator has changed the arguments */
+
     step->arguments = bytes_of(NULL, 0);
     step->arguments_value = wf_value_lasting(run, arguments);
     if (step->arguments_value != 0)

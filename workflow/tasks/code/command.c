@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/read/node.h"
@@ -41,6 +42,7 @@ enum member {
     MEMBER_TIMEOUT,
     MEMBER_RETRY,
     MEMBER_AT_MOST_ONCE,
+    MEMBER_HARMLESS,
     MEMBER_COMPENSATE,
     MEMBER_COMPENSATE_UNKNOWN,
     MEMBER_UNTIL,
@@ -74,6 +76,7 @@ static const struct {
     [MEMBER_TIMEOUT] = {BYTES_INITIAL("timeoutMs"), VALUE_INTEGER},
     [MEMBER_RETRY] = {BYTES_INITIAL("retry"), VALUE_MAP},
     [MEMBER_AT_MOST_ONCE] = {BYTES_INITIAL("atMostOnce"), VALUE_BOOL},
+    [MEMBER_HARMLESS] = {BYTES_INITIAL("harmless"), VALUE_BOOL},
     [MEMBER_COMPENSATE] = {BYTES_INITIAL("compensate"), VALUE_STRING},
     [MEMBER_COMPENSATE_UNKNOWN] = {BYTES_INITIAL("compensateUnknown"), VALUE_BOOL},
     [MEMBER_UNTIL] = {BYTES_INITIAL("until"), VALUE_INTEGER},
@@ -91,9 +94,10 @@ static const struct {
     [MEMBER_OPERATION] = {BYTES_INITIAL("operation"), VALUE_INTEGER},
 };
 
-#define HAS(name)    (1u << MEMBER_##name)
-#define LABELS       (HAS(NAME) | HAS(SOURCE))
-#define STEP_OPTIONS (HAS(TYPE) | HAS(AT_MOST_ONCE) | HAS(COMPENSATE) | HAS(COMPENSATE_UNKNOWN))
+#define HAS(name) (1u << MEMBER_##name)
+#define LABELS    (HAS(NAME) | HAS(SOURCE))
+#define STEP_OPTIONS                                                                               \
+    (HAS(TYPE) | HAS(AT_MOST_ONCE) | HAS(HARMLESS) | HAS(COMPENSATE) | HAS(COMPENSATE_UNKNOWN))
 
 static const struct command_rule {
     const char *name;
@@ -305,6 +309,14 @@ static enum pawl_error step_read(struct decide *decide, const struct run *run,
         TRY(type_check(decide, operation->compensation));
     else if (operation->compensates_unknown)
         return code_turn_reject(decide, "'compensateUnknown' needs 'compensate'");
+
+    /* An older leader could not read the stored command. */
+    if ((members->given & HAS(HARMLESS)) != 0 && decide->context->level < LEVEL_NOTES)
+        return code_turn_reject(decide, "'harmless' needs cluster version %d", LEVEL_NOTES);
+    operation->is_harmless = flag_of(members, MEMBER_HARMLESS);
+    if (operation->is_harmless && (operation->is_at_most_once || operation->compensation.size > 0))
+        return code_turn_reject(decide,
+                                "a step with 'compensate' or 'atMostOnce' cannot be 'harmless'");
 
     command->is_inline = (members->given & HAS(TYPE)) == 0;
     if (!command->is_inline)

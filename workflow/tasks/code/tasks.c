@@ -288,6 +288,7 @@ static enum pawl_error step_describe(const struct code_operation *operation, str
     const struct compensation_spec *fixed = own->compensation;
     own->call_type = operation->type;
     own->is_at_most_once = operation->is_at_most_once;
+    own->is_harmless = operation->is_harmless;
     own->compensation = NULL;
     own->keeps_input = operation->compensation.size > 0;
     if (operation->compensation.size == 0)

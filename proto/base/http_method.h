@@ -1,0 +1,10 @@
+/* The engine and the connectors must agree on which requests only read. */
+#ifndef PAWL_PROTO_BASE_HTTP_METHOD_H
+#define PAWL_PROTO_BASE_HTTP_METHOD_H
+
+#include "proto/base/bytes.h"
+
+/* Returns whether the HTTP method is safe. The case of its letters does not matter. */
+bool http_method_is_safe(struct bytes method);
+
+#endif

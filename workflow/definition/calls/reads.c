@@ -1,0 +1,38 @@
+#include "workflow/definition/calls/reads.h"
+
+#include "proto/base/http_method.h"
+#include "proto/value/value.h"
+
+static bool mcp_method_is_read(struct bytes method)
+{
+    static const char *const reads[] = {"tools/list",     "prompts/list",
+                                        "prompts/get",    "resources/list",
+                                        "resources/read", "resources/templates/list"};
+
+    for (size_t i = 0; i < sizeof reads / sizeof *reads; i++)
+        if (bytes_equal(method, bytes_string(reads[i])))
+            return true;
+    return false;
+}
+
+static struct bytes method_of(struct bytes arguments)
+{
+    return value_map_string(arguments, BYTES_LITERAL("method"));
+}
+
+/* A worker can serve a type such as `model.train`, so a prefix counts only together with the
+ * arguments that its connector requires. */
+bool step_is_read(struct bytes type, struct bytes arguments)
+{
+    if (bytes_equal(type, BYTES_LITERAL("http")) || bytes_have_prefix(type, BYTES_LITERAL("api.")))
+        return http_method_is_safe(method_of(arguments));
+    if (bytes_equal(type, BYTES_LITERAL("mcp")))
+        return mcp_method_is_read(method_of(arguments));
+    if (bytes_have_prefix(type, BYTES_LITERAL("model.")))
+        return value_map_part(arguments, BYTES_LITERAL("messages")).size > 0;
+    if (bytes_have_prefix(type, BYTES_LITERAL("sql.")))
+        return value_map_part(arguments, BYTES_LITERAL("statements")).size > 0 &&
+               value_map_is_true(arguments, BYTES_LITERAL("readOnly"));
+    return bytes_equal(type, BYTES_LITERAL("pawl.file.read")) ||
+           bytes_equal(type, BYTES_LITERAL("pawl.file.rows"));
+}

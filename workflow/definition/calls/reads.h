@@ -1,0 +1,11 @@
+/* Recognises the steps of pawl's own connectors that only read. */
+#ifndef PAWL_WORKFLOW_DEFINITION_CALLS_READS_H
+#define PAWL_WORKFLOW_DEFINITION_CALLS_READS_H
+
+#include "proto/base/bytes.h"
+
+/* Returns whether a step with these arguments only reads. They may also be the `with` of a
+ * definition, in which an expression never counts as a read. */
+bool step_is_read(struct bytes type, struct bytes arguments);
+
+#endif
