@@ -1,13 +1,14 @@
 #include "runtime/log.h"
 
-#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "proto/base/utf8.h"
 #include "runtime/clock.h"
 #include "runtime/log_redirect.h"
+#include "runtime/log_writer.h"
 
 enum { MESSAGE_BYTES = 1024 };
 
@@ -176,16 +177,8 @@ void log_message(struct log *log, const char *level, const char *format, ...)
 
 void log_flush(struct log *log)
 {
-    if (own_part != NULL) /* a long write to a pipe is not atomic */
-        flockfile(stderr);
-    for (size_t done = 0; !log->lines.is_failed && done < log->lines.size;) {
-        const ssize_t count = write(STDERR_FILENO, log->lines.data + done, log->lines.size - done);
-        if (count < 0 && errno != EINTR)
-            break;
-        done += count > 0 ? (size_t)count : 0;
-    }
-    if (own_part != NULL)
-        funlockfile(stderr);
+    if (!log->lines.is_failed)
+        log_writer_put(buffer_bytes(&log->lines));
     buffer_reset(&log->lines);
 }
 
@@ -210,6 +203,14 @@ void log_print(const char *level, const char *format, ...)
     log_done(&log);
 }
 
+static void line_print(const char *text)
+{
+    struct log log = {0};
+    put(&log, text);
+    put(&log, "\n");
+    log_done(&log);
+}
+
 void log_plain(const char *level, const char *format, ...)
 {
     char message[MESSAGE_BYTES];
@@ -222,7 +223,7 @@ void log_plain(const char *level, const char *format, ...)
     else if (uses_json)
         log_print(level, "%s", message);
     else
-        fprintf(stderr, "%s\n", message);
+        line_print(message);
 }
 
 void log_failure(enum pawl_error error, const char *message, const char *hint)
@@ -235,4 +236,21 @@ void log_failure(enum pawl_error error, const char *message, const char *hint)
     log_text(&log, "hint", hint);
     log_end(&log);
     log_done(&log);
+}
+
+static void dropped_report(uint64_t line_count)
+{
+    struct log log = {0};
+    log_begin(&log, "warn", LOG_DROPPED_MESSAGE);
+    log_number(&log, "lines", line_count);
+    log_end(&log);
+    log_done(&log);
+}
+
+void log_stop_waiting(void)
+{
+    /* A file has no reader to wait for, and direct writes keep the last lines before a crash. */
+    struct stat status;
+    if (fstat(STDERR_FILENO, &status) == 0 && !S_ISREG(status.st_mode))
+        log_writer_start(dropped_report);
 }

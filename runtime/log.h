@@ -13,8 +13,11 @@ void log_use_json(bool is_json);
 bool log_is_json(void);
 /* Starts each record with the field `part`. Call this before any thread is started. */
 void log_use_part(const char *name);
+/* A server calls this once, when it starts to serve. From then on, records are dropped and counted
+ * while the reader of the log is too far behind (log_writer.h). */
+void log_stop_waiting(void);
 
-/* Writes one record immediately. Any thread may call it. */
+/* Writes one record. Any thread may call it. */
 void log_print(const char *level, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Like log_print, but the text format is the bare message, for programs that often run in a
  * terminal. */

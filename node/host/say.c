@@ -1,19 +1,16 @@
 #include "node/host/say.h"
 
-#include <errno.h>
-#include <poll.h>
-#include <pthread.h>
-#include <signal.h>
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "runtime/log.h"
+#include "runtime/log_writer.h"
 
-enum { ROOM_BYTES = 64 << 10, LINE_BYTES = 1536, DETAILS_BYTES = 1024, END_S = 1 };
+enum { LINE_BYTES = 1536, DETAILS_BYTES = 1024 };
 
 struct line {
     struct bytes bytes; /* in one of the following; empty without memory */
@@ -23,15 +20,6 @@ struct line {
 
 static enum say_level level_min = SAY_INFO;
 
-static struct sink {
-    pthread_mutex_t mutex;
-    pthread_cond_t changed;
-    char lines[2][ROOM_BYTES]; /* one is filled while the other is written */
-    size_t size;               /* of the one that is filled */
-    unsigned filled, dropped;
-    bool has_writer, is_writing;
-} sink = {.mutex = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
-
 void say_level_set(enum say_level level)
 {
     level_min = level;
@@ -39,64 +27,20 @@ void say_level_set(enum say_level level)
 
 /* ---- writing ---- */
 
-static void write_whole(const char *at, size_t size)
+static void dropped_report(uint64_t line_count)
 {
-    while (size > 0) {
-        const ssize_t written = write(STDERR_FILENO, at, size);
-        if (written < 0 && errno == EAGAIN)
-            (void)poll(&(struct pollfd){.fd = STDERR_FILENO, .events = POLLOUT}, 1, -1);
-        else if (written < 0 && errno != EINTR)
-            return; /* there is nobody to tell */
-        at += written > 0 ? written : 0;
-        size -= written > 0 ? (size_t)written : 0;
-    }
-}
-
-static void *writer_main(void *user)
-{
-    (void)user;
-    pthread_mutex_lock(&sink.mutex);
-    for (;;) {
-        while (sink.size == 0)
-            pthread_cond_wait(&sink.changed, &sink.mutex);
-        const char *lines = sink.lines[sink.filled];
-        const size_t size = sink.size;
-        sink.filled = 1 - sink.filled;
-        sink.size = 0;
-        sink.is_writing = true;
-        pthread_mutex_unlock(&sink.mutex);
-        write_whole(lines, size);
-        pthread_mutex_lock(&sink.mutex);
-        sink.is_writing = false;
-        pthread_cond_broadcast(&sink.changed);
-    }
-    return NULL;
+    const enum say_level level = level_min > SAY_WARNING ? level_min : SAY_WARNING;
+    say(level, LOG_DROPPED_MESSAGE, "lines=%" PRIu64, line_count);
 }
 
 void say_begin(void)
 {
-    pthread_t thread;
-    sigset_t all, before; /* signals belong to the program */
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
-    sink.has_writer = pthread_create(&thread, NULL, writer_main, NULL) == 0;
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
-    if (!sink.has_writer)
-        return; /* then everybody writes for himself */
-    (void)pthread_setname_np(thread, "say");
-    (void)pthread_detach(thread);
+    log_writer_start(dropped_report);
 }
 
 void say_end(void)
 {
-    struct timespec until;
-    int error = 0;
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += END_S;
-    pthread_mutex_lock(&sink.mutex);
-    while (sink.has_writer && (sink.size > 0 || sink.is_writing) && error == 0)
-        error = pthread_cond_clockwait(&sink.changed, &sink.mutex, CLOCK_MONOTONIC, &until);
-    pthread_mutex_unlock(&sink.mutex);
+    log_writer_flush();
 }
 
 /* ---- lines ---- */
@@ -186,42 +130,6 @@ static void line_write(struct line *line, enum say_level level, const char *mess
         line->bytes = buffer_bytes(&line->json.lines);
 }
 
-/* Under the mutex. False: there is no room. */
-static bool line_put(const struct line *line)
-{
-    if (line->bytes.size == 0 || line->bytes.size > ROOM_BYTES - sink.size)
-        return false;
-    memcpy(sink.lines[sink.filled] + sink.size, line->bytes.data, line->bytes.size);
-    sink.size += line->bytes.size;
-    return true;
-}
-
-static bool warning_put(const char *message, const char *pairs, ...)
-    __attribute__((format(printf, 2, 3)));
-
-static bool warning_put(const char *message, const char *pairs, ...)
-{
-    struct line line = {.bytes.size = 0};
-    va_list arguments;
-    va_start(arguments, pairs);
-    line_write(&line, SAY_WARNING, message, pairs, arguments);
-    va_end(arguments);
-    const bool is_put = line_put(&line);
-    buffer_done(&line.json.lines);
-    return is_put;
-}
-
-/* Under the mutex. False: it could not be told yet either. */
-static bool dropped_put(void)
-{
-    if (sink.dropped > 0 &&
-        !warning_put("log lines were dropped because standard error was blocked", "lines=%u",
-                     sink.dropped))
-        return false;
-    sink.dropped = 0;
-    return true;
-}
-
 void say(enum say_level level, const char *message, const char *pairs, ...)
 {
     va_list arguments;
@@ -231,14 +139,6 @@ void say(enum say_level level, const char *message, const char *pairs, ...)
     va_start(arguments, pairs);
     line_write(&line, level, message, pairs, arguments);
     va_end(arguments);
-    pthread_mutex_lock(&sink.mutex);
-    const bool has_writer = sink.has_writer;
-    if (has_writer && !(dropped_put() && line_put(&line)))
-        sink.dropped++;
-    pthread_mutex_unlock(&sink.mutex);
-    if (has_writer)
-        pthread_cond_broadcast(&sink.changed);
-    else
-        write_whole((const char *)line.bytes.data, line.bytes.size);
+    log_writer_put(line.bytes);
     buffer_done(&line.json.lines);
 }

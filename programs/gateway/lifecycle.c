@@ -301,6 +301,7 @@ enum pawl_error gateway_serve(struct config *config, const struct arguments *arg
         free(process);
         return loaded;
     }
+    log_stop_waiting();
     descriptors_raise(config, &gateway->log);
     const enum pawl_error error = process_open(process, diag);
     if (error == PAWL_OK) {

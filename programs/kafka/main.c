@@ -10,6 +10,7 @@
 #include "programs/kafka/steps.h"
 #include "programs/kafka/topics.h"
 #include "runtime/clock.h"
+#include "runtime/log_writer.h"
 #include "runtime/prometheus.h"
 
 enum { REQUEST_TIMEOUT_MS = 10000, PROBE_MS = 1000, PROBE_TIMEOUT_MS = 5000, STOP_S = 10 };
@@ -260,6 +261,7 @@ int main(int argc, char **argv)
 
     const enum exit_code code = skeleton_main(&skeleton, argc, argv);
     (void)fflush(stdout);
+    log_writer_flush();
     /* librdkafka's threads are still running, so OpenSSL's exit handlers must not. */
     _exit((int)code);
 }

@@ -5,6 +5,7 @@
 #include "programs/common/shell/stats_command.h"
 #include "programs/stats/reader.h"
 #include "runtime/log.h"
+#include "runtime/log_writer.h"
 
 #define RETENTION_MS_DEFAULT (90 * DAY_MS)
 
@@ -15,6 +16,7 @@ static const struct command commands[] = {STATS_COMMAND(NULL), {0}};
 /* The store is consistent at every moment, so there is nothing to finish. */
 static void stop(void)
 {
+    log_writer_flush();
     _exit(EXIT_OK);
 }
 

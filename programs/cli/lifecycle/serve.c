@@ -32,6 +32,7 @@ static enum pawl_error run(struct machine *machine, struct reloads *reloads, str
     (void)signal(SIGPIPE, SIG_IGN);
     (void)umask(0077);
     log_use_part("serve");
+    log_stop_waiting();
     systemd_open();
     TRY(machine_open(machine, diag));
     TRY(reloads_open(reloads, machine->plan->data, diag));

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "runtime/log.h"
+#include "runtime/log_writer.h"
 
 enum { SPACE_CHECK_MS = 50 };
 
@@ -193,7 +194,9 @@ static void line_log(struct buffer *line)
         log_begin(&log, "info", (const char *)line->data);
         log_text(&log, "source", "step");
         log_end(&log);
-        log_done(&log);
+        if (!log.lines.is_failed)
+            log_writer_put_output(buffer_bytes(&log.lines));
+        buffer_done(&log.lines);
     }
     buffer_reset(line);
 }
@@ -203,7 +206,7 @@ static void errors_forward(struct program *program, struct bytes text)
 {
     enum { LINE_BYTES_MAX = 16 << 10 };
     if (!log_is_json()) {
-        fwrite(text.data, 1, text.size, stderr);
+        log_writer_put_output(text);
         return;
     }
     for (size_t i = 0; i < text.size; i++) {

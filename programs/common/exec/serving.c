@@ -223,6 +223,7 @@ enum exit_code serving_run(const struct arguments *arguments, const struct servi
                  *type);
     }
     signals_take(&server.awaited);
+    log_stop_waiting();
     enum exit_code code = session_open(&server.session, arguments);
     if (code != EXIT_OK)
         return code;

@@ -9,6 +9,7 @@
 
 #include "programs/common/shell/environment.h"
 #include "runtime/clock.h"
+#include "runtime/log.h"
 #include "runtime/variables.h"
 
 static struct {
@@ -124,6 +125,7 @@ static enum pawl_error service_run(const struct skeleton *skeleton, struct argum
         }
     }
     TRY(signals_take(option_number(arguments, OPTION_SHUTDOWN_DELAY), skeleton->stop, diag));
+    log_stop_waiting();
     return skeleton->serve(skeleton->user, arguments, diag);
 }
 

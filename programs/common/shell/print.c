@@ -11,6 +11,7 @@
 #include "proto/reasons/legacy.h"
 #include "proto/text/json.h"
 #include "runtime/log.h"
+#include "runtime/log_writer.h"
 
 bool wants_json(const struct arguments *arguments)
 {
@@ -93,7 +94,7 @@ static void pair_pack(struct buffer *out, const char *key, const char *text)
     buffer_done(&words);
 }
 
-static void problem_print(const struct arguments *arguments, enum pawl_error error,
+static void problem_print(FILE *out, const struct arguments *arguments, enum pawl_error error,
                           struct reason reason, const char *text, const char *hint,
                           const char *outcome)
 {
@@ -115,8 +116,8 @@ static void problem_print(const struct arguments *arguments, enum pawl_error err
     if (hint != NULL)
         pair_pack(&problem, "hint", hint);
     json_write(buffer_bytes(&problem), JSON_COMPACT, &json);
-    json_text_print(stderr, buffer_bytes(&json));
-    fputc('\n', stderr);
+    json_text_print(out, buffer_bytes(&json));
+    fputc('\n', out);
     buffer_done(&problem);
     buffer_done(&json);
 }
@@ -185,6 +186,18 @@ static const char *advice_of(enum pawl_error error)
     return hint != NULL ? hint : legacy_remedy(pawl_error_text(error));
 }
 
+static void failure_print(FILE *out, enum pawl_error error, const char *text, const char *advice)
+{
+    fprintf(out, "error[PAWL_%s]: ", names_error_code(error));
+    if (error == PAWL_E_WAITS_FOR_PERSON || error == PAWL_E_WORKFLOW_FAILED)
+        text_lines_print(out, bytes_string(text)); /* it can have a worker's traceback */
+    else
+        text_print(out, bytes_string(text));
+    fputc('\n', out);
+    if (advice != NULL && advice[0] != '\0')
+        fprintf(out, "hint: %s\n", advice);
+}
+
 enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_error error,
                                    struct reason reason, const char *text, const char *hint,
                                    const char *outcome)
@@ -203,22 +216,21 @@ enum exit_code error_print_outcome(const struct arguments *arguments, enum pawl_
     } else if (advice == NULL) {
         advice = hint == NULL && is_own ? advice_of(error) : hint;
     }
-    if (wants_json(arguments)) {
-        problem_print(arguments, error, reason, text, advice, outcome);
-        return exit_code_of(error);
-    }
-    if (log_is_json()) {
+
+    /* A server's last error follows its queued log lines, and must not block its exit. */
+    char *printed = NULL;
+    size_t size = 0;
+    FILE *memory = open_memstream(&printed, &size), *out = memory != NULL ? memory : stderr;
+    if (wants_json(arguments))
+        problem_print(out, arguments, error, reason, text, advice, outcome);
+    else if (log_is_json())
         log_failure(error, text, advice);
-        return exit_code_of(error);
-    }
-    fprintf(stderr, "error[PAWL_%s]: ", names_error_code(error));
-    if (error == PAWL_E_WAITS_FOR_PERSON || error == PAWL_E_WORKFLOW_FAILED)
-        text_lines_print(stderr, bytes_string(text)); /* it can have a worker's traceback */
     else
-        text_print(stderr, bytes_string(text));
-    fputc('\n', stderr);
-    if (advice != NULL && advice[0] != '\0')
-        fprintf(stderr, "hint: %s\n", advice);
+        failure_print(out, error, text, advice);
+
+    if (memory != NULL && fclose(memory) == 0)
+        log_writer_put(bytes_of(printed, size));
+    free(printed);
     return exit_code_of(error);
 }
 

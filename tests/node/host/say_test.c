@@ -12,7 +12,7 @@
 #include "node/host/say.h"
 #include "runtime/log.h"
 
-enum { LINES = 2000, TEXT_BYTES = 1 << 20 };
+enum { LINES = 40000, TEXT_BYTES = 4 << 20 };
 
 static char text[TEXT_BYTES];
 static size_t text_bytes;
