@@ -47,21 +47,29 @@ void guard_resume(struct guard *guard)
 }
 
 #ifdef PAWL_FAILPOINTS
+static _Thread_local bool is_failure_expected;
+
+void guard_expect_failure(void)
+{
+    is_failure_expected = true;
+}
+
 void guard_fail_planted(void)
 {
+    guard_expect_failure();
     assert(false && "planted defect");
 }
 #endif
 
-static bool is_contained(const char *expression, const char *file)
+static bool is_contained(const char *file)
 {
 #ifdef PAWL_FAILPOINTS
-    (void)file;
-    return strstr(expression, "\"planted defect\"") != NULL;
-#else
-    (void)expression;
-    return strstr(file, "node/store/") == NULL; /* decisions read rows from its memory */
+    if (!is_failure_expected)
+        return false;
+    is_failure_expected = false;
 #endif
+
+    return strstr(file, "node/store/") == NULL; /* decisions read rows from its memory */
 }
 
 /* Replaces the C library's handler, so that plain assert() works in the engine and in the
@@ -69,7 +77,7 @@ static bool is_contained(const char *expression, const char *file)
 void __assert_fail(const char *expression, const char *file, unsigned line, const char *function)
 {
     struct guard *guard = active;
-    if (guard != NULL && is_contained(expression, file)) {
+    if (guard != NULL && is_contained(file)) {
         const char *slash = strrchr(file, '/');
         active = NULL;
         snprintf(guard->diag->text, sizeof guard->diag->text, "assertion failed at %s:%u in %s: %s",

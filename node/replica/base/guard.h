@@ -4,7 +4,8 @@
  *    definition cache can be left inconsistent; the caller discards it. Memory that the call had
  *    allocated outside its arena is leaked.
  * 2. Outside a guarded call, and in the store, a failed assertion aborts the process as usual.
- * 3. Test builds (PAWL_FAILPOINTS) abort on every assertion except a planted one.
+ * 3. Test builds (PAWL_FAILPOINTS) apply the same rules, but only to an assertion that the test
+ *    expects. Any other aborts, so that containment hides no defect from a test.
  */
 #ifndef PAWL_NODE_REPLICA_BASE_GUARD_H
 #define PAWL_NODE_REPLICA_BASE_GUARD_H
@@ -24,7 +25,9 @@ struct guard *guard_suspend(void);
 void guard_resume(struct guard *guard);
 
 #ifdef PAWL_FAILPOINTS
-/* Fails the only assertion that a test build contains. */
+/* For tests: expects the next failed assertion of the calling thread. */
+void guard_expect_failure(void);
+/* Fails an expected assertion. */
 void guard_fail_planted(void);
 #endif
 

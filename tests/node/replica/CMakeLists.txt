@@ -33,6 +33,7 @@ pawl_test(node_transfer_test SOURCES transfer_test.c ROOMS replica LIBRARIES sup
 pawl_test(node_waiting_test SOURCES waiting_test.c ROOMS replica)
 pawl_test(node_origin_test SOURCES origin_test.c ROOMS replica LIBRARIES support_replica)
 if(PAWL_FAILPOINTS)
+  pawl_test(node_guard_test SOURCES guard_test.c ROOMS replica store_lmdb)
   pawl_test(node_containment_test SOURCES containment_test.c planted.c ROOMS replica
     LIBRARIES support_replica)
   pawl_test(node_dispatch_failure_test SOURCES dispatch_failure_test.c planted.c ROOMS replica

@@ -1,13 +1,10 @@
 /* A defect in the engine fails one request or quarantines one run. Most tests run twice: with a
  * failed assertion, and with the note of a crash. */
 #include <setjmp.h>
-#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <assert.h>
@@ -476,28 +473,7 @@ static void test_crashed_background_work_waits_for_an_operator(void **state)
     assert_int_equal(status_of(fixture, "bad"), 0);
 }
 
-/* ---- the guard and the list of suspects ---- */
-
-static void fail_unplanted(void *user)
-{
-    assert(user != NULL);
-}
-
-static void test_test_build_aborts_on_an_unplanted_assertion(void **state)
-{
-    int status;
-    (void)state;
-    const pid_t child = fork();
-    if (child == 0) {
-        struct pawl_diag diag;
-        (void)setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
-        (void)signal(SIGABRT, SIG_DFL);
-        close(STDERR_FILENO);
-        _exit(guard_call(&(struct engine_work){.at_us = 0}, fail_unplanted, NULL, &diag));
-    }
-    assert_int_equal(waitpid(child, &status, 0), child);
-    assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
-}
+/* ---- the list of suspects ---- */
 
 static void test_newest_crashes_are_kept_and_sent_to_the_peers(void **state)
 {
@@ -577,7 +553,6 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_crashed_background_work_waits_for_an_operator,
                                         setup_crash, teardown),
         cmocka_unit_test(test_late_note_of_an_unblocked_crash_is_answered),
-        cmocka_unit_test(test_test_build_aborts_on_an_unplanted_assertion),
         cmocka_unit_test(test_newest_crashes_are_kept_and_sent_to_the_peers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
