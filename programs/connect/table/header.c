@@ -164,6 +164,17 @@ static bool rows_are_within(const struct sample *sample, size_t header, uint32_t
     return count > 0 && 2 * count >= sample->count - header - 1;
 }
 
+/* A statement without transactions ends with its header, so a wide last row is not suspect by its
+ * shape. Returns true if the rows from `first` on are too many for a title, or if the last row
+ * continues a column of numbers. */
+static bool ends_table(const struct sample *sample, size_t first, size_t last)
+{
+    for (size_t column = 0; column < SAMPLE_COLUMNS; column++)
+        if (count_below(sample, first, column, CELL_NUMBER) == last - first)
+            return true;
+    return last - first > TITLE_ROWS_MAX;
+}
+
 /* Returns true if the row `at` looks like the header of a narrow table, in which `header` is only a
  * row with remarks beside it. */
 static bool heads_narrow_table(const struct sample *sample, size_t at, size_t header)
@@ -175,7 +186,8 @@ static bool heads_narrow_table(const struct sample *sample, size_t at, size_t he
         return false;
 
     if (header + 1 == sample->count)
-        return size.filled > 1 && !stands_alone && at + 1 < header;
+        return size.filled > 1 && !stands_alone && at + 1 < header &&
+               ends_table(sample, at, header);
     return (size.filled > 1 || (!stands_alone && at + 1 < header)) &&
            rows_are_within(sample, header, size.extent);
 }
