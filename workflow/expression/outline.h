@@ -6,7 +6,8 @@
 
 #define OUTLINE_COMPUTED '\0'
 
-/* Appends the outline. It sees through `+` and interpolation; anything else is one mark. */
+/* Appends the outline. It sees through `+` and interpolation. An `if` that yields a URL's query or
+ * nothing is a question mark, and anything else is one mark. */
 void expression_outline(const struct expression *expression, struct buffer *out);
 
 #endif

@@ -180,6 +180,9 @@ def case_an_empty_id_deletes_nothing(test):
 
     for tasks in (*(call('crm', 'delete', path) for path in (
                       '/users/${ .id | @uri }', '/users/${ .id }/?a=/b', '/${ .id }',
+                      '/api/${ "users" | . }/${ .id }', '/users/7/tags/${ .id }', '/2/${ .id }',
+                      '/users/${ .id }${ if .force then "?force=1" else "" end }',
+                      '/users/${ if .force then "?force=1" else .id end }',
                       '${ "/users/" + .missing }', r'${ @uri "/users/\(.id)" }')),
                   *(only(http('delete', endpoint)) for endpoint in (
                       stub.at('/users/{id}'), {'uri': '${ .base }/users/${ .id }'},
@@ -191,7 +194,9 @@ def case_an_empty_id_deletes_nothing(test):
             ('delete', '/users/', 0), ('delete', '/users/${ .rest }', 1),
             ('delete', '${ .base }/${ .link }', 1), ('delete', '/users/${ .id }/tags', 1),
             ('delete', '${ .path }', 1), ('get', '${ .path }', 0), ('delete', '/users/${ 7 }/', 0),
-            ('get', '/users/${ .id }', 1)):
+            ('get', '/users/${ .id }', 1), ('delete', '/users/${ 7 }/${ .id }', 1),
+            ('delete', '/users/${ 7 }/${ if .force then "?force=1" else "" end }', 0),
+            ('delete', r'${ "/users/7/" + (if .rest then "?n=\(1)" else null end) }', 0)):
         shop.result(call('crm', method, path), data)
         assert len(warnings_of(shop)) == count, path
 

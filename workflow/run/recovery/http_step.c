@@ -101,6 +101,22 @@ static enum empty_segment segments_compare(struct bytes outline, struct bytes pa
     return bytes_equal(outline, path) ? found : EMPTY_SEGMENT_NONE;
 }
 
+/* Returns whether the path ends as "/items/7/" does. A collection is not named by a number or a
+ * UUID, so such a path addresses one item, and its empty value can be an optional suffix. */
+static bool ends_with_item(struct bytes path)
+{
+    struct bytes suffix, item, collection;
+    if (!segment_take(&path, &suffix) || !segment_take(&path, &item) ||
+        !segment_take(&path, &collection) || item.size == 0 || collection.size == 0)
+        return false;
+
+    size_t digit_count = 0;
+    for (size_t i = 0; i < item.size; i++)
+        digit_count += item.data[i] >= '0' && item.data[i] <= '9';
+    struct id128 uuid;
+    return digit_count == item.size || id128_parse(item, &uuid);
+}
+
 static bool ends_with(struct bytes text, char last)
 {
     return text.size > 0 && text.data[text.size - 1] == (uint8_t)last;
@@ -132,6 +148,8 @@ enum pawl_error wf_empty_segment_find(struct decide *decide, const struct templa
     const struct bytes outline = without_query(bytes_of(both.data, size));
     const struct bytes path = without_query(bytes_of(both.data + size, both.size - size));
     step->empty_segment = (uint8_t)segments_compare(outline, path);
+    if (step->empty_segment == EMPTY_SEGMENT_LAST && ends_with_item(path))
+        step->empty_segment = EMPTY_SEGMENT_INNER; /* which is sent, with a warning */
     if (step->empty_segment == EMPTY_SEGMENT_NONE && ends_with(path, '/') &&
         !ends_with(outline, '/'))
         step->empty_segment = EMPTY_SEGMENT_POSSIBLE;
