@@ -1,5 +1,6 @@
-"""Every script explains itself."""
+"""Every script explains itself, and calls the tools that its options promise."""
 import os
+import shutil
 import subprocess
 
 from jobs import ROOT
@@ -13,3 +14,27 @@ def test_every_script_prints_its_help():
     for script in scripts:
         ended = subprocess.run([script, '--help'], capture_output=True, text=True, check=False)
         assert ended.returncode == 0 and f'scripts/{script.name}' in ended.stdout, ended
+
+
+def calls_of(root, mocks, *words):
+    """Runs a copy of a script, and returns its calls of the mocked scripts and programs."""
+    scripts = shutil.copytree(ROOT / 'scripts', root / 'scripts')
+    for name in mocks:
+        (scripts / name).write_text(f'#!/bin/sh\necho {name} "$@" >>{root}/calls\n')
+        (scripts / name).chmod(0o755)
+
+    subprocess.run(words, cwd=root, check=True,
+                   env=os.environ | {'PATH': f'{scripts}:{os.environ["PATH"]}'})
+    return (root / 'calls').read_text()
+
+
+def test_the_build_of_the_readme_packs_every_sdk_that_init_offers(tmp_path):
+    mocks = ('install', 'cmake', 'mvn', 'build-console', 'build-manual', 'pack-sdks')
+    calls = calls_of(tmp_path, mocks, 'scripts/build', '--quick')
+    assert 'pack-sdks go python typescript java\n' in calls
+
+
+def test_install_provides_temporal(tmp_path):
+    mocks = ('apt-get', 'sudo', 'npm', 'install-conda')
+    calls = calls_of(tmp_path, mocks, 'scripts/install', '--temporal')
+    assert '@temporalio/worker' in calls and 'build/temporal/server temporalio-cli' in calls

@@ -157,8 +157,11 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_number(parser, 'light', 500, 'workflows of the light load that each system starts with')
     add_number(parser, 'warm-up', 20, 'least seconds of the full load that are not counted')
     add_number(parser, 'unrelated', 10_000, 'runs next to a quiet namespace, which grow tenfold')
-    for name, text in (('--only', 'measure only these parts'), ('--without', 'omit these parts')):
-        parser.add_argument(name, choices=PARTS, nargs='+', action='extend', default=[], help=text)
+    for name, parts, text in (
+        ('--only', PARTS, 'measure only these parts'),
+        ('--without', (*PARTS, 'temporal'), 'omit these parts; Temporal is always omitted'),
+    ):
+        parser.add_argument(name, choices=parts, nargs='+', action='extend', default=[], help=text)
     bench_restate.add_partitions(parser)
     add_json(parser)
 
