@@ -59,7 +59,8 @@ def _parser() -> argparse.ArgumentParser:
                         help='with --release, start no further part after M minutes')
     parser.add_argument('--candidate', metavar='COMMIT',
                         help='with --release or --status, accept the results of COMMIT and of '
-                             'later commits (default: HEAD)')
+                             'later commits (default: the recorded candidate, or HEAD if the '
+                             'product has changed since the last result)')
     parser.add_argument('--list', action='store_true', help='print the commands, and run none')
     return parser
 

@@ -76,7 +76,7 @@ def _summary(record: Record) -> str:
 
 def _release(options: argparse.Namespace) -> int:
     with contextlib.nullcontext() if options.list else _locked():
-        record, started = Record(ROOT, options.candidate or 'HEAD'), time.monotonic()
+        record, started = Record(ROOT, options.candidate), time.monotonic()
         parts = options.release or record.due(PARTS)
         if options.list:
             return _list(parts)
@@ -104,8 +104,9 @@ def main() -> int:
         print(*PARTS, sep='\n')
         return 0
     if options.status:
-        record = Record(ROOT, options.candidate or 'HEAD')
-        print(*map(record.describe, PARTS), _summary(record), sep='\n')
+        record = Record(ROOT, options.candidate)
+        print(*map(record.describe, PARTS), record.describe_passes(PARTS), _summary(record),
+              sep='\n')
         return int(bool(record.due(PARTS)))
     if options.release is not None:
         return _release(options)

@@ -85,13 +85,34 @@ def test_a_result_counts_from_the_candidate_on(repository):
 
     assert repository.test('--release', '--candidate', candidate) == (0, 'b')
     assert repository.test('--status', '--candidate', candidate) == (0, '')
-    assert repository.test('--status') == (1, '')
+    assert repository.test('--status', '--candidate', 'HEAD') == (1, '')
 
     # Without the fix in its history, a commit cannot use the result of the fix.
     repository.git('reset', '-q', candidate)
     repository.commit('another change')
     assert repository.test('--status', '--candidate', candidate) == (1, '')
     assert repository.test('--release', '--candidate', fix) == (1, '')
+
+
+def test_the_candidate_is_remembered_until_the_product_changes(repository):
+    candidate = repository.git('rev-parse', 'HEAD')
+    repository.test('--release', 'a')
+    repository.commit('fixed')
+    repository.test('--release', 'b', '--candidate', candidate)
+    head = repository.commit()
+
+    assert repository.test('--release') == (0, 'c')
+    assert repository.test('--status') == (0, '')
+    assert (f'2 passed on the sources of HEAD ({head[:8]}), and 1 on other commits: '
+            f'{candidate[:8]}\n') in repository.ended.stdout
+
+    (repository.root / 'tests/test_new.py').touch()
+    repository.commit()
+    assert repository.test('--status') == (0, '')
+    assert '0 passed on the sources of HEAD' in repository.ended.stdout
+
+    repository.commit('changed')
+    assert repository.test('--status') == (1, '') and '3 outdated' in repository.ended.stdout
 
 
 @pytest.mark.parametrize('command, code', [
