@@ -1,5 +1,7 @@
 /* Follows what definitions and operators ask for: which effects must be compensated, which are
  * final, and which may be repeated. History events name tasks, and work IDs name iterations. */
+#include <stdlib.h>
+
 #include "tests/workflow/ledger/entries.h"
 #include "workflow/definition/read/node.h"
 
@@ -102,7 +104,26 @@ static bool has_moved_into(const struct book_page *page, const struct book_entry
     return false;
 }
 
-static void start_follow(const struct book_page *page, const struct task *task)
+/* A function's `compensate` can wait, so a later operation can fail after its effect before the
+ * compensation starts. Until the function consumes that error, an operator can repeat the step under
+ * its key, so the step is not owed. The clause `hidden` still requires that it is named. */
+static bool is_later_failure(const struct book_page *page, const struct journal_event *start,
+                             const struct book_entry *entry)
+{
+    if (!page->definition->is_code || start->items.size == 0 || !entry->was_accepted ||
+        !entry->may_have_lost)
+        return false;
+
+    struct node_elements items = node_elements_of(start->items);
+    struct bytes item;
+    int64_t compensation;
+    const char *operation = strrchr(arena_string(&page->books->scratch, entry->key), '[');
+    return operation != NULL && node_element_next(&items, &item) &&
+           value_integer(item, &compensation) && strtoll(operation + 1, NULL, 10) > compensation;
+}
+
+static void start_follow(const struct book_page *page, const struct journal_event *event,
+                         const struct task *task)
 {
     struct task *const *tasks = page->definition->tasks;
     const struct task *scope = scope_of(page->definition, task);
@@ -125,7 +146,8 @@ static void start_follow(const struct book_page *page, const struct task *task)
             continue;
 
         entry->is_in_scope = true;
-        if (!entry->is_current || entry->work.size == 0 || task->catch_spec != NULL)
+        if (!entry->is_current || entry->work.size == 0 || task->catch_spec != NULL ||
+            is_later_failure(page, event, entry))
             continue;
         if (!entry->is_due || pointer.size > entry->scope.size)
             entry->scope = pointer;
@@ -319,7 +341,7 @@ void book_scope_follow(const struct book_page *page, const struct journal_event 
     else if (task == NULL) /* of the version before a migration */
         return;
     else if (event->kind == EV_COMPENSATION_STARTED)
-        start_follow(page, task);
+        start_follow(page, event, task);
     else if (event->kind == EV_TASK_COMPLETED &&
              (task->is_commit ||
               (page->definition->is_code && contains(event->detail, "committed"))))
