@@ -285,6 +285,11 @@ static void check_undoing(struct check *check, const struct undoing *undoing)
     if (!undoing->is_on || undoing->has_scope || check->row.tokens.count > 1)
         return;
     assert(count > 0);
+    for (size_t i = count; i-- > 0;)
+        if (undos[i].is_commit) { /* an operator decides about it before anything runs */
+            assert(undoing->undo == undos[i].number);
+            return;
+        }
     while (count > 1 && undos[count - 1].is_unknown && undos[count - 1].number != undoing->undo)
         count--;
     assert(undoing->undo == undos[count - 1].number);

@@ -231,6 +231,8 @@ guides/errors.html:
   undo-the-earlier-steps-after-a-failure: Roll back a distributed transaction across services;
     compensating actions; revert completed work when a later step fails; refund a payment or cancel
     a booking when something goes wrong halfway; all or nothing
+  mark-the-point-of-no-return: A pivot transaction; an irreversible step; an order was both shipped
+    and refunded
   restart-a-workflow-from-the-failed-task: Resume from the point of failure instead of the
     beginning; redrive; what happens when retries are exhausted; rerun only the failed step; pick up
     where it left off after fixing a bug, without redoing the steps that succeeded

@@ -665,6 +665,9 @@ $defs:
       atMostOnce:
         description: It is never handed out again once it may have begun.
         type: boolean
+      commit:
+        description: A cancel waits for the step, and its success makes the earlier work final.
+        type: boolean
       harmless:
         description: No operator is needed if the outcome of the step stays unknown.
         type: boolean

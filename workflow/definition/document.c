@@ -3,6 +3,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/code_step.h"
+#include "workflow/definition/analysis/committing_step.h"
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
 #include "workflow/definition/analysis/missed_failure.h"
@@ -430,8 +431,10 @@ enum pawl_error compile_document(struct compile *compile)
 
     /* The tasks of a function are placeholders, and no data flows between them. */
     const bool is_code = compile->definition->is_code;
-    if (compile_is_new(compile) && compile->definition->is_safe && !is_code)
+    if (compile_is_new(compile) && compile->definition->is_safe && !is_code) {
         TRY(repeated_children_reject(compile));
+        TRY(bypassed_commits_reject(compile));
+    }
     if (compile->findings != NULL && compile->findings->error_count == 0 && !is_code &&
         !code_is_generated(compile->document)) {
         TRY(traps_find(compile));
@@ -439,6 +442,7 @@ enum pawl_error compile_document(struct compile *compile)
         TRY(connector_arguments_check(compile));
         TRY(repeated_writes_find(compile));
         TRY(missed_failures_find(compile));
+        TRY(empty_commits_find(compile));
         TRY(sql_calls_check(compile));
     }
     if (!is_code && (compile->findings == NULL || compile->findings->error_count == 0))

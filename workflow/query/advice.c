@@ -54,7 +54,7 @@ uint32_t advice_undo_count(const struct adviser *adviser, const struct token_row
     const struct bytes item = wf_item_of_scope(&run, &at, &token->undoing, &buffer);
     uint32_t count = 0;
     for (size_t i = 0; i < list->count; i++)
-        count += bytes_have_prefix(undos[i].item, item) &&
+        count += !undos[i].is_commit && bytes_have_prefix(undos[i].item, item) &&
                  (undos[i].is_overdue || !token->undoing.is_overdue);
     return count;
 }

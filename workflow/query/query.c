@@ -43,14 +43,36 @@ static struct reason failure_reason(struct query *query, enum run_status status)
 }
 
 /* It was ended from outside. */
-static enum pawl_error ended_answer(struct query *query, enum run_status status,
+static enum pawl_error ended_answer(struct query *query, struct reason reason,
                                     const struct problem *problem, struct bytes *answer_out)
 {
     size_t begin = query->scratch->size;
     problem_pack(problem, query->scratch);
     TRY(query_answer_take(query, begin, answer_out));
-    return query_fail(query, PAWL_E_WORKFLOW_FAILED, failure_reason(query, status), "%.*s",
-                      (int)problem->detail.size, (const char *)problem->detail.data);
+    return query_fail(query, PAWL_E_WORKFLOW_FAILED, reason, "%.*s", (int)problem->detail.size,
+                      (const char *)problem->detail.data);
+}
+
+static enum pawl_error cancelled_answer(struct query *query, struct id128 run,
+                                        struct bytes *answer_out)
+{
+    struct problem cancelled = {
+        .type = BYTES_INITIAL(PROBLEM_TYPE_CANCELLED),
+        .status = 499,
+        .title = BYTES_INITIAL("Cancelled"),
+        .detail = BYTES_INITIAL("the run was cancelled; its history lists the compensations")};
+    struct run_row row;
+    TRY(find_run(&query->rows, run, &row));
+    if (!row.has_committed)
+        return ended_answer(query, failure_reason(query, RUN_CANCELLED), &cancelled, answer_out);
+
+    cancelled.detail =
+        BYTES_LITERAL("the run was cancelled, but too late for the work that it has committed");
+    return ended_answer(query,
+                        REASON_WITH(query->arena, WORKFLOW_FAILED,
+                                    named_string("status", "cancelled"),
+                                    named_flag("committed", true)),
+                        &cancelled, answer_out);
 }
 
 static enum pawl_error fault_tell(struct query *query, struct bytes fault)
@@ -96,20 +118,15 @@ static enum pawl_error query_result(struct query *query, struct id128 run,
         .status = 499,
         .title = BYTES_INITIAL("Terminated"),
         .detail = BYTES_INITIAL("the run was terminated")};
-    static const struct problem cancelled = {
-        .type = BYTES_INITIAL(PROBLEM_TYPE_CANCELLED),
-        .status = 499,
-        .title = BYTES_INITIAL("Cancelled"),
-        .detail = BYTES_INITIAL("the run was cancelled; its history lists the compensations")};
     switch ((enum run_status)ending->status) {
     case RUN_RUNNING:
         return query_open(query, run, false);
     case RUN_PAUSED:
         return query_open(query, run, is_told);
     case RUN_TERMINATED:
-        return ended_answer(query, RUN_TERMINATED, &terminated, answer_out);
+        return ended_answer(query, failure_reason(query, RUN_TERMINATED), &terminated, answer_out);
     case RUN_CANCELLED:
-        return ended_answer(query, RUN_CANCELLED, &cancelled, answer_out);
+        return cancelled_answer(query, run, answer_out);
     case RUN_COMPLETED:
         return query_value(query, run, &ending->values, ending->result, answer_out);
     case RUN_FAULTED:

@@ -3,6 +3,7 @@
 #include "workflow/query/scan/answer.h"
 
 #include "proto/base/utf8.h"
+#include "proto/value/counted.h"
 #include "proto/value/value_merge.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/query/scan/loops.h"
@@ -217,10 +218,12 @@ static enum pawl_error undos_pack(struct query *query, const struct query_run *r
     struct buffer *out = query->scratch;
     TRY(rows_of(query, TABLE_COMPENSATION, run, 0, &rows, &count));
     pack_text(out, "compensations");
-    pack_array(out, (uint32_t)count);
+    const struct counted undos = counted_array(out);
     for (size_t i = 0; i < count; i++) {
         struct undo_row undo;
         TRY(codec_decode(&schema_undo_row, rows[i].value, query->arena, &undo, query->diag));
+        if (undo.type.size == 0) /* a pending commit, whose step is among the unknown outcomes */
+            continue;
         pack_map(out, 4);
         pack_pair_string(out, "task", undo.pointer);
         pack_pair_string(out, "type", undo.type);
@@ -228,6 +231,7 @@ static enum pawl_error undos_pack(struct query *query, const struct query_run *r
         pack_text(out, "capturedAt");
         time_pack(undo.captured_us, out);
     }
+    counted_close(undos);
     return PAWL_OK;
 }
 
@@ -442,10 +446,11 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
                       query_has_attributes(run) + !id128_is_none(run->row.parent.run) +
                       (run->row.context != 0) + (run->row.arrivals.count > 0) + (loops.size > 0) +
                       run_is_queued(&run->row) + !id128_is_none(run->row.behind) +
-                      (request.size > 0) + function_pair_count(&run->row));
+                      (request.size > 0) + run->row.has_committed + function_pair_count(&run->row));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
     queue_pack(out, &run->row);
+    pack_optional_flag(out, "committed", run->row.has_committed);
     if (run->row.priority != 0)
         pack_pair_unsigned(out, "priority", run->row.priority);
     TRY(query_attributes_pack(query, run));

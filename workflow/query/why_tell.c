@@ -507,8 +507,8 @@ static void drain_tell(struct teller *teller, const struct wait *wait)
     if (wait->step_count == 0)
         say(teller, "it waits for the compensations that have started");
     else
-        say(teller, "it waits for %u running step%s with a compensation", wait->step_count,
-            wait->step_count > 1 ? "s" : "");
+        say(teller, "it waits for %u running step%s with a compensation or a commit",
+            wait->step_count, wait->step_count > 1 ? "s" : "");
     say(teller, "; then ");
     say_bytes(teller, wait->detail);
 }

@@ -71,6 +71,8 @@ enum wf_mutant {
     WF_MUTANT_ERASE_RECEIPT,     /* a second attempt gets its own answer, not the receipt */
     WF_MUTANT_STEP_NOT_RETRIED,  /* a transient failure is raised despite `defaults: safe` */
     WF_MUTANT_ERROR_NOT_STOPPED, /* an uncaught error fails the run despite the setting */
+    WF_MUTANT_COMMIT_OMITTED,    /* the success of a committing step keeps the compensations */
+    WF_MUTANT_COMMIT_UNASKED,    /* they run although such a step is in doubt */
     WF_MUTANT_SCOPE_NOT_DRAINED, /* a running step is revoked despite the setting */
     WF_MUTANT_OUTCOME_UNNAMED,   /* an unknown outcome is not recorded */
     WF_MUTANT_CHILD_REPEATED,    /* a retry replaces a child whose work remains */

@@ -166,6 +166,8 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, is_partial, 12, FIELD_BOOL),
     FIELD(struct pending_undo, is_in_doubt, 13, FIELD_BOOL),
     FIELD(struct pending_undo, is_counted, 14, FIELD_BOOL),
+    FIELD(struct pending_undo, is_commit, 20, FIELD_BOOL),
+    FIELD(struct pending_undo, commit_mark, 21, FIELD_U32),
 };
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);
@@ -345,6 +347,8 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, keeps_notes, 69, FIELD_BOOL),
     FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
     FIELD(struct run_row, request_outcome, 75, FIELD_STRING),
+    FIELD(struct run_row, commit_count, 77, FIELD_U32),
+    FIELD(struct run_row, has_committed, 78, FIELD_BOOL),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
 };
@@ -492,6 +496,7 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, child_id, 24, FIELD_STRING),
     FIELD(struct errand, notes_before, 25, FIELD_U32),
     FIELD(struct errand, note_count, 26, FIELD_U32),
+    FIELD(struct errand, has_committed, 30, FIELD_BOOL),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 

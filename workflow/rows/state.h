@@ -178,7 +178,7 @@ struct step_row {
     bool is_human;            /* it is never dispatched, but detached in an inbox */
     bool has_callback;        /* only its callback URL completes it */
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
-    bool has_compensation;    /* its own task had one when it was scheduled; from LEVEL_EFFECTS */
+    bool has_compensation;    /* its task had one, or `commit`, when scheduled; LEVEL_EFFECTS */
     bool is_shelved;          /* its attempt has ended and has a row; this describes the next one */
     bool has_completed_before; /* like the next: see run/recovery/http_step.h */
     uint8_t empty_segment;
@@ -281,6 +281,10 @@ struct pending_undo {
     bool is_in_doubt;   /* it was interrupted after an attempt that may have taken effect */
     bool is_counted;    /* its work was abandoned, and the list of unknown outcomes was full */
     bool was_started;   /* not stored: in this decision, or in the history that a fork replays */
+
+    /* It compensates nothing, but stands for a committing step in doubt (run/recovery/commit.h). */
+    bool is_commit;
+    uint32_t commit_mark; /* the commit covers compensations with higher numbers */
 };
 
 /* The run that has started another one with a step, if it waits for its end. */
@@ -396,6 +400,8 @@ struct run_row {
     struct parent parent;
     struct id128 ahead, behind; /* in the queue of its workflow ID (run/throttle/id_queue.h) */
     struct list arrivals;       /* struct pending_event, in the order in which they came */
+    uint32_t commit_count;      /* of its committing steps that have taken effect */
+    bool has_committed;         /* it or a child has made work final; from LEVEL_COMMITTING_STEPS */
     bool has_taken;             /* events: which, TABLE_TAKEN says */
     bool is_scheduled;          /* it has begun by itself */
     uint8_t priority;           /* 0: the usual one */
@@ -492,6 +498,7 @@ struct errand {
     struct bytes starter_subject; /* likewise */
     struct bytes child_id;        /* START: the workflow ID that its parent has chosen, if any */
     uint8_t status;               /* REPORT: enum run_status, how it has ended */
+    bool has_committed;           /* REPORT: as in its header */
     bool leaves_undos;            /* REPORT: what it has done could be undone */
     bool leaves_work;             /* REPORT: some of it cannot be compensated */
     bool repeats;                 /* RETRY: as in struct msg_control */

@@ -114,10 +114,11 @@ static enum pawl_error compensation_read(struct compile *compile, struct bytes n
 
 static enum pawl_error options_read(struct compile *compile, struct bytes node, struct task *task)
 {
-    static const struct key_rule rules[] = {
-        {"compensate", NULL}, {"compensateOn", NULL}, {"atMostOnce", NULL},
-        {"failFast", NULL},   {"priority", NULL},     {"record", NULL},
-        {"callback", NULL},   {"harmless", NULL},     {NULL, NULL}};
+    static const struct key_rule rules[] = {{"compensate", NULL}, {"compensateOn", NULL},
+                                            {"atMostOnce", NULL}, {"failFast", NULL},
+                                            {"priority", NULL},   {"record", NULL},
+                                            {"callback", NULL},   {"harmless", NULL},
+                                            {"commit", NULL},     {NULL, NULL}};
     struct bytes part;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a task", rules));
     CHECK(compile, compile_record(compile, node, &task->records_arguments));
@@ -180,6 +181,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
     TRY(options_read(compile, node, task));
     if (node_get(node, "harmless", &harmless))
         CHECK(compile, harmless_read(compile, harmless, task));
+    CHECK(compile, commit_option_read(compile, node, task));
     return node_get(node, "callback", &callback) ? compile_callback(compile, callback, task)
                                                  : PAWL_OK;
 }
@@ -204,7 +206,7 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         step.is_human = true;
         TRY(human_arguments_check(decide, run, token, task, arguments));
     }
-    if (task->compensation != NULL) {
+    if (task->compensation != NULL || task->is_committing_step) {
         bool is_stopped;
         TRY(wf_capture_prepare(decide, run, token, &is_stopped));
         if (is_stopped)

@@ -1,5 +1,7 @@
-/* call: pawl.commit: discards the pending compensations of a scope, whose work is final. */
+/* call: pawl.commit: discards the pending compensations of a scope, whose work is final. The option
+ * `commit` makes a step do the same (run/recovery/commit.h). */
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/tasks/kinds.h"
@@ -30,6 +32,50 @@ static enum pawl_error commit_read(struct compile *compile, struct bytes node, s
         if (node_get(with, "scope", &scope))
             return task_scope_read(compile, scope, task);
     }
+    scope_default(compile, task);
+    return PAWL_OK;
+}
+
+static enum pawl_error conflict_reject(struct compile *compile, struct bytes node, const char *key,
+                                       const char *why)
+{
+    return compile_fail(compile, node, PAWL_E_INVALID,
+                        FINDING(compile, CONFLICTING_KEYS, named_string("key", "commit"),
+                                named_string("otherKey", key)),
+                        "'commit' excludes '%s': %s", key, why);
+}
+
+enum pawl_error commit_option_read(struct compile *compile, struct bytes options, struct task *task)
+{
+    struct bytes node, other;
+    bool commits = false;
+    if (!node_get(options, "commit", &node))
+        return PAWL_OK;
+    TRY(node_want_bool(compile, node, "commit", &commits));
+    compile_need_level(compile, LEVEL_COMMITTING_STEPS); /* an older node rejects `false` too */
+    if (!commits)
+        return PAWL_OK;
+
+    if (task->kind != &task_call || task->is_human)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, MISPLACED_KEY, named_string("key", "commit")),
+                            "'commit' applies only to a step whose result a worker reports; set it "
+                            "on such a step, or call pawl.commit after this task");
+    if (!compile->definition->is_safe)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, MISPLACED_KEY, named_string("key", "commit"),
+                                    named_string("requiredKey", "defaults")),
+                            "'commit' needs 'defaults: safe' in the document's metadata.pawl, "
+                            "without which a cancel waits for no step");
+
+    if (node_get(options, "compensate", &other))
+        return conflict_reject(compile, node, "compensate", "the step is never reversed");
+    if (node_get(options, "callback", &other))
+        return conflict_reject(compile, node, "callback", "a cancel does not wait for a callback");
+    if (task->is_harmless)
+        return conflict_reject(compile, node, "harmless", "compensations depend on its outcome");
+
+    task->is_commit = task->is_committing_step = true;
     scope_default(compile, task);
     return PAWL_OK;
 }

@@ -94,8 +94,8 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
                          : ", and waits for %lld running %s",
                (long long)draining,
                !is_cancel      ? (draining == 1 ? "step" : "steps")
-               : draining == 1 ? "step and its compensation"
-                               : "steps and their compensations");
+               : draining == 1 ? "step and its compensation or commit"
+                               : "steps and their compensations or commits");
     else if (to_undo > 0)
         printf(", and finishes after compensation: %lld %s remaining", (long long)to_undo,
                to_undo == 1 ? "step" : "steps");
@@ -105,6 +105,8 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
     else if (version.size > 0 && bytes_equal(status, BYTES_LITERAL("faulted")))
         printf("; %s", hint);
     putchar('\n');
+    if (value_map_is_true(answer, BYTES_LITERAL("committed")))
+        puts("the cancel is too late for the work that it has committed, which stays in place");
     if (value_map_is_true(answer, BYTES_LITERAL("dataUnchecked")))
         puts("its data was not checked against that version, because the check is too complex");
     if (number_of(answer, "renewedCompensations") > 0)

@@ -363,6 +363,11 @@ components:
           type: boolean
           description: The definition or the data was too complex for a migration's data check.
         draining: {type: integer, description: The number of running steps that a drain awaits.}
+        committed:
+          type: boolean
+          description: >-
+            The cancel came too late for work that a commit has made final. While `draining` is
+            present, that can still happen, and the finished workflow then has this field.
         unknownOutcomes:
           type: integer
           description: The number of steps with an unknown outcome so far. `why` lists them.

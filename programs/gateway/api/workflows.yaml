@@ -385,6 +385,11 @@ components:
         queuedBehind: {type: string, description: 'The run ahead, while this run is queued.'}
         nextRun: {type: string, description: The run that is queued behind this run.}
         continuedAs: {type: string, description: The run as which a function has continued.}
+        committed:
+          type: boolean
+          description: >-
+            A commit has made work of the run or of a finished child final, so a cancel does not
+            reverse that work.
         state: {description: What a function exposes.}
         oversizedState:
           type: integer

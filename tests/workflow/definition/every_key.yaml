@@ -88,6 +88,7 @@ do:
           atMostOnce: true
           failFast: false
           harmless: false
+          commit: false
           priority: 2
           compensateOn: [completed, unknown]
           compensate: { call: stock.forget, with: { sku: '${ $input.sku }' }, retry: patient }

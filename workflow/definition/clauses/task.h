@@ -88,12 +88,13 @@ struct task {
     bool takes_only_signals; /* of a listen */
     bool shares_context;     /* of a fork: its branches use the $context around it */
     bool has_scope; /* of a compensation or a commit: only what was done inside task `scope` */
-    bool is_scope_a_round; /* and only in its current round */
-    bool is_commit;
-    bool is_human;        /* a call of pawl.human */
-    bool is_operation;    /* a lane of pawl.code runs its own copy (run/decision/operations.h) */
-    bool is_batch;        /* a `for` with options in metadata.pawl */
-    uint32_t concurrency; /* of a batch; 0: it is sequential */
+    bool is_scope_a_round;   /* and only in its current round */
+    bool is_commit;          /* a call of pawl.commit, or a committing step */
+    bool is_committing_step; /* it has `commit: true` */
+    bool is_human;           /* a call of pawl.human */
+    bool is_operation;       /* a lane of pawl.code runs its own copy (run/decision/operations.h) */
+    bool is_batch;           /* a `for` with options in metadata.pawl */
+    uint32_t concurrency;    /* of a batch; 0: it is sequential */
     uint32_t scope;
     const struct template *items;           /* of a `for` */
     const struct expression *until;         /* of a batch; NULL: it runs every item */

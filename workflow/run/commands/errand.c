@@ -111,6 +111,7 @@ static enum pawl_error report_take(struct decide *decide, const struct errand *e
                              .session = errand->child,
                              .leaves_undos = errand->leaves_undos,
                              .leaves_work = errand->leaves_work,
+                             .has_committed = errand->has_committed,
                              .report = {.run = parent->run,
                                         .step = parent->step,
                                         .fence = parent->fence,

@@ -114,10 +114,14 @@ enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
 /* How many things are left to be undone before the run has ended. */
 static size_t undoing_count(const struct run *run)
 {
+    size_t count = 0;
+    for (size_t i = 0; i < run->undo_count; i++)
+        count += !run->undos[i].is_commit;
+
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         if (token->row.undoing.is_for_cancel || token->row.undoing.is_for_fault)
-            return run->undo_count;
-    return run_is_being_cancelled(&run->row) ? run->undo_count : 0;
+            return count;
+    return run_is_being_cancelled(&run->row) ? count : 0;
 }
 
 /* When the first limit of a task, or of the workflow, ends; 0: there is none. */
@@ -209,6 +213,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
 
     pack_optional_unsigned(out, "children", run->told_count);
     pack_optional_unsigned(out, "draining", wf_draining_count(run));
+    pack_optional_flag(out, "committed",
+                       decide->command->control.act == CONTROL_CANCEL && run->row.has_committed);
     pack_optional_unsigned(out, "unknownOutcomes", unknown);
     if (unpaused > 0)
         unpaused_pack(out, run, unpaused);

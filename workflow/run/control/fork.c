@@ -163,6 +163,18 @@ static enum pawl_error inherited_mark(struct decide *decide, const struct run *r
     return PAWL_OK;
 }
 
+/* The new run would take over compensations without the doubt that holds them back. */
+static enum pawl_error commits_check(struct decide *decide, const struct run_row *old)
+{
+    const struct pending_undo *undos = old->undos.elements;
+    for (size_t i = 0; i < old->undos.count; i++)
+        if (undos[i].is_commit)
+            return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
+                             "a committing step of the run may have taken effect; no workflow was "
+                             "started; find out whether it happened, and settle it first");
+    return PAWL_OK;
+}
+
 /* The other run is told who takes over. */
 static enum pawl_error undos_settle(struct decide *decide, const struct run *run,
                                     const struct past *past, struct run_row *old,
@@ -174,9 +186,14 @@ static enum pawl_error undos_settle(struct decide *decide, const struct run *run
         return PAWL_OK;
     TRY(undone_check(decide, run, past, old));
     TRY(wf_child_is_needed(decide, old, &is_needed));
-    branch->undoes = !is_needed && !run_status_is_open(old->status) && id128_is_none(past->keeper);
+
+    /* Work that a later committing step has made final stays so. */
+    const bool is_final = old->commit_count > run->row.commit_count;
+    branch->undoes =
+        !is_needed && !is_final && !run_status_is_open(old->status) && id128_is_none(past->keeper);
     if (!branch->undoes)
         return PAWL_OK;
+    TRY(commits_check(decide, old));
     TRY(wf_children_adopt(decide, run));
     TRY(inherited_mark(decide, run, past, old));
     old->heir = run->id;

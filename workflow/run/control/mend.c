@@ -168,6 +168,13 @@ static enum pawl_error try_retry(struct decide *decide, const struct run *run, s
 
 static enum pawl_error undo_retry(struct decide *decide, struct run *run, struct token *token)
 {
+    /* An operator who retries a shipment does not mean to state that it has happened. */
+    const struct pending_undo *asked = wf_undo_undecided(run, token);
+    if (asked != NULL && asked->is_commit && decide->command->control.act != CONTROL_SETTLE)
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
+                         "the committing step may have taken effect, and is not sent again; "
+                         "nothing was changed; find out whether it happened, and settle it");
+
     bool was_unknown;
     TRY(wf_undo_decide(decide, run, token, &was_unknown));
     token->row.undoing.retries = 0;
@@ -438,7 +445,7 @@ static bool is_kept_back(const struct decide *decide, const struct run *run,
         wf_task_in(run->definition, &run->row, top_of(token), token->row.task);
     return branch_place(&token->row) == BRANCH_STOPPED &&
            decide->context->level >= LEVEL_COMPENSATION_INCIDENTS &&
-           (task->compensation != NULL || task->awaits_child);
+           (task->compensation != NULL || task->awaits_child || task->is_committing_step);
 }
 
 static bool has_failed_to_start(const struct token *token)

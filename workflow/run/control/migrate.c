@@ -54,6 +54,7 @@ enum obstacle {
     HAS_LONG_HISTORY,
     HAS_OLD_INPUT,
     IS_BUSY,
+    HAS_OTHER_COMMIT,
     OBSTACLES,
 };
 static const char *const obstacle_texts[OBSTACLES] = {
@@ -78,6 +79,8 @@ static const char *const obstacle_texts[OBSTACLES] = {
     [HAS_OLD_INPUT] =
         "its compensation needs an input with the values that were set: specify the input",
     [IS_BUSY] = "has work in progress, and the blocks around it have changed: let it finish",
+    [HAS_OTHER_COMMIT] =
+        "gains or loses 'commit', and may have taken effect: settle it, or let it finish",
 };
 
 /* Where the run is: a token, or where it has failed. */
@@ -289,6 +292,10 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
                           wf_step_is_unrepeatable(step);
     if (is_step && !is_begun && place->token != NULL && to->is_at_most_once && step_was_out(step))
         return meet(migration, IS_BEGUN, frame->task);
+    const bool may_have_effect =
+        step->outcome >= OUTCOME_UNKNOWN || step->losses > 0 || step->was_handed_over;
+    if (is_step && may_have_effect && from->is_committing_step != to->is_committing_step)
+        return meet(migration, HAS_OTHER_COMMIT, frame->task);
     if (is_begun && entry != to->index)
         return meet(migration, IS_ELSEWHERE, frame->task);
     if (is_begun && from->kind != to->kind)
@@ -492,6 +499,9 @@ static enum pawl_error all_check(struct migration *migration)
     for (size_t i = 0; i < run->undo_count; i++)
         if (migration->tasks.there[run->undos[i].task] == 0)
             TRY(meet(migration, IS_MISSING, run->undos[i].task));
+        else if (run->undos[i].is_commit &&
+                 !counterpart(migration, run->undos[i].task)->is_committing_step)
+            TRY(meet(migration, HAS_OTHER_COMMIT, run->undos[i].task));
     if (migration->met_count == 0 && migration->tasks.is_by_block)
         TRY(wrappers_check(migration));
     if (migration->met_count > 0)
@@ -519,7 +529,7 @@ static bool is_told(const struct run *run, size_t undo)
     for (size_t i = 0; i < undo; i++)
         if (run->undos[i].task == run->undos[undo].task)
             return true;
-    return false;
+    return run->undos[undo].is_commit; /* which is no compensation */
 }
 
 /* What is at each place of the run, and what it could undo. */
@@ -581,6 +591,7 @@ static void step_carry(const struct migration *migration, struct step_row *step)
     step->is_at_most_once |= to->is_at_most_once; /* from now on */
     if (step->nature == NATURE_HARMLESS && !to->is_harmless)
         step->nature = NATURE_WRITE;
+    step->has_compensation |= to->is_committing_step && step_state_of(step) != STEP_OUT;
 }
 
 /* A new `output.as` is the usual repair of a result that is too large. An assignment that a worker
@@ -716,8 +727,9 @@ enum pawl_error wf_migration_needs(struct decide *decide, struct run *run,
         TRY(place_check(&migration, &migration.places[i]));
 
     for (size_t i = 0; i < run->undo_count && decide->command->control.renews_compensations; i++)
-        TRY(wf_observer_want_compensation(decide, run, observer, run->undos[i].number,
-                                          counterpart(&migration, run->undos[i].task)));
+        if (!run->undos[i].is_commit)
+            TRY(wf_observer_want_compensation(decide, run, observer, run->undos[i].number,
+                                              counterpart(&migration, run->undos[i].task)));
     return PAWL_OK;
 }
 

@@ -14,6 +14,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/fault.h"
@@ -267,6 +268,8 @@ static enum pawl_error step_settle(struct decide *decide, struct run *run,
     if (!has_happened(decide))
         return PAWL_OK;
     TRY(wf_effect_known(decide, run, token, &token->row.awaited));
+    if (wf_step_commits(run, &token->row.awaited))
+        TRY(wf_commit_step(decide, run, token, &token->row.awaited, &(uint32_t){0}));
     if (is_completion)
         return step_complete(decide, run, token, settlement->result);
     TRY(compensation_store(decide, run, token, settlement->key));
@@ -383,6 +386,8 @@ static enum pawl_error steps_settle(struct decide *decide, struct run *run)
         TRY(compensation_decide(decide, run, settlements[i].compensation, false));
         TRY(step_settle(decide, run, &settlements[i]));
     }
+    if (run->definition != NULL)
+        TRY(wf_commits_confirm(decide, run));
     if (run->is_reopened)
         TRY(others_stop(decide, run));
 

@@ -169,15 +169,11 @@ static bool is_dropped(const struct decide *decide, const struct run *run,
                            undo->error.size > 0));
 }
 
-/* It is the newest of all. The limit is enforced before the dispatch (recovery/capture.h). */
-static enum pawl_error undo_add(struct decide *decide, struct run *run, const struct token *token,
-                                struct undo_row *undo)
+enum pawl_error wf_undo_append(struct decide *decide, struct run *run, const struct token *token,
+                               struct undo_row *undo)
 {
     struct item_buffer buffer;
     struct bytes item = wf_item_path(token, wf_item_depth(run, token), &buffer);
-    if (run->undo_count >= UNDOS_PENDING_MAX && is_dropped(decide, run, undo))
-        return wf_fault(decide, PROBLEM_RUNTIME, "a run can keep at most %d compensations ready",
-                        UNDOS_PENDING_MAX);
     if (!ARENA_RESERVE(decide->arena, &run->undos, &run->undo_capacity, run->undo_count + 1))
         return PAWL_E_NO_MEMORY;
     if (item.size == 0)
@@ -188,9 +184,19 @@ static enum pawl_error undo_add(struct decide *decide, struct run *run, const st
     const uint32_t number = ++run->row.undo_last;
     run->undos[run->undo_count++] = (struct pending_undo){
         .number = number, .task = undo->task, .visit = undo->visit, .item = item};
-    TRY(changes_put_row(&decide->changes, TABLE_COMPENSATION,
-                        key_run_number(decide->arena, run->id, number), &schema_undo_row, undo,
-                        true));
+    return changes_put_row(&decide->changes, TABLE_COMPENSATION,
+                           key_run_number(decide->arena, run->id, number), &schema_undo_row, undo,
+                           true);
+}
+
+/* It is the newest of all. The limit is enforced before the dispatch (recovery/capture.h). */
+static enum pawl_error undo_add(struct decide *decide, struct run *run, const struct token *token,
+                                struct undo_row *undo)
+{
+    if (run->undo_count >= UNDOS_PENDING_MAX && is_dropped(decide, run, undo))
+        return wf_fault(decide, PROBLEM_RUNTIME, "a run can keep at most %d compensations ready",
+                        UNDOS_PENDING_MAX);
+    TRY(wf_undo_append(decide, run, token, undo));
     const struct journal_event event = {.kind = EV_COMPENSATION_CAPTURED,
                                         .task = undo->pointer,
                                         .items = undo->items,

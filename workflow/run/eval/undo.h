@@ -12,6 +12,9 @@
  * in the replay of a history from that time. */
 MUST_USE enum pawl_error wf_undo_capture(struct decide *decide, struct run *run,
                                          struct token *token, struct bytes output);
+/* Stores a row as the newest pending compensation, without a history event. */
+MUST_USE enum pawl_error wf_undo_append(struct decide *decide, struct run *run,
+                                        const struct token *token, struct undo_row *undo);
 /* Fills the type and the arguments, or else the error, from the innermost frame's call. */
 MUST_USE enum pawl_error wf_undo_compute(struct decide *decide, struct run *run,
                                          const struct token *token, struct bytes output,

@@ -594,6 +594,7 @@ enum pawl_error wf_child_report(struct decide *decide, struct run *run, enum run
     errand.status = (uint8_t)status;
     errand.value = value;
     errand.leaves_work = decide->context->level >= LEVEL_OUTCOMES && wf_work_may_last(&run->row);
+    errand.has_committed = run->row.has_committed;
     errand.leaves_undos = run->undo_count > 0;
     if (!errand.leaves_undos)
         TRY(wf_children_have_work(decide, run->id, &run->failed, &errand.leaves_undos));

@@ -16,6 +16,7 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/http_step.h"
 #include "workflow/run/recovery/retry.h"
@@ -119,9 +120,14 @@ static bool can_be_retried(const struct run *run, const struct token *token,
     return false;
 }
 
-/* The undo that comes next; NULL: none is left. Those that need an operator come last. */
+/* The undo that comes next; NULL: none is left. Those that need an operator come last,
+ * except for a pending commit. */
 static const struct pending_undo *undo_choose(const struct run *run, const struct token *token)
 {
+    const struct pending_undo *commit = wf_commit_blocking(run, token);
+    if (commit != NULL)
+        return commit;
+
     const struct pending_undo *unknown = NULL;
     for (size_t i = 0; i < run->undo_count; i++) {
         const struct pending_undo *each =
@@ -158,7 +164,8 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
     TRY(wf_undo_get(decide, run, pending->number, &undo));
     token->row.undoing.undo = pending->number;
     if (pending->is_unknown) {
-        TRY(wf_undo_key_renew(decide, run, token, pending));
+        if (!pending->is_commit) /* which reverses nothing */
+            TRY(wf_undo_key_renew(decide, run, token, pending));
         return wf_capture_ask(decide, run, token, &undo);
     }
     if (undo.error.size > 0)
@@ -215,23 +222,11 @@ static enum pawl_error compensate_end(struct decide *decide, struct run *run, st
 
 static enum pawl_error undo_next(struct decide *decide, struct run *run, struct token *token)
 {
+    TRY(wf_commits_confirm(decide, run));
     const struct pending_undo *pending = undo_choose(run, token);
     if (pending == NULL)
         return compensate_end(decide, run, token);
     return undo_schedule(decide, run, token, pending);
-}
-
-/* Only what was captured since the scope began this time; nothing begins before a fault of the
- * whole run. */
-static uint32_t mark_of(const struct token *token, const struct task *task)
-{
-    for (uint32_t i = 0; task->has_scope && i < token->frame_count; i++) {
-        const struct task_frame *frame = &token->frames[i];
-        if (frame->task == task->scope)
-            return task->is_scope_a_round && frame->round_mark != 0 ? frame->round_mark
-                                                                    : frame->undo_mark;
-    }
-    return 0;
 }
 
 static bool is_in_use(const struct run *run, const struct pending_undo *pending)
@@ -248,14 +243,16 @@ enum pawl_error wf_undos_commit(struct decide *decide, struct run *run, struct t
                                 const struct task *task)
 {
     const struct undoing scope = {
-        .has_scope = task->has_scope, .scope = task->scope, .mark = mark_of(token, task)};
+        .has_scope = task->has_scope, .scope = task->scope, .mark = wf_scope_mark(token, task)};
     const size_t count_before = run->undo_count;
     for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > scope.mark;)
         if (wf_undo_is_inside(run, token, &scope, &run->undos[i]) &&
             !is_in_use(run, &run->undos[i]))
             TRY(wf_undo_delete(decide, run, run->undos[i].number));
-    if (run->undo_count < count_before)
+    if (run->undo_count < count_before) {
         wf_work_lasts(run);
+        run->row.has_committed = decide->context->level >= LEVEL_COMMITTING_STEPS;
+    }
     return wf_journal_task(decide, run, token, EV_TASK_COMPLETED, task,
                            wf_text(decide, "%zu committed", count_before - run->undo_count));
 }
@@ -276,7 +273,7 @@ enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run, stru
         .is_for_cancel = ends_as == RUN_CANCELLED,
         .has_scope = task->has_scope,
         .scope = task->scope,
-        .mark = mark_of(token, task),
+        .mark = wf_scope_mark(token, task),
         .last = run->tokens->next != NULL && decide->context->level >= LEVEL_OUTCOMES
                     ? run->row.undo_last
                     : 0,
@@ -440,9 +437,15 @@ enum pawl_error wf_undo_again(struct decide *decide, struct run *run, struct tok
 {
     struct undo_row undo;
     struct step_row step;
-    for (size_t i = 0; i < run->undo_count && token->row.step == 0; i++)
-        if (run->undos[i].number == token->row.undoing.undo) /* it had no arguments */
+    for (size_t i = 0; i < run->undo_count && token->row.step == 0; i++) {
+        if (run->undos[i].number != token->row.undoing.undo)
+            continue;
+        if (!run->undos[i].is_commit) /* it had no arguments */
             return undo_schedule(decide, run, token, &run->undos[i]);
+
+        token->row.undoing.undo = 0; /* so that the confirmed commit can discard itself */
+        return undo_next(decide, run, token);
+    }
     TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
     TRY(wf_step_get(decide, run, token->row.step, &step));
     TRY(wf_attempt_keep(decide, run, token->row.step, &step));

@@ -19,6 +19,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/attempt.h"
 #include "workflow/run/recovery/clean_up.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/halt.h"
@@ -190,6 +191,11 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
         TRY(wf_journal(decide, run, &event));
         return wf_undo_completed(decide, run, token);
     }
+    if (wf_step_commits(run, step)) {
+        uint32_t count;
+        TRY(wf_commit_step(decide, run, token, step, &count));
+        event.detail = wf_text(decide, "%u committed", count);
+    }
     TRY(wf_value_receive(decide, run, output, &event.value_number));
     TRY(wf_journal(decide, run, &event));
     wf_token_resume(token, event.value_number);
@@ -248,6 +254,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
 enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct token *token,
                                struct step_row *step)
 {
+    run->row.has_committed |= decide->command->has_committed;
     if (decide->command->leaves_work)
         wf_work_lasts(run);
     TRY(report_of(decide)->outcome == REPORT_COMPLETED ? report_completed(decide, run, token, step)

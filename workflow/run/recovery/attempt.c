@@ -7,6 +7,7 @@
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/outcome.h"
 
@@ -36,11 +37,12 @@ static bool is_unexpected(const struct decide *decide, const struct run *run,
 {
     const struct problem *problem = &decide->fault.problem;
     const uint32_t call = wf_compensated_frames(run, token);
-    if (call == 0 || !problem_is(problem->type, PROBLEM_RUNTIME) || problem->status != 500 ||
-        memchr(problem->title.data, ' ', problem->title.size) != NULL)
+    const bool commits = wf_run_task(run, wf_token_top(token))->is_committing_step;
+    if ((call == 0 && !commits) || !problem_is(problem->type, PROBLEM_RUNTIME) ||
+        problem->status != 500 || memchr(problem->title.data, ' ', problem->title.size) != NULL)
         return false;
 
-    if (run->reliving == NULL)
+    if (run->reliving == NULL || commits)
         return !decide->fault.is_final;
     return wf_undo_rule_applies(decide, run, wf_run_task(run, &token->frames[call - 1]),
                                 EV_COMPENSATION_CAPTURED);
@@ -213,6 +215,8 @@ enum pawl_error wf_attempt_account(struct decide *decide, struct run *run, struc
         decide->fault.completed_task = task->index;
         TRY(wf_effect_known(decide, run, token, step));
         TRY(wf_effect_accepted(decide, run, token, step));
+        if (wf_step_commits(run, step))
+            TRY(wf_commit_step(decide, run, token, step, &(uint32_t){0}));
     } else if (accounting == ACCOUNTS_AS_UNKNOWN || was_interrupted) {
         TRY(wf_effect_unknown(decide, run, token, step));
     }

@@ -245,6 +245,10 @@ enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct to
     struct bytes key;
     TRY(wf_undo_work_key(decide, run, undo, &key));
 
+    if (wf_undo_undecided(run, token)->is_commit)
+        remedy = "; find out, then settle it: the effect done keeps the earlier work, and none "
+                 "compensates that work";
+
     if (wf_undo_undecided(run, token)->is_partial) {
         state = "' may have taken effect only in part: some of its steps have completed";
         remedy = "; settling it with the effect done compensates it, and skip keeps their work";

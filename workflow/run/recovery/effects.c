@@ -6,6 +6,7 @@
 #include "proto/value/code_step.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/handled.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/outcome.h"
@@ -106,7 +107,9 @@ static enum pawl_error step_list(struct decide *decide, struct run *run, const s
 
     struct token call = *token;
     call.frame_count = wf_compensated_frames(run, token);
-    if (call.frame_count == 0) {
+    if (wf_step_commits(run, step)) {
+        entry.covered_by = entry.key; /* which leads a settlement to its pending commit */
+    } else if (call.frame_count == 0) {
         entry.step = wf_handled_candidate(decide, run, token, step);
     } else if (entry.covered_by.size == 0) {
         const struct pending_undo *pending;
@@ -148,6 +151,8 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
         return PAWL_OK;
     if (step->is_at_most_once && decide->context->level >= LEVEL_EFFECTS)
         wf_work_forbid_repeat(run, EFFECT_UNKNOWN);
+    if (wf_step_commits(run, step))
+        TRY(wf_commit_defer(decide, run, token, step));
     call.frame_count = wf_compensated_frames(run, token);
     if (call.frame_count > 0) {
         const struct pending_undo *pending;
@@ -212,7 +217,7 @@ static enum pawl_error unseen_list(struct decide *decide, struct run *run,
     return step_list(decide, run, token, step, entry);
 }
 
-/* A drain awaits only steps that have a compensation. */
+/* A drain awaits only steps that have a compensation, or commit. */
 static enum pawl_error loser_list(struct decide *decide, struct run *run, const struct token *token,
                                   const struct step_row *step)
 {

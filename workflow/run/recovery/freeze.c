@@ -6,6 +6,7 @@
 #include "workflow/rows/mutant.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/outcome.h"
@@ -17,7 +18,8 @@ bool wf_drain_awaits_step(const struct decide *decide, const struct run *run,
     const struct step_row *step = &token->row.awaited;
     return run->definition->is_safe && step_state_of(step) == STEP_OUT && !step->is_child &&
            !step->is_undo && !wf_attempt_is_unseen(decide, step) &&
-           wf_compensated_frames(run, token) > 0 && !WF_MUTANT(SCOPE_NOT_DRAINED);
+           (wf_compensated_frames(run, token) > 0 || wf_step_commits(run, step)) &&
+           !WF_MUTANT(SCOPE_NOT_DRAINED);
 }
 
 /* Without `defaults: safe`, any timeout around a compensation interrupts it. With the setting,

@@ -74,14 +74,17 @@ enum pawl_error wf_migration_renew(struct decide *decide, struct run *run)
 {
     const struct bytes recovered = wf_recovered(decide);
     const struct bytes failure = value_map_string(recovered, BYTES_LITERAL("failure"));
-    if (run->undo_count == 0)
+    size_t count = run->undo_count;
+    while (count > 0 && run->undos[count - 1].is_commit) /* which has no arguments */
+        count--;
+    if (count == 0)
         return PAWL_OK;
     if (failure.size > 0)
         return reject(decide, value_map_string(recovered, BYTES_LITERAL("cause")), failure);
     if (decide->command->past.error != PAWL_OK)
         return reject(decide, BYTES_LITERAL("history-unreadable"),
                       BYTES_LITERAL("the history could not be read; try again"));
-    if (run->undos[run->undo_count - 1].number > number_of(recovered, "lastCompensation"))
+    if (run->undos[count - 1].number > number_of(recovered, "lastCompensation"))
         return reject(decide, BYTES_LITERAL("run-changed"),
                       BYTES_LITERAL("the run has changed meanwhile; try again, or pause it"));
 

@@ -97,8 +97,9 @@ static bool overdue_enters(struct route *route, const struct task *task)
 {
     struct overdue *overdue = route->user;
     const bool may_test_deadline = task->condition != NULL && !route->review->has_blocks;
-    const bool compensates = task->kind == &task_compensate && task->condition == NULL &&
-                             overdue->step->compensation != NULL;
+    const bool compensates =
+        task->kind == &task_compensate && task->condition == NULL &&
+        (overdue->step->compensation != NULL || overdue->step->is_committing_step);
     if (overdue->next != NULL || may_test_deadline || compensates ||
         asks_about_deadline(route, task))
         return false;

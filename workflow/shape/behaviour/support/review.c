@@ -196,5 +196,6 @@ bool review_is_write(const struct review *review, const struct task *task)
 
     const bool posts = starts_with_word(method, "post") || starts_with_word(method, "patch");
     const bool is_repeatable = value_map_is_true(with, BYTES_LITERAL("repeatable"));
-    return task->compensation != NULL || (is_request && posts && !is_repeatable);
+    return task->compensation != NULL || task->is_committing_step ||
+           (is_request && posts && !is_repeatable);
 }

@@ -1,0 +1,135 @@
+#include "workflow/definition/analysis/committing_step.h"
+
+#include "proto/reasons/reasons.h"
+
+static bool contains(const struct task *outer, uint32_t index)
+{
+    return outer->index <= index && index <= outer->last;
+}
+
+/* Returns the first task of the step's scope, from `first` to `last`, that can store a
+ * compensation, or NULL. */
+static const struct task *compensable_find(const struct compile *compile, const struct task *step,
+                                           uint32_t first, uint32_t last)
+{
+    for (uint32_t i = first; i <= last; i++) {
+        const struct task *task = compile->tasks[i];
+        if ((task->compensation != NULL || task->awaits_child) &&
+            contains(compile->tasks[step->scope], i))
+            return task;
+    }
+    return NULL;
+}
+
+static bool repeats(const struct task *around)
+{
+    const struct retry_policy *retry =
+        around->catch_spec != NULL ? around->catch_spec->retry : NULL;
+    return around->asks_person || (retry != NULL && (!retry->has_count || retry->count > 0));
+}
+
+/* Returns a task whose compensation the next attempt of `around` would store again, or NULL. */
+static const struct task *repeated_find(const struct compile *compile, const struct task *step,
+                                        const struct task *around)
+{
+    if (!repeats(around))
+        return NULL;
+
+    /* Only a pause also covers the tasks of the catch. */
+    const uint32_t handler = around->asks_person ? 0 : around->catch_spec->first;
+    const uint32_t last = handler != 0 ? handler - 1 : around->last;
+    return step->index <= last ? compensable_find(compile, step, around->index, last) : NULL;
+}
+
+/* Returns whether the task is a pawl.compensate whose scope includes branches that keep running. */
+static bool compensates_concurrently(const struct compile *compile, const struct task *task)
+{
+    if (task->extension != NULL || task->flow.kind == FLOW_END ||
+        !bytes_equal(value_map_string(task->source, BYTES_LITERAL("call")),
+                     BYTES_LITERAL("pawl.compensate")))
+        return false;
+
+    for (uint32_t i = task->owner; i != 0 && i >= task->scope; i = compile->tasks[i]->owner)
+        if (compile->tasks[i]->kind->has_branches)
+            return true;
+    return false;
+}
+
+static struct reason bypassed(const struct compile *compile, const struct task *step,
+                              const struct task *other)
+{
+    return FINDING(compile, COMMIT_BYPASSED, named_text("task", step->name),
+                   named_text("otherTask", other->name));
+}
+
+/* Functions and extensions are compiled at each use, so the owners include their tasks. */
+static enum pawl_error place_check(const struct compile *compile, const struct task *step)
+{
+    const struct bytes node = node_key(task_options(step), "commit");
+    for (uint32_t i = step->owner; i != 0; i = compile->tasks[i]->owner) {
+        const struct task *around = compile->tasks[i];
+        if (around->compensation != NULL)
+            return compile_fail(compile, node, PAWL_E_INVALID, bypassed(compile, step, around),
+                                "the compensation of '%.*s' would reverse the committing step "
+                                "'%.*s'; move that step out of the function",
+                                TEXT_OF(around->name), TEXT_OF(step->name));
+
+        const struct task *repeated = repeated_find(compile, step, around);
+        if (repeated != NULL)
+            return compile_fail(
+                compile, node, PAWL_E_INVALID, bypassed(compile, step, around),
+                "a retry of '%.*s' would store the compensation of '%.*s' again after '%.*s' has "
+                "committed; give the committing step a 'try' of its own",
+                TEXT_OF(around->name), TEXT_OF(repeated->name), TEXT_OF(step->name));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error concurrent_check(const struct compile *compile,
+                                        const struct task *compensate)
+{
+    const struct task *scope = compile->tasks[compensate->scope];
+    for (uint32_t i = scope->index; i <= scope->last; i++) {
+        const struct task *step = compile->tasks[i];
+        if (step->is_committing_step)
+            return compile_fail(
+                compile, compensate->name, PAWL_E_INVALID, bypassed(compile, step, compensate),
+                "'%.*s' compensates beyond its branch, and does not wait for the committing step "
+                "'%.*s'; give it 'then: end', or a scope inside its branch",
+                TEXT_OF(compensate->name), TEXT_OF(step->name));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error bypassed_commits_reject(struct compile *compile)
+{
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        if (task->is_committing_step)
+            CHECK(compile, place_check(compile, task));
+        else if (compensates_concurrently(compile, task))
+            CHECK(compile, concurrent_check(compile, task));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error empty_commits_find(struct compile *compile)
+{
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *step = compile->tasks[i];
+        if (!step->is_committing_step ||
+            compensable_find(compile, step, 1, compile->task_count - 1) != NULL)
+            continue;
+
+        const char *scope = !step->has_scope         ? "run"
+                            : step->is_scope_a_round ? "iteration"
+                                                     : "branch";
+        TRY(compile_warn(compile, step->name,
+                         FINDING(compile, COMMIT_WITHOUT_WORK, named_text("task", step->name)),
+                         "'%.*s' commits only its own %s, which has no compensation, so a cancel "
+                         "still reverses the work outside it; move the step next to that work",
+                         TEXT_OF(step->name), scope));
+        compile_mark_code(compile);
+    }
+    return PAWL_OK;
+}

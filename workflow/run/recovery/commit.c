@@ -1,0 +1,125 @@
+#include "workflow/run/recovery/commit.h"
+
+#include <assert.h>
+
+#include "workflow/rows/mutant.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/recovery/effects.h"
+#include "workflow/run/state/item.h"
+
+uint32_t wf_scope_mark(const struct token *token, const struct task *task)
+{
+    for (uint32_t i = 0; task->has_scope && i < token->frame_count; i++) {
+        const struct task_frame *frame = &token->frames[i];
+        if (frame->task == task->scope)
+            return task->is_scope_a_round && frame->round_mark != 0 ? frame->round_mark
+                                                                    : frame->undo_mark;
+    }
+    return 0;
+}
+
+static bool is_commit_of(const struct pending_undo *pending, uint32_t task, struct bytes visit)
+{
+    return pending->is_commit && pending->task == task && bytes_equal(pending->visit, visit);
+}
+
+static bool covers(const struct run *run, const struct pending_undo *commit,
+                   const struct pending_undo *pending)
+{
+    struct task *const *tasks = run->definition->tasks;
+    const struct task *scope = tasks[tasks[commit->task]->scope];
+
+    /* An earlier attempt of a `try` around the scope may have left the same step in doubt. */
+    if (is_commit_of(pending, commit->task, commit->visit))
+        return true;
+
+    return pending->number > commit->commit_mark && pending->number <= commit->number &&
+           pending->task >= scope->index && pending->task <= scope->last &&
+           bytes_have_prefix(pending->item, commit->item);
+}
+
+/* `commit` is a copy, because a stored one discards itself. */
+static enum pawl_error commit_apply(struct decide *decide, struct run *run,
+                                    struct pending_undo commit, uint32_t *count_out)
+{
+    assert(run->definition->tasks[commit.task]->is_committing_step);
+
+    *count_out = 0;
+    for (size_t i = run->undo_count; i-- > 0;) {
+        const struct pending_undo *pending = &run->undos[i];
+        if (!covers(run, &commit, pending) || (WF_MUTANT(COMMIT_OMITTED) && !pending->is_commit))
+            continue;
+
+        *count_out += !pending->is_commit;
+        TRY(wf_undo_drop(decide, run, pending->number));
+    }
+
+    run->row.commit_count++;
+    run->row.has_committed = true;
+    wf_work_lasts(run);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_commit_step(struct decide *decide, struct run *run, const struct token *token,
+                               const struct step_row *step, uint32_t *count_out)
+{
+    assert(step->task == wf_token_top(token)->task);
+
+    struct item_buffer buffer;
+    const struct pending_undo commit = {
+        .number = run->row.undo_last,
+        .task = step->task,
+        .visit = step->visit,
+        .item = wf_item_path(token, wf_item_depth(run, token), &buffer),
+        .commit_mark = wf_scope_mark(token, run->definition->tasks[step->task])};
+    return commit_apply(decide, run, commit, count_out);
+}
+
+enum pawl_error wf_commit_defer(struct decide *decide, struct run *run, const struct token *token,
+                                const struct step_row *step)
+{
+    assert(wf_step_commits(run, step) && step->task == wf_token_top(token)->task);
+
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (is_commit_of(&run->undos[i], step->task, step->visit))
+            return PAWL_OK; /* an earlier attempt is in doubt too */
+    if (run->is_terminated || WF_MUTANT(COMMIT_UNASKED))
+        return PAWL_OK;
+
+    struct undo_row row = {.task = step->task,
+                           .pointer = step->pointer,
+                           .visit = step->visit,
+                           .name = step->name,
+                           .arguments = value_empty_map,
+                           .captured_us = decide->context->now_us};
+    TRY(wf_undo_append(decide, run, token, &row));
+
+    struct pending_undo *commit = &run->undos[run->undo_count - 1];
+    commit->is_commit = commit->is_unknown = true;
+    commit->commit_mark = wf_scope_mark(token, run->definition->tasks[step->task]);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_commits_confirm(struct decide *decide, struct run *run)
+{
+    for (size_t i = 0; i < run->undo_count;) {
+        const struct pending_undo pending = run->undos[i++];
+        if (!pending.is_commit || pending.is_unknown)
+            continue;
+
+        const size_t count_before = run->undo_count;
+        TRY(commit_apply(decide, run, pending, &(uint32_t){0}));
+        i -= count_before - run->undo_count; /* it covers nothing that is newer */
+    }
+    return PAWL_OK;
+}
+
+const struct pending_undo *wf_commit_blocking(const struct run *run, const struct token *token)
+{
+    for (size_t i = run->undo_count; i-- > 0;) {
+        const struct pending_undo *pending = &run->undos[i];
+        if (pending->is_commit && wf_undo_is_inside(run, token, &token->row.undoing, pending))
+            return pending;
+    }
+    return NULL;
+}

@@ -1,0 +1,41 @@
+/* Committing steps: the point of no return of a saga.
+ *
+ * A `pawl.commit` after a shipment comes too late for a cancel that arrives during the shipment. A
+ * step with `commit: true` therefore discards the compensations of its scope in the decision that
+ * learns of its effect, and a drain waits for it (freeze.h).
+ *
+ * If its outcome is unknown, neither keeping nor running those compensations is safe. The run then
+ * stores a *pending commit* among them: an undecided entry that has no call. Like any undecided
+ * compensation, it survives a `catch` and a failure, and `settle` confirms or discards it. Unlike
+ * the others, it is asked about first.
+ *
+ * Invariant: no compensation starts while a committing step that covers it may have taken effect.
+ * definition/analysis/committing_step.h rejects the definitions that could get around that. */
+#ifndef PAWL_WORKFLOW_RUN_RECOVERY_COMMIT_H
+#define PAWL_WORKFLOW_RUN_RECOVERY_COMMIT_H
+
+#include "workflow/run/eval/run.h"
+
+/* A quarantined run has no definition, and neither commits nor compensates. */
+static inline bool wf_step_commits(const struct run *run, const struct step_row *step)
+{
+    return run->definition != NULL && !step->is_undo &&
+           run->definition->tasks[step->task]->is_committing_step;
+}
+
+/* Returns the newest compensation from before the current visit of the task's scope, or 0. */
+uint32_t wf_scope_mark(const struct token *token, const struct task *task);
+/* Commits for the token's step, which has taken effect. Counts the discarded compensations. */
+MUST_USE enum pawl_error wf_commit_step(struct decide *decide, struct run *run,
+                                        const struct token *token, const struct step_row *step,
+                                        uint32_t *count_out);
+/* Stores a pending commit for the token's step, whose outcome is unknown. */
+MUST_USE enum pawl_error wf_commit_defer(struct decide *decide, struct run *run,
+                                         const struct token *token, const struct step_row *step);
+/* Carries out the pending commits that an operator has confirmed. The definition is needed, so a
+ * finished child that was settled without it does this when it compensates. */
+MUST_USE enum pawl_error wf_commits_confirm(struct decide *decide, struct run *run);
+/* Returns the pending commit that keeps the token from compensating, or NULL. */
+const struct pending_undo *wf_commit_blocking(const struct run *run, const struct token *token);
+
+#endif
