@@ -2,6 +2,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/expression/syntax/walk.h"
+#include "workflow/shape/behaviour/abandoned.h"
 #include "workflow/shape/behaviour/absences.h"
 #include "workflow/shape/behaviour/answers.h"
 #include "workflow/shape/behaviour/cases.h"
@@ -104,6 +105,7 @@ enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
     TRY(schedule_check(&review));
     TRY(scheduled_input_check(&review));
     TRY(covered_branches_check(&review));
+    TRY(abandoned_work_check(&review, compile->tasks[0]));
     if (review.has_blocks) {
         TRY(unreachable_blocks_check(&review));
         TRY(unfilled_fields_check(&review));
@@ -118,6 +120,7 @@ enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
         TRY(absences_check(&review, task));
         TRY(texts_check(&review, task));
         TRY(late_writes_check(&review, task));
+        TRY(abandoned_work_check(&review, task));
         TRY(rounds_check(&review, task));
         if (task->compensation != NULL) {
             TRY(pending_compensation_check(&review, task));
