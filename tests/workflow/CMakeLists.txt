@@ -1,6 +1,6 @@
 pawl_support(workflow SOURCES support/world.c ROOMS workflow)
 pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledger/scopes.c
-  ledger/steps.c ROOMS workflow)
+  ledger/steps.c ledger/commits.c ROOMS workflow)
 
 add_subdirectory(sizes)
 
@@ -73,6 +73,8 @@ pawl_test(workflow_precondition_test SOURCES run/precondition_test.c ROOMS workf
 pawl_test(workflow_halt_test SOURCES recovery/halt_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_drain_test SOURCES recovery/drain_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_commit_test SOURCES recovery/commit_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_outcomes_test SOURCES recovery/outcomes_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
@@ -276,6 +278,7 @@ set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
   workflow_repair_families_test workflow_random_safe_test workflow_random_safe_migrating_test
   workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 1800)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried
+  commit-omitted commit-unasked
   step-not-retried error-not-stopped scope-not-drained outcome-unnamed child-repeated
   compensation-cut child-retried-by-try accepted-step-resent)
 foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324

@@ -13,6 +13,8 @@
  *                  committed, or an operator waived that.
  *   interrupted    A compensation that has started finishes, or opens an incident. If a timeout
  *                  or `terminate` ends it, what it leaves is named.
+ *   reversed       No effect is compensated if a later committing step of its scope may have taken
+ *                  effect, unless an operator has denied that.
  *   unprovoked     No effect is compensated outside a compensated scope.
  *   repeated       No work ID of a family has two uncompensated keys, unless an operator or the
  *                  definition asked for the repetition.

@@ -13,6 +13,9 @@ struct book_entry {
     struct bytes key, work, task;
     struct bytes holder; /* the task that declares its compensation; empty: it has none */
 
+    bool commits;              /* it has `commit: true` */
+    struct bytes commit_scope; /* the task whose work it makes final; empty: the run */
+
     /* According to the workers: */
     bool is_performed, is_compensated;
     bool is_late; /* it was performed after its compensation */
@@ -44,6 +47,7 @@ struct book_entry {
     bool is_unrepeatable; /* it may not be dispatched again */
     bool is_ruled_out;    /* an operator has stated that it did not happen */
     bool is_confirmed;    /* an operator has stated that it did */
+    bool was_denied;      /* `is_ruled_out` was set before some attempt */
 };
 
 struct book_assignment {
@@ -120,10 +124,22 @@ bool book_is_count_right(struct bytes shown);
 /* Notes a violation if that answer names the entry without a reason. */
 void book_name_check(struct books *books, struct bytes shown, const struct book_entry *entry);
 
+/* ---- commits.c ---- */
+
+/* Notes whether the step of this task commits. */
+void book_commit_describe(const struct book_page *page, struct book_entry *step,
+                          struct bytes pointer);
+/* Notes that pawl knows of the step's effect, and so no longer owes the work that it commits. */
+void book_commit_follow(const struct book_entry *step);
+/* Checks work whose compensation is being dispatched. */
+void book_commit_check(struct books *books, const struct book_entry *work);
+
 /* ---- steps.c and scopes.c ---- */
 
 void book_step_follow(const struct book_page *page, const struct journal_event *event);
 void book_scope_follow(const struct book_page *page, const struct journal_event *event);
+/* Returns the prefix of a work ID that ends with the task `scope`; empty if there is none. */
+struct bytes book_iteration_of(struct bytes work, struct bytes scope);
 /* Returns the innermost branch of a `fork`, or concurrent loop, that contains a task, or NULL. */
 const struct task *book_branch_of(const struct definition *definition, struct bytes pointer);
 /* Notes that another branch has ended the branch of this step. */

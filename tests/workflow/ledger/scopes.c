@@ -17,8 +17,7 @@ static struct bytes name_of(struct bytes pointer)
     return bytes_of(slash, slash != NULL ? (size_t)(pointer.data + pointer.size - slash) : 0);
 }
 
-/* Returns the prefix of a work ID that ends with the task `scope`; empty if there is none. */
-static struct bytes iteration_of(struct bytes work, struct bytes scope)
+struct bytes book_iteration_of(struct bytes work, struct bytes scope)
 {
     const struct bytes name = name_of(scope);
     for (size_t end = name.size; name.size > 0 && end < work.size; end++) {
@@ -60,7 +59,7 @@ void book_drop_follow(const struct book_page *page, struct book_entry *step)
     if (branch == NULL || page->run->is_migrated)
         return;
 
-    const struct bytes visit = iteration_of(step->work, branch->pointer);
+    const struct bytes visit = book_iteration_of(step->work, branch->pointer);
     step->is_dropped = true;
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next)
         if (visit.size > 0 && entry->is_recorded && entry->is_current &&
@@ -166,11 +165,12 @@ static void reach_follow(struct book_entry *entry)
 void book_compensation_follow(struct books *books, struct book_entry *entry)
 {
     const struct book_run *run = entry->run;
-    const struct bytes iteration = iteration_of(entry->work, entry->scope);
+    const struct bytes iteration = book_iteration_of(entry->work, entry->scope);
     if (!entry->is_in_scope && !run->compensates_widely && !run->is_migrated)
         book_violation(books, "unprovoked: no compensated scope has the effect", entry->key);
     if (entry->is_ruled_out && bytes_equal(entry->holder, entry->task) && !entry->is_forked)
         book_violation(books, "phantom: the step was settled as not happened", entry->key);
+    book_commit_check(books, entry);
     entry->is_undoing = true;
     reach_follow(entry);
     if (!entry->is_due || iteration.size == 0)
@@ -185,7 +185,7 @@ static void commit_follow(const struct book_page *page, const struct task *task)
     const struct bytes scope = scope_of(page->definition, task)->pointer;
     const struct book_assignment *cause = book_assignment_of(page->run, page->events[0].step);
     const struct bytes iteration = cause != NULL && !cause->is_compensation
-                                       ? iteration_of(cause->entry->work, scope)
+                                       ? book_iteration_of(cause->entry->work, scope)
                                        : bytes_of(NULL, 0);
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next)
         if ((page->run->is_migrated || book_is_inside(entry->task, scope)) && !entry->is_owed &&
@@ -296,6 +296,11 @@ static void settlement_follow(const struct book_page *page, const struct journal
             entry->is_confirmed = has_happened;
             entry->is_unrepeatable &= has_happened;
             entry->is_ruled_out = !has_happened && !entry->is_undoing;
+            entry->was_denied |= !has_happened;
+            if (has_happened) {
+                book_commit_describe(page, entry, entry->task);
+                book_commit_follow(entry);
+            }
         }
     }
 }

@@ -25,6 +25,7 @@ static void entry_describe(const struct book_page *page, struct book_entry *entr
 {
     const struct task *holder = holder_of(page->definition, task);
     entry->task = arena_copy(&page->books->arena, task);
+    book_commit_describe(page, entry, task);
     entry->holder = book_is_child(entry) ? entry->task : bytes_of(NULL, 0);
     if (holder != NULL)
         entry->holder = arena_copy(&page->books->arena, holder->pointer);
@@ -208,6 +209,7 @@ static void completion_follow(const struct book_page *page, const struct journal
     entry->is_recorded = entry->is_current = true;
     entry->is_doubtful &= event->kind == EV_STEP_FAILED;
     entry->is_waived = entry->is_owed = false;
+    book_commit_follow(entry);
 }
 
 /* Returns the effect that a worker stated for this failure. A step that is finished by its key has
@@ -269,7 +271,8 @@ static void end_follow(const struct book_page *page, const struct journal_event 
     } else if (assignment->is_held && event->kind != EV_STEP_RETURNED) {
         assignment->may_straggle = event->kind != EV_STEP_DETACHED;
         entry->is_doubtful |= event->kind != EV_STEP_ABANDONED || !page->definition->is_safe ||
-                              holder_of(page->definition, event->task) == NULL ||
+                              (holder_of(page->definition, event->task) == NULL &&
+                               (!entry->commits || page->run->is_migrated)) ||
                               book_is_forced(page, event->task) ||
                               (book_is_command(page->events, "skip") && event == page->events + 1);
     }

@@ -19,6 +19,17 @@ static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32
     if (repair_control(scenario, control))
         return true;
 
+    /* Only a statement decides about a committing step. */
+    const char *key = strstr(detail, "under the key ");
+    if (key != NULL && strstr(detail, "'" EFFECT_FINAL_TASK) != NULL) {
+        key += strlen("under the key ");
+        control.act = CONTROL_SETTLE;
+        control.effect = books_look_up(&scenario->books, bytes_of(key, strcspn(key, ";")))
+                             ? EFFECT_DONE
+                             : EFFECT_NONE;
+        return repair_control(scenario, control);
+    }
+
     /* A partly done function has no result, and only the retry shows whether it needs one. */
     control.act = CONTROL_SKIP;
     return strstr(detail, "only in part") != NULL && repair_control(scenario, control);

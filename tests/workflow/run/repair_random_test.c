@@ -161,6 +161,8 @@ static void level_deploy(struct scenario *scenario, unsigned level, uint64_t see
                                     .namespace_name = "test",
                                     .prefix = "level"};
     options.ends_early = seed % 11 >= 8;
+    options.has_final_steps =
+        is_family && !options.compensates_widely && seed % 3 == 2 && seed % 17 >= 6;
     options.avoids_child_retry = options.is_safe || scenario->is_migrating;
     const uint64_t random = scenario->world.random;
     for (int i = 0; i <= scenario->is_migrating; i++) {
@@ -287,6 +289,8 @@ static bool mutant_choose(struct scenario *scenario, const char *name)
         {"orphan-retried", WF_MUTANT_ORPHAN_RETRIED},
         {"step-not-retried", WF_MUTANT_STEP_NOT_RETRIED},
         {"error-not-stopped", WF_MUTANT_ERROR_NOT_STOPPED},
+        {"commit-omitted", WF_MUTANT_COMMIT_OMITTED},
+        {"commit-unasked", WF_MUTANT_COMMIT_UNASKED},
         {"scope-not-drained", WF_MUTANT_SCOPE_NOT_DRAINED},
         {"outcome-unnamed", WF_MUTANT_OUTCOME_UNNAMED},
         {"child-repeated", WF_MUTANT_CHILD_REPEATED},

@@ -114,8 +114,11 @@ static void call_write(struct author *author)
     say(author, "call: t%u, with: { n: ", type);
     expression_write(author);
     say(author, " }");
-    if (!chance(author, 50))
+    if (!chance(author, 50)) {
+        if (author_adds_defaults && type == 0)
+            say(author, ", metadata: { pawl: { " AUTHOR_COMMIT " } }");
         return;
+    }
     say(author, ", metadata: { pawl: { compensate: { call: u%u, with: { o: ", type);
     expression_write(author);
     say(author, " }%s }",

@@ -30,4 +30,7 @@ void author_write_rich(const char *name, const char *version, uint64_t *random, 
 void author_write_batches(const char *name, const char *version, uint64_t *random,
                           uint64_t *changes, struct buffer *out);
 
+/* Some steps have this option together with `defaults: safe`, and a deployment may reject it. */
+#define AUTHOR_COMMIT "commit: true"
+
 #endif

@@ -416,15 +416,27 @@ static void skip_follow(struct effects *ledger, const struct effect_run *run, st
             each->duty->is_waived = true;
 }
 
+static bool confirms_final_step(const struct journal_event *event)
+{
+    if (is_command(event, "settle"))
+        return bytes_equal(value_map_string(event->value, BYTES_LITERAL("effect")),
+                           BYTES_LITERAL("done")) &&
+               contains(event->value, "/" EFFECT_FINAL_TASK);
+    return (event->kind == EV_STEP_COMPLETED || event->effect == EFFECT_DONE) &&
+           contains(event->task, "/" EFFECT_FINAL_TASK);
+}
+
 /* A commit ends the list of a loop, so it covers no task outside that list. */
 static void commit_follow(struct effects *ledger, const struct effect_run *run,
                           const struct journal_event *event)
 {
-    if (event->kind != EV_TASK_COMPLETED || !contains(event->task, "/" EFFECT_COMMIT_TASK))
+    const bool is_final = confirms_final_step(event);
+    if (!is_final &&
+        (event->kind != EV_TASK_COMPLETED || !contains(event->task, "/" EFFECT_COMMIT_TASK)))
         return;
     for (struct effect_assignment *each = ledger->assignments; each != NULL; each = each->next)
         if ((each->duty->owner == run || each->duty->heir == run) &&
-            is_inside(each->duty->task, parent_of(parent_of(event->task))))
+            (is_final || is_inside(each->duty->task, parent_of(parent_of(event->task)))))
             each->duty->is_waived = true;
 }
 

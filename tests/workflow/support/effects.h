@@ -35,6 +35,9 @@
 #define EFFECT_CONCURRENT_TASK "concurrent" /* other branches may be running */
 /* The prefix of the name of a `pawl.commit`, which is the last task of a loop. */
 #define EFFECT_COMMIT_TASK "commit"
+/* The prefix of the name of a step with `commit: true`. Its effect waives all earlier ones of its
+ * run here, and books.h checks its exact scope. */
+#define EFFECT_FINAL_TASK "final"
 /* The name of the first task of such a batch loop, whose `item` is the index. */
 #define EFFECT_ITEM_TASK "claim"
 

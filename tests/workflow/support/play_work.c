@@ -216,6 +216,13 @@ static void version_deploy(struct play *play, const char *name, const char *vers
                               .request = world_id(++play->request_last),
                               .deploy = {.source = buffer_bytes(&text)}};
     const struct decision *decision = play_decide(play, &command);
+    if (decision->rejection != PAWL_OK) {
+        const size_t size = strlen(AUTHOR_COMMIT);
+        for (uint8_t *at; (at = memmem(text.data, text.size, AUTHOR_COMMIT, size)) != NULL;)
+            memset(at, ' ', size);
+        decision = play_decide(play, &command);
+    }
+
     static const char setting[] = "defaults: safe", harmless[] = "record: [    ]";
     uint8_t *found = memmem(text.data, text.size, setting, sizeof setting - 1);
     if (decision->rejection != PAWL_OK && found != NULL) { /* it turns some warnings into errors */

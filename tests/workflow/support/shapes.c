@@ -267,6 +267,30 @@ static void wide_compensation_write(struct writer *writer)
         end_choose(writer, 4));
 }
 
+/* Writes a step, and then one that commits it. A `try` may repeat only the second. */
+static void sale_write(struct writer *writer)
+{
+    static const char *const catches[] = {"", "retry: { limit: { attempt: { count: 2 } } }"};
+    const unsigned guard = draw(writer, 6), number = writer->task_count++;
+
+    const struct work_id outer = writer->work;
+    put(writer, "do: [ ");
+    task_open(writer);
+    step_write(writer);
+    put(writer, " } }, ");
+    writer->work = outer;
+
+    if (guard < 2)
+        put(writer, "{ guard%u: { catch: { %s }, try: [ ", number, catches[guard]);
+    work_extend(writer, "/" EFFECT_FINAL_TASK, number, "");
+    put(writer, "{ " EFFECT_FINAL_TASK "%u: { call: " EFFECT_APPLY ", with: { ", number);
+    work_put(writer, "work");
+    put(writer, " }%s", draw(writer, 2) == 0 ? ", timeout: { after: PT1S }" : "");
+    put(writer, ", metadata: { pawl: { commit: %s%s } } } }%s ]",
+        writer->options.is_safe ? "true" : "false",
+        draw(writer, 4) == 0 ? ", atMostOnce: true" : "", guard < 2 ? " ] } }" : "");
+}
+
 static void task_write(struct writer *writer)
 {
     const unsigned kind = draw(writer, 20);
@@ -279,6 +303,8 @@ static void task_write(struct writer *writer)
     else if (writer->depth + writer->level < DEPTH_MAX &&
              ((is_wide && writer->depth < 2) || draw(writer, 2 + writer->depth) == 0))
         container_write(writer);
+    else if (kind >= 11 && writer->options.has_final_steps && writer->retry_count == 0)
+        sale_write(writer);
     else if (kind < 5 && writer->level + 1 < SHAPE_LEVELS &&
              !(writer->options.avoids_child_retry && writer->retry_count > 0))
         child_write(writer);

@@ -24,6 +24,8 @@ struct shape_options {
     bool is_safe;            /* it has `defaults: safe` */
     bool avoids_child_retry; /* no `try` can repeat a child, as that setting requires */
     bool is_unattended;      /* it needs no signal or cancel to finish */
+    /* Of a family that does not compensate widely: some steps commit if it is safe. */
+    bool has_final_steps;
     const char *namespace_name, *prefix, *version;
 };
 
