@@ -68,6 +68,9 @@ pawl_test(workflow_checkpoint_test SOURCES run/checkpoint_test.c ROOMS workflow 
   support_workflow)
 pawl_test(workflow_late_failure_test SOURCES run/late_failure_test.c ROOMS workflow LIBRARIES
   support_workflow)
+pawl_test(workflow_attempts_model_test SOURCES recovery/attempts_model_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
+pawl_heavy(workflow_attempts_model_test)
 pawl_test(workflow_precondition_test SOURCES run/precondition_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_halt_test SOURCES recovery/halt_test.c recovery/steps.c support/driver.c
