@@ -82,9 +82,8 @@ def test_the_sandbox_warns_only_of_concurrent_steps_without_an_input():
 
 
 @pytest.mark.parametrize("target", [
-    pydantic.SecretStr, model(pydantic.SecretStr), model(pydantic.SecretBytes),
-    model(pydantic.Secret[int]), dict[str, list[model(model(pydantic.SecretStr))]],
-    model(pydantic.SecretStr, pydantic.Field(min_length=3)),
+    pydantic.SecretStr, list[pydantic.SecretStr], model(pydantic.Secret[int]),
+    dict[str, list[model(model(pydantic.Secret[int]))]],
     model(str, pydantic.Field(exclude=True)),
 ])
 def test_a_result_that_would_be_lost_is_rejected_before_its_step(target):
@@ -95,18 +94,39 @@ def test_a_result_that_would_be_lost_is_rejected_before_its_step(target):
         result_of(flow)
 
 
-def test_an_optional_secret_gets_a_warning_and_reaches_no_step_as_asterisks(caplog):
+@pytest.mark.parametrize(("login", "password"), [
+    (model(pydantic.SecretStr), "sesame"),
+    (model(pydantic.SecretBytes), b"sesame"),
+    (model(pydantic.Secret[str]), "sesame"),
+    (model(pydantic.SecretStr | None, None), "sesame"),
+    (model(pydantic.SecretStr, pydantic.Field(min_length=3)), "sesame"),
+    (model(list[model(pydantic.SecretStr)]), [{"password": "sesame"}]),
+])
+def test_the_secret_of_a_model_arrives_masked_with_a_warning(caplog, login, password):
+    add = pawl.step("add")
+
+    async def flow(ctx, _):
+        made = await ctx.step("generate", lambda: login(password=password), returns=login)
+        return await add([made, login(password=password)])
+
+    with pytest.warns(RuntimeWarning) as warned:
+        received = result_of(flow, mocks={add: str})
+
+    texts = [str(each.message) for each in warned]
+    subjects = [text.partition(":")[0] for text in texts]
+    assert subjects == ["the result of generate", "the input of add"]
+    assert all(".password" in text and "asterisks" in text for text in texts)
+    assert received.count("**********") == 2
+    assert "sesame" not in f"{received}{texts}{caplog.text}"
+
+
+def test_an_absent_secret_gets_no_warning():
     login, add = model(pydantic.SecretStr | None, None), pawl.step("add")
 
-    async def flow(ctx, has_secret):
-        made = login(password="sesame" if has_secret else None)
-        return await add([await ctx.step("generate", lambda: made, returns=login)])
+    async def flow(ctx, _):
+        return await add([await ctx.step("generate", lambda: login(), returns=login)])
 
-    assert result_of(flow, False, mocks={add: len}) == 1
-    with pytest.warns(RuntimeWarning, match="value.password") as warned:
-        with pytest.raises(pawl.WorkflowCodeError, match="add has not run") as caught:
-            result_of(flow, True)
-    assert "sesame" not in f"{warned[0].message}{caught.value}{caplog.text}"
+    assert result_of(flow, mocks={add: len}) == 1
 
 
 def test_any_sender_of_a_secret_gets_a_warning(caplog):

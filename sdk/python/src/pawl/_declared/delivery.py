@@ -7,6 +7,7 @@ from typing import Any
 from pawl._values import convert, to_json
 from pawl._values.comparison import changes
 from pawl._values.encoding import NotPlain, plain_copy
+from pawl._values.losses import SECRET_REMEDY, masked_secrets
 
 
 class Warnings:
@@ -23,6 +24,13 @@ class Warnings:
                 return
             self._subjects.add(subject)
         self._report(f"{subject}: {message}")
+
+
+def warn_of_secret(value: Any, written: Any, subject: str, warnings: Warnings) -> None:
+    """Warn if `written`, the JSON of a value, has asterisks in place of a secret."""
+    if path := next(masked_secrets(value, written, "value"), None):
+        warnings.add(subject, f"{path} arrives with another value, because a secret is sent as "
+                              f"asterisks; if the receiver reads it, {SECRET_REMEDY}")
 
 
 def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
@@ -48,5 +56,6 @@ def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
             raise ValueError(f"cannot be delivered: {change}; give each class of the union a field "
                              "of its own Literal type")
     if found:
+        warn_of_secret(value, data, subject, warnings)  # A subject gets only its first warning.
         warnings.add(subject, f"{found[0]}; declare a type that restores it, or send JSON data")
     return data

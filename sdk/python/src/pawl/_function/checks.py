@@ -5,12 +5,12 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from pawl._declared.declarations import check_supported
-from pawl._declared.delivery import Warnings
+from pawl._declared.delivery import Warnings, warn_of_secret
 from pawl._declared.operations import Operation
 from pawl._function.inline import Inline
 from pawl._function.losers import Work
 from pawl._logs import log
-from pawl._values.losses import SECRET_REMEDY, certain_losses, masked_secrets
+from pawl._values.losses import certain_losses
 
 _SHOWN_OPERATIONS_MAX = 10
 
@@ -26,20 +26,13 @@ def _certain_loss(target: Any) -> str | None:
 
 
 def check_losses(operation: Operation[Any]) -> None:
-    """Raise ValueError if the input or the result of an operation cannot arrive intact."""
+    """Raise ValueError if the result of an operation cannot arrive."""
     declaration = operation.declaration
-    is_inline = isinstance(declaration, Inline)
 
     # A handler in another program may send the plain string that a SecretStr reads.
-    has_handler = is_inline or getattr(declaration, "handler", None)
+    has_handler = isinstance(declaration, Inline) or getattr(declaration, "handler", None)
     if has_handler and (loss := _certain_loss(declaration._result_type)):
         raise ValueError(f"{operation.name} has not run, because in its result, {loss}")
-
-    if is_inline:  # Its closure receives the value itself.
-        return
-    for path in masked_secrets(operation.value, operation.arguments, "value"):
-        raise ValueError(f"{operation.name} has not run, because in its input, the secret {path} "
-                         f"would arrive as asterisks; {SECRET_REMEDY}")
 
 
 def _has_effect(operation: Operation[Any]) -> bool:
@@ -64,6 +57,9 @@ class Checks:
     def check_declaration(self, operation: Operation[Any]) -> None:
         _check_result(operation.declaration._result_type, operation.name)
         self._check_served(operation.declaration)
+        if not isinstance(operation.declaration, Inline):  # A closure receives the value itself.
+            warn_of_secret(operation.value, operation.arguments, f"the input of {operation.name}",
+                           self._warnings)
 
     def warn_of_twins(self, operation: Operation[Any]) -> None:
         self._warnings.add(

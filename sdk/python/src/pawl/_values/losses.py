@@ -1,5 +1,6 @@
 """Finds what Pydantic leaves out of JSON: secrets and excluded fields. No text has a value."""
 
+import importlib
 import typing
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
@@ -35,6 +36,15 @@ def _changes_schema(annotation: object) -> bool:
     return hasattr(annotation, "__get_pydantic_core_schema__")
 
 
+def _accepts_mask(secret: Any) -> bool:
+    """Whether asterisks are a value of the type, as they are of `SecretStr`."""
+    try:
+        importlib.import_module("pydantic").TypeAdapter(secret).validate_python(_MASK)
+    except (ValueError, TypeError):
+        return False
+    return True
+
+
 def _lost_fields(model: Any, path: str, outer: tuple[Any, ...]) -> Iterator[str]:
     """A serializer of the user's, as one that encrypts, may keep a secret."""
     decorators = model.__pydantic_decorators__
@@ -54,7 +64,10 @@ def _lost_fields(model: Any, path: str, outer: tuple[Any, ...]) -> Iterator[str]
 
 
 def certain_losses(target: Any, path: str, outer: tuple[Any, ...] = ()) -> Iterator[str]:
-    """Describe the parts that every value of a type loses, unless it is an empty collection."""
+    """Describe the parts with which no value of a type arrives, except an empty collection.
+
+    A secret in a model arrives masked, which does no harm unless the receiver reads it.
+    """
     kind = typing.get_origin(target) or target
     if target in outer:
         return
@@ -63,7 +76,8 @@ def certain_losses(target: Any, path: str, outer: tuple[Any, ...] = ()) -> Itera
     if is_model(kind):
         yield from _lost_fields(kind, path, outer)
     elif _is_secret(kind) and kind.__module__.startswith("pydantic"):
-        yield f"{path} is a {kind.__name__}, which would arrive as asterisks; {SECRET_REMEDY}"
+        if not (any(map(is_model, outer)) and _accepts_mask(target)):
+            yield f"{path} is a {kind.__name__}, which JSON cannot carry; {SECRET_REMEDY}"
     elif is_record(kind):
         for field in fields(kind):
             if field.is_required:
