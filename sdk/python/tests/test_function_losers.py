@@ -44,6 +44,11 @@ async def time_out(tasks):
     await tasks[0]
 
 
+async def only_cancel(tasks):
+    for task in tasks:
+        task.cancel()
+
+
 async def cancel(tasks):
     for task in tasks:
         task.cancel()
@@ -72,7 +77,7 @@ def count_listed(flow):
     (asyncio.wait, ignore, 0),
     (gather, ignore, 0),
     (ignore, await_each, 0),
-    (ignore, ignore, 4),
+    (ignore, ignore, 0),
 ])
 def test_only_the_work_of_a_forgotten_loser_is_listed(before, after, listed):
     async def fast():
@@ -94,8 +99,10 @@ def test_only_the_work_of_a_forgotten_loser_is_listed(before, after, listed):
     assert count_listed(flow) == listed
 
 
-@pytest.mark.parametrize(("after", "listed"), [(ignore, 1), (gather, 0), (await_each, 0)])
-def test_an_operation_that_nothing_awaits_is_listed(after, listed):
+@pytest.mark.parametrize(("after", "listed"), [
+    (ignore, 0), (gather, 0), (await_each, 0), (only_cancel, 1),
+])
+def test_a_background_operation_is_listed_only_if_it_is_cancelled_too_late(after, listed):
     @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):
         tasks = [asyncio.create_task(hold(1))]
@@ -155,11 +162,6 @@ async def hold_and_sleep():
 async def catch_cancellation():
     with contextlib.suppress(asyncio.CancelledError):
         await hold_and_sleep()
-
-
-async def only_cancel(tasks):
-    for task in tasks:
-        task.cancel()
 
 
 async def cancel_and_await_each(tasks):

@@ -1,4 +1,4 @@
-// A return names the work that a function has cancelled, left running or never read.
+// A return names the work that a function has cancelled or left running.
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 import { child, type Context, signal, step, workflow } from '../dist/functions.js';
@@ -49,7 +49,7 @@ test.each([
   ['all', 'ignore', []],
   ['allSettled', 'ignore', []],
   ['callbacks', 'ignore', []],
-  ['ignore', 'ignore', [1, 2, 3]],
+  ['ignore', 'ignore', []],
   ['ignore', 'await', []],
 ] as const)('%s and then %s lists %j', async (before, after, expected) => {
   const ids = await listed(async (ctx) => {
@@ -184,7 +184,12 @@ test.each([
   onTestFinished(() => warn.mockRestore());
 
   const found = await listed(async (ctx) => {
-    const promises = [2000, 1000, 3000].map(hold);
+    const promises = [2000, 1000, 3000].map((durationMs) =>
+      ctx.scope(async () => {
+        await hold(durationMs);
+        if (durationMs > 1000) await ctx.sleep(3_600_000);
+      }),
+    );
     await promises[1];
     await ctx.sleep(pauseMs);
     ctx.commit();

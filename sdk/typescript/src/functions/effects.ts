@@ -2,14 +2,13 @@
  * Finds the reversible work that the end of a function would keep in silence. The cluster cannot,
  * because it does not know the function's scopes.
  *
- * - A *loser* is completed work whose result is unread, or whose scope is abandoned.
+ * - A *loser* is completed work whose scope the function has cancelled or left running.
  * - *Late work* is started after a `ctx.compensate()` by a branch that has not waited for it.
  */
 import { WorkflowCodeError } from './errors.js';
 import type { Command } from './protocol.js';
 import type { Scope } from './scope.js';
 import { listOf, type Site } from './source.js';
-import { isUnread } from './wait.js';
 
 /** A run holds no more compensations. */
 const LOSERS_MAX = 1024;
@@ -21,8 +20,6 @@ const LATE_REMEDY =
 interface Work extends Site {
   readonly id: number;
   readonly scope: Scope;
-  /** Dropped if it is read when the work completes, because it holds the result. */
-  promise: Promise<unknown> | undefined;
   isCompleted: boolean;
   /** It was running or completed at a `ctx.commit()`. */
   isCommitted: boolean;
@@ -43,9 +40,9 @@ export class Effects {
   /** The scopes whose waits from before the last compensation have ended since. */
   readonly #resumed = new Set<Scope>();
 
-  noteWork(id: number, command: Command, scope: Scope, promise: Promise<unknown>): void {
+  noteWork(id: number, command: Command, scope: Scope): void {
     const { name = command.command, source } = command;
-    const work = { id, name, source, scope, promise, isCompleted: false, isCommitted: false };
+    const work = { id, name, source, scope, isCompleted: false, isCommitted: false };
     this.#works.set(id, work);
     this.#recent.push(work);
     if (!this.#compensator) return;
@@ -86,10 +83,7 @@ export class Effects {
   noteResult(id: number): void {
     this.#unfinished.delete(id);
     const work = this.#works.get(id);
-    if (!work) return;
-
-    work.isCompleted = true;
-    if (!isUnread(work.promise)) work.promise = undefined;
+    if (work) work.isCompleted = true;
   }
 
   /** The cluster accounts for work that has failed or was cancelled. */
@@ -103,8 +97,7 @@ export class Effects {
    * itself. It cannot list those whose compensation a commit has discarded, so they get a warning.
    */
   losers(): { ids: number[]; warning: string | undefined } {
-    const hasLost = ({ promise, scope }: Work): boolean => isUnread(promise) || scope.isAbandoned;
-    const losers = [...this.#works.values()].filter(hasLost);
+    const losers = [...this.#works.values()].filter(({ scope }) => scope.isAbandoned);
     const completed = losers.filter(({ isCompleted }) => isCompleted);
     const ids = completed.slice(-LOSERS_MAX).map(({ id }) => id);
 

@@ -15,7 +15,7 @@ import type { Command, Input } from './protocol.js';
 import { Scope } from './scope.js';
 import { framesOf, type Site, sourcesOf } from './source.js';
 import { checked, parsed } from './values.js';
-import { Future, Wait } from './wait.js';
+import { Wait } from './wait.js';
 import type { AnyFunction } from './workflow.js';
 
 /** The operations that the cancel of a run can end without listing them. */
@@ -173,7 +173,7 @@ export class Execution {
       }
 
       if (isReversible) {
-        (this.effects ??= new Effects()).noteWork(id, command, scope, wait.promise);
+        (this.effects ??= new Effects()).noteWork(id, command, scope);
       } else if (command.command === 'compensate') {
         (this.effects ??= new Effects()).noteCompensation(id, scope);
       }
@@ -280,8 +280,7 @@ export class Execution {
       scope.isForfeited ||= scope.isWaiting;
       cancel('scope');
     };
-    const result = (scope.promise = this.rules === 1 ? closed : Future.adopt(closed));
-    return Object.assign(result, { cancel: cancelOnRequest });
+    return Object.assign(closed, { cancel: cancelOnRequest });
   }
 
   /** Calls `action` in a scope that no cancellation enters. One that arrives is thrown afterwards. */
@@ -303,7 +302,7 @@ export class Execution {
         scope.close();
       }
     };
-    return Future.adopt(protect());
+    return protect();
   }
 
   /** Does not depend on the timing of signals alone, so that a test sees what production would. */

@@ -2,7 +2,7 @@
 import type { CancelledError } from './errors.js';
 import type { Execution } from './execution.js';
 import { type Observer, storage } from './idle.js';
-import { isUnread, type Wait } from './wait.js';
+import type { Wait } from './wait.js';
 
 /** The whole function, one call of a handler, or what `ctx.scope` or `ctx.shield` has started. */
 type Kind = 'function' | 'handler' | 'branch' | 'shield';
@@ -12,8 +12,6 @@ export class Scope implements Observer {
   /** The call of a handler that the scope belongs to. */
   readonly handler: Scope | undefined;
   readonly waits = new Set<Wait>();
-  /** What `ctx.scope` has returned. */
-  promise: Promise<unknown> | undefined;
   /** The function has cancelled the scope, which has not returned a result since. */
   isForfeited = false;
   readonly #kind: Kind;
@@ -67,10 +65,9 @@ export class Scope implements Observer {
     return this.waits.size > 0 || [...(this.#children ?? [])].some((child) => child.isWaiting);
   }
 
-  /** Whether the scope, or one around it, is cancelled, left running or unread. */
+  /** Whether the scope, or one around it, is cancelled or left running. */
   get isAbandoned(): boolean {
-    const isLeft = this.#isClosed ? isUnread(this.promise) : this.isWaiting;
-    if (this.#kind === 'branch' && (this.isForfeited || isLeft)) return true;
+    if (this.#kind === 'branch' && (this.isForfeited || this.isWaiting)) return true;
     return this.#parent?.isAbandoned ?? false;
   }
 

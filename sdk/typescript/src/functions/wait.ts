@@ -22,13 +22,6 @@ export class Future<Result> extends Promise<Result> {
     });
   }
 
-  /** Converts the promise itself, because a wrapper would settle later. */
-  static adopt<Result>(promise: Promise<Result>): Future<Result> {
-    const future = Object.setPrototypeOf(promise, Future.prototype) as Future<Result>;
-    future.isRead = false;
-    return future;
-  }
-
   /** Keeps Node.js from reporting a rejection, without reading it. */
   silence(): void {
     const { isRead } = this;

@@ -156,7 +156,7 @@ RULES = {
         [op('on', sleep(2 * MINUTE), hold('a'), type='go'), sleep(2 * MINUTE), op('compensate')],
         Outcome(['hold a'], replies=[1]), [(MINUTE, 'update', 'go', 1)], warns=True),
     'unread-branch': Scenario(
-        [op('start', hold('a'), name='x'), sleep(MINUTE)], Outcome(['hold a'], listed=['hold a'])),
+        [op('start', hold('a'), name='x'), sleep(MINUTE)], Outcome(['hold a'])),
     'branch-left-running': Scenario(
         [op('start', hold('a'), sleep(HOUR), name='x'), sleep(MINUTE)],
         Outcome(['hold a'], listed=['hold a'])),

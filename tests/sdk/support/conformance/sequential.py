@@ -61,6 +61,9 @@ SCENARIOS = {
         Outcome(['hold a'], replies=[1]), [(MINUTE, 'update', 'go', 1)]),
     'inline-steps-without-inputs': dataclasses.replace(
         SMALL['inline-steps-without-inputs'], warns=False),
+    # The loser of a race is nothing but an unread future.
+    'unread-branch': dataclasses.replace(
+        SMALL['unread-branch'], outcome=Outcome(['hold a'], listed=['hold a'])),
 }
 
 

@@ -18,12 +18,10 @@ class Branch:
     """What remains of a task after its end. It keeps no task or result alive."""
 
     parent: "Branch | None"
-    is_unread: bool
-    """The task is one operation that nothing has awaited, or its last waiter has left it."""
+    is_unread: bool = False
+    """The task's last waiter has left it, or it is one operation that was cancelled unawaited."""
     is_cancelled: bool = False
     """The function has cancelled the task in the middle of its work, and it has ended that way."""
-    is_forgotten: bool = True
-    """Nothing has ever awaited the task, and no cancellation has ended it."""
     is_shielded: bool = False
     is_finished: bool = False
     waits: int = 0
@@ -32,11 +30,8 @@ class Branch:
     @property
     def is_abandoned(self) -> bool:
         """Whether the function has cancelled the task, or has left it running or unread."""
-        is_left = self.is_forgotten if self.is_finished else self.waits > 0
+        is_left = not self.is_finished and self.waits > 0
         return self.is_cancelled or self.is_unread or is_left
-
-    def note_awaited(self) -> None:
-        self.is_unread = self.is_forgotten = False
 
     def lineage(self) -> list["Branch"]:
         """Return this branch, and those of the running or cancelled tasks that have led to it."""
@@ -82,7 +77,8 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
     ) -> None:
         self.number = loop.last_number  # The constructor already adds the task to a set.
         self.variables = variables
-        self.branch = Branch(next(iter(current_lineage()), None), isinstance(coroutine, Operation))
+        self.branch = Branch(next(iter(current_lineage()), None))
+        self._is_unawaited_operation = isinstance(coroutine, Operation)
         self._own_loop = loop
         super().__init__(coroutine, loop=loop, name=name, context=variables)
 
@@ -94,6 +90,8 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
         self.branch.is_shielded = True
 
     def cancel(self, msg: Any = None) -> bool:
+        # The function does not want this effect, even if the cancel comes too late.
+        self.branch.is_unread |= self._is_unawaited_operation
         if self.done():
             return False
         is_timeout = self._own_loop.note_cancel()
@@ -127,14 +125,13 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
         self.branch.is_finished = True
         if self.cancelled():
             self.branch.is_cancelled = self._is_interrupted
-            self.branch.is_forgotten = False
             return None
         return super().exception()
 
     def add_done_callback(self, callback: Callable[[Any], object], /, **options: Any) -> None:
         super().add_done_callback(callback, **options)
         self.waiters += 1
-        self.branch.note_awaited()
+        self._note_awaited()
 
     def remove_done_callback(self, callback: Callable[[Any], object], /) -> int:
         count = super().remove_done_callback(callback)
@@ -155,8 +152,11 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
         self._note_read()
         return super().__await__()
 
+    def _note_awaited(self) -> None:
+        self.branch.is_unread = self._is_unawaited_operation = False
+
     def _note_read(self) -> None:
-        self.branch.note_awaited()
+        self._note_awaited()
         if not self._is_error_owed or asyncio.current_task(self._own_loop):
             self.is_error_read = True
             self._own_loop.unread_errors.pop(self.number, None)
