@@ -83,7 +83,7 @@ func (f Function[Input, Output]) document(namespace, version string) ([]byte, er
 
 // call returns the step as a member of `calls`.
 func (d stepDescription) call() object {
-	settings := object{"atMostOnce": d.atMostOnce}
+	settings := object{"atMostOnce": d.atMostOnce, "harmless": d.harmless}
 	if d.compensateUnknown {
 		settings["compensateOn"] = []string{"completed", "unknown"}
 	}

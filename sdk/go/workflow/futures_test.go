@@ -206,6 +206,13 @@ func TestCallsSchedulesAndRandomValues(t *testing.T) {
 	contains(t, box.Calls[:2], `{"id":"1 `, `"output":"done"`)
 }
 
+func TestTheDefinitionDeclaresAHarmlessCall(t *testing.T) {
+	f := subject
+	f.Calls = []workflow.AnyStep{workflow.Step[int, int]{Type: "ask", Harmless: true}}
+	source, err := f.Definition("default")
+	contains(t, fmt.Sprint(string(source), err), `"metadata":{"pawl":{"harmless":true}}`)
+}
+
 func TestAYAMLChildWithADetachedStep(t *testing.T) {
 	run := begin(t, func(ctx *workflow.Context) (any, error) {
 		_ = ctx.Sleep(time.Second)

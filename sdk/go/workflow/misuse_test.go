@@ -181,6 +181,13 @@ func TestMistakesOpenAnIncidentBeforeAnyStep(t *testing.T) {
 		"add it to the function's Calls": func(ctx *workflow.Context) {
 			workflow.Step[int, int]{Type: "http", Arguments: map[string]any{}}.Start(ctx, 0)
 		},
+		"is Harmless": func(ctx *workflow.Context) {
+			workflow.Step[int, int]{Type: "work", Harmless: true, AtMostOnce: true}.Start(ctx, 0)
+		},
+		"only Retry and Arguments": func(ctx *workflow.Context) {
+			other := workflow.Step[workflow.Completed[int, int], int]{Type: "undo", Harmless: true}
+			workflow.Step[int, int]{Type: "work", Compensate: other}.Start(ctx, 0)
+		},
 		"a Factor below 1": func(ctx *workflow.Context) {
 			workflow.Step[int, int]{Type: "work", Retry: &workflow.Retry{Factor: 0.5}}.Start(ctx, 0)
 		},

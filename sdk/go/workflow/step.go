@@ -23,6 +23,9 @@ type Step[Input, Output any] struct {
 	Timeout time.Duration
 	// AtMostOnce never repeats a step that may have run.
 	AtMostOnce bool
+	// Harmless declares that it does not matter whether the step has run, as for a read. An unknown
+	// outcome then needs no operator. Such a step cannot have AtMostOnce or Compensate.
+	Harmless bool
 	// Compensate is the step that reverses this one. It can have a Retry and Arguments only if this
 	// step is in [Function.Calls].
 	Compensate StepFor[Completed[Input, Output]]
@@ -79,6 +82,7 @@ type stepDescription struct {
 	retry                         *Retry
 	timeout                       time.Duration
 	atMostOnce, compensateUnknown bool
+	harmless                      bool
 	compensation                  AnyStep
 	arguments                     map[string]any
 }
@@ -88,7 +92,7 @@ func (Step[Input, Output]) takesInput(Input) {}
 
 func (s Step[Input, Output]) describe() stepDescription {
 	d := stepDescription{
-		name: s.Name, stepType: s.Type, retry: s.Retry, timeout: s.Timeout,
+		name: s.Name, stepType: s.Type, retry: s.Retry, timeout: s.Timeout, harmless: s.Harmless,
 		atMostOnce: s.AtMostOnce, compensateUnknown: s.CompensateUnknown, arguments: s.Arguments,
 	}
 	if d.name == "" {
@@ -131,6 +135,8 @@ func (d stepDescription) check() error {
 		return fmt.Errorf("the step %s has a negative Timeout", d.name)
 	case d.retry != nil && !d.retry.isValid():
 		return fmt.Errorf("the Retry of %s has a negative value, or a Factor below 1", d.name)
+	case d.harmless && (d.atMostOnce || d.compensation != nil):
+		return fmt.Errorf("the step %s is Harmless, so it cannot have Compensate or AtMostOnce", d.name)
 	case d.compensation == nil && d.compensateUnknown:
 		return fmt.Errorf("the step %s has CompensateUnknown, but no Compensate", d.name)
 	case d.compensation == nil:
@@ -138,7 +144,7 @@ func (d stepDescription) check() error {
 	}
 
 	other := d.compensation.describe()
-	if other.timeout != 0 || other.atMostOnce || other.compensation != nil {
+	if other.timeout != 0 || other.atMostOnce || other.harmless || other.compensation != nil {
 		return fmt.Errorf("the compensation of %s can have only Retry and Arguments", d.name)
 	}
 	return other.check()
@@ -166,7 +172,7 @@ func (d stepDescription) command(ctx *Context) *function.Event {
 		ctx.execution.Abort("%s has Arguments, or a compensation with Arguments or Retry; add it to "+
 			"the function's Calls, in a new version", d.name)
 	}
-	command.Type, command.AtMostOnce = d.stepType, d.atMostOnce
+	command.Type, command.AtMostOnce, command.Harmless = d.stepType, d.atMostOnce, d.harmless
 	command.Compensate, command.CompensateUnknown = other.stepType, d.compensateUnknown
 	return command
 }

@@ -89,6 +89,23 @@ def test_a_timeout_of_all_attempts_is_explained(caplog, options):
     assert caplog.text.count("covers all attempts together") == (not options)
 
 
+def test_the_definition_declares_a_harmless_call():
+    async def flow(ctx, _):
+        pass
+
+    function = pawl.function("flow", "1.0.0", calls=[pawl.step("ask", harmless=True)])(flow)
+    assert '"metadata":{"pawl":{"harmless":true}}' in function.definition("default")
+
+
+@pytest.mark.parametrize(("options", "message"), [
+    ({"harmless": True, "at_most_once": True}, "is harmless"),
+    ({"compensate": pawl.step("undo", harmless=True)}, "can have only"),
+])
+def test_a_step_whose_effect_matters_cannot_be_harmless(options, message):
+    with pytest.raises(ValueError, match=message):
+        pawl.step("book", **options)
+
+
 def test_a_retry_policy_sets_the_delays():
     slow = pawl.step("slow", retry=pawl.Retry(retries=4, delay=10, factor=3, max_delay=100))
 

@@ -192,6 +192,17 @@ test.each([
   expect([await run.result(), warnings]).toEqual(['timeout', expected]);
 });
 
+test('the definition declares a harmless call', () => {
+  const flow = workflow('flow', '1.0.0', () => go(), { calls: [step('ask', { harmless: true })] });
+  expect(flow.definition('default')).toContain('"metadata":{"pawl":{"harmless":true}}');
+});
+
+test('a step whose effect matters cannot be harmless', () => {
+  const compensate = step('undo', { harmless: true });
+  expect(() => step('book', { harmless: true, atMostOnce: true })).toThrow('is harmless');
+  expect(() => step('book', { compensate })).toThrow('only retry and arguments');
+});
+
 test('a step that times out is compensated if its outcome is unknown', async () => {
   const slow = step('slow', { timeoutMs: 1000, compensate: undo, compensateUnknown: true });
   const { run, box, names } = await start(

@@ -31,12 +31,13 @@ function joined(scope) {
 
 /** Each takes an instruction and its frame: `ctx`, `notes`, the named `scopes`, and `index`. */
 const instructions = {
-  step({ label, compensate, inline, bare, waitForStop, pauseOnError }, { ctx }) {
+  step({ label, compensate, harmless, inline, bare, waitForStop, pauseOnError }, { ctx }) {
     const options = {
       retry: { retries: 2, delayMs: 1000 },
       compensate: compensate ? undo : undefined,
       waitForStopMs: waitForStop ? STOP_MS : undefined,
       pauseOnError,
+      harmless,
     };
     if (!inline) return pawl.step('work', options)(label);
     if (bare) return ctx.step('work', () => label, options);

@@ -51,6 +51,7 @@ class Frame:
     def do_step(self, it):
         options = {'retry': pawl.Retry(retries=2, delay=1)}
         for flag, option in (('compensate', {'compensate': 'undo'}),
+                             ('harmless', {'harmless': True}),
                              ('waitForStop', {'wait_for_stop': 60}),
                              ('pauseOnError', {'pause_on_error': True})):
             options |= option if it.get(flag) else {}

@@ -101,6 +101,27 @@ def test_the_history_has_each_signal_that_a_return_leaves_untaken(play, language
     assert str(run.history).count('event-dropped') == 2
 
 
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+@pytest.mark.parametrize('interruption', ['race', 'timeout', 'cancel'])
+def test_an_interrupted_step_is_a_note_only_if_it_is_harmless(play, interruption, language):
+    for harmless, inline in itertools.product((False, True), repeat=2):
+        work = step('slow', harmless=harmless, inline=inline)
+        scenario = {
+            'race': Scenario([op('race', branches=[[work], [sleep(MINUTE)]])], None),
+            'timeout': Scenario([op('timeout', work, ms=MINUTE)], None),
+            'cancel': Scenario([work], None, CANCEL),
+        }[interruption]
+        run = play(language, scenario, Fault.EVICTION)
+        assert run.listed_notes == ['harmless' if harmless else None], work
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_a_harmless_step_with_a_compensation_is_rejected_by_the_sdk(play, language):
+    run = play(language, Scenario([step('a', harmless=True, compensate=True)], None))
+    assert (run.outcome.status, run.outcome.effects) == ('paused', [])
+    assert 'cannot have compensate' in str(run.history).lower()
+
+
 def check_cancelled(scenario, outcome):
     effects = outcome.effects
     assert outcome.status == 'cancelled'
@@ -152,6 +173,7 @@ def test_size_pauses_nothing(play, name, count, language):
 @pytest.mark.parametrize('language', peers.LANGUAGES)
 @pytest.mark.parametrize(('before', 'after', 'replays'), [
     ([step('a')], [step('a', compensate=True)], True),
+    ([step('a')], [step('a', harmless=True)], True),
     ([sleep(1)], [sleep(2)], True),
     ([op('attributes', values={'a': 1})], [op('attributes', values={'a': 2})], True),
     ([op('note', label='a')], [op('note', label='b')], True),

@@ -37,6 +37,7 @@ type Event struct {
 	Compensate        string          `json:"compensate,omitempty"`
 	CompensateUnknown bool            `json:"compensateUnknown,omitempty"`
 	AtMostOnce        bool            `json:"atMostOnce,omitempty"`
+	Harmless          bool            `json:"harmless,omitempty"`
 	Detach            bool            `json:"detach,omitempty"`
 	Version           string          `json:"version,omitempty"`
 	Values            json.RawMessage `json:"values,omitempty"`

@@ -34,6 +34,8 @@ export interface InlineStepOptions {
   timeoutMs?: number;
   /** Never repeats a step that may have run. */
   atMostOnce?: boolean;
+  /** It does not matter whether the step has run, so an unknown outcome needs no operator. */
+  harmless?: boolean;
   /** The step that reverses this one. It receives `{ input, output }`. */
   compensate?: AnyStep;
   /** Also compensates a step that may have taken effect. Its `output` is then null. */
@@ -96,6 +98,7 @@ export function membersOf(name: string, options: InlineStepOptions): Json {
     retry,
     timeoutMs,
     atMostOnce: options.atMostOnce || undefined,
+    harmless: options.harmless || undefined,
     compensate: options.compensate?.type,
     compensateUnknown: options.compensateUnknown || undefined,
   };
@@ -125,8 +128,13 @@ export function checkOptions(name: string, options: InlineStepOptions): void {
   if (compensateUnknown && !compensate) {
     throw invalid(`the step ${name} has compensateUnknown, but no compensate`);
   }
-  const other = compensate?.['~step']?.options;
-  if (compensate && (!other || (other.timeoutMs ?? other.atMostOnce ?? other.compensate))) {
+  if (options.harmless && (compensate || options.atMostOnce)) {
+    throw invalid(`the step ${name} is harmless, so it cannot have compensate or atMostOnce`);
+  }
+
+  if (!compensate) return;
+  const other = compensate['~step']?.options;
+  if (!other || other.harmless || (other.timeoutMs ?? other.atMostOnce ?? other.compensate)) {
     throw invalid(`the compensation of ${name} must be a step with only retry and arguments`);
   }
 }

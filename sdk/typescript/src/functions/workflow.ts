@@ -65,11 +65,14 @@ function callOf({ type, '~step': { options } }: AnyStep): Json {
     retry: other.retry && retryOf(other.retry),
   };
   const atMostOnce = options.atMostOnce || undefined;
+  const harmless = options.harmless || undefined;
   const compensateOn = options.compensateUnknown ? ['completed', 'unknown'] : undefined;
   return {
     call: type,
     with: options.arguments,
-    metadata: (atMostOnce ?? compensate) && { pawl: { atMostOnce, compensate, compensateOn } },
+    metadata: (atMostOnce ?? harmless ?? compensate) && {
+      pawl: { atMostOnce, harmless, compensate, compensateOn },
+    },
   };
 }
 

@@ -18,6 +18,7 @@ type block []json.RawMessage
 type instruction struct {
 	Op, Label, Name, Type, ID, Key                string
 	Compensate, WaitForStop, PauseOnError, Detach bool
+	Harmless                                      bool
 	Ms, TimeoutMs                                 int
 	Count, Size, Bytes                            int
 	Data                                          any
@@ -140,7 +141,7 @@ func (m *machine) start(in instruction) workflow.AnyFuture {
 	case "step":
 		step := workflow.Step[string, string]{
 			Type: "work", Retry: &workflow.Retry{Attempts: 3, Delay: time.Second},
-			PauseOnError: in.PauseOnError,
+			PauseOnError: in.PauseOnError, Harmless: in.Harmless,
 		}
 		if in.Compensate {
 			step.Compensate = workflow.Step[workflow.Completed[string, string], any]{Type: "undo"}

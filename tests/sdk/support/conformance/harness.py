@@ -89,6 +89,7 @@ class Run:
                    for sent in self._updates]
         listed = [self._labels.get(step.get('key'), step['task'].rpartition('/')[2])
                   for step in shown.get('unknownSteps', [])]
+        self.listed_notes = [step.get('note') for step in shown.get('unknownSteps', [])]
         return Outcome(self._effects, shown['status'], shown.get('output') or [],
                        [each.get('reply') or each.get('reason') for each in replies],
                        sorted(listed), shown.get('oversizedState') or shown.get('state'))

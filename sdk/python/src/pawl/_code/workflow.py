@@ -22,7 +22,7 @@ else:
         """Only type checkers and editors report the deprecation."""
         return lambda function: function
 
-_FUNCTION_OPTIONS = {"retry", "waitForStopMs", "pauseOnError", "workflowId"}
+_FUNCTION_OPTIONS = {"retry", "waitForStopMs", "pauseOnError", "workflowId", "harmless"}
 A = TypeVar("A")
 B = TypeVar("B")
 

@@ -134,6 +134,7 @@ class InlineOptions(typing.TypedDict, total=False):
     at_most_once: bool
     wait_for_stop: Duration | None
     pause_on_error: bool
+    harmless: bool
 
 
 class _StepOptions(InlineOptions, total=False):
@@ -154,7 +155,7 @@ def step(
     timeout: Duration | None = None, compensate: str | DeclaredStep[Any, Any] | None = None,
     at_most_once: bool = False, arguments: Mapping[str, Any] | None = None,
     compensate_unknown: bool = False, retry: Retry | None = None,
-    wait_for_stop: Duration | None = None, pause_on_error: bool = False,
+    wait_for_stop: Duration | None = None, pause_on_error: bool = False, harmless: bool = False,
 ) -> DeclaredStep[Any, Any]:
     """Declare a step. Any worker can serve one that has no handler.
 
@@ -165,6 +166,9 @@ def step(
     With `wait_for_stop`, a cancelled call waits up to that long for the handler to stop before it
     raises CancelledError. With `pause_on_error`, the step's error pauses the run at the step, and
     does not reach the function.
+
+    Declare a step `harmless` if it does not matter whether it has run, as for a read. An unknown
+    outcome of such a step is only a note, and needs no operator.
     """
     if retry and retries is not None:
         raise ValueError(f"the step {name_of(type)!r} has both retry and retries; keep one")
@@ -172,9 +176,12 @@ def step(
         raise TypeError(f"wait_for_stop of the step {name_of(type)!r} must be a duration")
     if compensate_unknown and not compensate:
         raise ValueError(f"the step {name_of(type)!r} has compensate_unknown, but no compensate")
+    if harmless and (compensate or at_most_once):
+        raise ValueError(f"the step {name_of(type)!r} is harmless, so it cannot have compensate or "
+                         "at_most_once")
     other = step(compensate) if isinstance(compensate, str) else compensate
     if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate", "retry",
-                                      "waitForStopMs", "pauseOnError"}:
+                                      "waitForStopMs", "pauseOnError", "harmless"}:
         raise ValueError(f"the compensation {other.name!r} can have only retries and arguments")
     declared: DeclaredStep[Any, Any] = DeclaredStep(
         "step", name or name_of(type), types_of(type)[1], type=name_of(type), retries=retries,
@@ -182,7 +189,7 @@ def step(
         compensate=other and other._use, atMostOnce=at_most_once or None,
         compensateUnknown=compensate_unknown or None, retry=retry and retry._policy(),
         waitForStopMs=None if wait_for_stop is None else max(milliseconds(wait_for_stop), 1),
-        pauseOnError=pause_on_error or None,
+        pauseOnError=pause_on_error or None, harmless=harmless or None,
     )
     declared._type, declared._compensation = type, other
     return declared

@@ -66,7 +66,8 @@ def _step(operation: Operation[Any], use: Json, calls: Container[str], rules: Ru
     elif operation.declaration.has_input and rules >= Rules.SECOND:
         command["arguments"] = operation.arguments
     return command | given(atMostOnce=use.get("atMostOnce"), compensate=compensation.get("type"),
-                           compensateUnknown=use.get("compensateUnknown"))
+                           compensateUnknown=use.get("compensateUnknown"),
+                           harmless=use.get("harmless"))
 
 
 def describe(

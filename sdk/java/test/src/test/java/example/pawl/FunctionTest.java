@@ -232,6 +232,17 @@ class FunctionTest {
         inputs(box));
   }
 
+  @Test
+  void theDefinitionDeclaresAHarmlessCall() {
+    StepOptions harmless = new StepOptions().harmless();
+    StepType<Object, Object> ask = new StepType<>("ask", harmless) {};
+    var flow = function(new FunctionOptions().calls(ask), (ctx, input) -> input);
+    assertTrue(flow.definition("default").contains("{\"pawl\":{\"harmless\":true}}"));
+
+    assertThrows(IllegalArgumentException.class, harmless::atMostOnce);
+    assertThrows(IllegalArgumentException.class, () -> new StepOptions().compensate(ask));
+  }
+
   record Before(Set<String> tags) {}
 
   record After(Set<String> tags, String note, int count) {}

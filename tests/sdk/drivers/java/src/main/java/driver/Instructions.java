@@ -140,6 +140,7 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
   private static StepOptions options(JsonNode it) {
     StepOptions options = new StepOptions();
     options = it.path("compensate").asBoolean() ? options.compensate(UNDO) : options;
+    options = it.path("harmless").asBoolean() ? options.harmless() : options;
     options =
         it.path("waitForStop").asBoolean() ? options.waitForStop(Duration.ofMinutes(1)) : options;
     return it.path("pauseOnError").asBoolean() ? options.pauseOnError() : options;

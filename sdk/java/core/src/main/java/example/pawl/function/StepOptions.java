@@ -20,6 +20,9 @@ public final class StepOptions {
   }
 
   private StepOptions(ObjectNode members) {
+    if (members.has("harmless") && (members.has("compensate") || members.has("atMostOnce"))) {
+      throw new IllegalArgumentException("a harmless step cannot have compensate or atMostOnce");
+    }
     this.members = members;
   }
 
@@ -42,6 +45,14 @@ public final class StepOptions {
   /** Never repeats a step that may have run. */
   public StepOptions atMostOnce() {
     return new StepOptions(members.deepCopy().put("atMostOnce", true));
+  }
+
+  /**
+   * Declares that it does not matter whether the step has run, as for a read. An unknown outcome
+   * then needs no operator. Such a step cannot have {@link #atMostOnce} or {@link #compensate}.
+   */
+  public StepOptions harmless() {
+    return new StepOptions(members.deepCopy().put("harmless", true));
   }
 
   /**
@@ -117,7 +128,7 @@ public final class StepOptions {
             || members.hasNonNull("compensateRetry");
     if (call == null && !needsCall) {
       command
-          .retain("retry", "timeoutMs", "atMostOnce", "compensate", "compensateUnknown")
+          .retain("retry", "timeoutMs", "atMostOnce", "harmless", "compensate", "compensateUnknown")
           .put("type", step.name());
     } else if (task(step).equals(call)) {
       command.retain("retry", "timeoutMs").put("call", name);
@@ -130,7 +141,7 @@ public final class StepOptions {
   /** Returns the task that describes the step in the definition. */
   JsonNode task(StepType<?, ?> step) {
     ObjectNode task = members.deepCopy().retain("with").put("call", step.name());
-    ObjectNode settings = members.deepCopy().retain("atMostOnce");
+    ObjectNode settings = members.deepCopy().retain("atMostOnce", "harmless");
     if (members.has("compensate")) {
       JsonNode template =
           members.hasNonNull("compensateWith")
