@@ -20,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = ('payment', 'inventory', 'shipping', 'review', 'feed', 'audit')
 TARGETS = ('pawld', 'pawl_command', 'pawl_shared', *(f'order-{name}' for name in EXAMPLES))
 GO_DRIVER = 'build/sdk/go-driver'
+GO_INTERPRETER = 'build/sdk/go-functions'
 JAVA_DRIVER = 'tests/sdk/drivers/java/target/driver.jar'  # its manifest adds the SDK and libraries
 JVM_QUICK_START = ('-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData')
 
@@ -73,6 +74,7 @@ class Release:
     has_services: bool = False  # resource files, SQL, hooks, sign-on and the Java SDK
     has_serve: bool = False  # and starters and workflows as code
     has_files: bool = False  # and functions, blocks, compressed values and the run index
+    has_keyed_schedules: bool = False  # and shared logins, late reports, functions in Go and Java
 
     def __str__(self):
         return self.commit[:8]
@@ -98,6 +100,10 @@ class Release:
                     _build_java(partial)
                 partial.rename(tree)
         return tree
+
+    def extract(self, tree: Path, *paths: str) -> None:
+        """Creates a tree with these folders of the release, without building it."""
+        _extract(self.commit, tree, *paths)
 
     def package(self):
         """Returns the Debian package `pawl` of the release, as its own build rules make it."""
@@ -143,16 +149,21 @@ RELEASES = (
             has_services=True, has_serve=True),
     Release('0.5.0', '32dfe08e7ed9b84f5c1a9d5155feb7e144f2144f', has_gateway=True,
             has_services=True, has_serve=True, has_files=True),
+    Release('0.6.0', 'f77c673c40a7af0533624d688dbec5fdf383a473', has_gateway=True,
+            has_services=True, has_serve=True, has_files=True, has_keyed_schedules=True),
 )
 LAST = RELEASES[-1]
 WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
 WITH_SERVICES = tuple(release for release in RELEASES if release.has_services)
 WITH_SERVE = tuple(release for release in RELEASES if release.has_serve)
 WITH_FILES = tuple(release for release in RELEASES if release.has_files)
+WITH_KEYED_SCHEDULES = tuple(release for release in RELEASES if release.has_keyed_schedules)
 VERSION_9, VERSION_11, VERSION_12 = RELEASES[1:4]
 WITH_ROLLBACK = RELEASES[2:]  # to which max-cluster-version can return
 # The releases that have an SDK in each language.
 WITH_SDK = {**dict.fromkeys(('python', 'typescript', 'go'), WITH_GATEWAY), 'java': WITH_SERVICES}
+WITH_FUNCTIONS = {**dict.fromkeys(('python', 'typescript'), WITH_FILES),
+                  **dict.fromkeys(('go', 'java'), WITH_KEYED_SCHEDULES)}
 SDKS = [(release, language) for language, releases in WITH_SDK.items() for release in releases]
 
 # The last release that limits the number of kept events.
@@ -178,9 +189,9 @@ def _run(*words, cwd, stdin=None):
     return done.stdout
 
 
-def _extract(commit, tree):
+def _extract(commit, tree, *paths):
     try:
-        archive = _run('git', 'archive', commit, cwd=ROOT)
+        archive = _run('git', 'archive', commit, *paths, cwd=ROOT)
     except (BuildError, OSError) as error:
         raise BuildError(
             f'cannot read release {commit[:8]} from the git history: {error}\n'
@@ -226,6 +237,8 @@ def _build_sdks(tree):
     build_typescript(tree)
     driver = tree / 'tests' / 'sdk' / 'drivers' / 'go'
     _run('go', 'build', '-buildvcs=false', '-o', str(tree / GO_DRIVER), cwd=driver)
+    if (interpreter := tree / 'tests/sdk/functions/go').exists():
+        _run('go', 'build', '-buildvcs=false', '-o', str(tree / GO_INTERPRETER), cwd=interpreter)
 
 
 def _build_java(tree):

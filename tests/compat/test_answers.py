@@ -328,6 +328,15 @@ def _added_in_0_5(session, test):
     session.run('def simulate', stdin=''.join(f'{json.dumps(each)}\n' for each in requests))
 
 
+def _added_in_0_6(session, test):
+    session.run_all("""
+        schedule set sleep:acme --cron '0 0 29 2 *' --input {}
+        schedule pause sleep:acme
+        schedule ls --definition sleep
+        schedule rm sleep:acme""")
+    session.run('schedule rm sleep:acme', code=3)
+
+
 def _file_commands(session, test):
     os.mkdir(test.path('files'))
     gateway = Gateway(test, environment={'PAWL_FILES': test.path('files')}).start()
@@ -361,6 +370,8 @@ def _play(test, release, nodes, client):
     if release.has_files:
         _added_in_0_5(session, test)
         _file_commands(session, test)
+    if release.has_keyed_schedules:
+        _added_in_0_6(session, test)
     _nodes(session, test, cluster)
     nodes.use(test)  # a release cannot read the files of a later one
     _files(session, test, cluster.nodes[0])

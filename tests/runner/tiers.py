@@ -8,7 +8,7 @@ PROCESSORS = len(os.sched_getaffinity(0))
 WORKERS = 4 * PROCESSORS  # of pytest; its cases mostly wait
 REPORT = '"$PAWL_REPORTS/cases.xml"'
 CASE_FOLDERS = ('tests/process', 'tests/gateway', 'tests/containers', 'tests/runner')
-OLDER_RELEASES = ('0.1', '0.2', '0.3', '0.4')
+OLDER_RELEASES = ('0.1', '0.2', '0.3', '0.4', '0.5')
 # nng counts references with atomics that TSan cannot see, so its frees would look like races.
 TSAN = 'TSAN_OPTIONS=ignore_noninstrumented_modules=1 '
 WITHOUT_FAILPOINTS = 'needs a build with failpoints'
@@ -91,7 +91,7 @@ JOBS = {job.name: job for job in (
 
     _pytest('more-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
     _pytest('more-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
-    _pytest('last-compat', 'sim', 'tests/compat', needs=('build-last',)),
+    _pytest('last-compat', 'sim', 'tests/compat', needs=('build-last', 'sdk-libraries')),
     Job('sdk-lint', Lane.SERIAL, 'scripts/build-sdks --lint', ('build-typescript',), ('sdk-unit',)),
     Job('console-lint', Lane.SERIAL, f'{_CONSOLE} lint && {_CONSOLE} typecheck',
         ('build-console',)),
@@ -103,7 +103,7 @@ JOBS = {job.name: job for job in (
     _pytest('slow-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
     _pytest('slow-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
     _pytest('chaos-seeds', 'sim', 'tests/sdk/chaos', needs=_SDKS),
-    _pytest('slow-compat', 'sim', 'tests/compat', needs=('build-last',)),
+    _pytest('slow-compat', 'sim', 'tests/compat', needs=('build-last', 'sdk-libraries')),
     *(_pytest(f'compat-{release}', 'sim', 'tests/compat', needs=(f'build-{release}', 'build-last'))
       for release in OLDER_RELEASES),
     _browser('more-browser', '--grep-invert', '@first'),

@@ -1,5 +1,6 @@
 """A project that a release's `pawl init` wrote ships an order with today's SDK and `pawl dev`."""
 
+import itertools
 import os
 import re
 import shutil
@@ -9,7 +10,15 @@ from pathlib import Path
 
 import pytest
 from cluster import wait_until
-from releases import JAVA_DRIVER, JVM_QUICK_START, ROOT, WITH_SDK, WITH_SERVE, compile_java
+from releases import (
+    JAVA_DRIVER,
+    JVM_QUICK_START,
+    ROOT,
+    WITH_FUNCTIONS,
+    WITH_SDK,
+    WITH_SERVE,
+    compile_java,
+)
 
 ORDER = '{"item": "book", "amount": 20, "address": "1 Main St"}'
 
@@ -58,8 +67,11 @@ def _build_java(project):
 BUILDS = {'python': _build_python, 'ts': _build_typescript, 'go': _build_go, 'java': _build_java}
 
 
-@pytest.mark.parametrize('starter', [*BUILDS, 'python --code', 'ts --code'])
-@pytest.mark.parametrize('release', WITH_SERVE, ids=str)
+@pytest.mark.parametrize(('release', 'starter'), [
+    *itertools.product(WITH_SERVE, [*BUILDS, 'python --code', 'ts --code']),
+    *((release, f'{language} --code')
+      for language in ('go', 'java') for release in WITH_FUNCTIONS[language]),
+], ids=str)
 def test_an_order_ships(test, release, starter):
     words = starter.split()
     project = _init(test, release, words)

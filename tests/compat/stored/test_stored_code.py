@@ -5,25 +5,42 @@ import functools
 import itertools
 import json
 import shutil
+import subprocess
 from pathlib import Path
 
 from cluster import wait_until
 from code_programs import COMMANDS, DAY_MS, Programs
-from releases import ROOT, WITH_FILES, WITH_SERVE
+from releases import JAVA_DRIVER, JVM_QUICK_START, ROOT, WITH_FUNCTIONS, WITH_SERVE
 from scenario import ask
 from stored.sample import NODE_FILES, Kind, each_sample, stored_node
 
 INTERPRETERS = 'tests/sdk/code'  # they import the SDK by a relative path
-TRIPS = {'python': 'trip.py', 'typescript': 'trip.mjs'}
+TRIPS = {'python': 'trip.py', 'typescript': 'trip.mjs', 'go': 'trip.go', 'java': 'Trip.java'}
+GO_MODULE = '''module trip
+go 1.19
+require pawl.example/pawl v0.0.0
+replace pawl.example/pawl => %s/sdk/go
+'''
 
 
-def _worker(programs, tree, language, *words):
+def _launcher(folder: Path, tree: Path, language: str, program: str) -> list[str | Path]:
+    if language == 'go':
+        (folder / 'go.mod').write_text(GO_MODULE % tree)
+        subprocess.run(['go', 'build', '-o', 'trip', program], cwd=folder, check=True)
+        return ['./trip']
+    if language == 'java':
+        return ['java', *JVM_QUICK_START, '-cp', tree / JAVA_DRIVER, program]
+    return [COMMANDS[language][0], program]
+
+
+def _worker(programs, tree, language, program, *words):
     """Starts a program in the test's directory, with the SDKs of a source tree."""
     folder = Path(programs.test.directory)
     (folder / 'sdk').symlink_to(tree / 'sdk')
     (folder / 'node_modules').mkdir()
     (folder / 'node_modules/pawl-sdk').symlink_to(tree / 'sdk/typescript')
-    return programs.test.spawn('worker', ['env', '-C', folder, COMMANDS[language][0], *words],
+    launcher = _launcher(folder, tree, language, program)
+    return programs.test.spawn('worker', ['env', '-C', folder, *launcher, *words],
                                programs.environment | {'PYTHONPATH': f'{tree}/sdk/python/src'})
 
 
@@ -71,7 +88,7 @@ def _record_function(language, test, release):
 
 USES = [Kind(f'uses-{language}', WITH_SERVE, functools.partial(_record_uses, language),
              (*NODE_FILES, 'tests')) for language in COMMANDS]
-FUNCTIONS = [Kind(f'function-{language}', WITH_FILES,
+FUNCTIONS = [Kind(f'function-{language}', WITH_FUNCTIONS[language],
                   functools.partial(_record_function, language), (*NODE_FILES, 'clerk', program))
              for language, program in TRIPS.items()]
 KINDS = USES + FUNCTIONS
