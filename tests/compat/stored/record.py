@@ -19,6 +19,7 @@ RECORDED_ON = datetime.date(2024, 1, 10)
 
 def _samples():
     modules = [importlib.import_module(f'stored.{path.stem}') for path in HERE.glob('test_*.py')]
+    modules.append(importlib.import_module('suites.test_suites'))
     return [sample for module in modules for kind in module.KINDS for sample in kind.samples]
 
 
