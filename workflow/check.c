@@ -588,7 +588,7 @@ void wf_check(struct engine *engine, const struct view *view, struct id128 run)
     for (uint32_t number = 1; number <= check.row.step_last; number++)
         check_numbered_step(&check, number);
     assert(has_row(&check, TABLE_ATTEMPT, numbered(&check, 0)) == (check.row.unknown_count > 0));
-    assert(check.row.handled_count <= check.row.unknown_count);
+    assert(check.row.handled_count + check.row.note_count <= check.row.unknown_count);
     check_values(&check);
     check_arrivals(&check);
     check_undos(&check);

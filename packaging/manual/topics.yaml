@@ -365,6 +365,10 @@ reference/rate-limits.html:
 reference/repairs.html:
   a-compensation-that-failed: The rollback itself fails
 
+reference/unsettled-runs.html:
+  harmless-steps: False alarms after a cancel or a race; mark a worker's step as read-only or free
+    of side effects
+
 reference/retention.html:
   erasing-one-persons-data: GDPR and the right to be forgotten; remove a customer's personal
     information; delete all data about one user

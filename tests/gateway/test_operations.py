@@ -342,6 +342,32 @@ def report_too_late(api):
         api.settleRunStep({'effect': 'done'}, run=run)
 
 
+def leave_a_note(api):
+    api.deploy("""
+        document: {dsl: 1.0.3, namespace: shop, name: quotes, version: 1.0.0}
+        do:
+        - both:
+            fork:
+              branches:
+              - quote: {call: rate.quote, metadata: {pawl: {harmless: true}}}
+              - fix: {call: rate.fix}
+        """)
+    run = api.start('quotes', 'quotes')
+    workers = [Worker(api, 'rate.quote'), Worker(api, 'rate.fix')]
+    for worker in workers:
+        worker.take()
+    assert api.cancelRun({}, run=run)['noteCount'] == 1
+    for worker in workers:
+        worker.leave()
+
+    for answer in (api.getRun(run=run), api.explainRun(run=run)):
+        steps = {step['type']: step for step in answer['unknownSteps']}
+        assert (answer['unknownOutcomes'], answer['noteCount']) == (2, 1)
+        assert steps['rate.quote']['note'] == 'harmless' and steps['rate.fix']['undeclared']
+    assert api.settleRunStep({'effect': 'none', 'notes': True}, run=run)['unknownOutcomes'] == 1
+    api.settleRunStep({'effect': 'none'}, run=run)
+
+
 def delete_unsettled_runs(api):
     api.deploy("""
         document: {dsl: 1.0.3, namespace: shop, name: lender, version: 1.0.0}
@@ -759,6 +785,7 @@ def test_every_operation(test):
     operate_the_cluster(test, api, cluster)
     leave_unknown_outcomes(api)
     report_too_late(api)
+    leave_a_note(api)
     delete_unsettled_runs(api)
     renew_a_compensation(api)
     submit_and_reassign(api)

@@ -106,7 +106,8 @@ def test_a_child_is_named_counted_once_and_repeated_only_on_request(test: Any) -
     serve(api, 'check', error=DECLINED)
     child, key = mail['workflowId'], mail['idempotencyKey']
     named = wait_until('the child', lambda: api.getWorkflow(workflowId='p').get('unknownSteps'))
-    assert named == [{'workflowId': child, 'task': '/do/0/mail', 'type': 'mail', 'key': key}]
+    assert named == [{'workflowId': child, 'task': '/do/0/mail', 'type': 'mail', 'key': key,
+                      'undeclared': True}]
     silent.leave()
 
     assert child in api.retryWorkflow({}, workflowId='p', status=409)['detail']

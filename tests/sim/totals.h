@@ -45,6 +45,9 @@
     X(GATEWAY_DEATHS, "gateways killed")                                                           \
     X(EFFECTS, "effects in the ledger")                                                            \
     X(EFFECTS_NAMED, "unknown outcomes named")                                                     \
+    X(NOTES, "of those, notes")                                                                    \
+    X(NEEDLESS_CALLS, "needless calls of an operator")                                             \
+    X(MISSED_LOSSES, "missed losses")                                                              \
     X(GIVEN_BACK, "steps given back")                                                              \
     X(RUNS_COMPLETED, "workflows completed")                                                       \
     X(RUNS_FAULTED, "workflows faulted")                                                           \

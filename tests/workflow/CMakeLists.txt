@@ -1,6 +1,6 @@
 pawl_support(workflow SOURCES support/world.c ROOMS workflow)
 pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledger/scopes.c
-  ledger/steps.c ledger/commits.c ROOMS workflow)
+  ledger/steps.c ledger/calls.c ledger/commits.c ROOMS workflow)
 
 add_subdirectory(sizes)
 
@@ -153,6 +153,8 @@ pawl_test(workflow_owed_work_test SOURCES tasks/owed_work_test.c support/driver.
   LIBRARIES support_workflow)
 pawl_test(workflow_handled_test SOURCES recovery/handled_test.c recovery/steps.c code/function.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_notes_test SOURCES recovery/notes_test.c recovery/steps.c code/function.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_event_limits_test SOURCES run/event_limits_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_query_show_test SOURCES query/query_show_test.c ROOMS workflow LIBRARIES
@@ -283,6 +285,7 @@ set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried
   commit-omitted commit-unasked
   step-not-retried error-not-stopped scope-not-drained outcome-unnamed child-repeated
+  loss-noted harmless-calls
   compensation-cut child-retried-by-try accepted-step-resent)
 foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
              4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects

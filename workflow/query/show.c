@@ -441,12 +441,12 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     uint32_t kinds = 0;
     for (size_t i = 0; i < 3; i++)
         kinds += omitted[i].count > 0;
-    pack_map(out, 15u + (run->row.unknown_count > 0 ? UNKNOWN_PAIRS : 0u) +
-                      (run->row.priority != 0) + (kinds > 0) + (run->row.tokens.count > 1) +
-                      query_has_attributes(run) + !id128_is_none(run->row.parent.run) +
-                      (run->row.context != 0) + (run->row.arrivals.count > 0) + (loops.size > 0) +
-                      run_is_queued(&run->row) + !id128_is_none(run->row.behind) +
-                      (request.size > 0) + run->row.has_committed + function_pair_count(&run->row));
+    pack_map(out, 15u + query_unknown_pair_count(&run->row) + (run->row.priority != 0) +
+                      (kinds > 0) + (run->row.tokens.count > 1) + query_has_attributes(run) +
+                      !id128_is_none(run->row.parent.run) + (run->row.context != 0) +
+                      (run->row.arrivals.count > 0) + (loops.size > 0) + run_is_queued(&run->row) +
+                      !id128_is_none(run->row.behind) + (request.size > 0) +
+                      run->row.has_committed + function_pair_count(&run->row));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
     queue_pack(out, &run->row);

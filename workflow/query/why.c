@@ -18,6 +18,7 @@
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/derived/login_row.h"
+#include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
@@ -681,9 +682,9 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
         (void)wait_add(&search, WAIT_FOR_RESUME);
     if (run->row.status == RUN_FAULTED)
         TRY(failure_tell(&search));
-    if (token_count == 0 && run->row.unknown_count > 0) {
+    if (token_count == 0 && run->row.unknown_count > run_note_count(&run->row)) {
         struct wait *wait = wait_add(&search, WAIT_FOR_INQUIRY);
-        wait->step_count = run->row.unknown_count;
+        wait->step_count = run->row.unknown_count - run_note_count(&run->row);
         TRY(repairs_find(&search.adviser, NULL, wait));
     }
     drain_tell(&search);

@@ -128,7 +128,10 @@ enum pawl_error chaos_audit_take(struct injector *injector, struct pawl *pawl,
     counted_close(stuck);
 
     const struct counted unsettled = counted_array(&audit_out->unsettled);
-    TRY(runs_visit(&auditor, "@unsettled = true or @unknownOutcomes = true", unsettled_add));
+    TRY(runs_visit(&auditor,
+                   "@unsettled = true or (@unknownOutcomes = true and "
+                   "status in (running, waiting, paused))",
+                   unsettled_add));
     counted_close(unsettled);
 
     if (audit_out->lost.is_failed || audit_out->stuck.is_failed || audit_out->unsettled.is_failed)

@@ -139,6 +139,9 @@ components:
         lateReport:
           type: boolean
           description: With `settle`, only steps whose late report proves `effect`, with its result.
+        notes:
+          type: boolean
+          description: With `settle` and `none`, only reads, harmless steps and dropped work.
       example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object

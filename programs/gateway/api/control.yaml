@@ -247,6 +247,9 @@ components:
         lateReport:
           type: boolean
           description: Settle only steps whose late report proves `effect`, and use its result.
+        notes:
+          type: boolean
+          description: With `none`, settle a finished run's reads, harmless steps and dropped work.
       example: {effect: done, reason: the bank has the charge}
     GiveUpRequest:
       type: object
@@ -378,6 +381,9 @@ components:
         outdatedCompensations:
           type: integer
           description: The number that keep their arguments, although the target version differs.
+        noteCount:
+          type: integer
+          description: How many of the `unknownOutcomes` are notes, which need no operator.
       example:
         workflowId: order-17
         run: &id 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42

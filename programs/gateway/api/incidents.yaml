@@ -85,7 +85,7 @@ components:
         incident: {type: integer, description: The number of the incident in its run.}
     UnknownStep:
       type: object
-      description: A step that may have taken effect, and was not compensated afterwards.
+      description: Work that a run cannot account for. It is unsettled unless it has a `note`.
       required: [workflowId, task, type, key]
       properties:
         workflowId: {type: string, description: The workflow itself or a descendant.}
@@ -107,8 +107,17 @@ components:
             cancelled function, or `dropped` for work that a function has left undone.
         compensated:
           type: boolean
-          description: Its compensation ran, but possibly before the step took effect.
+          description: Its compensation ran; without a `note`, possibly before the step took effect.
         lateReport: {$ref: '#/components/schemas/LateReport'}
+        note:
+          type: string
+          description: >-
+            Why the work needs no operator: `read`, `harmless`, `no-effect`, `compensated` after a
+            late success, or `handled`. Absent for unsettled work, and in runs that started below
+            cluster version 15.
+        undeclared:
+          type: boolean
+          description: The step is unsettled, and would be a note if it were declared `harmless`.
     LateReport:
       type: object
       description: A report that was rejected because its worker no longer had the step.

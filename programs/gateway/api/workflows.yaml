@@ -437,8 +437,11 @@ components:
           description: The number of steps with an unknown outcome, including those of descendants.
         unknownSteps: &unknownSteps
           type: array
-          description: The first 200 of those steps that are stored in this namespace.
+          description: Up to 200 of those steps that are in this namespace. Notes are omitted first.
           items: {$ref: '#/components/schemas/UnknownStep'}
+        noteCount: &noteCount
+          type: integer
+          description: How many of the `unknownOutcomes` are notes, which need no operator.
       example:
         <<: *order
         position: /do/0/charge
@@ -536,6 +539,7 @@ components:
           items: {$ref: '#/components/schemas/LoopProgress'}
         unknownOutcomes: *unknownOutcomes
         unknownSteps: *unknownSteps
+        noteCount: *noteCount
       example:
         <<: *ids
         status: running

@@ -92,6 +92,9 @@ type ControlResult struct {
 	AwaitedChildren []ChildWorkflow `json:"awaitedChildren,omitempty"`
 	// In a dry run of a migration, the results of each active batch loop.
 	Collected []CollectedResults `json:"collected,omitempty"`
+	// The cancel came too late for work that a commit has made final. While "draining" is present,
+	// that can still happen, and the finished workflow then has this field.
+	Committed bool `json:"committed,omitempty"`
 	// The definition or the data was too complex for a migration's data check.
 	DataUnchecked bool `json:"dataUnchecked,omitempty"`
 	// After deleting a run with stored children, how many were deleted with it.
@@ -103,6 +106,8 @@ type ControlResult struct {
 	// The number of running steps that a drain awaits.
 	Draining int64        `json:"draining,omitempty"`
 	Input    *ValueChange `json:"input,omitempty"`
+	// How many of the "unknownOutcomes" are notes, which need no operator.
+	NoteCount int64 `json:"noteCount,omitempty"`
 	// The number that keep their arguments, although the target version differs.
 	OutdatedCompensations int64 `json:"outdatedCompensations,omitempty"`
 	// The number of compensations that run before the workflow finishes.
@@ -207,11 +212,13 @@ type Explanation struct {
 	// The progress of the first 32 loops that the run is in.
 	Loops     []LoopProgress `json:"loops,omitempty"`
 	Namespace string         `json:"namespace"`
+	// How many of the "unknownOutcomes" are notes, which need no operator.
+	NoteCount int64          `json:"noteCount,omitempty"`
 	Run       string         `json:"run"`
 	Status    WorkflowStatus `json:"status"`
 	// The number of steps with an unknown outcome, including those of descendants.
 	UnknownOutcomes int64 `json:"unknownOutcomes,omitempty"`
-	// The first 200 of those steps that are stored in this namespace.
+	// Up to 200 of those steps that are in this namespace. Notes are omitted first.
 	UnknownSteps []UnknownStep `json:"unknownSteps,omitempty"`
 	// The state of all branches together, as a precondition of a change.
 	Visit string `json:"visit,omitempty"`
@@ -838,6 +845,8 @@ type SettleRequest struct {
 	Key string `json:"key,omitempty"`
 	// Settle only steps whose late report proves "effect", and use its result.
 	LateReport bool `json:"lateReport,omitempty"`
+	// With "none", settle a finished run's reads, harmless steps and dropped work.
+	Notes bool `json:"notes,omitempty"`
 	// With "done", the result for the next task and the compensation.
 	Output any `json:"output,omitempty"`
 	// The reason to record in the history.
@@ -932,14 +941,14 @@ type TaskMigration struct {
 	Effect string `json:"effect"`
 }
 
-// UnknownStep is a schema of the HTTP API. A step that may have taken effect, and was not
-// compensated afterwards.
+// UnknownStep is a schema of the HTTP API. Work that a run cannot account for. It is unsettled
+// unless it has a "note".
 type UnknownStep struct {
 	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
 	// the run continued without its branch. Otherwise "unfinished" for the clean-up of a cancelled
 	// function, or "dropped" for work that a function has left undone.
 	Cause string `json:"cause,omitempty"`
-	// Its compensation ran, but possibly before the step took effect.
+	// Its compensation ran; without a "note", possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`
 	// The step took effect, but failed, or its branch or compensation was ended.
 	Interrupted bool `json:"interrupted,omitempty"`
@@ -948,9 +957,15 @@ type UnknownStep struct {
 	// The idempotency key to look up in the service.
 	Key        string      `json:"key"`
 	LateReport *LateReport `json:"lateReport,omitempty"`
-	Task       string      `json:"task"`
+	// Why the work needs no operator: "read", "harmless", "no-effect", "compensated" after a late
+	// success, or "handled". Absent for unsettled work, and in runs that started below cluster
+	// version 15.
+	Note string `json:"note,omitempty"`
+	Task string `json:"task"`
 	// The step type.
 	Type string `json:"type"`
+	// The step is unsettled, and would be a note if it were declared "harmless".
+	Undeclared bool `json:"undeclared,omitempty"`
 	// The workflow itself or a descendant.
 	WorkflowID string `json:"workflowId"`
 }
@@ -1036,6 +1051,9 @@ type Worker struct {
 // definition, such as "/do/0/charge". Each list has at most 200 items.
 type Workflow struct {
 	Attributes Attributes `json:"attributes,omitempty"`
+	// A commit has made work of the run or of a finished child final, so a cancel does not reverse
+	// that work.
+	Committed bool `json:"committed,omitempty"`
 	// The compensations that a cancellation would run.
 	Compensations []Compensation `json:"compensations"`
 	// The run as which a function has continued.
@@ -1053,8 +1071,10 @@ type Workflow struct {
 	Loops     []LoopProgress `json:"loops,omitempty"`
 	Namespace string         `json:"namespace"`
 	// The run that is queued behind this run.
-	NextRun string         `json:"nextRun,omitempty"`
-	Omitted *OmittedCounts `json:"omitted,omitempty"`
+	NextRun string `json:"nextRun,omitempty"`
+	// How many of the "unknownOutcomes" are notes, which need no operator.
+	NoteCount int64          `json:"noteCount,omitempty"`
+	Omitted   *OmittedCounts `json:"omitted,omitempty"`
 	// The output, once the run has completed.
 	Output json.RawMessage `json:"output,omitempty"`
 	// Replaces "state" while that exceeds 16 KiB, and gives its size in bytes.
@@ -1080,7 +1100,7 @@ type Workflow struct {
 	Steps []WorkflowStep `json:"steps"`
 	// The number of steps with an unknown outcome, including those of descendants.
 	UnknownOutcomes int64 `json:"unknownOutcomes,omitempty"`
-	// The first 200 of those steps that are stored in this namespace.
+	// Up to 200 of those steps that are in this namespace. Notes are omitted first.
 	UnknownSteps []UnknownStep `json:"unknownSteps,omitempty"`
 	// The value of "$context", while the run is open or has failed.
 	Variables json.RawMessage `json:"variables,omitempty"`

@@ -80,14 +80,15 @@ static void operation_open(struct program *program, const char *command)
 
 /* ---- commands ---- */
 
-static void arguments_add(struct program *program)
+/* `option` repeats an option of the step for the effect ledger, or is empty. */
+static void arguments_add(struct program *program, const char *option)
 {
     char fence[FENCE_TEXT_BYTES];
     fence_format(&program->handout->fence, fence);
     say(program,
-        ", \"arguments\": {\"work\": \"/%.*s-%u\", \"id\": %u, \"turn\": %u, \"fence\": \"%s\"}}",
+        ", \"arguments\": {\"work\": \"/%.*s-%u\", \"id\": %u, \"turn\": %u, \"fence\": \"%s\"%s}}",
         TEXT_OF(program->handout->workflow_id), program->next_id - 1, program->next_id - 1,
-        program->number, fence);
+        program->number, fence, option);
 }
 
 static void step_add(struct program *program)
@@ -104,9 +105,13 @@ static void step_add(struct program *program)
     };
     const size_t count = program->is_entity ? 2 : sizeof steps / sizeof *steps;
 
+    const uint64_t drawn = random_below(&program->random, 2 * count);
+    const bool is_harmless = drawn / 2 == 1 && drawn % 2 == 1; /* half of the typed plain steps */
+    const char *option = is_harmless ? ", \"harmless\": true" : "";
+
     operation_open(program, "step");
-    say(program, ", \"name\": %s", steps[random_below(&program->random, count)]);
-    arguments_add(program);
+    say(program, ", \"name\": %s%s", steps[drawn / 2], option);
+    arguments_add(program, option);
 }
 
 static void other_add(struct program *program, unsigned long long now_ms)
@@ -126,7 +131,7 @@ static void other_add(struct program *program, unsigned long long now_ms)
         say(program, ", \"workflow\": \"" SIM_FUNCTION "\"");
         if (program->has_rules_2 && chance(program, 50)) /* few IDs, so that some conflict */
             say(program, ", \"workflowId\": \"chosen-%u\"", program->number);
-        arguments_add(program);
+        arguments_add(program, "");
     } else if (kind == 5 && chance(program, 50)) {
         operation_open(program, "compensate");
         say(program, "}");

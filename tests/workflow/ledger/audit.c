@@ -16,12 +16,6 @@ static bool is_settled(const struct books *books, const struct book_run *root)
     return true;
 }
 
-/* Whether the effect exists outside pawl. */
-static bool remains(const struct book_entry *entry)
-{
-    return entry->is_performed && (!entry->is_compensated || entry->is_late);
-}
-
 /* A timeout may interrupt a compensation, if the operator learns what is left. */
 static bool is_cut_openly(struct books *books, const struct view *view,
                           const struct book_entry *entry)
@@ -66,7 +60,7 @@ static void repetition_check(struct books *books, const struct book_entry *entry
 {
     for (const struct book_run *run = books->runs; run != NULL; run = run->next)
         for (const struct book_entry *other = run->entries; other != NULL; other = other->next)
-            if (remains(other) && bytes_equal(other->work, entry->work) &&
+            if (book_remains(other) && bytes_equal(other->work, entry->work) &&
                 is_repetition(entry, other))
                 book_violation(books, "repeated: the work was done again under another key",
                                entry->key);
@@ -102,9 +96,10 @@ static void entry_audit(struct books *books, const struct view *view,
     const bool is_listed = book_is_named(shown, entry->key, false);
     books->named_count += is_listed;
     book_name_check(books, shown, entry);
+    book_call_check(books, shown, entry);
     if (entry->is_undoing && !is_cut_openly(books, view, entry))
         book_violation(books, "interrupted: the compensation has no outcome", entry->key);
-    if (!remains(entry) || ((entry->is_decided || entry->is_confirmed) && !entry->is_recorded))
+    if (!book_remains(entry) || ((entry->is_decided || entry->is_confirmed) && !entry->is_recorded))
         return;
     if (is_listed)
         ancestors_check(books, view, entry);
@@ -127,13 +122,14 @@ static void count_check(struct books *books, const struct view *view, struct byt
     for (const struct book_run *run = books->runs; run != NULL; run = run->next)
         if (book_show(books, view, run).size == 0)
             return;
-    book_violation(books, "miscounted: unknownOutcomes differs from unknownSteps",
+    book_violation(books, "miscounted: a count differs from unknownSteps",
                    value_map_string(shown, BYTES_LITERAL("run")));
 }
 
 bool books_audit(struct books *books, const struct view *view)
 {
     books->named_count = 0;
+    books->tally = (struct book_tally){0};
     for (const struct book_run *run = books->runs; run != NULL; run = run->next) {
         if (run->entries == NULL || !is_settled(books, root_of(run)))
             continue;

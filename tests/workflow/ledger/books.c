@@ -30,9 +30,10 @@ static struct book_assignment *assignment_find(const struct books *books, struct
     return assignment;
 }
 
-static void assignment_perform(struct books *books, const struct book_assignment *assignment)
+static void assignment_perform(struct books *books, struct book_assignment *assignment)
 {
     struct book_entry *entry = assignment->entry;
+    assignment->has_performed = true;
     if (assignment->is_compensation) {
         entry->is_compensated = true;
     } else if (!entry->is_performed) {
@@ -44,7 +45,7 @@ static void assignment_perform(struct books *books, const struct book_assignment
 
 void books_perform(struct books *books, struct id128 run, const struct msg_fence *fence)
 {
-    const struct book_assignment *assignment = assignment_find(books, run, fence);
+    struct book_assignment *assignment = assignment_find(books, run, fence);
     if (assignment != NULL)
         assignment_perform(books, assignment);
 }
@@ -57,6 +58,10 @@ void books_report(struct books *books, const struct msg_report *report)
     assignment->entry->had_final_error |= report->fault.is_final;
     if (report->outcome == REPORT_FAILED)
         assignment->stated = report->fault.effect;
+    if (report->outcome == REPORT_FAILED && report->fault.effect == EFFECT_NONE) {
+        assignment->may_straggle = false;
+        assignment->entry->is_denied |= assignment->has_performed;
+    }
     if (report->outcome == REPORT_COMPLETED || report->fault.effect == EFFECT_DONE ||
         bytes_equal(report->fault.title, BYTES_LITERAL(REPORT_UNDELIVERABLE)))
         assignment_perform(books, assignment);
@@ -73,7 +78,7 @@ void books_straggle(struct books *books, uint64_t odds)
 {
     assert(odds > 0);
     for (const struct book_run *run = books->runs; run != NULL; run = run->next)
-        for (const struct book_assignment *each = run->assignments; each != NULL; each = each->next)
+        for (struct book_assignment *each = run->assignments; each != NULL; each = each->next)
             if (each->may_straggle && random_next(&books->random) % odds == 0)
                 assignment_perform(books, each);
 }
@@ -106,7 +111,8 @@ static struct book_run *run_add(struct books *books, const struct view *view, st
     *run = (struct book_run){.next = books->runs,
                              .id = id,
                              .namespace_name = arena_copy(&books->arena, row->namespace_name),
-                             .origin = origin};
+                             .origin = origin,
+                             .expects_notes = row->keeps_notes};
     if (origin != NULL) {
         const struct bytes input =
             value_map_part(book_show(books, view, run), BYTES_LITERAL("input"));
@@ -236,6 +242,7 @@ bool books_follow(struct books *books, const struct view *view, const struct jou
         return books->violation[0] == '\0';
     if (page.run == NULL)
         page.run = run_add(books, view, record->run, &row);
+    page.run->expects_notes &= !row.is_quarantined;
     if (wf_definition_get(books->engine, &rows, &row, &page.definition, NULL) != PAWL_OK)
         return books->violation[0] == '\0'; /* the version of a finished run was deleted */
     if (book_is_forced(&page, bytes_of(NULL, 0)))

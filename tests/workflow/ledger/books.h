@@ -21,7 +21,9 @@
  *   needless       Nothing else is named. With `defaults: safe`, a step that has a
  *                  compensation becomes doubtful only by a timeout, a lost worker, an ambiguous
  *                  error, a detachment, `terminate`, `skip` or `move`.
- *   miscounted     `show` counts as many unknown outcomes as it lists.
+ *                  A harmless step, and a late success that was compensated afterwards, are notes.
+ *   missed         An effect that remains is a note only if it is harmless or its error is handled.
+ *   miscounted     `show` counts as many unknown outcomes and notes as it lists.
  *   failed         With `defaults: safe`, a run fails only where its author or `give-up` says so.
  *   unretried      With `defaults: safe`, a brief outage does not fail a task.
  *   misrecorded    The history has the effect that the worker stated, and a late report proves
@@ -37,6 +39,13 @@
 
 #include "workflow/engine.h"
 
+/* The listed work of finished families. */
+struct book_tally {
+    uint64_t notes, calls;
+    uint64_t missed_losses;  /* of the notes; each is a violation */
+    uint64_t needless_calls; /* of the calls: no effect remains, or a harmless one */
+};
+
 /* An empty ledger has only `engine`, and a `random` state if workers straggle. */
 struct books {
     struct engine *engine;
@@ -45,7 +54,8 @@ struct books {
     struct book_run *runs;
     struct arena arena, scratch;
     uint64_t effect_count, named_count;
-    char violation[400]; /* the first one; empty: none */
+    struct book_tally tally; /* of the last audit */
+    char violation[400];     /* the first one; empty: none */
 };
 
 void books_done(struct books *books);

@@ -82,11 +82,22 @@ static int64_t unknown_count(struct bytes shown)
     return count;
 }
 
+bool book_is_note(struct bytes listing)
+{
+    return value_map_part(listing, BYTES_LITERAL("note")).size > 0;
+}
+
 bool book_is_count_right(struct bytes shown)
 {
-    const int64_t listed =
-        node_elements_of(value_map_part(shown, BYTES_LITERAL("unknownSteps"))).left;
-    return listed == LISTED_MAX || listed == unknown_count(shown);
+    struct node_elements steps =
+        node_elements_of(value_map_part(shown, BYTES_LITERAL("unknownSteps")));
+    const int64_t listed = steps.left;
+
+    int64_t notes = 0;
+    (void)value_integer(value_map_part(shown, BYTES_LITERAL("noteCount")), &notes);
+    for (struct bytes step; node_element_next(&steps, &step);)
+        notes -= book_is_note(step);
+    return listed == LISTED_MAX || (listed == unknown_count(shown) && notes == 0);
 }
 
 bool book_is_named(struct bytes shown, struct bytes key, bool if_capped)
@@ -117,7 +128,7 @@ bool book_is_named_interrupted(struct bytes shown, const struct book_entry *entr
     return false;
 }
 
-static struct bytes listing_of(struct bytes shown, struct bytes key)
+struct bytes book_listing_of(struct bytes shown, struct bytes key)
 {
     struct node_elements steps =
         node_elements_of(value_map_part(shown, BYTES_LITERAL("unknownSteps")));
@@ -127,23 +138,23 @@ static struct bytes listing_of(struct bytes shown, struct bytes key)
     return bytes_of(NULL, 0);
 }
 
-static bool has_member(struct bytes map, const char *name, const char *text)
+bool book_has_member(struct bytes map, const char *name, const char *text)
 {
     return bytes_equal(value_map_string(map, bytes_string(name)), bytes_string(text));
 }
 
 void book_name_check(struct books *books, struct bytes shown, const struct book_entry *entry)
 {
-    const struct bytes listing = listing_of(shown, entry->key);
-    if (has_member(value_map_part(listing, BYTES_LITERAL("lateReport")), "effect", "done") &&
+    const struct bytes listing = book_listing_of(shown, entry->key);
+    if (book_has_member(value_map_part(listing, BYTES_LITERAL("lateReport")), "effect", "done") &&
         !entry->is_performed && !entry->is_claimed)
         book_violation(books, "misrecorded: a late report proves what did not happen", entry->key);
 
     const bool may_be_abandoned = entry->is_in_branch || entry->run->is_migrated;
     if (listing.size == 0 || entry->is_doubtful || entry->may_have_lost ||
-        (may_be_abandoned && has_member(listing, "cause", "abandoned")))
+        (may_be_abandoned && book_has_member(listing, "cause", "abandoned")))
         return;
-    if (entry->was_accepted && has_member(listing, "cause", "accepted"))
+    if (entry->was_accepted && book_has_member(listing, "cause", "accepted"))
         return;
 
     if (!book_is_named_interrupted(shown, entry))

@@ -12,6 +12,7 @@ struct book_entry {
     struct id128 child; /* its workflow ID; none: a worker's step */
     struct bytes key, work, task;
     struct bytes holder; /* the task that declares its compensation; empty: it has none */
+    bool is_harmless, is_at_most_once; /* by its declaration */
 
     bool commits;              /* it has `commit: true` */
     struct bytes commit_scope; /* the task whose work it makes final; empty: the run */
@@ -21,6 +22,7 @@ struct book_entry {
     bool is_late; /* it was performed after its compensation */
     bool had_final_error;
     bool is_claimed; /* by a second report of an attempt, which may be false */
+    bool is_denied;  /* a worker has falsely stated that it had no effect */
 
     /* According to the history and the answers: */
     bool is_recorded;   /* as completed */
@@ -44,10 +46,12 @@ struct book_entry {
     bool is_waived;    /* by a commit, a skip or a fork */
     bool is_forked;    /* a fork has copied its history */
     bool may_be_repeated;
-    bool is_unrepeatable; /* it may not be dispatched again */
-    bool is_ruled_out;    /* an operator has stated that it did not happen */
-    bool is_confirmed;    /* an operator has stated that it did */
-    bool was_denied;      /* `is_ruled_out` was set before some attempt */
+    bool was_left;           /* an attempt has failed, or was lost, stopped or detached */
+    bool was_reported_first; /* its newest late report has preceded its compensation */
+    bool is_unrepeatable;    /* it may not be dispatched again */
+    bool is_ruled_out;       /* an operator has stated that it did not happen */
+    bool is_confirmed;       /* an operator has stated that it did */
+    bool was_denied;         /* `is_ruled_out` was set before some attempt */
 };
 
 struct book_assignment {
@@ -56,7 +60,7 @@ struct book_assignment {
     struct msg_fence fence;
     struct bytes key; /* of a compensation; empty for a child's */
     uint32_t step;
-    bool is_compensation, is_held;
+    bool is_compensation, is_held, has_performed;
     bool is_at_most_once;
     bool is_confirmed;    /* an operator has stated that this compensation happened */
     uint8_t stated;       /* enum step_effect, in its worker's report */
@@ -82,6 +86,7 @@ struct book_run {
     uint8_t outcome; /* enum event_kind; 0: it is open */
     bool owes_all;   /* it was cancelled, or has compensated because of an error */
     bool is_given_up, is_migrated, is_independent;
+    bool expects_notes;      /* it has started at LEVEL_NOTES, and was never quarantined */
     bool compensates_widely; /* a compensation may have covered running branches */
 };
 
@@ -98,6 +103,12 @@ struct book_page {
 static inline bool book_is_child(const struct book_entry *entry)
 {
     return !id128_is_none(entry->child);
+}
+
+/* Whether the effect exists outside pawl. */
+static inline bool book_remains(const struct book_entry *entry)
+{
+    return entry->is_performed && (!entry->is_compensated || entry->is_late);
 }
 
 /* ---- entries.c ---- */
@@ -119,10 +130,21 @@ struct bytes book_show(struct books *books, const struct view *view, const struc
 bool book_is_named(struct bytes shown, struct bytes key, bool if_capped);
 /* Whether that answer says that the compensation of the entry was interrupted. */
 bool book_is_named_interrupted(struct bytes shown, const struct book_entry *entry);
-/* Whether that answer lists as many steps as it counts, or has reached its cap. */
+/* Whether that answer lists as many steps and notes as it counts, or has reached its cap. */
 bool book_is_count_right(struct bytes shown);
 /* Notes a violation if that answer names the entry without a reason. */
 void book_name_check(struct books *books, struct bytes shown, const struct book_entry *entry);
+/* Returns the element of that answer's list with the key; empty if there is none. */
+struct bytes book_listing_of(struct bytes shown, struct bytes key);
+bool book_is_note(struct bytes listing);
+bool book_has_member(struct bytes map, const char *name, const char *text);
+
+/* ---- calls.c ---- */
+
+void book_late_report_follow(const struct journal_event *event,
+                             const struct book_assignment *assignment);
+/* Counts the entry if `shown` lists it, and notes a missed loss or an avoidable call. */
+void book_call_check(struct books *books, struct bytes shown, const struct book_entry *entry);
 
 /* ---- commits.c ---- */
 

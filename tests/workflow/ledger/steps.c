@@ -100,6 +100,13 @@ static void worker_assign(const struct book_page *page, const struct journal_eve
     }
     assignment->entry = entry_get(page, key);
     assignment->is_at_most_once = handout.is_at_most_once;
+    assignment->entry->is_at_most_once = handout.is_at_most_once;
+
+    /* The steps of a function have no tasks, so they repeat their declaration as an argument. */
+    const struct task *task = book_task_find(page->definition, event->task);
+    assignment->entry->is_harmless |=
+        page->definition->is_code ? value_map_is_true(handout.input, BYTES_LITERAL("harmless"))
+                                  : task != NULL && task->is_harmless;
     assignment->entry->work =
         arena_copy(&page->books->arena, value_map_string(handout.input, BYTES_LITERAL("work")));
 }
@@ -267,9 +274,11 @@ static void end_follow(const struct book_page *page, const struct journal_event 
     } else if (event->kind == EV_STEP_COMPLETED) {
         completion_follow(page, event, entry);
     } else if (event->kind == EV_STEP_FAILED) {
+        entry->was_left = true;
         failure_follow(page, event, assignment);
     } else if (assignment->is_held && event->kind != EV_STEP_RETURNED) {
         assignment->may_straggle = event->kind != EV_STEP_DETACHED;
+        entry->was_left |= event->kind != EV_STEP_ABANDONED;
         entry->is_doubtful |= event->kind != EV_STEP_ABANDONED || !page->definition->is_safe ||
                               (holder_of(page->definition, event->task) == NULL &&
                                (!entry->commits || page->run->is_migrated)) ||
@@ -314,6 +323,9 @@ void book_step_follow(const struct book_page *page, const struct journal_event *
                                    EV_STEP_SKIPPED,   EV_STEP_RETURNED, EV_STEP_HANDED_OVER,
                                    EV_STEP_DETACHED,  EV_LEASE_LOST};
     struct book_assignment *assignment = book_assignment_of(page->run, event->step);
+    if (assignment != NULL && event->kind == EV_REPORT_REJECTED)
+        book_late_report_follow(event, assignment);
+
     if (event->kind == EV_DRAIN_STARTED)
         drain_follow(page, event);
     else if (event->kind == EV_STEP_HANDED_OUT)

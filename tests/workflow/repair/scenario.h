@@ -28,6 +28,7 @@ struct scenario {
     bool is_migrating, is_restrained; /* of a family: the operator also migrates; rarely acts */
     uint64_t accepted[CONTROL_SETTLE + 1], compensated_count, quarantined_count;
     uint64_t effect_count, named_count;
+    struct book_tally tally;
 };
 
 uint64_t repair_draw(struct scenario *scenario, uint64_t below);

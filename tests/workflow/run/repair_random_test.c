@@ -267,6 +267,10 @@ static bool scenario_run(struct scenario *scenario, uint64_t seed)
     scenario->compensated_count += scenario->ledger.compensated_count;
     scenario->effect_count += scenario->books.effect_count;
     scenario->named_count += scenario->books.named_count;
+    scenario->tally.notes += scenario->books.tally.notes;
+    scenario->tally.calls += scenario->books.tally.calls;
+    scenario->tally.missed_losses += scenario->books.tally.missed_losses;
+    scenario->tally.needless_calls += scenario->books.tally.needless_calls;
     books_done(&scenario->books);
     effects_done(&scenario->ledger);
     world_done(&scenario->world);
@@ -293,6 +297,8 @@ static bool mutant_choose(struct scenario *scenario, const char *name)
         {"commit-unasked", WF_MUTANT_COMMIT_UNASKED},
         {"scope-not-drained", WF_MUTANT_SCOPE_NOT_DRAINED},
         {"outcome-unnamed", WF_MUTANT_OUTCOME_UNNAMED},
+        {"loss-noted", WF_MUTANT_LOSS_NOTED},
+        {"harmless-calls", WF_MUTANT_HARMLESS_CALLS},
         {"child-repeated", WF_MUTANT_CHILD_REPEATED},
         {"accepted-step-resent", WF_MUTANT_ACCEPTED_RESENT},
         {"compensation-cut", WF_MUTANT_COMPENSATION_CUT},
@@ -362,5 +368,9 @@ int main(int argc, char **argv)
            scenario.accepted[CONTROL_FORK], scenario.quarantined_count, scenario.effect_count,
            scenario.compensated_count, scenario.named_count, scenario.accepted[CONTROL_SETTLE],
            scenario.accepted[CONTROL_MIGRATE]);
+    printf("%" PRIu64 " notes, %" PRIu64 " missed losses; %" PRIu64 " calls, %" PRIu64
+           " needless\n",
+           scenario.tally.notes, scenario.tally.missed_losses, scenario.tally.calls,
+           scenario.tally.needless_calls);
     return is_mutant || failure_count > 0;
 }

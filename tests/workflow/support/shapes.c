@@ -111,8 +111,9 @@ static void step_write(struct writer *writer)
     put(writer, "call: " EFFECT_APPLY ", with: { ");
     if (writer->options.is_family) {
         work_put(writer, "work");
-        if (draw(writer, 4) == 0) {
-            put(writer, " }");
+        const unsigned kind = draw(writer, 8);
+        if (kind % 4 == 0) {
+            put(writer, " }%s", kind == 0 ? "" : ", metadata: { pawl: { harmless: true } }");
             return;
         }
         work_put(writer, ", item");

@@ -18,8 +18,8 @@ struct shape_options {
     bool has_batches; /* most loops have `concurrency`, `tolerate` or `collect` */
     bool ends_early;  /* those loops also have `until` */
     bool is_padded;   /* the arguments of steps have sizes from sizes.h */
-    /* Steps have work IDs (books.h), and some have no compensation. There are also functions,
-     * `raise`, `then: end`, and more commits, races and fallbacks. */
+    /* Steps have work IDs (books.h), and some have no compensation or are harmless. There are also
+     * functions, `raise`, `then: end`, and more commits, races and fallbacks. */
     bool is_family;
     bool is_safe;            /* it has `defaults: safe` */
     bool avoids_child_retry; /* no `try` can repeat a child, as that setting requires */

@@ -1,11 +1,15 @@
 #include "workflow/query/scan/unknown.h"
 
+#include "proto/value/counted.h"
 #include "workflow/rows/derived/branch_state.h"
+#include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/time/time.h"
 
 enum { LISTED_MAX = 200, LATE_BYTES_MAX = 64 * 1024 };
+
+enum selection { SELECT_ALL, SELECT_UNSETTLED, SELECT_NOTES };
 
 struct listing {
     struct query *query;
@@ -13,6 +17,7 @@ struct listing {
     struct {
         struct bytes workflow_id;
         const struct unknown_step *step;
+        enum note note;
         struct bytes late_value; /* empty: it is not shown */
     } found[LISTED_MAX];
     uint32_t count;
@@ -31,7 +36,8 @@ static enum pawl_error late_value_get(struct listing *listing, struct id128 run,
     return query_value(listing->query, run, &row->values, late->value, value_out);
 }
 
-static enum pawl_error steps_collect(struct listing *listing, struct id128 run)
+static enum pawl_error steps_collect(struct listing *listing, struct id128 run,
+                                     enum selection selection)
 {
     struct query *query = listing->query;
     struct unknown_row list;
@@ -46,9 +52,15 @@ static enum pawl_error steps_collect(struct listing *listing, struct id128 run)
     const struct unknown_step *steps = list.steps.elements;
     for (size_t i = 0; i < list.steps.count && listing->count < LISTED_MAX; i++) {
         if (!id128_is_none(steps[i].child)) {
-            TRY(steps_collect(listing, steps[i].child));
+            if (selection != SELECT_UNSETTLED || !steps[i].is_handled)
+                TRY(steps_collect(listing, steps[i].child, selection));
             continue;
         }
+        const enum note note = run_note_of(&row, &steps[i]);
+        if (selection == (note == NOTE_NONE ? SELECT_NOTES : SELECT_UNSETTLED))
+            continue;
+
+        listing->found[listing->count].note = note;
         TRY(late_value_get(listing, run, &row, &steps[i].late,
                            &listing->found[listing->count].late_value));
         listing->found[listing->count].workflow_id = row.workflow_id;
@@ -76,8 +88,13 @@ static void late_pack(struct buffer *out, const struct late_report *late, struct
 }
 
 static void step_pack(struct buffer *out, struct bytes workflow_id, const struct unknown_step *step,
-                      struct bytes late_value)
+                      enum note note, struct bytes late_value)
 {
+    static const char *const notes[] = {[NOTE_READ] = "read",
+                                        [NOTE_HARMLESS] = "harmless",
+                                        [NOTE_NO_EFFECT] = "no-effect",
+                                        [NOTE_COMPENSATED] = "compensated",
+                                        [NOTE_HANDLED] = "handled"};
     static const char *const causes[] = {[LISTED_ACCEPTED] = "accepted",
                                          [LISTED_ABANDONED] = "abandoned",
                                          [LISTED_UNFINISHED] = "unfinished",
@@ -85,7 +102,7 @@ static void step_pack(struct buffer *out, struct bytes workflow_id, const struct
     const bool has_cause = step->cause != LISTED_OTHERWISE && step->cause <= LISTED_DROPPED;
     const bool has_report = step->late.effect != EFFECT_UNSTATED;
     const bool has_remark = step->is_interrupted || step->is_compensated;
-    pack_map(out, 4u + (step->items.count > 0) + has_remark + has_cause + has_report);
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "workflowId", workflow_id);
     pack_pair_string(out, "task", step->task);
     pack_pair_string(out, "type", step->type);
@@ -104,6 +121,15 @@ static void step_pack(struct buffer *out, struct bytes workflow_id, const struct
         pack_pair_string(out, "cause", bytes_string(causes[step->cause]));
     if (has_report)
         late_pack(out, &step->late, late_value);
+    if (note != NOTE_NONE)
+        pack_pair_string(out, "note", bytes_string(notes[note]));
+    pack_optional_flag(out, "undeclared", note == NOTE_NONE && step->is_undeclared);
+    counted_close(map);
+}
+
+uint32_t query_unknown_pair_count(const struct run_row *row)
+{
+    return row->unknown_count == 0 ? 0 : 2u + (run_note_count(row) > 0);
 }
 
 enum pawl_error query_unknown_pack(struct query *query, const struct query_run *run)
@@ -115,13 +141,20 @@ enum pawl_error query_unknown_pack(struct query *query, const struct query_run *
         return PAWL_E_NO_MEMORY;
     listing->query = query;
     listing->namespace_name = run->row.namespace_name;
-    TRY(steps_collect(listing, run->id));
+
+    /* Notes must not crowd out the work that needs an operator. */
+    const bool is_crowded = run->row.unknown_count > LISTED_MAX && run_note_count(&run->row) > 0;
+    TRY(steps_collect(listing, run->id, is_crowded ? SELECT_UNSETTLED : SELECT_ALL));
+    if (is_crowded)
+        TRY(steps_collect(listing, run->id, SELECT_NOTES));
+
     pack_pair_unsigned(query->scratch, "unknownOutcomes", run->row.unknown_count);
+    pack_optional_unsigned(query->scratch, "noteCount", run_note_count(&run->row));
     pack_text(query->scratch, "unknownSteps");
     pack_array(query->scratch, listing->count);
     for (uint32_t i = 0; i < listing->count; i++)
         step_pack(query->scratch, listing->found[i].workflow_id, listing->found[i].step,
-                  listing->found[i].late_value);
+                  listing->found[i].note, listing->found[i].late_value);
     return PAWL_OK;
 }
 

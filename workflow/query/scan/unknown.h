@@ -4,9 +4,9 @@
 
 #include "workflow/query/scan/answer.h"
 
-enum { UNKNOWN_PAIRS = 2 };
-
-/* Appends `unknownOutcomes` and `unknownSteps` to the query's scratch, if the run has any. */
+/* Returns the number of pairs that the next function appends. */
+uint32_t query_unknown_pair_count(const struct run_row *row);
+/* Appends `unknownOutcomes`, `noteCount` and `unknownSteps` to the scratch, if the run has any. */
 MUST_USE enum pawl_error query_unknown_pack(struct query *query, const struct query_run *run);
 /* Finds the key of the compensation that has stopped the token, if it may have taken effect.
  * Otherwise the key has no bytes. No list has such a step. */

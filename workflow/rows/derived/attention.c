@@ -26,7 +26,7 @@ uint32_t run_owed_compensations(const struct run_row *row)
 
 uint32_t run_unhandled_outcomes(const struct run_row *row)
 {
-    return row->unknown_count - (row->may_have_rethrown ? 0 : row->handled_count);
+    return row->unknown_count - row->note_count - (row->may_have_rethrown ? 0 : row->handled_count);
 }
 
 uint8_t run_concerns(const struct run_row *row)

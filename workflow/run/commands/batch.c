@@ -212,6 +212,8 @@ static enum pawl_error options_check(struct decide *decide, const struct msg_bat
 
     if (is_settle && control->effect != EFFECT_DONE && control->effect != EFFECT_NONE)
         return option_reject(decide, "effect", "settle needs the effect done or none");
+    if (is_settle && control->selects_notes && control->effect != EFFECT_NONE)
+        return option_reject(decide, "notes", "notes are settled with the effect none");
 
     struct pawl_diag diag;
     const struct repair_option *misplaced =

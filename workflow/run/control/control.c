@@ -9,6 +9,7 @@
 #include "proto/value/counted.h"
 #include "workflow/definition/analysis/counterpart.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/past.h"
 #include "workflow/run/control/children.h"
@@ -216,6 +217,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     pack_optional_flag(out, "committed",
                        decide->command->control.act == CONTROL_CANCEL && run->row.has_committed);
     pack_optional_unsigned(out, "unknownOutcomes", unknown);
+    if (decide->command->control.act != CONTROL_DELETE)
+        pack_optional_unsigned(out, "noteCount", run_note_count(&run->row));
     if (unpaused > 0)
         unpaused_pack(out, run, unpaused);
     if (decide->descendants != NULL)

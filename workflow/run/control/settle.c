@@ -344,6 +344,10 @@ static enum pawl_error selection_make(struct decide *decide, struct run *run,
     const struct msg_control *control = &decide->command->control;
     const uint32_t count_before = run->row.unknown_count;
     TRY(wf_settle_select(decide, run, selected_out));
+    if (selected_out->count == 0 && control->selects_notes)
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(NOTHING_TO_SETTLE),
+                         "the run is open, or lists no read, harmless step or dropped work of its "
+                         "own; nothing was changed");
 
     const struct settlement *settlements = selected_out->elements;
     for (size_t i = 0; i < selected_out->count; i++)
@@ -353,7 +357,8 @@ static enum pawl_error selection_make(struct decide *decide, struct run *run,
         run->discarded_compensation_count = (uint32_t)selected_out->count;
     }
     if (control->settles_all && control->task.size + control->key.size + control->incident == 0 &&
-        !control->uses_late_report && !run_status_is_open(run->row.status))
+        !control->uses_late_report && !control->selects_notes &&
+        !run_status_is_open(run->row.status))
         TRY(wf_unknown_clear_unlisted(decide, run));
 
     if (selected_out->count == 0 && control->uses_late_report)
@@ -469,6 +474,9 @@ enum pawl_error wf_settle(struct decide *decide, struct run *run)
                          "a result applies only to one step with the effect done");
     if (control->output.size > 0 && control->uses_late_report)
         return diag_fail(diag, PAWL_E_INVALID, "use either a result or the late report, not both");
+    if (control->selects_notes && (control->effect != EFFECT_NONE || control->uses_late_report))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "notes are settled with the effect none, and without the late report");
 
     const bool has_failed = run->row.status == RUN_FAULTED && run->failed.count > 0;
     return has_failed ? failed_settle(decide, run) : steps_settle(decide, run);

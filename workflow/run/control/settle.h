@@ -42,6 +42,12 @@ MUST_USE enum pawl_error wf_settle_result_give(struct decide *decide, struct run
 MUST_USE enum pawl_error wf_settle_result_resume(struct decide *decide, struct run *run,
                                                  const struct settlement *settlement);
 
+/* ---- settle_notes.c ---- */
+
+/* Finds whether the option `notes` selects an entry of the run's list. */
+MUST_USE enum pawl_error wf_settle_is_note(struct decide *decide, const struct run *run,
+                                           struct unknown_step entry, bool *is_note_out);
+
 /* ---- settle_select.c ---- */
 
 /* A run lists the steps of its descendants. Replaces `run` with the one that has the key. */

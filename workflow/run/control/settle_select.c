@@ -431,6 +431,30 @@ static enum pawl_error known_select(struct selection *selection, const struct un
     return settlement_add(selection, settlement_of(step), (struct obstacle){.text = NULL});
 }
 
+/* ---- notes ---- */
+
+/* Removes entries from the list, and decides about no compensation. */
+static enum pawl_error notes_select(struct selection *selection, struct list *selected_out)
+{
+    const struct unknown_step *steps = selection->listed.elements;
+    struct settlement *found =
+        arena_array(selection->decide->arena, selection->listed.count + 1, sizeof *found);
+    if (found == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    *selected_out = (struct list){found, 0};
+    if (run_status_is_open(selection->run->row.status))
+        return PAWL_OK;
+
+    for (size_t i = 0; i < selection->listed.count; i++) {
+        bool is_note;
+        TRY(wf_settle_is_note(selection->decide, selection->run, steps[i], &is_note));
+        if (is_note && is_selected(selection, steps[i].key, NULL, &steps[i]))
+            found[selected_out->count++] = (struct settlement){.key = steps[i].key};
+    }
+    return PAWL_OK;
+}
+
 /* ---- the selection ---- */
 
 /* The compensation of a function stays unless none of its steps can have happened. */
@@ -458,6 +482,8 @@ enum pawl_error wf_settle_select(struct decide *decide, struct run *run, struct 
     const struct msg_control *control = &decide->command->control;
     struct selection selection = {.decide = decide, .run = run, .control = control};
     TRY(wf_unknown_list(decide, run, &selection.listed));
+    if (control->selects_notes)
+        return notes_select(&selection, selected_out);
 
     const struct unknown_step *steps = selection.listed.elements;
     for (size_t i = 0; i < selection.listed.count; i++)

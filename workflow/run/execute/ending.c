@@ -309,12 +309,12 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     }
     struct journal_event event = {.kind = (uint8_t)closing_event(status), .value_number = result};
     TRY(wf_value_get(decide, run, result, &event.value));
+    TRY(wf_handled_close(decide, run));
     bool has_unknown = false;
     if (run->row.unknown_count > 0)
         TRY(wf_unknown_has_own(decide, run, &has_unknown));
     if (has_unknown)
         event.detail = BYTES_LITERAL("unknown outcomes");
-    wf_handled_close(run);
     TRY(wf_journal(decide, run, &event));
     TRY(wf_id_queue_leave(decide, run));
     if (run->unknowns != NULL) /* the parent learns of them before it continues */

@@ -356,6 +356,7 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
         .work = decide->command->parent.depth > 0 && decide->context->level >= LEVEL_OUTCOMES
                     ? WORK_TRACKED
                     : 0,
+        .keeps_notes = decide->context->level >= LEVEL_NOTES,
         .is_scheduled = decide->command->is_scheduled,
     };
     TRY(wf_run_begin(decide, run));

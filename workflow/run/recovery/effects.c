@@ -93,6 +93,39 @@ static enum pawl_error items_find(struct decide *decide, const struct run *run,
     return PAWL_OK;
 }
 
+/* Adds what the rule in rows/derived/note.h needs to know about the step. */
+static enum pawl_error facts_add(struct decide *decide, struct run *run,
+                                 const struct step_row *step, struct unknown_step *entry)
+{
+    /* A quarantined run has no definition that could show a compensation. */
+    const bool is_declarable = run->definition != NULL && entry->covered_by.size == 0 &&
+                               !step->has_compensation && !step->is_at_most_once;
+    const bool is_disproved = step->nature == NATURE_READ && step->outcome == OUTCOME_DONE;
+    entry->nature = is_declarable && !is_disproved ? step->nature : NATURE_WRITE;
+    if (!run->row.keeps_notes)
+        return PAWL_OK;
+    entry->is_undeclared = is_declarable && entry->nature == NATURE_WRITE;
+
+    /* An attempt that its late report has listed is listed again when the run leaves the step. */
+    struct unknown_step *listed;
+    TRY(wf_unknown_find(decide, run, entry->key, &listed));
+    if (listed != NULL && !entry->is_interrupted &&
+        fence_equal(&listed->sole_attempt, &step->fence))
+        entry->sole_attempt = step->fence;
+    return PAWL_OK;
+}
+
+/* Returns the fence of the step's last attempt if a late report of it could remove all doubt, or
+ * else none. `own_losses` is 1 if that attempt is among the step's losses. */
+static struct msg_fence sole_attempt_of(const struct run *run, const struct step_row *step,
+                                        uint32_t own_losses)
+{
+    const bool is_sole = step->losses == own_losses && !step->was_handed_over;
+    const bool can_report = step_state_of(step) != STEP_FAILED && !step->has_callback;
+    return run->row.keeps_notes && is_sole && can_report ? step->fence
+                                                         : (struct msg_fence){.index = 0};
+}
+
 /* Lists the token's step. `entry` has only what is known about its effect. */
 static enum pawl_error step_list(struct decide *decide, struct run *run, const struct token *token,
                                  const struct step_row *step, struct unknown_step entry)
@@ -119,6 +152,7 @@ static enum pawl_error step_list(struct decide *decide, struct run *run, const s
         TRY(wf_undo_of_work(decide, run, &call, &undo, &pending));
         TRY(wf_undo_work_key(decide, run, &undo, &entry.covered_by));
     }
+    TRY(facts_add(decide, run, step, &entry));
     TRY(wf_unknown_add(decide, run, &entry));
 
     struct unknown_step *listed = NULL;
@@ -145,7 +179,7 @@ static void partial_note(const struct decide *decide, struct run *run, const str
 enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct token *token,
                                   const struct step_row *step)
 {
-    struct unknown_step unknown = {.is_interrupted = false};
+    struct unknown_step unknown = {.sole_attempt = sole_attempt_of(run, step, 0)};
     struct token call = *token;
     if (!wf_effect_is_possible(decide, run, step))
         return PAWL_OK;
@@ -161,7 +195,9 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
         const struct compensation_spec *spec = wf_run_task(run, wf_token_top(&call))->compensation;
         if (pending != NULL && !pending->is_unknown && !spec->on_unknown &&
             call.frame_count == token->frame_count)
-            return PAWL_OK; /* an earlier attempt has completed */
+            return PAWL_OK;  /* an earlier attempt has completed */
+        if (pending != NULL) /* of other work under the same key */
+            unknown.sole_attempt = (struct msg_fence){.index = 0};
         if (pending == NULL && run->definition->is_safe && !run->is_terminated &&
             !spec->is_explicit)
             TRY(wf_undo_capture_undecided(decide, run, &call, &undo));
@@ -178,7 +214,10 @@ enum pawl_error wf_effect_doubted(struct decide *decide, struct run *run, const 
 
     if (!wf_effect_is_possible(decide, run, step))
         return PAWL_OK;
-    return step_list(decide, run, token, step, (struct unknown_step){.is_interrupted = false});
+
+    const uint32_t own_losses = step_is_running(step) ? 0 : 1;
+    const struct unknown_step entry = {.sole_attempt = sole_attempt_of(run, step, own_losses)};
+    return step_list(decide, run, token, step, entry);
 }
 
 /* A function with further tasks may never complete, and then stores no compensation. */

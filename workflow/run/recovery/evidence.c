@@ -4,6 +4,7 @@
 
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/quota.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/attempt.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/outcome.h"
@@ -84,6 +85,57 @@ static enum pawl_error doubt_find(struct decide *decide, struct run *run, uint32
     return PAWL_OK;
 }
 
+static bool may_be_dispatched(const struct run *run, const struct pending_undo *pending)
+{
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct step_row *step = &token->row.awaited;
+        const bool is_queued = step_is_awaited(step) && step->attempt == 1 && !step_was_out(step) &&
+                               !step->was_handed_over;
+        if (token->row.undoing.undo == pending->number && token->row.step != 0 && !is_queued)
+            return true;
+    }
+    return pending->is_in_doubt || pending->is_overdue;
+}
+
+/* Finds whether a worker may already have received the compensation of the entry. */
+static enum pawl_error is_overtaken(struct decide *decide, struct run *run,
+                                    const struct unknown_step *entry, bool *is_overtaken_out)
+{
+    *is_overtaken_out = entry->is_compensated;
+    for (size_t i = 0; i < run->undo_count && entry->covered_by.size > 0; i++) {
+        if (!may_be_dispatched(run, &run->undos[i]))
+            continue;
+
+        struct undo_row undo;
+        struct bytes key;
+        TRY(wf_undo_get(decide, run, run->undos[i].number, &undo));
+        TRY(wf_undo_work_key(decide, run, &undo, &key));
+        *is_overtaken_out |= bytes_equal(key, entry->covered_by);
+    }
+    return PAWL_OK;
+}
+
+/* Records what the report proves if it is from the only doubtful attempt. A report of an effect
+ * overrules one of none, whichever attempt it is from. */
+static enum pawl_error sole_effect_keep(struct decide *decide, struct run *run,
+                                        struct unknown_step *entry)
+{
+    const struct msg_report *report = &decide->command->report;
+    if (entry->sole_attempt.index == 0 || entry->sole_effect == EFFECT_DONE)
+        return PAWL_OK;
+
+    const bool is_sole = fence_equal(&entry->sole_attempt, &report->fence);
+    if (has_happened(report)) {
+        bool is_too_late;
+        TRY(is_overtaken(decide, run, entry, &is_too_late));
+        wf_unknown_effect_set(run, entry, is_sole && !is_too_late ? EFFECT_DONE : EFFECT_UNKNOWN);
+    } else if (is_sole && entry->sole_effect == EFFECT_UNSTATED) {
+        const bool states_none = report->fault.effect == EFFECT_NONE;
+        wf_unknown_effect_set(run, entry, states_none ? EFFECT_NONE : EFFECT_UNKNOWN);
+    }
+    return PAWL_OK;
+}
+
 /* Returns no bytes for a result that a punctual report could not have stored either. */
 static enum pawl_error reported_value(struct decide *decide, const struct run *run,
                                       const struct problem *error, struct bytes *value_out)
@@ -121,6 +173,7 @@ enum pawl_error wf_evidence_keep(struct decide *decide, struct run *run, const s
     TRY(doubt_find(decide, run, report->step, &entry));
     if (entry == NULL || !may_serve(decide, run, entry->type))
         return PAWL_OK;
+    TRY(sole_effect_keep(decide, run, entry));
 
     struct late_report late = {.effect = (uint8_t)proven_effect(report, step, entry),
                                .is_failure = report->outcome == REPORT_FAILED,

@@ -65,10 +65,17 @@ static bool may_have_rethrown(const struct run *run)
     return run->row.status == RUN_FAULTED && (run->failed.count == 0 || has_failed_in_catch(run));
 }
 
-void wf_handled_close(struct run *run)
+enum pawl_error wf_handled_close(struct decide *decide, struct run *run)
 {
     assert(!run_status_is_open(run->row.status));
-    assert(run->row.unknown_count == 0 || run->unknowns != NULL);
 
-    run->row.may_have_rethrown = run->row.handled_count > 0 && may_have_rethrown(run);
+    /* Loading the list records the counts that the parent knows, so it comes first. */
+    struct list listed;
+    if (run->row.unknown_count > 0)
+        TRY(wf_unknown_list(decide, run, &listed));
+
+    /* A further late report can turn a note back into a handled failure. */
+    const bool may_matter = run->row.handled_count + run->row.note_count > 0;
+    run->row.may_have_rethrown = may_matter && may_have_rethrown(run);
+    return PAWL_OK;
 }

@@ -6,6 +6,7 @@
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
 #include "workflow/rows/derived/attention.h"
+#include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/timer_rows.h"
 
@@ -13,7 +14,7 @@ enum { NUMBERS_KEPT_MAX = 8 };
 
 /* What a run adds to the counts of its parent. */
 struct counts {
-    uint32_t total, handled;
+    uint32_t total, handled, notes;
 };
 
 struct unknowns {
@@ -25,8 +26,12 @@ struct unknowns {
 
 static struct counts counts_of(const struct run_row *row)
 {
-    assert(row->handled_count <= row->unknown_count);
-    return (struct counts){row->unknown_count, row->unknown_count - run_unhandled_outcomes(row)};
+    assert(row->handled_count + row->note_count <= row->unknown_count);
+
+    const uint32_t notes = run_note_count(row);
+    return (struct counts){.total = row->unknown_count,
+                           .handled = row->unknown_count - run_unhandled_outcomes(row) - notes,
+                           .notes = notes};
 }
 
 static enum pawl_error list_load(struct decide *decide, struct run *run)
@@ -53,12 +58,25 @@ static void list_remove(struct unknowns *list, size_t at)
     list->is_changed = true;
 }
 
-static enum pawl_error list_append(struct decide *decide, struct unknowns *list,
+/* Returns the header's total that includes a step of the run itself, or NULL if it is unsettled. */
+static uint32_t *total_of(struct run_row *row, const struct unknown_step *step)
+{
+    const enum note note = note_of(step);
+    if (row->keeps_notes && note != NOTE_NONE && note != NOTE_HANDLED)
+        return &row->note_count;
+    return step->is_handled ? &row->handled_count : NULL;
+}
+
+static enum pawl_error list_append(struct decide *decide, struct run *run,
                                    const struct unknown_step *step)
 {
-    for (size_t i = 0; i < list->count && list->count == UNKNOWN_LISTED_MAX; i++)
-        if (list->steps[i].is_handled)
+    struct unknowns *list = run->unknowns;
+    for (size_t i = 0; i < list->count && list->count == UNKNOWN_LISTED_MAX; i++) {
+        const struct unknown_step *each = &list->steps[i];
+        if (each->is_handled || (id128_is_none(each->child) && each->covered_by.size == 0 &&
+                                 total_of(&run->row, each) != NULL))
             list_remove(list, i);
+    }
     if (list->count == UNKNOWN_LISTED_MAX)
         return PAWL_OK;
 
@@ -70,9 +88,25 @@ static enum pawl_error list_append(struct decide *decide, struct unknowns *list,
 }
 
 /* Beyond the list, a parent's counts are estimates. */
-static void handled_subtract(struct run *run, uint32_t count)
+static void total_subtract(uint32_t *total, uint32_t count)
 {
-    run->row.handled_count -= count < run->row.handled_count ? count : run->row.handled_count;
+    *total -= count < *total ? count : *total;
+}
+
+/* Every change of a fact that the rule reads lies between this function and the next. */
+static void entry_uncount(struct run *run, const struct unknown_step *step)
+{
+    uint32_t *total = total_of(&run->row, step);
+    if (total != NULL)
+        total_subtract(total, 1);
+    run->unknowns->is_changed = true;
+}
+
+static void entry_count(struct run *run, const struct unknown_step *step)
+{
+    uint32_t *total = total_of(&run->row, step);
+    if (total != NULL)
+        ++*total;
 }
 
 static void handled_set(struct run *run, struct unknown_step *step, bool is_handled)
@@ -80,21 +114,41 @@ static void handled_set(struct run *run, struct unknown_step *step, bool is_hand
     if (step->is_handled == is_handled)
         return;
 
+    entry_uncount(run, step);
     step->is_handled = is_handled;
-    run->unknowns->is_changed = true;
-    if (is_handled)
-        run->row.handled_count++;
-    else
-        handled_subtract(run, 1);
+    entry_count(run, step);
+}
+
+static void sole_attempt_forget(struct unknown_step *step)
+{
+    step->sole_attempt = (struct msg_fence){.index = 0};
+    step->sole_effect = EFFECT_UNSTATED;
 }
 
 /* A further attempt has left a listed step in doubt. An entry without a number never gets one. */
-static void entry_renew(struct run *run, struct unknown_step *listed, uint32_t step)
+static void entry_renew(struct run *run, struct unknown_step *listed,
+                        const struct unknown_step *again)
 {
     handled_set(run, listed, false);
-    if (listed->step != 0 && listed->step != step) {
-        listed->step = step;
+    if (listed->step != 0 && listed->step != again->step) {
+        listed->step = again->step;
         run->unknowns->is_changed = true;
+    }
+
+    /* One attempt that was a write makes the step a write. */
+    if (again->nature == NATURE_WRITE &&
+        (listed->nature != NATURE_WRITE || listed->is_undeclared != again->is_undeclared)) {
+        entry_uncount(run, listed);
+        listed->nature = NATURE_WRITE;
+        listed->is_undeclared = again->is_undeclared;
+        entry_count(run, listed);
+    }
+
+    if (listed->sole_attempt.index != 0 &&
+        !fence_equal(&listed->sole_attempt, &again->sole_attempt)) {
+        entry_uncount(run, listed);
+        sole_attempt_forget(listed);
+        entry_count(run, listed);
     }
 }
 
@@ -108,11 +162,12 @@ enum pawl_error wf_unknown_add(struct decide *decide, struct run *run,
     TRY(list_load(decide, run));
     for (size_t i = 0; i < run->unknowns->count; i++)
         if (bytes_equal(run->unknowns->steps[i].key, step->key)) {
-            entry_renew(run, &run->unknowns->steps[i], step->step);
+            entry_renew(run, &run->unknowns->steps[i], step);
             return PAWL_OK;
         }
     run->row.unknown_count++;
-    return list_append(decide, run->unknowns, step);
+    entry_count(run, step);
+    return list_append(decide, run, step);
 }
 
 enum pawl_error wf_unknown_change(struct decide *decide, struct run *run, struct bytes key,
@@ -125,13 +180,18 @@ enum pawl_error wf_unknown_change(struct decide *decide, struct run *run, struct
         const bool is_of_step = change == UNKNOWN_COMPLETED || change == UNKNOWN_STRANDED;
         if (!bytes_equal(is_of_step ? step->key : step->covered_by, key))
             continue;
-        handled_set(run, step, false);
+        entry_uncount(run, step);
+        step->is_handled = false;
         if (change == UNKNOWN_STRANDED) {
-            step->is_interrupted = list->is_changed = true;
+            step->is_interrupted = true;
+            step->nature = NATURE_WRITE;
+            sole_attempt_forget(step);
+            entry_count(run, step);
             continue;
         }
         if (change == UNKNOWN_COMPENSATED && !step->is_interrupted) {
-            step->is_compensated = list->is_changed = true;
+            step->is_compensated = true;
+            entry_count(run, step);
             continue;
         }
         assert(run->row.unknown_count > 0);
@@ -148,6 +208,17 @@ enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32
     for (size_t i = 0; i < run->unknowns->count; i++)
         if (run->unknowns->steps[i].step == step)
             handled_set(run, &run->unknowns->steps[i], true);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_unknown_unhandle(struct decide *decide, struct run *run)
+{
+    TRY(list_load(decide, run));
+    for (size_t i = 0; i < run->unknowns->count; i++)
+        if (id128_is_none(run->unknowns->steps[i].child))
+            handled_set(run, &run->unknowns->steps[i], false);
+
+    run->row.handled_count = 0; /* also of those that were displaced */
     return PAWL_OK;
 }
 
@@ -196,6 +267,15 @@ void wf_unknown_report_set(struct run *run, struct unknown_step *entry, struct l
     run->unknowns->is_changed = true;
 }
 
+void wf_unknown_effect_set(struct run *run, struct unknown_step *entry, enum step_effect effect)
+{
+    assert(entry->sole_attempt.index != 0 && !entry->is_interrupted);
+
+    entry_uncount(run, entry);
+    entry->sole_effect = (uint8_t)effect;
+    entry_count(run, entry);
+}
+
 bool wf_unknown_has_number(const struct unknown_step *entry, uint32_t number)
 {
     const uint32_t *numbers = entry->numbers.elements;
@@ -211,7 +291,7 @@ enum pawl_error wf_unknown_uncount(struct decide *decide, struct run *run)
 
     /* An operator may have reset the count since. */
     if (run->row.unknown_count > run->unknowns->count &&
-        run->row.unknown_count > run->row.handled_count)
+        run->row.unknown_count > run->row.handled_count + run->row.note_count)
         run->row.unknown_count--;
     return PAWL_OK;
 }
@@ -237,7 +317,7 @@ enum pawl_error wf_unknown_clear_unlisted(struct decide *decide, struct run *run
     }
 
     list->count = 0;
-    run->row.unknown_count = run->row.handled_count = 0;
+    run->row.unknown_count = run->row.handled_count = run->row.note_count = 0;
     return PAWL_OK;
 }
 
@@ -245,8 +325,10 @@ enum pawl_error wf_unknown_has_own(struct decide *decide, struct run *run, bool 
 {
     TRY(list_load(decide, run));
     *has_out = false;
-    for (size_t i = 0; i < run->unknowns->count; i++)
-        *has_out |= id128_is_none(run->unknowns->steps[i].child);
+    for (size_t i = 0; i < run->unknowns->count; i++) {
+        const struct unknown_step *step = &run->unknowns->steps[i];
+        *has_out |= id128_is_none(step->child) && run_note_of(&run->row, step) == NOTE_NONE;
+    }
     return PAWL_OK;
 }
 
@@ -255,11 +337,13 @@ enum pawl_error wf_unknown_has_own(struct decide *decide, struct run *run, bool 
 static bool counts_unlisted(const struct run *run, const struct errand *errand)
 {
     const size_t listed = run->unknowns->count;
-    const uint32_t unhandled = errand->unknown_before - errand->handled_before;
+    const uint32_t unhandled =
+        errand->unknown_before - errand->handled_before - errand->notes_before;
     return (listed == UNKNOWN_LISTED_MAX || unhandled == 0) &&
            run->row.unknown_count >= listed + errand->unknown_before &&
            run->row.handled_count >= errand->handled_before &&
-           run->row.unknown_count - run->row.handled_count >= unhandled;
+           run->row.note_count >= errand->notes_before &&
+           run->row.unknown_count - run->row.handled_count - run->row.note_count >= unhandled;
 }
 
 enum pawl_error wf_unknown_of_child(struct decide *decide, struct run *run,
@@ -273,16 +357,19 @@ enum pawl_error wf_unknown_of_child(struct decide *decide, struct run *run,
     const bool is_listed = at < list->count;
     if (is_listed || counts_unlisted(run, errand)) {
         run->row.unknown_count -= errand->unknown_before;
-        handled_subtract(run, errand->handled_before);
+        total_subtract(&run->row.handled_count, errand->handled_before);
+        total_subtract(&run->row.note_count, errand->notes_before);
     }
     if (is_listed)
         list_remove(list, at);
 
-    const struct unknown_step entry = {
-        .child = errand->child, .is_handled = errand->handled_count == errand->unknown_count};
+    const struct unknown_step entry = {.child = errand->child,
+                                       .is_handled = errand->handled_count + errand->note_count ==
+                                                     errand->unknown_count};
     run->row.unknown_count += errand->unknown_count;
     run->row.handled_count += errand->handled_count;
-    return errand->unknown_count > 0 ? list_append(decide, list, &entry) : PAWL_OK;
+    run->row.note_count += errand->note_count;
+    return errand->unknown_count > 0 ? list_append(decide, run, &entry) : PAWL_OK;
 }
 
 static enum pawl_error count_send(struct decide *decide, struct id128 child, struct run_row *row,
@@ -296,7 +383,9 @@ static enum pawl_error count_send(struct decide *decide, struct id128 child, str
                                                .unknown_before = before.total,
                                                .unknown_count = after.total,
                                                .handled_before = before.handled,
-                                               .handled_count = after.handled}};
+                                               .handled_count = after.handled,
+                                               .notes_before = before.notes,
+                                               .note_count = after.notes}};
     return wf_timer_row_put(decide, decide->context->now_us, child, ++row->timer_last, &timer);
 }
 
@@ -305,8 +394,8 @@ enum pawl_error wf_unknowns_transfer(struct decide *decide, struct id128 child, 
 {
     if (row->unknown_count == 0)
         return PAWL_OK;
-    TRY(count_send(decide, child, row, row->parent.run, counts_of(row), (struct counts){0, 0}));
-    return count_send(decide, child, row, heir, (struct counts){0, 0}, counts_of(row));
+    TRY(count_send(decide, child, row, row->parent.run, counts_of(row), (struct counts){0}));
+    return count_send(decide, child, row, heir, (struct counts){0}, counts_of(row));
 }
 
 enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run)
@@ -322,7 +411,8 @@ enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run)
 
     const struct counts counts = counts_of(&run->row);
     if (run->row.parent.depth > 0 &&
-        (list->stored.total != counts.total || list->stored.handled != counts.handled))
+        (list->stored.total != counts.total || list->stored.handled != counts.handled ||
+         list->stored.notes != counts.notes))
         TRY(count_send(decide, run->id, &run->row, run->row.parent.run, list->stored, counts));
     list->stored = counts;
     list->is_changed = false;

@@ -1,6 +1,6 @@
 /* The list of a run's steps whose outcome is unknown. It is one row, which a decision loads only if
  * the header counts such steps. Steps beyond UNKNOWN_LISTED_MAX are counted, and stay so. In a
- * full list, a new step displaces the oldest handled one. */
+ * full list, a new step displaces the oldest note that has no compensation. */
 #ifndef PAWL_WORKFLOW_RUN_STORAGE_UNKNOWN_H
 #define PAWL_WORKFLOW_RUN_STORAGE_UNKNOWN_H
 
@@ -21,6 +21,8 @@ MUST_USE enum pawl_error wf_unknown_change(struct decide *decide, struct run *ru
                                            enum unknown_change change);
 /* Marks the entry that has this step number as handled, if there is one. */
 MUST_USE enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32_t step);
+/* Makes all handled failures of the run unhandled. */
+MUST_USE enum pawl_error wf_unknown_unhandle(struct decide *decide, struct run *run);
 /* Finds the entry with the key, or NULL. It is valid until the list changes. */
 MUST_USE enum pawl_error wf_unknown_find(struct decide *decide, struct run *run, struct bytes key,
                                          struct unknown_step **entry_out);
@@ -28,6 +30,8 @@ MUST_USE enum pawl_error wf_unknown_find(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
                                                  struct unknown_step *entry, uint32_t number);
 void wf_unknown_report_set(struct run *run, struct unknown_step *entry, struct late_report late);
+/* Records what the only doubtful attempt of the entry has reported. */
+void wf_unknown_effect_set(struct run *run, struct unknown_step *entry, enum step_effect effect);
 /* Returns whether the step with this number has had the entry's key. */
 bool wf_unknown_has_number(const struct unknown_step *entry, uint32_t number);
 /* Stops counting one step that had found the list full. */
@@ -38,7 +42,7 @@ MUST_USE enum pawl_error wf_unknown_list(struct decide *decide, struct run *run,
 /* Resets the count if no step that it includes can be listed: they exceeded the list, or their
  * child was deleted. */
 MUST_USE enum pawl_error wf_unknown_clear_unlisted(struct decide *decide, struct run *run);
-/* Finds whether the list has a step of the run itself, and not only children. */
+/* Finds whether the list has a step of the run itself, and not only children and notes. */
 MUST_USE enum pawl_error wf_unknown_has_own(struct decide *decide, struct run *run, bool *has_out);
 /* Applies an ERRAND_OUTCOMES to the parent. */
 MUST_USE enum pawl_error wf_unknown_of_child(struct decide *decide, struct run *run,

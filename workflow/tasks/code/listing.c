@@ -129,6 +129,10 @@ enum pawl_error code_unread_list(struct decide *decide, struct run *run, struct 
         return PAWL_OK;
     if (!run_has_rules_2(&run->row))
         return code_turn_reject(decide, "'unread' needs rules 2");
+
+    /* The entry is only a note, but the error that nothing has read can be that of any doubt. */
+    if (run->row.keeps_notes && run->row.handled_count > 0)
+        TRY(wf_unknown_unhandle(decide, run));
     return omission_list(decide, run, name, code_spec_of(run->definition)->type, "unread",
                          LISTED_DROPPED);
 }

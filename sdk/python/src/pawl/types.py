@@ -66,10 +66,12 @@ class ControlResult(TypedDict):
     collected: NotRequired[list[CollectedResults]]
     dataUnchecked: NotRequired[bool]
     draining: NotRequired[int]
+    committed: NotRequired[bool]
     unknownOutcomes: NotRequired[int]
     warning: NotRequired[SetWarning]
     renewedCompensations: NotRequired[int]
     outdatedCompensations: NotRequired[int]
+    noteCount: NotRequired[int]
 
 
 class DefinitionWarning(TypedDict):
@@ -193,6 +195,8 @@ class UnknownStep(TypedDict):
     cause: NotRequired[str]
     compensated: NotRequired[bool]
     lateReport: NotRequired[LateReport]
+    note: NotRequired[str]
+    undeclared: NotRequired[bool]
 
 
 class Explanation(TypedDict):
@@ -205,6 +209,7 @@ class Explanation(TypedDict):
     loops: NotRequired[list[LoopProgress]]
     unknownOutcomes: NotRequired[int]
     unknownSteps: NotRequired[list[UnknownStep]]
+    noteCount: NotRequired[int]
 
 
 Attributes = dict[str, Any]
@@ -476,6 +481,7 @@ class Workflow(TypedDict):
     queuedBehind: NotRequired[str]
     nextRun: NotRequired[str]
     continuedAs: NotRequired[str]
+    committed: NotRequired[bool]
     state: NotRequired[Any]
     oversizedState: NotRequired[int]
     priority: NotRequired[int]
@@ -496,6 +502,7 @@ class Workflow(TypedDict):
     omitted: NotRequired[OmittedCounts]
     unknownOutcomes: NotRequired[int]
     unknownSteps: NotRequired[list[UnknownStep]]
+    noteCount: NotRequired[int]
 
 
 class WorkflowSummary(TypedDict):

@@ -795,6 +795,9 @@ void promises_audit(struct sim *sim)
         sim_fail(sim, "P22", "%s", books->violation);
     sim->totals.figures[TOTAL_EFFECTS] += books->effect_count;
     sim->totals.figures[TOTAL_EFFECTS_NAMED] += books->named_count;
+    sim->totals.figures[TOTAL_NOTES] += books->tally.notes;
+    sim->totals.figures[TOTAL_NEEDLESS_CALLS] += books->tally.needless_calls;
+    sim->totals.figures[TOTAL_MISSED_LOSSES] += books->tally.missed_losses;
 }
 
 static void record_read(const struct page *page, const struct row_write *write)

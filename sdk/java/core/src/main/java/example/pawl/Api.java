@@ -37,7 +37,8 @@ public final class Api {
       @Nullable Long discardedCompensations, @Nullable List<CollectedResults> collected,
       boolean dataUnchecked, @Nullable Long draining, @Nullable Long unknownOutcomes,
       @Nullable Long unsettledChildCount, @Nullable SetWarning warning,
-      @Nullable Long renewedCompensations, @Nullable Long outdatedCompensations) {
+      @Nullable Long renewedCompensations, @Nullable Long outdatedCompensations, boolean committed,
+      @Nullable Long noteCount) {
     /** Sets the components of later releases to null or false. */
     public ControlResult(String workflowId, String run, String status, long pendingCompensations,
         @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -47,7 +48,8 @@ public final class Api {
         @Nullable List<TaskMigration> tasks) {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
-          variables, input, tasks, null, null, null, false, null, null, null, null, null, null);
+          variables, input, tasks, null, null, null, false, null, null, null, null, null, null,
+          false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -62,7 +64,25 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
-          dataUnchecked, draining, unknownOutcomes, null, null, null, null);
+          dataUnchecked, draining, unknownOutcomes, null, null, null, null, false, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public ControlResult(String workflowId, String run, String status, long pendingCompensations,
+        @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
+        @Nullable List<ChildWorkflow> awaitedChildren, @Nullable Long deletedChildCount,
+        @Nullable Long remainingChildCount, @Nullable List<RemainingChild> remainingChildren,
+        @Nullable String version, @Nullable ValueChange variables, @Nullable ValueChange input,
+        @Nullable List<TaskMigration> tasks, @Nullable Long discardedSignals,
+        @Nullable Long discardedCompensations, @Nullable List<CollectedResults> collected,
+        boolean dataUnchecked, @Nullable Long draining, @Nullable Long unknownOutcomes,
+        @Nullable Long unsettledChildCount, @Nullable SetWarning warning,
+        @Nullable Long renewedCompensations, @Nullable Long outdatedCompensations) {
+      this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
+          awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
+          variables, input, tasks, discardedSignals, discardedCompensations, collected,
+          dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
+          renewedCompensations, outdatedCompensations, false, null);
     }
   }
 
@@ -112,11 +132,20 @@ public final class Api {
   /** The schema Explanation. */
   public record Explanation(String namespace, String workflowId, String run, String status,
       @Nullable String visit, List<Wait> waits, @Nullable List<LoopProgress> loops,
-      @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps) {
+      @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
+      @Nullable Long noteCount) {
     /** Sets the components of later releases to null or false. */
     public Explanation(String namespace, String workflowId, String run, String status,
         @Nullable String visit, List<Wait> waits) {
-      this(namespace, workflowId, run, status, visit, waits, null, null, null);
+      this(namespace, workflowId, run, status, visit, waits, null, null, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public Explanation(String namespace, String workflowId, String run, String status,
+        @Nullable String visit, List<Wait> waits, @Nullable List<LoopProgress> loops,
+        @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps) {
+      this(namespace, workflowId, run, status, visit, waits, loops, unknownOutcomes, unknownSteps,
+          null);
     }
   }
 
@@ -388,11 +417,19 @@ public final class Api {
   /** The schema UnknownStep. */
   public record UnknownStep(String workflowId, String task, String type, String key,
       @Nullable List<Long> items, boolean interrupted, boolean compensated, @Nullable String cause,
-      @Nullable LateReport lateReport) {
+      @Nullable LateReport lateReport, @Nullable String note, boolean undeclared) {
     /** Sets the components of later releases to null or false. */
     public UnknownStep(String workflowId, String task, String type, String key,
         @Nullable List<Long> items, boolean interrupted, boolean compensated) {
-      this(workflowId, task, type, key, items, interrupted, compensated, null, null);
+      this(workflowId, task, type, key, items, interrupted, compensated, null, null, null, false);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public UnknownStep(String workflowId, String task, String type, String key,
+        @Nullable List<Long> items, boolean interrupted, boolean compensated,
+        @Nullable String cause, @Nullable LateReport lateReport) {
+      this(workflowId, task, type, key, items, interrupted, compensated, cause, lateReport, null,
+          false);
     }
   }
 
@@ -451,7 +488,7 @@ public final class Api {
       @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
       @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
       @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request,
-      @Nullable Long oversizedState) {
+      @Nullable Long oversizedState, boolean committed, @Nullable Long noteCount) {
     /** Sets the components of later releases to null or false. */
     public Workflow(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
@@ -466,7 +503,7 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, null, null, null, null, null, null, null);
+          incidents, omitted, null, null, null, null, null, null, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -484,7 +521,8 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null, null);
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null, null, false,
+          null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -504,7 +542,28 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
-          null);
+          null, false, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public Workflow(String namespace, String workflowId, String run, String definition,
+        String version, String status, Instant startedAt, @Nullable Instant finishedAt,
+        @Nullable Map<String, Object> attributes, @Nullable String parentRun,
+        @Nullable String queuedBehind, @Nullable String nextRun, @Nullable Long priority,
+        String position, @Nullable Instant dueAt, @Nullable List<Position> positions,
+        @Nullable Object input, @Nullable Object output, @Nullable WorkflowError error,
+        @Nullable Object variables, boolean variablesOmitted,
+        @Nullable List<PendingEvent> pendingEvents, List<WorkflowStep> steps,
+        List<Compensation> compensations, List<WorkflowIncident> incidents,
+        @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
+        @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
+        @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request,
+        @Nullable Long oversizedState) {
+      this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+          attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
+          output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
+          oversizedState, false, null);
     }
   }
 
