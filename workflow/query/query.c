@@ -3,6 +3,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
@@ -151,12 +152,14 @@ static enum pawl_error query_await(struct query *query, const struct query_run *
         return error;
     struct buffer *out = query->scratch;
     const size_t begin = out->size;
-    pack_map(out, is_open ? 4 : 5);
+    const bool is_too_late = row->status == RUN_CANCELLED && row->has_committed;
+    pack_map(out, (is_open ? 4u : 5u) + is_too_late);
     pack_pair_string(out, "namespace", row->namespace_name);
     pack_pair_string(out, "workflowId", row->workflow_id);
     pack_pair_id(out, "run", run->id);
     pack_text(out, "status");
     pack_text(out, query_status(row));
+    pack_optional_flag(out, "committed", is_too_late);
     if (!is_open) {
         pack_text(out, error == PAWL_OK ? "output" : "fault");
         pack_value(out, result);

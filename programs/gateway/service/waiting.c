@@ -27,6 +27,14 @@ static void member_copy(struct bytes map, const char *key, struct buffer *out)
     pack_value(out, value.size > 0 ? value : value_null);
 }
 
+static struct reason failure_reason(struct request *request, struct bytes result)
+{
+    if (value_map_is_true(result, BYTES_LITERAL("committed")))
+        return REASON_WITH(&request->arena, WORKFLOW_FAILED,
+                           named_text("status", status_of(result)), named_flag("committed", true));
+    return REASON_WITH(&request->arena, WORKFLOW_FAILED, named_text("status", status_of(result)));
+}
+
 static void failure_reply(struct request *request, struct bytes result)
 {
     const struct bytes fault = member_of(result, "fault");
@@ -53,8 +61,7 @@ static void failure_reply(struct request *request, struct bytes result)
     request_fail_with(
         request,
         &(struct problem){.error = PAWL_E_WORKFLOW_FAILED,
-                          .reason = REASON_WITH(&request->arena, WORKFLOW_FAILED,
-                                                named_text("status", status_of(result))),
+                          .reason = failure_reason(request, result),
                           .detail = request->diag.text,
                           .members = members.is_failed ? value_empty_map : buffer_bytes(&members)});
     buffer_done(&members);

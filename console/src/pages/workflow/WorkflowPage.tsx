@@ -90,6 +90,7 @@ function Summary({ workflow, blocks }: { workflow: Workflow; blocks: unknown }) 
         ['Queued behind', runLink(workflow.queuedBehind)],
         ['Next in queue', runLink(workflow.nextRun)],
         ['Priority', workflow.priority],
+        ['Committed', workflow.committed && 'Some work is final, even after a cancel'],
         ...loopFacts(workflow.loops, blocks),
         ...Object.entries(attributes).map(([name, value]): [string, ReactNode] => [
           fieldLabel(blocks, name),

@@ -56,6 +56,7 @@ export function DryRun({
           result.discardedCompensations &&
             plural(result.discardedCompensations, 'pending compensation'),
         ],
+        ['Too late', result.committed && 'Committed work is not compensated'],
         ['Waits for', result.draining && plural(result.draining, 'running step')],
         [
           'Unknown outcomes',
