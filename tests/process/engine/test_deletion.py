@@ -86,6 +86,14 @@ def case_only_unused_versions_are_deleted(test):
     test.pawl_ok('def', 'delete', 'timed@2.0.0')
     assert 'a.work' not in limit()
 
+    for version in ('1.0.0', '2.0.0'):
+        deploy(test, 'timed', f'schedule: {{every: P1D}}\n{work}', version)
+    test.pawl_ok('schedule', 'pause', 'timed')
+    test.pawl_ok('def', 'delete', 'timed@2.0.0')
+    assert 'timed' in test.pawl_ok('schedule', 'ls').out
+    test.pawl_ok('def', 'delete', 'timed@1.0.0')  # so the schedule was still paused
+    assert 'timed' not in test.pawl_ok('schedule', 'ls').out
+
 
 def case_new_starts_pass_over_withdrawn_versions(test):
     test.cluster(1).form()

@@ -66,17 +66,32 @@ static enum pawl_error keyed_use_find(struct decide *decide, struct bytes *use)
     return PAWL_OK;
 }
 
+/* A paused schedule starts nothing, so it goes with its version, or passes to the previous one. */
+static enum pawl_error own_use_find(struct decide *decide, struct bytes *use)
+{
+    const struct undeploy *target = &decide->command->undeploy;
+    const struct schedule_place place = {target->namespace_name, target->name};
+    struct schedule_row row;
+    const enum pawl_error error = wf_schedule_get(decide, &place, &row);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+
+    const bool starts_runs = !row.is_paused || row.fill_until_us != 0; /* by a backfill */
+    if (starts_runs && bytes_equal(row.version, target->version))
+        *use = BYTES_LITERAL(
+            "its schedule uses it; pause the schedule, or deploy a later release first");
+    return PAWL_OK;
+}
+
 static enum pawl_error unused_check(struct decide *decide)
 {
     const struct undeploy *target = &decide->command->undeploy;
-    struct bytes scheduled, use = target->use;
+    struct bytes use = target->use;
     if (use.size == 0 && target->has_withdrawn && !has_other_release(target))
         use = BYTES_LITERAL("it replaces a withdrawn version; delete or restore that one first");
     if (!has_other_release(target))
         TRY(keyed_use_find(decide, &use));
-    TRY(scheduled_version(decide, &scheduled));
-    if (bytes_equal(scheduled, target->version))
-        use = BYTES_LITERAL("its schedule uses it; deploy a later release first");
+    TRY(own_use_find(decide, &use));
     if (use.size > 0)
         return wf_reject(decide, PAWL_E_CONFLICT,
                          REASON_WITH(decide->arena, VERSION_IN_USE,
@@ -102,10 +117,9 @@ static enum pawl_error release_replace(struct decide *decide, struct bytes befor
         .namespace_name = target->namespace_name, .definition = target->name, .version = after};
     const struct definition none = {
         .namespace_name = target->namespace_name, .name = target->name, .value = value_empty_map};
-    const struct definition *successor;
-    if (after.size == 0 || !version_is_release(after))
-        return wf_limits_declare(decide, &none, before);
-    TRY(wf_version_get(decide, &names, &successor));
+    const struct definition *successor = &none;
+    if (after.size > 0 && version_is_release(after))
+        TRY(wf_version_get(decide, &names, &successor));
     TRY(wf_schedule_adopt(decide, successor));
     return wf_limits_declare(decide, successor, before);
 }
