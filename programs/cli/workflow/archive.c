@@ -10,6 +10,7 @@
 #include "programs/cli/workflow/archive_file.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
+#include "programs/common/resources/document.h"
 #include "proto/base/array.h"
 #include "proto/base/failpoint.h"
 #include "proto/text/json.h"
@@ -33,6 +34,8 @@ struct archived {
 struct archive {
     struct session session;
     char query[96], by[NAME_BYTES_MAX];
+    int64_t age_s;
+    bool has_warned;       /* of a retention rule that still comes first */
     pthread_mutex_t mutex; /* for all that follows, while hands are at work */
     struct archive_file file;
     struct archived *runs;
@@ -340,6 +343,59 @@ static enum pawl_error file_finish(struct archive *archive)
     return error;
 }
 
+/* ---- retention ---- */
+
+/* Returns the rule that deletes some of the selected runs first, or no bytes. */
+static struct bytes shortest_rule(struct bytes rules, const char *definition, int64_t *keep_s_out)
+{
+    struct bytes rule, shortest = {0};
+    *keep_s_out = INT64_MAX;
+
+    EACH_ELEMENT (rule, rules) {
+        const struct bytes name = value_map_string(rule, BYTES_LITERAL("definition"));
+        int64_t keep_s;
+        if (!value_integer(member_of(rule, "keepSeconds"), &keep_s))
+            keep_s = INT64_MAX;
+
+        /* A definition's own rule replaces that of the namespace. */
+        const bool is_own = definition != NULL && bytes_equal(name, bytes_string(definition));
+        if (is_own || ((definition == NULL || name.size == 0) && keep_s < *keep_s_out)) {
+            shortest = rule;
+            *keep_s_out = keep_s;
+        }
+        if (is_own)
+            break;
+    }
+    return shortest;
+}
+
+/* Warns if retention deletes runs before this command can archive them. */
+static enum pawl_error retention_check(struct archive *archive)
+{
+    struct session *session = &archive->session;
+    const char *const *values = session->arguments->values;
+    const bool follows = values[OPTION_FOLLOW] != NULL;
+    int64_t keep_s;
+    session_answer_take(session, NULL);
+    TRY(pawl_retention(session->pawl, &session->answer, &session->diag));
+
+    const struct bytes rule = shortest_rule(member_of(session_value(session), "rules"),
+                                            values[OPTION_DEFINITION], &keep_s);
+    const bool comes_first = keep_s <= archive->age_s + (follows ? AGAIN_MS / 1000 : 0);
+    if (comes_first && !archive->has_warned) {
+        const struct bytes name = value_map_string(rule, BYTES_LITERAL("definition"));
+        FILE *out = follows ? stderr : warning_stream(session->arguments);
+        fputs("warning: the retention rule of ", out);
+        text_print(out, name.size > 0 ? name : BYTES_LITERAL("the namespace"));
+        fprintf(out,
+                " deletes workflows before --older-than %s can archive them; lower that age, or "
+                "lengthen the rule, which pawl retention ls shows\n",
+                values[OPTION_OLDER_THAN]);
+    }
+    archive->has_warned = comes_first;
+    return PAWL_OK;
+}
+
 /* ---- all of them ---- */
 
 static void page_take(struct archive *archive, struct bytes page)
@@ -397,6 +453,8 @@ static enum pawl_error archive_all(struct archive *archive)
     struct pawl_answer *page = NULL;
     enum pawl_error error;
     const char *next = NULL;
+    TRY(retention_check(archive));
+
     archive->error = PAWL_OK;
     archive->staying_count = archive->unsettled_count = 0;
     do {
@@ -473,6 +531,7 @@ enum exit_code archive_make(const struct arguments *arguments)
     /* Who has ended by then had started by then, and that is what they are found by. */
     snprintf(archive.query, sizeof archive.query, "started < %llds ago and ended < %llds ago",
              age_s, age_s);
+    archive.age_s = age_s;
     enum exit_code code = session_open(&archive.session, arguments);
     if (code != EXIT_OK)
         return code;

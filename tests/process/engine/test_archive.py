@@ -84,6 +84,27 @@ def case_what_is_written(test):
     test.check('one at a time', second.code != 0 and 'another pawl archive' in second.err, second)
 
 
+def case_a_retention_rule_that_comes_first(test):
+    _open(test)
+
+    def keep(*words):
+        test.pawl_ok('retention', 'set', *words, namespace='shop')
+
+    def warning(age, *words):
+        return test.pawl_ok('archive', test.path('archive'), '--older-than', age, *words,
+                            namespace='shop').err
+
+    assert warning('30d') == ''
+    keep('30d')
+    assert 'retention rule of the namespace' in warning('30d') and warning('29d') == ''
+    keep('1d', '--definition', 'refund')
+    assert 'retention rule of refund' in warning('7d')
+    assert warning('7d', '--definition', 'order') == ''
+    assert 'of the namespace' in warning('40d', '--definition', 'order')
+    keep('forever', '--definition', 'order')
+    assert warning('40d', '--definition', 'order') == ''
+
+
 def _has_file(folder, prefix):
     return os.path.exists(folder) and any(name.startswith(prefix) for name in os.listdir(folder))
 
