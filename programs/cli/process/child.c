@@ -313,3 +313,25 @@ void child_kill(struct child *child)
         pause_ms(BATCH_MS);
     child_forget(child);
 }
+
+static void *abandoned_reap(void *pid)
+{
+    (void)waitpid(*(pid_t *)pid, NULL, 0);
+    free(pid);
+    return NULL;
+}
+
+void child_abandon(struct child *child)
+{
+    if (child->pid == 0)
+        return;
+
+    (void)kill(child->pid, SIGKILL);
+    pid_t *pid = waitpid(child->pid, &child->status, WNOHANG) == 0 ? malloc(sizeof *pid) : NULL;
+    if (pid != NULL) {
+        *pid = child->pid;
+        if (thread_start_detached(abandoned_reap, pid) != 0)
+            free(pid);
+    }
+    child_forget(child);
+}

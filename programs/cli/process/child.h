@@ -53,6 +53,8 @@ int child_exit_code(const struct child *child);
 void child_stop(struct child *child, uint64_t grace_ms);
 /* Kills it, if it is running, and waits for a few seconds at most. */
 void child_kill(struct child *child);
+/* Kills it, if it is running, and never waits. */
+void child_abandon(struct child *child);
 void child_wait(struct child *child);
 /* Waits briefly for the last log lines of children that have exited. */
 void child_logs_flush(void);

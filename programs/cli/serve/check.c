@@ -5,6 +5,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -13,16 +15,19 @@
 #include "proto/messages/redact.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
+#include "runtime/clock.h"
 #include "runtime/mistake.h"
 
-enum { PATIENCE_MS = 60000, BEAT_MS = 1000 };
+#define UNFINISHED "the check of these settings did not finish"
+
+enum { PATIENCE_MS = 60000, STOP_PATIENCE_MS = 5000, BEAT_MS = 1000 };
 
 /* Returns the message of the last line, which is a log record. */
 static const char *message_find(struct arena *arena, struct bytes output)
 {
     struct buffer record = {0};
     if (output.data == NULL || output.size == 0)
-        return "the check of these settings did not finish";
+        return UNFINISHED;
     const uint8_t *end = output.data + output.size - 1,
                   *before = memrchr(output.data, '\n', output.size - 1);
     const uint8_t *start = before != NULL ? before + 1 : output.data;
@@ -57,33 +62,23 @@ static struct bytes report_find(struct arena *arena, struct bytes output)
     return values;
 }
 
-/* A slow check must not look like a supervisor that hangs. */
-static bool output_await(int fd)
-{
-    for (unsigned waited_ms = 0; waited_ms < PATIENCE_MS; waited_ms += BEAT_MS) {
-        systemd_beat();
-        if (poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, BEAT_MS) > 0)
-            return true;
-    }
-    return false;
-}
+/* ---- one program ---- */
 
 struct rejection {
     const char *message;
     struct bytes report; /* names the setting; empty if the program has not */
 };
 
-/* *rejection stays unchanged if the program accepts its settings. */
-static enum pawl_error program_ask(const struct plan *plan, const struct spec *spec,
-                                   struct arena *arena, struct rejection *rejection,
-                                   struct pawl_diag *diag)
+/* The state stays INQUIRY_NONE if there is nothing to ask. */
+static enum pawl_error inquiry_start(struct inquiry *inquiry, const struct plan *plan,
+                                     const struct spec *spec, struct arena *arena,
+                                     struct pawl_diag *diag)
 {
     struct launch launch = spec_launch(plan, spec);
     struct texts words = spec->words, environment = spec->environment;
-    struct child child = {0};
-    struct buffer output = {0};
-    char chunk[1024];
     int ends[2];
+    assert(inquiry->state == INQUIRY_NONE);
+
     if (spec->role == ROLE_STATS || spec->role == ROLE_TRACES || spec->role == ROLE_BACKUP ||
         spec->role == ROLE_SCRIPTS || spec->role == ROLE_FILES)
         return PAWL_OK; /* the schema covers all of their settings */
@@ -91,26 +86,104 @@ static enum pawl_error program_ask(const struct plan *plan, const struct spec *s
         return PAWL_OK;
     if (pipe2(ends, O_CLOEXEC) != 0)
         return diag_fail(diag, PAWL_E_IO, "cannot create a pipe: %s", strerror(errno));
+
     TEXTS_ADD(arena, &words, spec->role == ROLE_NODE ? "--check-config" : "--check");
     TEXTS_ADD(arena, &words, "--log-format=json");
     TEXTS_ADD(arena, &environment, MISTAKE_VARIABLE "=1");
     launch.words = words.at;
     launch.environment = environment.at;
     launch.output_fd = ends[1];
-    const enum pawl_error error = child_start(&child, &launch, diag);
+    const enum pawl_error error = child_start(&inquiry->child, &launch, diag);
     close(ends[1]);
+    if (error != PAWL_OK) {
+        close(ends[0]);
+        return error;
+    }
+
+    inquiry->state = INQUIRY_RUNNING;
+    inquiry->fd = ends[0];
+    snprintf(inquiry->program, sizeof inquiry->program, "%s", words.at[0]);
+    return PAWL_OK;
+}
+
+/* Reads until the program is silent for wait_ms. Returns whether the inquiry is over. */
+static bool inquiry_read(struct inquiry *inquiry, int wait_ms)
+{
+    struct pollfd output = {.fd = inquiry->fd, .events = POLLIN};
+    char chunk[1024];
     ssize_t count = 1;
-    while (output_await(ends[0]) && (count = read(ends[0], chunk, sizeof chunk)) > 0)
-        buffer_append(&output, chunk, (size_t)count);
-    close(ends[0]);
-    (count == 0 ? child_wait : child_kill)(&child);
-    if (child_exit_code(&child) == PAWLD_NOT_INSTALLED)
+    if (inquiry->state != INQUIRY_RUNNING)
+        return true;
+
+    while (poll(&output, 1, wait_ms) > 0 && (count = read(output.fd, chunk, sizeof chunk)) > 0)
+        buffer_append(&inquiry->output, chunk, (size_t)count);
+    if (count != 0 && clock_monotonic_ms() < inquiry->child.started_ms + PATIENCE_MS)
+        return false;
+
+    close(inquiry->fd);
+    (count == 0 ? child_wait : child_abandon)(&inquiry->child);
+    inquiry->state = count == 0 ? INQUIRY_ANSWERED : INQUIRY_TIMED_OUT;
+    return true;
+}
+
+/* *rejection stays unchanged if the program has accepted its settings. */
+static void inquiry_judge(const struct inquiry *inquiry, struct arena *arena,
+                          struct rejection *rejection)
+{
+    const struct bytes output = buffer_bytes(&inquiry->output);
+    if (inquiry->state == INQUIRY_NONE)
+        return;
+
+    if (inquiry->state != INQUIRY_ANSWERED)
+        rejection->message = UNFINISHED;
+    else if (child_exit_code(&inquiry->child) == PAWLD_NOT_INSTALLED)
         rejection->message =
-            texts_format(arena, "%s was not found; install it beside pawl", words.at[0]);
-    else if (child_exit_code(&child) != 0)
-        *rejection = (struct rejection){message_find(arena, buffer_bytes(&output)),
-                                        report_find(arena, buffer_bytes(&output))};
-    buffer_done(&output);
+            texts_format(arena, "%s was not found; install it beside pawl", inquiry->program);
+    else if (child_exit_code(&inquiry->child) != 0)
+        *rejection = (struct rejection){message_find(arena, output), report_find(arena, output)};
+}
+
+static void inquiry_done(struct inquiry *inquiry)
+{
+    if (inquiry->state == INQUIRY_RUNNING)
+        close(inquiry->fd);
+    child_abandon(&inquiry->child);
+    buffer_done(&inquiry->output);
+    *inquiry = (struct inquiry){0};
+}
+
+/* ---- a whole plan ---- */
+
+/* The supervisor blocks these signals, and takes them in its loop. */
+static bool is_stop_pending(void)
+{
+    sigset_t pending;
+    return sigpending(&pending) == 0 &&
+           (sigismember(&pending, SIGTERM) == 1 || sigismember(&pending, SIGINT) == 1);
+}
+
+/* A start or a reload needs the answer, but waits neither for a hung mount nor through a stop. */
+static enum pawl_error program_ask(struct plan *plan, const struct spec *spec, struct arena *arena,
+                                   struct rejection *rejection, struct pawl_diag *diag)
+{
+    struct inquiry inquiry = {0};
+    const char *hung = NULL;
+    enum pawl_error error = inquiry_start(&inquiry, plan, spec, arena, diag);
+
+    systemd_beat(); /* a slow check must not look like a supervisor that hangs */
+    while (error == PAWL_OK && hung == NULL && !inquiry_read(&inquiry, BEAT_MS)) {
+        systemd_beat();
+        survey_update(plan);
+        hung = spec_find_hung_path(plan, spec);
+        if (is_stop_pending() && clock_monotonic_ms() > inquiry.child.started_ms + STOP_PATIENCE_MS)
+            error = diag_fail(diag, PAWL_E_CANCELLED, "a signal interrupted the check of %s",
+                              spec->name);
+    }
+
+    inquiry_judge(&inquiry, arena, rejection);
+    if (hung != NULL)
+        rejection->message = texts_format(arena, "cannot use %s: its mount does not respond", hung);
+    inquiry_done(&inquiry);
     return error;
 }
 
@@ -249,17 +322,64 @@ enum pawl_error plan_check(struct plan *plan, struct pawl_diag *diag)
     return PAWL_OK;
 }
 
-/* The check of the gateway covers the certificate, which the webhooks share. */
-bool spec_can_start(const struct plan *plan, const struct spec *spec, struct pawl_diag *why)
+/* ---- a running part ---- */
+
+static enum pawl_error inquiries_start(struct start_check *check, const struct plan *plan,
+                                       const struct spec *spec, struct arena *arena,
+                                       struct pawl_diag *why)
+{
+    for (const struct spec *at = plan->specs; at < spec; at++)
+        if (spec->role == ROLE_HOOKS && at->role == ROLE_GATEWAY)
+            TRY(inquiry_start(&check->gateway, plan, at, arena, why));
+    return inquiry_start(&check->own, plan, spec, arena, why);
+}
+
+static enum start_verdict verdict_find(struct start_check *check, const struct plan *plan,
+                                       const struct spec *spec, struct arena *arena,
+                                       struct pawl_diag *why)
+{
+    struct rejection rejection = {0};
+    const bool is_new = check->own.state == INQUIRY_NONE && check->gateway.state == INQUIRY_NONE;
+    if (spec_check_paths(plan, spec, why) != PAWL_OK ||
+        (is_new && inquiries_start(check, plan, spec, arena, why) != PAWL_OK))
+        return START_IMPOSSIBLE;
+    if (!inquiry_read(&check->gateway, 0) || !inquiry_read(&check->own, 0))
+        return START_UNDECIDED;
+
+    inquiry_judge(&check->gateway, arena, &rejection);
+    inquiry_judge(&check->own, arena, &rejection);
+    if (rejection.message == NULL)
+        return START_POSSIBLE;
+    (void)diag_fail(why, PAWL_E_INVALID, "%s", rejection.message);
+    return START_IMPOSSIBLE;
+}
+
+enum start_verdict start_check_poll(struct start_check *check, const struct plan *plan,
+                                    const struct spec *spec, uint64_t settings,
+                                    struct pawl_diag *why)
 {
     struct arena arena = {0};
-    struct rejection rejection = {0};
-    enum pawl_error error = PAWL_OK;
-    for (const struct spec *at = plan->specs; at <= spec && error == PAWL_OK; at++)
-        if (at == spec || (spec->role == ROLE_HOOKS && at->role == ROLE_GATEWAY))
-            error = program_ask(plan, at, &arena, &rejection, why);
-    if (rejection.message != NULL)
-        error = diag_fail(why, PAWL_E_INVALID, "%s", rejection.message);
+    if (check->settings != settings)
+        start_check_cancel(check);
+    check->settings = settings;
+    check->was_polled = true;
+
+    const enum start_verdict verdict = verdict_find(check, plan, spec, &arena, why);
+    if (verdict != START_UNDECIDED)
+        start_check_cancel(check);
     arena_done(&arena);
-    return error == PAWL_OK;
+    return verdict;
+}
+
+void start_check_expire(struct start_check *check)
+{
+    if (!check->was_polled)
+        start_check_cancel(check);
+    check->was_polled = false;
+}
+
+void start_check_cancel(struct start_check *check)
+{
+    inquiry_done(&check->gateway);
+    inquiry_done(&check->own);
 }

@@ -9,7 +9,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "programs/cli/serve/check.h"
 #include "programs/common/admin/credentials.h"
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/shell/command.h"
@@ -432,8 +431,12 @@ static void part_renew(struct machine *machine, struct part *part)
         (is_node && machine->node_restart == RESTART_DEFERRED))
         return;
 
-    if (spec_check_paths(machine->plan, part->spec, &why) != PAWL_OK ||
-        !spec_can_start(machine->plan, part->spec, &why)) {
+    const enum start_verdict verdict =
+        start_check_poll(&part->check, machine->plan, part->spec, part->wanted.settings, &why);
+    if (verdict == START_UNDECIDED)
+        return;
+
+    if (verdict == START_IMPOSSIBLE) {
         log_print("error", "%s is not restarted: %s", part->name, why.text);
         part->recheck_ms = clock_monotonic_ms() + RECHECK_MS;
     } else if (!takes_turn || (turn_request(&machine->turn) &&
@@ -464,6 +467,7 @@ static void part_keep(struct machine *machine, struct part *part)
     struct child *child = &part->child;
     struct arena arena = {0};
     if (part->spec == NULL) {
+        start_check_cancel(&part->check);
         part_dismiss(machine, part);
         if (child->pid == 0) {
             port_release(part);
@@ -673,6 +677,7 @@ enum pawl_error machine_tick(struct machine *machine, struct pawl_diag *diag)
         if (part->name[0] != '\0') {
             part_reap(machine, part);
             part_keep(machine, part);
+            start_check_expire(&part->check);
         }
     const bool is_node_up = statuses_update(machine);
     machine->has_node_answered |= is_node_up;
@@ -697,8 +702,10 @@ static unsigned stop_stage(const struct part *part)
 bool machine_drain(struct machine *machine)
 {
     machine->status.is_stopping = true;
-    EACH_PART (part, machine)
+    EACH_PART (part, machine) {
+        start_check_cancel(&part->check);
         part_reap(machine, part);
+    }
     retirees_keep(machine, true);
 
     bool is_running = machine->retirees.count > 0;

@@ -11,6 +11,7 @@
 
 #include "programs/cli/process/retirees.h"
 #include "programs/cli/serve/backups.h"
+#include "programs/cli/serve/check.h"
 #include "programs/cli/serve/fingerprint.h"
 #include "programs/cli/serve/standing.h"
 #include "programs/cli/serve/turn.h"
@@ -30,6 +31,7 @@ struct part {
     struct fingerprint running, wanted;
     uint64_t key_basis;  /* a digest of the permissions and the secret that `key` is for */
     uint64_t recheck_ms; /* when to check again whether it can be restarted */
+    struct start_check check;
     uint8_t key[KEY_BYTES];
     char credential[NAME_BYTES_MAX + 1], running_credential[NAME_BYTES_MAX + 1];
     bool has_access;

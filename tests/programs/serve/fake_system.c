@@ -158,6 +158,11 @@ static void check_answer(const struct launch *launch, struct fake_process *proce
 {
     const struct bytes section =
         launch->attachment_count > 0 ? launch->attachments[0] : BYTES_LITERAL("");
+    if (fakes.stalled != NULL && strstr(process->launch, fakes.stalled) != NULL) {
+        process->output_fd = dup(launch->output_fd);
+        RECORD("a check stalls");
+        return;
+    }
     process->has_exited = true;
 
     for (size_t i = 0; i < fakes.objections.count && process->status == 0; i++) {
@@ -210,6 +215,9 @@ WRAP(int, kill, pid_t pid, int number)
     if (number == SIGKILL) {
         process->has_exited = true;
         process->status = SIGKILL;
+        if (process->output_fd != 0)
+            close(process->output_fd);
+        process->output_fd = 0;
     }
     return 0;
 }

@@ -330,6 +330,7 @@ static void command_run(const char *verb, char *text)
 
     COMMAND("exit", processes_exit(text))
     COMMAND("object", texts_append(&fakes.arena, &fakes.objections, text))
+    COMMAND("stall", fakes.stalled = text[0] != '\0' ? text : NULL)
     COMMAND("consent", fakes.objections.count = 0)
     COMMAND("answer", texts_append(&fakes.arena, &fakes.answers, text))
     COMMAND("unconfined", fakes.sandbox_problem = text)
