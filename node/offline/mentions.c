@@ -1,99 +1,198 @@
+/* A backup is read twice, without loading it into a store. The first pass finds each reference and
+ * the run whose row has it. The second reads the names of those runs, because a run's header
+ * precedes its values. Memory therefore grows with the files, and not with the runs. */
 #include "node/offline/mentions.h"
 
 #include <search.h>
-#include <stdlib.h>
-#include <unistd.h>
 
-#include "node/backup/block.h"
+#include "node/offline/backup_rows.h"
 #include "proto/text/file_id.h"
 #include "proto/value/value.h"
-#include "runtime/file.h"
+#include "workflow/row_owner.h"
 
 /* In MessagePack: the key of a reference, and the head of a string whose size is the next byte. */
 #define REFERENCE_START "\xa5" FILE_MEMBER "\xd9"
 
+enum { REFERENCE_BYTES_MAX = 1024 }; /* with the longest name and type */
+
+/* Both kinds of node start with the key of their tree. */
+struct mentioning_run {
+    struct bytes id, namespace_name, workflow_id;
+};
+
+struct mention {
+    struct bytes path, sha256;
+    const struct mentioning_run *run; /* the first one; NULL: none */
+};
+
 struct mentions {
-    void *tree; /* of strings */
+    struct arena arena, scratch; /* the second lasts for one row */
+    void *files, *runs;          /* trees */
     uint32_t count;
 };
 
-static int path_compare(const void *a, const void *b)
+/* ---- the trees ---- */
+
+static int key_compare(const void *a, const void *b)
 {
-    return strcmp(a, b);
+    return bytes_compare(*(const struct bytes *)a, *(const struct bytes *)b);
 }
 
-static enum pawl_error mention_add(struct mentions *mentions, struct bytes path)
+static void *node_find(void *const *tree, struct bytes key)
 {
-    char *copy = strndup((const char *)path.data, path.size);
-    char **found = copy != NULL ? (char **)tsearch(copy, &mentions->tree, path_compare) : NULL;
-    if (found != NULL && *found == copy)
+    void *const *found = (void *const *)tfind(&key, tree, key_compare);
+    return found != NULL ? *found : NULL;
+}
+
+/* Returns NULL if there is no memory. */
+static void *node_add(struct arena *arena, void **tree, struct bytes key, size_t size)
+{
+    struct bytes *node = arena_alloc(arena, size);
+    if (node == NULL)
+        return NULL;
+
+    *node = arena_copy(arena, key);
+    return node->data != NULL && tsearch(node, tree, key_compare) != NULL ? node : NULL;
+}
+
+static void node_leave(void *node)
+{
+    (void)node; /* the arena owns it */
+}
+
+/* ---- rows ---- */
+
+/* The members of a reference can have any order. */
+static struct bytes surroundings_of(struct bytes value, struct bytes path)
+{
+    const size_t at = (size_t)(path.data - value.data);
+    const size_t start = at > REFERENCE_BYTES_MAX ? at - REFERENCE_BYTES_MAX : 0;
+    const size_t end =
+        value.size - at > REFERENCE_BYTES_MAX ? at + REFERENCE_BYTES_MAX : value.size;
+    return bytes_of(value.data + start, end - start);
+}
+
+static enum pawl_error mention_add(struct mentions *mentions, const struct row_write *row,
+                                   struct bytes path, struct bytes id)
+{
+    struct arena *arena = &mentions->arena;
+    struct mention *mention = node_find(&mentions->files, path);
+    if (mention == NULL) {
+        mention = node_add(arena, &mentions->files, path, sizeof *mention);
+        if (mention == NULL)
+            return PAWL_E_NO_MEMORY;
         mentions->count++;
-    else
-        free(copy);
-    return found != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    }
+
+    struct bytes sha256;
+    if (mention->sha256.size == 0 &&
+        file_id_find_hash(id, surroundings_of(row->value, path), &sha256)) {
+        mention->sha256 = arena_copy(arena, sha256);
+        if (mention->sha256.data == NULL)
+            return PAWL_E_NO_MEMORY;
+    }
+
+    struct id128 run;
+    arena_reset(&mentions->scratch);
+    if (mention->run != NULL || !wf_row_run(row, &mentions->scratch, &run))
+        return PAWL_OK;
+    mention->run = node_find(&mentions->runs, id128_bytes(&run));
+    if (mention->run == NULL)
+        mention->run = node_add(arena, &mentions->runs, id128_bytes(&run), sizeof *mention->run);
+    return mention->run != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
-/* Rows and log entries embed values unchanged, so this needs none of their formats. */
-static enum pawl_error block_search(struct mentions *mentions, struct bytes block)
+/* Rows embed values unchanged, so this needs none of their formats. */
+static enum pawl_error row_search(void *mentions, const struct row_write *row)
 {
     const struct bytes start = BYTES_LITERAL(REFERENCE_START);
-    if (block.size == 0)
-        return PAWL_OK;
-
-    const uint8_t *at = block.data, *end = block.data + block.size;
+    const uint8_t *at = row->value.data, *end = at + row->value.size;
     while ((at = memmem(at, (size_t)(end - at), start.data, start.size)) != NULL) {
         struct bytes space, id;
         at += start.size;
         if (at < end && *at < end - at && file_path_split(bytes_of(at + 1, *at), &space, &id))
-            TRY(mention_add(mentions, bytes_of(at + 1, *at)));
+            TRY(mention_add(mentions, row, bytes_of(at + 1, *at), id));
     }
     return PAWL_OK;
 }
 
-static enum pawl_error blocks_search(struct mentions *mentions, struct block_reader *reader,
-                                     struct pawl_diag *diag)
+/* The names serve only a warning, so a run whose header cannot be read stays unnamed. */
+static enum pawl_error run_name(void *self, const struct row_write *row)
 {
-    for (enum block_kind kind = BLOCK_HEAD; kind != BLOCK_END;) {
-        struct bytes content;
-        TRY(block_read(reader, &kind, &content, diag));
-        TRY(block_search(mentions, content));
+    struct mentions *mentions = self;
+    arena_reset(&mentions->scratch);
+
+    struct mentioning_run *run =
+        row->table == TABLE_INSTANCE ? node_find(&mentions->runs, row->key) : NULL;
+    struct bytes namespace_name, workflow_id;
+    if (run != NULL && run->workflow_id.size == 0 &&
+        wf_header_names(row->value, &mentions->scratch, &namespace_name, &workflow_id)) {
+        run->namespace_name = arena_copy(&mentions->arena, namespace_name);
+        run->workflow_id = arena_copy(&mentions->arena, workflow_id);
     }
     return PAWL_OK;
 }
+
+/* ---- the answer ---- */
 
 /* twalk passes no argument on, and the archive's glibc 2.28 has no twalk_r. */
 static _Thread_local struct buffer *walk_output;
 
-static void mention_pack(const void *node, VISIT visit, int depth)
+static void path_pack(const void *node, VISIT visit, int depth)
 {
     (void)depth;
     if (visit == postorder || visit == leaf)
-        pack_text(walk_output, *(const char *const *)node);
+        pack_string(walk_output, (*(const struct mention *const *)node)->path);
+}
+
+static void details_pack(const void *node, VISIT visit, int depth)
+{
+    (void)depth;
+    if (visit != postorder && visit != leaf)
+        return;
+
+    const struct mention *mention = *(const struct mention *const *)node;
+    const bool has_run = mention->run != NULL && mention->run->workflow_id.size > 0;
+    pack_map(walk_output, has_run ? 4 : 1);
+    pack_pair_string(walk_output, "sha256", mention->sha256);
+    if (!has_run)
+        return;
+
+    struct id128 run;
+    memcpy(&run, mention->run->id.data, sizeof run);
+    pack_pair_id(walk_output, "run", run);
+    pack_pair_string(walk_output, "namespace", mention->run->namespace_name);
+    pack_pair_string(walk_output, "workflowId", mention->run->workflow_id);
+}
+
+static void answer_pack(const struct mentions *mentions, struct buffer *out)
+{
+    walk_output = out;
+    pack_map(out, 2);
+    pack_text(out, "files");
+    pack_array(out, mentions->count);
+    twalk(mentions->files, path_pack);
+
+    pack_text(out, "details");
+    pack_array(out, mentions->count);
+    twalk(mentions->files, details_pack);
+    walk_output = NULL;
 }
 
 enum pawl_error offline_mentions(const struct offline_options *options, struct buffer *answer_out,
                                  struct pawl_diag *diag)
 {
     struct mentions mentions = {0};
-    struct pawl_diag why = {0};
-    uint64_t size;
-    struct block_reader reader = {.fd = file_open_regular(options->file, &size, &why)};
-    if (reader.fd < 0)
-        return diag_fail(diag, PAWL_E_IO, "cannot open %s: %s", options->file, why.text);
+    enum pawl_error error = backup_rows_visit(options->file, row_search, &mentions, diag);
+    if (error == PAWL_OK && mentions.runs != NULL)
+        error = backup_rows_visit(options->file, run_name, &mentions, diag);
+    if (error == PAWL_OK)
+        answer_pack(&mentions, answer_out);
 
-    const enum pawl_error error = blocks_search(&mentions, &reader, diag);
-    close(reader.fd);
-    block_reader_done(&reader);
-
-    if (error == PAWL_OK) {
-        pack_map(answer_out, 1);
-        pack_text(answer_out, "files");
-        pack_array(answer_out, mentions.count);
-        walk_output = answer_out;
-        twalk(mentions.tree, mention_pack);
-        walk_output = NULL;
-    }
-    tdestroy(mentions.tree, free);
+    tdestroy(mentions.files, node_leave);
+    tdestroy(mentions.runs, node_leave);
+    arena_done(&mentions.scratch);
+    arena_done(&mentions.arena);
     if (!answer_out->is_failed)
         return error;
 

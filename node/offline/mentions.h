@@ -6,7 +6,9 @@
 
 enum { MENTIONS_BYTES_MAX = 1 << 30 }; /* the largest answer of any offline command */
 
-/* Answer: files, the NAMESPACE/ID of each reference, in order and without repetitions. */
+/* Answer: files, the NAMESPACE/ID of each reference, in order and without repetitions; and
+ * details, with a map for each of those. It has sha256, which is empty if no reference has it, and
+ * the run, namespace and workflowId of one run that refers to the file, if there is one. */
 MUST_USE enum pawl_error offline_mentions(const struct offline_options *options,
                                           struct buffer *answer_out, struct pawl_diag *diag);
 

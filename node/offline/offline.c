@@ -12,6 +12,7 @@
 #include "node/backup/version.h"
 #include "node/offline/new_cluster.h"
 #include "node/offline/soundness.h"
+#include "node/offline/store_identity.h"
 #include "node/storage/storage.h"
 #include "node/storage/takeover.h"
 #include "proto/messages/issued.h"
@@ -254,6 +255,8 @@ static enum pawl_error fill(void *self, const struct rows_port *rows, struct ori
                                               .drops_credentials = restoring->options->is_copy},
                                   .has_key = !restoring->options->has_new_key &&
                                              content->head.cluster_key.size == KEY_BYTES};
+    if (restoring->options->is_copy)
+        TRY(store_identity_replace(rows, &origin_out->mark, diag));
     if (origin_out->has_key)
         memcpy(&origin_out->cluster_key, content->head.cluster_key.data, KEY_BYTES);
     snprintf(origin_out->text, sizeof origin_out->text,

@@ -68,6 +68,32 @@ bool file_id_fits_owner(struct bytes id, struct bytes owner)
     return owner.size > 0 && memcmp(id.data + OWNER_AT, hex, OWNER_DIGITS) == 0;
 }
 
+bool file_id_fits_key(struct bytes id, const uint8_t key[FILE_KEY_BYTES], struct bytes space,
+                      const uint8_t sha256[FILE_HASH_BYTES])
+{
+    char own[FILE_ID_DIGITS + 1];
+    assert(id.size == FILE_ID_DIGITS);
+
+    file_id_make(key, space, sha256, bytes_of(NULL, 0), own);
+    return memcmp(id.data, own, OWNER_AT) == 0;
+}
+
+bool file_id_find_hash(struct bytes id, struct bytes encoded, struct bytes *hex_out)
+{
+    /* In MessagePack: the key, and the head of a string of 64 bytes. */
+    const struct bytes head = BYTES_LITERAL("\xa6sha256\xd9\x40");
+    assert(id.size == FILE_ID_DIGITS);
+
+    for (size_t at = 0; at + head.size + FILE_ID_DIGITS <= encoded.size; at++) {
+        *hex_out = bytes_of(encoded.data + at + head.size, FILE_ID_DIGITS);
+        if (memcmp(encoded.data + at, head.data, head.size) == 0 &&
+            memcmp(hex_out->data, id.data + KEYED_DIGITS, CONTENT_DIGITS) == 0 &&
+            file_id_is_valid(*hex_out))
+            return true;
+    }
+    return false;
+}
+
 bool file_space_is_valid(struct bytes space)
 {
     for (size_t i = 0; i < space.size; i++) {

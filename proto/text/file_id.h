@@ -28,6 +28,10 @@ bool file_id_is_valid(struct bytes id);
 /* These take a valid ID. */
 bool file_id_fits_content(struct bytes id, const uint8_t sha256[FILE_HASH_BYTES]);
 bool file_id_fits_owner(struct bytes id, struct bytes owner);
+bool file_id_fits_key(struct bytes id, const uint8_t key[FILE_KEY_BYTES], struct bytes space,
+                      const uint8_t sha256[FILE_HASH_BYTES]);
+/* Finds the member `sha256` that belongs to the ID, in any stretch of an encoded value. */
+bool file_id_find_hash(struct bytes id, struct bytes encoded, struct bytes *hex_out);
 
 /* Returns whether a namespace can be the name of a folder of the store. */
 bool file_space_is_valid(struct bytes space);

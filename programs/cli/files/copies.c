@@ -10,7 +10,7 @@
 #include "programs/cli/files/layout.h"
 #include "programs/cli/files/references.h"
 #include "programs/cli/files/setup.h"
-#include "programs/cli/process/pawld.h"
+#include "programs/cli/files/staging.h"
 #include "programs/common/shell/print.h"
 #include "proto/text/file_id.h"
 #include "runtime/bounded.h"
@@ -40,28 +40,6 @@ static void absence_warn(struct walk *walk, const char *backup)
             "node\n",
             is_stream ? "it" : walk->from, is_stream ? "is a stream" : "does not exist");
     walk->may_miss_files = true;
-}
-
-static enum pawl_error mentions_list(struct walk *walk, const char *backup, const char *store)
-{
-    struct buffer answer = {0};
-    struct bytes element, key;
-    const enum pawl_error error = pawld_read("--mentions", backup, &answer, walk->diag);
-
-    EACH_ELEMENT (element, member_of(buffer_bytes(&answer), "files")) {
-        char text[PATH_MAX];
-        if (!value_string(element, &key))
-            continue;
-
-        snprintf(text, sizeof text, "%.*s", (int)key.size, (const char *)key.data);
-        if (!folder_has_erased(store, text)) {
-            buffer_append(&walk->list, "0 ", 2);
-            buffer_append(&walk->list, key.data, key.size);
-            buffer_append(&walk->list, "\n", 1);
-        }
-    }
-    buffer_done(&answer);
-    return error;
 }
 
 static enum pawl_error list_read(struct walk *walk, const char *backup, struct bytes summary)
@@ -101,6 +79,8 @@ static enum pawl_error listed_check(struct walk *walk, char *lines, const char *
          line = strtok_r(NULL, "\n", &rest)) {
         const uint64_t size = strtoull(line, &key, 10);
         key += strspn(key, " ");
+        if (walk->is_for_staging && folder_is_mark(key))
+            continue;
 
         struct bytes space, id;
         const bool is_stored_file = file_path_split(bytes_string(key), &space, &id);
@@ -130,7 +110,7 @@ static enum pawl_error store_check(struct walk *walk, const char *backup, struct
 {
     buffer_reset(&walk->list);
     walk->list.limit = FOLDER_LIST_BYTES_MAX;
-    TRY(layout_is_incomplete(backup) ? mentions_list(walk, backup, store)
+    TRY(layout_is_incomplete(backup) ? references_list(walk, backup, store)
                                      : list_read(walk, backup, summary));
 
     buffer_append(&walk->list, "", 1);
@@ -197,8 +177,12 @@ static enum pawl_error files_restore(const struct arguments *arguments, struct b
     const bool has_folder = folder_find(walk, backup);
     struct file_setup setup = {.data = arguments->values[OPTION_DATA]};
     TRY(target_find(arguments, walk, &setup));
-    if (file_setup_has_identity(&setup))
+    if (!walk->is_for_staging && file_setup_has_identity(&setup))
         file_setup_note_restore(&setup, &walk->arena);
+
+    /* The node marks a store that this command cannot, unless that store has another mark. */
+    if (walk->is_for_staging && (!has_folder || setup.place == FILES_BUCKET))
+        file_setup_allow_claim(&setup, true, &walk->arena);
 
     if (!has_folder && !layout_is_incomplete(backup)) {
         if (uses_files(summary) && setup.place != FILES_BUCKET) /* no backup contains a bucket */
@@ -207,6 +191,8 @@ static enum pawl_error files_restore(const struct arguments *arguments, struct b
     }
 
     TRY(target_check(walk, setup.place));
+    if (has_folder && walk->is_for_staging)
+        TRY(staging_store_claim(walk, setup.data));
     if (has_folder)
         TRY(folder_copy(walk));
     if (walk->list.size > 0)
@@ -223,7 +209,8 @@ enum pawl_error copies_restore(const struct arguments *arguments, struct bytes s
                                struct pawl_diag *diag)
 {
     struct pawl_diag why = {0};
-    struct walk walk = {.snapshot_fd = -1, .diag = &why};
+    struct walk walk = {
+        .snapshot_fd = -1, .is_for_staging = arguments->values[OPTION_COPY] != NULL, .diag = &why};
     enum pawl_error error = files_restore(arguments, summary, &walk);
 
     if (error == PAWL_E_CORRUPT)
@@ -236,6 +223,11 @@ enum pawl_error copies_restore(const struct arguments *arguments, struct bytes s
                           "the node is restored, but not its files: %s; run pawl backup verify, "
                           "and copy the contents of %s into the store before you start the node",
                           why.text, walk.from);
+    else if (error == PAWL_E_CONFLICT)
+        error = diag_fail(diag, error,
+                          "the node is restored, but not its files: %s, and is unchanged; set "
+                          "'files.directory' to an empty directory, and repeat with --once",
+                          why.text);
     else if (error != PAWL_OK)
         error =
             diag_fail(diag, PAWL_E_IO,

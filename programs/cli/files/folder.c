@@ -96,12 +96,17 @@ static bool is_space_key(const char *key)
     return name != NULL && strcmp(name, "/.key") == 0;
 }
 
+bool folder_is_mark(const char *key)
+{
+    return bytes_have_prefix(bytes_string(key), BYTES_LITERAL(FOLDER_MARK_PREFIX));
+}
+
 /* Drafts and the notes of sweeps belong to no backup. */
 static bool is_lasting(const char *key)
 {
     const char *name = strchr(key, '/');
     if (name == NULL)
-        return bytes_have_prefix(bytes_string(key), BYTES_LITERAL(".store-"));
+        return folder_is_mark(key);
     return is_space_key(key) || file_id_is_valid(bytes_string(name + 1));
 }
 
@@ -204,6 +209,28 @@ bool folder_has_intact(const char *folder, const char *key, uint64_t size)
     return is_intact;
 }
 
+enum file_origin folder_origin_of(const char *folder, const char *key, struct bytes sha256)
+{
+    char path[PATH_MAX];
+    uint8_t hash[FILE_HASH_BYTES];
+    struct bytes space, id;
+    if (sha256.size != 2 * sizeof hash || !file_path_split(bytes_string(key), &space, &id) ||
+        sodium_hex2bin(hash, sizeof hash, (const char *)sha256.data, sha256.size, NULL, NULL,
+                       NULL) != 0 ||
+        snprintf(path, sizeof path, "%s/%.*s/.key", folder, (int)space.size, key) >= PATH_MAX)
+        return ORIGIN_UNKNOWN;
+
+    struct pawl_diag ignored = {0};
+    struct buffer space_key = {0};
+    enum file_origin origin = ORIGIN_UNKNOWN;
+    if (file_read_regular(path, "key", &space_key, &ignored) == PAWL_OK &&
+        space_key.size == FILE_KEY_BYTES)
+        origin = file_id_fits_key(id, space_key.data, space, hash) ? ORIGIN_THIS_STORE
+                                                                   : ORIGIN_OTHER_STORE;
+    buffer_done(&space_key);
+    return origin;
+}
+
 /* ---- deleted files ---- */
 
 /* Returns whether the namespace of the file `key` has the note. */
@@ -222,10 +249,9 @@ bool folder_has_erased(const char *folder, const char *key)
     return slash != NULL && has_note(folder, key, FILE_ERASED_PREFIX, slash + 1);
 }
 
-/* A namespace without a key has never had a file to delete, or was lost as a whole. */
 bool folder_records_erasures(const char *folder, const char *key)
 {
-    return has_note(folder, key, FILE_ERASURES_MARK, "") || !has_note(folder, key, ".key", "");
+    return has_note(folder, key, FILE_ERASURES_MARK, "");
 }
 
 /* ---- copying ---- */
@@ -302,6 +328,17 @@ static enum pawl_error content_write(struct walk *walk, struct bytes content, co
     return draft_finish(walk, &draft, is_written, target);
 }
 
+enum pawl_error folder_create(struct walk *walk, const char *key, struct bytes content)
+{
+    char target[PATH_MAX], copy[PATH_MAX];
+    if (access(folder_join(walk->to, key, target), F_OK) == 0)
+        return PAWL_OK;
+
+    TRY(folder_make(walk, walk->to));
+    TRY(folder_make(walk, dirname(folder_join("", target, copy))));
+    return content_write(walk, content, target);
+}
+
 static enum pawl_error content_copy(struct walk *walk, int source, uint64_t size,
                                     const char *target)
 {
@@ -354,6 +391,14 @@ static enum pawl_error space_key_copy(struct walk *walk, int source, const char 
     return content_write(walk, bytes_of(hash, sizeof hash), sum);
 }
 
+/* With a common key, the original would take a file of the copy for one that it has lost. */
+static enum pawl_error space_key_generate(struct walk *walk, const char *key)
+{
+    uint8_t random[FILE_KEY_BYTES];
+    randombytes_buf(random, sizeof random);
+    return folder_create(walk, key, bytes_of(random, sizeof random));
+}
+
 static void progress_note(struct walk *walk)
 {
     if (walk->count++ % 1000 == 0 && walk->snapshot_fd >= 0)
@@ -380,6 +425,11 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
     erasure_note(walk, key);
     if (!is_lasting(key) && !is_about_erasures(key))
         return PAWL_OK;
+
+    if (walk->is_for_staging && (folder_is_mark(key) || is_space_key(key))) {
+        list_add(walk, key);
+        return is_space_key(key) ? space_key_generate(walk, key) : PAWL_OK;
+    }
 
     /* A key of another size is not in use, and must not replace a good copy. */
     const bool needs_sum =

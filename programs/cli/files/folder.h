@@ -9,7 +9,12 @@
 #include "proto/base/arena.h"
 #include "proto/base/error.h"
 
+#define FOLDER_MARK_PREFIX ".store-"
+
 enum { FOLDER_LIST_BYTES_MAX = 1 << 30 };
+
+/* Which store has generated a file's ID. */
+enum file_origin { ORIGIN_UNKNOWN, ORIGIN_THIS_STORE, ORIGIN_OTHER_STORE };
 
 struct walk {
     struct arena arena;
@@ -17,6 +22,7 @@ struct walk {
     enum pawl_error (*visit)(struct walk *walk, const char *key);
     int snapshot_fd;     /* is touched as a sign of progress; -1: none */
     bool trusts_copies;  /* a file that `to` has in its full size is not read again */
+    bool is_for_staging; /* `to` gets neither the marks nor the keys of `from` */
     bool may_miss_files; /* a check has warned of files that it cannot vouch for */
     uint64_t count, oldest_s;
     uint64_t size;            /* of the file that is being visited */
@@ -34,6 +40,9 @@ bool folder_has_intact(const char *folder, const char *key, uint64_t size);
 bool folder_has_erased(const char *folder, const char *key);
 /* Returns false if a deletion of the file may have left no note. */
 bool folder_records_erasures(const char *folder, const char *key);
+/* Needs the key of the namespace in the folder, and the `sha256` of a reference. */
+enum file_origin folder_origin_of(const char *folder, const char *key, struct bytes sha256);
+bool folder_is_mark(const char *key);
 
 /* Calls `visit` for each file of `from`. */
 MUST_USE enum pawl_error folder_walk(struct walk *walk);
@@ -45,6 +54,8 @@ MUST_USE enum pawl_error folder_copy(struct walk *walk);
 /* Renews the copy of a file that `from` no longer has, and adds it to `list`. Returns false if
  * there is none. */
 bool folder_keep_copy(struct walk *walk, const char *key);
+/* Creates a small file in `to`, unless it exists. */
+MUST_USE enum pawl_error folder_create(struct walk *walk, const char *key, struct bytes content);
 /* Writes `list` to a path in `to`. */
 MUST_USE enum pawl_error folder_write_list(struct walk *walk, const char *path);
 MUST_USE enum pawl_error folder_flush(struct walk *walk);

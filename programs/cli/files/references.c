@@ -9,6 +9,7 @@
 #include "programs/cli/process/pawld.h"
 #include "programs/cli/process/texts.h"
 #include "programs/common/resources/document.h"
+#include "programs/common/shell/print.h"
 
 enum { NAMES_MAX = 10 }; /* every scheduled backup repeats its warnings in the log */
 
@@ -16,7 +17,12 @@ enum { NAMES_MAX = 10 }; /* every scheduled backup repeats its warnings in the l
 struct unlisted {
     void *listed; /* a tree of keys */
     struct buffer answer;
-    struct bytes references;
+    struct node_elements keys, details; /* those that remain */
+};
+
+struct reference {
+    char key[PATH_MAX];
+    struct bytes details;
 };
 
 static int key_compare(const void *a, const void *b)
@@ -35,18 +41,30 @@ static void listed_add(struct unlisted *unlisted, struct bytes key)
     memory_require(found != NULL);
 }
 
+static enum pawl_error unlisted_read(struct unlisted *unlisted, const char *backup,
+                                     struct pawl_diag *diag)
+{
+    *unlisted = (struct unlisted){0};
+    const enum pawl_error error = pawld_read("--mentions", backup, &unlisted->answer, diag);
+    if (error != PAWL_OK) {
+        buffer_done(&unlisted->answer);
+        return error;
+    }
+
+    unlisted->keys = node_elements_of(member_of(buffer_bytes(&unlisted->answer), "files"));
+    unlisted->details = node_elements_of(member_of(buffer_bytes(&unlisted->answer), "details"));
+    return PAWL_OK;
+}
+
 static bool unlisted_init(struct unlisted *unlisted, const char *backup, struct bytes list)
 {
     struct pawl_diag why = {0};
-    *unlisted = (struct unlisted){0};
-    if (pawld_read("--mentions", backup, &unlisted->answer, &why) != PAWL_OK) {
+    if (unlisted_read(unlisted, backup, &why) != PAWL_OK) {
         fprintf(stderr, "warning: cannot tell whether the backup has every referenced file: %s\n",
                 why.text);
-        buffer_done(&unlisted->answer);
         return false;
     }
 
-    unlisted->references = member_of(buffer_bytes(&unlisted->answer), "files");
     for (size_t at = 0, key_at = 0; at < list.size; at++) {
         if (list.data[at] == ' ')
             key_at = at + 1;
@@ -62,15 +80,45 @@ static void unlisted_done(struct unlisted *unlisted)
     buffer_done(&unlisted->answer);
 }
 
-static bool is_unlisted(const struct unlisted *unlisted, struct bytes reference,
-                        char key_out[PATH_MAX])
+static bool unlisted_next(struct unlisted *unlisted, struct reference *out)
 {
-    struct bytes key;
-    if (!value_string(reference, &key))
-        return false;
+    struct bytes element, key;
+    while (node_element_next(&unlisted->keys, &element) && value_string(element, &key)) {
+        if (!node_element_next(&unlisted->details, &out->details))
+            out->details = value_null;
 
-    snprintf(key_out, PATH_MAX, "%.*s", (int)key.size, (const char *)key.data);
-    return tfind(key_out, &unlisted->listed, key_compare) == NULL;
+        snprintf(out->key, sizeof out->key, "%.*s", (int)key.size, (const char *)key.data);
+        if (tfind(out->key, &unlisted->listed, key_compare) == NULL)
+            return true;
+    }
+    return false;
+}
+
+static struct bytes detail_of(const struct reference *reference, const char *name)
+{
+    return value_map_string(reference->details, bytes_string(name));
+}
+
+static enum file_origin origin_of(const struct reference *reference, const char *folder)
+{
+    return folder_origin_of(folder, reference->key, detail_of(reference, "sha256"));
+}
+
+static void reference_warn(const struct reference *reference, const char *finding)
+{
+    fprintf(stderr, "warning: %s: %s", finding, reference->key);
+    if (detail_of(reference, "run").size == 0) {
+        fputs(" (in no run; check the definitions, schedules and events)\n", stderr);
+        return;
+    }
+
+    fputs(" (workflow ", stderr);
+    text_print(stderr, detail_of(reference, "workflowId"));
+    fputs(" in ", stderr);
+    text_print(stderr, detail_of(reference, "namespace"));
+    fputs(", run ", stderr);
+    text_print(stderr, detail_of(reference, "run"));
+    fputs(")\n", stderr);
 }
 
 static void absence_explain(uint64_t count, const char *advice)
@@ -84,9 +132,8 @@ static void absence_explain(uint64_t count, const char *advice)
 
 bool references_keep(struct walk *walk, const char *backup)
 {
-    char key[PATH_MAX];
     struct unlisted unlisted;
-    struct bytes reference;
+    struct reference reference;
     uint64_t kept_count = 0, absent_count = 0;
     if (!unlisted_init(&unlisted, backup, buffer_bytes(&walk->list)))
         return false;
@@ -99,15 +146,14 @@ bool references_keep(struct walk *walk, const char *backup)
         at += erased.size + 1;
     }
 
-    EACH_ELEMENT (reference, unlisted.references) {
-        if (!is_unlisted(&unlisted, reference, key))
-            continue;
-
+    while (unlisted_next(&unlisted, &reference)) {
+        const char *key = reference.key;
         const bool is_kept = folder_keep_copy(walk, key);
         const uint64_t count = is_kept ? ++kept_count : ++absent_count;
         if (count <= NAMES_MAX)
-            fprintf(stderr, "warning: %s in the backup: %s\n", is_kept ? "only" : "not", key);
-        if (!is_kept && folder_records_erasures(walk->to, key))
+            reference_warn(&reference, is_kept ? "only in the backup" : "not in the backup");
+        if (!is_kept && folder_records_erasures(walk->to, key) &&
+            origin_of(&reference, walk->to) == ORIGIN_THIS_STORE)
             (void)diag_fail(&walk->skipped, PAWL_E_IO,
                             "the store is missing %s; copy it back, or accept its loss with pawl "
                             "file rm",
@@ -127,20 +173,41 @@ bool references_keep(struct walk *walk, const char *backup)
 
 bool references_check(const struct walk *walk, const char *backup, const char *store)
 {
-    char key[PATH_MAX];
     struct unlisted unlisted;
-    struct bytes reference;
+    struct reference reference;
     uint64_t absent_count = 0;
     if (!unlisted_init(&unlisted, backup, buffer_bytes(&walk->list)))
         return false;
 
-    EACH_ELEMENT (reference, unlisted.references)
-        if (is_unlisted(&unlisted, reference, key) && !folder_has_erased(store, key) &&
-            !folder_has_intact(store, key, 0)) {
-            fprintf(stderr, "warning: not in the backup: %s\n", key);
+    while (unlisted_next(&unlisted, &reference))
+        if (!folder_has_erased(store, reference.key) &&
+            !folder_has_intact(store, reference.key, 0)) {
+            reference_warn(&reference, "not in the backup");
             absent_count++;
         }
     unlisted_done(&unlisted);
     absence_explain(absent_count, "");
     return absent_count == 0;
+}
+
+enum pawl_error references_list(struct walk *walk, const char *backup, const char *store)
+{
+    struct unlisted unlisted;
+    struct reference reference;
+    TRY(unlisted_read(&unlisted, backup, walk->diag));
+
+    while (unlisted_next(&unlisted, &reference)) {
+        if (folder_has_erased(store, reference.key))
+            continue;
+
+        if (origin_of(&reference, walk->from) != ORIGIN_OTHER_STORE) {
+            buffer_append(&walk->list, "0 ", 2);
+            buffer_append(&walk->list, reference.key, strlen(reference.key));
+            buffer_append(&walk->list, "\n", 1);
+        } else if (!folder_has_intact(store, reference.key, 0)) {
+            reference_warn(&reference, "not in the backup");
+        }
+    }
+    unlisted_done(&unlisted);
+    return PAWL_OK;
 }

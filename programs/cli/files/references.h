@@ -1,5 +1,6 @@
 /* Compares the references in a backup with the list of its files. A referenced file is lost if it
- * is missing, and cannot have been deleted on purpose. */
+ * is missing, this store has generated its ID, and it cannot have been deleted on purpose. Any
+ * caller can send any other reference, so that must not fail a backup. */
 #ifndef PAWL_CLI_FILES_REFERENCES_H
 #define PAWL_CLI_FILES_REFERENCES_H
 
@@ -12,5 +13,9 @@ bool references_keep(struct walk *walk, const char *backup);
 /* Warns of each referenced file outside `list` that is neither intact nor deleted in `store`.
  * Returns false if there is such a file, or if the references cannot be read. */
 bool references_check(const struct walk *walk, const char *backup, const char *store);
+/* Adds to `list` the files that an incomplete backup needs in `store`, and warns of the missing
+ * files of other stores. The backup may not have reached a namespace's key, so a file of unknown
+ * origin counts as needed. */
+MUST_USE enum pawl_error references_list(struct walk *walk, const char *backup, const char *store);
 
 #endif

@@ -198,6 +198,7 @@ bool file_setup_needs_keeper(struct file_setup *setup)
 void file_setup_allow_claim(const struct file_setup *setup, bool is_allowed, struct arena *arena)
 {
     const char *claim = texts_format(arena, "%s/parts/files/claim", setup->data);
+    (void)mkdir(texts_format(arena, "%s/parts", setup->data), 0700);
     (void)mkdir(texts_format(arena, "%s/parts/files", setup->data), 0700);
     if (is_allowed)
         text_replace(claim, "", arena);

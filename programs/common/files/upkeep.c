@@ -97,7 +97,7 @@ enum pawl_error file_store_check(struct file_store *store, struct pawl_diag *dia
         return error;
     return diag_fail(diag, PAWL_E_NOT_READY,
                      "%s is not the file store of this cluster, because it has no %s; mount or "
-                     "copy that store, or create an empty file of that name to use this one",
+                     "copy that store, or create that file if no other cluster uses this one",
                      store_name(store), mark);
 }
 

@@ -11,7 +11,7 @@ import pytest
 
 from cluster import wait_until
 from hung_mount import cover, hang, own_mounts
-from machines import Site
+from machines import Machine, Site
 
 
 class Shop:
@@ -187,14 +187,99 @@ def test_backups_are_incomplete_until_a_loss_is_accepted(test: Any) -> None:
     assert shop.pawl('backup', 'create', shop.manual).code == 0
     assert not test.pawl_ok('backup', 'verify', shop.manual).err
 
+    late = shop.hold('late')
     (shop.store / 'default').rename(test.path('away'))
-    assert shop.pawl('backup', 'create', shop.backups / 'tuesday').code != 0
+    assert shop.pawl('backup', 'create', shop.manual).code != 0, 'its folder has the key'
+    created = shop.pawl('backup', 'create', shop.backups / 'tuesday')
+    assert created.code == 0 and f'not in the backup: {late} (workflow late ' in created.err
 
     # The restored store knows which files were deleted, and notices the next loss.
     assert shop.restore(shop.manual).code == 0
     assert shop.pawl('backup', 'create', shop.backups / 'wednesday').code == 0
     (shop.store / shop.hold('next')).unlink()
     assert shop.pawl('backup', 'create', shop.backups / 'thursday').code != 0
+
+
+def test_a_reference_of_another_store_only_warns(test: Any) -> None:
+    shop = Shop(test).open()
+    own = shop.machine.pawl('file', 'put', test.write('upload', 'own'))
+    foreign = {name: {**own, '$file': f'{space}/{digit * 24}{own["$file"][-40:]}'}
+               for name, space, digit in (('small', 'default', 'a'), ('large', 'default', 'b'),
+                                          ('far', 'other', 'c'))}
+    foreign['bare'] = {'$file': f'default/{"d" * 64}'}
+    warnings = [f'default/{"e" * 64} (in no run;']
+    shop.machine.deploy('default', 'fixed', {'set': {'$file': f'default/{"e" * 64}'}})
+    for name, file in foreign.items():
+        given = json.dumps([file, 'x' * 50_000 * (name == 'large')])
+        run = shop.machine.pawl('wf', 'start', 'hold', '--id', name, '-i', given)['run']
+        warnings.append(f'{file["$file"]} (workflow {name} in default, run {run})')
+
+    # The first backup has the runs in its log entries, and the second in its rows.
+    for _ in range(2):
+        for ran in (shop.pawl('backup', 'create', shop.manual),
+                    test.pawl('backup', 'verify', shop.manual), shop.restore(shop.manual)):
+            assert ran.code == 0 and all(each in ran.err for each in warnings), ran.err
+
+    shop.machine.pawl('wf', 'start', 'hold', '-i', json.dumps(dict(reversed(own.items()))))
+    (shop.store / own['$file']).unlink()
+    assert shop.pawl('backup', 'create', shop.backups / 'tuesday').code != 0
+    needed = named(test.pawl('backup', 'verify', shop.backups / 'tuesday.missing-files'))
+    assert own['$file'] in needed and foreign['small']['$file'] not in needed
+
+
+def stage(shop: Shop, store: Path, *options: str, data: str = 'staging') -> tuple[Machine, Any]:
+    """Restores a copy of the manual backup. This replaces the pawl.yaml of the running shop."""
+    store.mkdir(exist_ok=True)
+    [copy] = Site(shop.test, files={'directory': str(store)}).machines
+    copy.data = Path(shop.test.path(data))
+    return copy, shop.test.pawl('backup', 'restore', shop.manual, '--copy', '--data', copy.data,
+                                '--config', copy.site.file, *options)
+
+
+@pytest.mark.parametrize('has_folder', [True, False])
+def test_a_copy_cannot_change_the_store_of_its_original(test: Any, has_folder: bool) -> None:
+    shop = Shop(test).open()
+    invoice, passport = shop.hold('invoice'), shop.hold('passport')
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    assert shop.pawl('file', 'rm', passport).code == 0
+    shop.machine.stop()
+    if not has_folder:
+        shutil.rmtree(f'{shop.manual}.files')
+
+    def contents() -> dict[Path, int]:
+        return {path: path.stat().st_mtime_ns for path in shop.store.rglob('*')}
+    before = contents()
+    shop.machine, restored = stage(shop, shop.store)
+    assert (restored.code == 4 and 'of the original cluster' in restored.err) == has_folder
+
+    shop.machine.start()
+    wait_until('the rejection', lambda: 'is not the file store' in str(
+        shop.machine.parts().get('files')))
+    for words in (('rm', invoice), ('put', test.write('upload', 'test'))):
+        assert 'is not the file store' in shop.pawl('file', *words).err
+    shop.machine.stop()
+    assert contents() == before
+
+    shop.machine, restored = stage(shop, Path(test.path('own')), '--once')
+    assert restored.code == 0
+    shop.machine.start().wait_ready()
+    shop.hold('test')
+    assert (shop.pawl('file', 'get', passport, '-').out == 'passport') == has_folder
+
+
+def test_a_copy_has_its_own_files_and_leaves_its_store_to_the_next(test: Any) -> None:
+    shop, store = Shop(test).open(), Path(test.path('own'))
+    shop.hold('invoice')
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    for data in ('first', 'second'):
+        copy, restored = stage(shop, store, data=data)
+        assert restored.code == 0, restored.err
+        file = copy.start().wait_ready().pawl('file', 'put', test.write('upload', data))
+        copy.stop()
+
+    shop.machine.pawl('wf', 'start', 'hold', '--id', 'pasted', '-i', json.dumps(file))
+    created = shop.pawl('backup', 'create', shop.manual)
+    assert created.code == 0 and '(workflow pasted ' in created.err
 
 
 def test_a_deletion_fails_without_its_note(test: Any) -> None:
@@ -220,7 +305,7 @@ def test_a_namespace_with_unrecorded_deletions_fails_no_backup(test: Any) -> Non
 
     def warned(ran: Any) -> list[str]:
         assert ran.code == 0 and 'refers to 12 file(s)' in ran.err
-        return re.findall(r'^warning: not in the backup: (.*)', ran.err, re.M)
+        return re.findall(r'^warning: not in the backup: (\S+)', ran.err, re.M)
     assert warned(shop.pawl('backup', 'create', shop.manual)) == [lost, *typed[:9]]
     verified = test.pawl('backup', 'verify', shop.manual)
     assert warned(verified) == [lost, *typed]
@@ -284,6 +369,8 @@ def test_a_backup_from_before_the_shared_store_is_restored_into_it(test: Any) ->
     wait_until('the rejection', lambda: 'is not the file store' in shop.pawl(
         'file', 'get', key, '-').err)
 
+    assert 'the mark of another cluster' in stage(shop, shop.store)[1].err
+    shop.site.write()
     assert shop.restore(shop.manual, '--paused').code == 0
     assert shop.pawl('file', 'get', key, '-').out == 'scan'
     assert shop.pawl('backup', 'create', shop.manual).code == 0

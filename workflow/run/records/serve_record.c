@@ -1,8 +1,7 @@
 /* CMD_SERVE_RECORD: compares and replaces the record of `pawl serve`. */
+#include "proto/messages/serve_record.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/records/record_row.h"
-
-#define META_SERVE_RECORD BYTES_LITERAL("serve-record")
 
 /* A repetition finds its own value and succeeds, so no request row is stored. */
 enum pawl_error wf_serve_record(struct decide *decide)

@@ -1,0 +1,63 @@
+#include "programs/cli/files/staging.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "programs/cli/process/texts.h"
+#include "proto/messages/serve_record.h"
+
+/* A store in the data directory does not exist yet. */
+static enum pawl_error marks_list(struct walk *walk, const char *path, struct texts *marks_out)
+{
+    DIR *folder = opendir(path);
+    int failure = folder == NULL && errno != ENOENT ? errno : 0;
+    if (folder != NULL) {
+        const struct dirent *entry;
+        for (errno = 0; (entry = readdir(folder)) != NULL; errno = 0)
+            if (folder_is_mark(entry->d_name))
+                TEXTS_ADD(&walk->arena, marks_out, "%s", entry->d_name);
+        failure = errno;
+        closedir(folder);
+    }
+
+    if (failure != 0)
+        return diag_fail(walk->diag, PAWL_E_IO, "cannot list %s: %s", path, strerror(failure));
+    return PAWL_OK;
+}
+
+/* A restore with --once can find a node that has run. If 0.6.0 has restored that node, its store
+ * has the original's mark. */
+static bool is_in_use_by(struct arena *arena, const struct texts *marks, const char *data)
+{
+    char identity[32] = "";
+    return readlink(texts_format(arena, "%s/parts/files.identity", data), identity,
+                    sizeof identity - 1) > 0 &&
+           texts_contain(marks, texts_format(arena, FOLDER_MARK_PREFIX "%s", identity));
+}
+
+enum pawl_error staging_store_claim(struct walk *walk, const char *data)
+{
+    struct texts original = {0}, own = {0}, found = {0};
+    TRY(marks_list(walk, walk->to, &found));
+    if (is_in_use_by(&walk->arena, &found, data))
+        return PAWL_OK;
+
+    TRY(marks_list(walk, walk->from, &original));
+    for (size_t i = 0; i < original.count; i++) {
+        const uint64_t identity = strtoull(original.at[i] + strlen(FOLDER_MARK_PREFIX), NULL, 16);
+        TEXTS_ADD(&walk->arena, &own, FOLDER_MARK_PREFIX "%016" PRIx64,
+                  store_identity_of_copy(identity));
+    }
+
+    for (size_t i = 0; i < found.count; i++)
+        if (!texts_contain(&own, found.at[i]))
+            return diag_fail(walk->diag, PAWL_E_CONFLICT, "%s has the mark of %s cluster", walk->to,
+                             texts_contain(&original, found.at[i]) ? "the original" : "another");
+
+    for (size_t i = 0; i < own.count; i++)
+        TRY(folder_create(walk, own.at[i], BYTES_LITERAL("The file store of a staging copy.\n")));
+    return PAWL_OK;
+}

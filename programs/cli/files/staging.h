@@ -1,0 +1,14 @@
+/* Keeps the restore of a staging copy out of the original's file store.
+ *
+ * A cluster uses only a store that has the mark of its identity, and pawld gives a copy another
+ * identity. So the copy's mark must never reach a store that another cluster has marked. */
+#ifndef PAWL_CLI_FILES_STAGING_H
+#define PAWL_CLI_FILES_STAGING_H
+
+#include "programs/cli/files/folder.h"
+
+/* Marks the store `to` for a copy of the backup whose folder is `from`. Returns PAWL_E_CONFLICT,
+ * and changes nothing, if it has the mark of another cluster. `data` is the copy's directory. */
+MUST_USE enum pawl_error staging_store_claim(struct walk *walk, const char *data);
+
+#endif
