@@ -104,8 +104,8 @@ static bool has_moved_into(const struct book_page *page, const struct book_entry
 }
 
 /* A function's `compensate` can wait, so a later operation can fail after its effect before the
- * compensation starts. Until the function consumes that error, an operator can repeat the step under
- * its key, so the step is not owed. The clause `hidden` still requires that it is named. */
+ * compensation starts. Until the function consumes that error, an operator can repeat the step
+ * under its key, so it is not owed. The clause `hidden` still requires that it is named. */
 static bool is_later_failure(const struct book_page *page, const struct journal_event *start,
                              const struct book_entry *entry)
 {
