@@ -1,4 +1,5 @@
 /* Files of an archive outlive a power cut, and so does the folder that they are in. */
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,6 +10,7 @@
 #include <unistd.h>
 
 #include <cmocka.h>
+#include <zstd.h>
 
 #include "programs/cli/workflow/archive_file.h"
 
@@ -44,10 +46,40 @@ static void test_folder_is_there_for_good_before_anything_is_in_it(void **state)
     assert_int_equal(rmdir(parent), 0);
 }
 
+static void test_no_flipped_bit_changes_an_archive_unnoticed(void **state)
+{
+    const struct bytes line = BYTES_LITERAL("{\"workflowId\":\"order-17\",\"amount\":4711}\n");
+    char folder[] = "/tmp/pawl-archive.XXXXXX";
+    struct archive_file file;
+    (void)state;
+    assert_non_null(mkdtemp(folder));
+    assert_int_equal(archive_open(folder, &file, NULL), PAWL_OK);
+    assert_int_equal(archive_write(&file, line, NULL), PAWL_OK);
+    assert_int_equal(archive_finish(&file, NULL), PAWL_OK);
+
+    uint8_t stored[256], text[256];
+    const int fd = openat(file.folder_fd, file.name, O_RDONLY);
+    const size_t size = (size_t)read(fd, stored, sizeof stored);
+    close(fd);
+    assert_int_equal(ZSTD_decompress(text, sizeof text, stored, size), line.size);
+
+    for (size_t bit = 0; bit < size * 8; bit++) {
+        stored[bit / 8] ^= (uint8_t)(1 << bit % 8);
+        const size_t result = ZSTD_decompress(text, sizeof text, stored, size);
+        assert_true(ZSTD_isError(result) || bytes_equal(bytes_of(text, result), line));
+        stored[bit / 8] ^= (uint8_t)(1 << bit % 8);
+    }
+
+    assert_int_equal(unlinkat(file.folder_fd, file.name, 0), 0);
+    archive_close(&file);
+    assert_int_equal(rmdir(folder), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_folder_is_there_for_good_before_anything_is_in_it),
+        cmocka_unit_test(test_no_flipped_bit_changes_an_archive_unnoticed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -71,6 +71,8 @@ static enum pawl_error begin(struct archive_file *file, struct pawl_diag *diag)
         return fail(file, "create a file in", diag);
     file->bytes = 0;
     (void)ZSTD_CCtx_reset(file->zstd, ZSTD_reset_session_only);
+    /* The file becomes the only copy of its runs. This cannot fail directly after a reset. */
+    (void)ZSTD_CCtx_setParameter(file->zstd, ZSTD_c_checksumFlag, 1);
     return PAWL_OK;
 }
 
