@@ -62,12 +62,39 @@ static enum pawl_error open_and_lock(const char *path, int lock_flags, struct da
     return PAWL_OK;
 }
 
+/* Makes the path to a directory durable, up to the root of its file system. The supervisor or an
+ * installer may just have created several levels. Returns 0 or an errno value. */
+static int ancestors_sync(int fd)
+{
+    const int parent = openat(fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (parent < 0) /* an ancestor may belong to another user */
+        return errno == EACCES || errno == EPERM ? 0 : errno;
+
+    struct stat own, above;
+    int error = 0;
+    if (fstat(fd, &own) != 0 || fstat(parent, &above) != 0)
+        error = errno;
+    else if (own.st_dev == above.st_dev && own.st_ino != above.st_ino)
+        error = fsync(parent) == 0 ? ancestors_sync(parent) : errno;
+
+    close(parent);
+    return error == EROFS || error == EINVAL ? 0 : error; /* it has nothing to sync */
+}
+
 enum pawl_error data_dir_open(const char *path, struct data_dir *dir_out, struct pawl_diag *diag)
 {
     if (mkdir(path, 0700) != 0 && errno != EEXIST)
         return diag_fail(diag, PAWL_E_IO, "cannot create the data directory %s: %s", path,
                          strerror(errno));
-    return open_and_lock(path, O_RDWR | O_CREAT, dir_out, diag);
+    TRY(open_and_lock(path, O_RDWR | O_CREAT, dir_out, diag));
+
+    const int error = data_dir_has_begun(dir_out) ? 0 : ancestors_sync(dir_out->fd);
+    if (error == 0)
+        return PAWL_OK;
+
+    data_dir_close(dir_out);
+    return diag_fail(diag, PAWL_E_IO, "cannot sync the directories above %s: %s", path,
+                     strerror(error));
 }
 
 enum pawl_error data_dir_open_there(const char *path, struct data_dir *dir_out,

@@ -252,6 +252,41 @@ static void test_data_dir_opened_twice_is_locked(void **state)
     assert_int_equal(data_dir_open(fixture->path, &other, &diag), PAWL_E_LOCKED);
 }
 
+static struct stat watched;
+static bool is_watched_synced;
+
+int __real_fsync(int fd);
+int __wrap_fsync(int fd);
+int __wrap_fsync(int fd)
+{
+    struct stat file;
+    assert_int_equal(fstat(fd, &file), 0);
+    is_watched_synced |= file.st_dev == watched.st_dev && file.st_ino == watched.st_ino;
+    return __real_fsync(fd);
+}
+
+static void test_data_dir_is_durable_with_the_directories_above_it(void **state)
+{
+    struct fixture *fixture = *state;
+    struct data_dir dir;
+    char path[128];
+    snprintf(path, sizeof path, "%s/data/node", fixture->path);
+    assert_int_equal(mkdirat(fixture->dir.fd, "data", 0700), 0);
+
+    static const char *const ancestors[] = {"data", "."};
+    for (size_t i = 0; i < 2; i++) {
+        assert_int_equal(fstatat(fixture->dir.fd, ancestors[i], &watched, 0), 0);
+        is_watched_synced = false;
+        assert_int_equal(data_dir_open(path, &dir, NULL), PAWL_OK);
+        assert_true(is_watched_synced);
+        data_dir_close(&dir);
+    }
+
+    assert_int_equal(unlinkat(fixture->dir.fd, "data/node/lock", 0), 0);
+    assert_int_equal(rmdir(path), 0);
+    assert_int_equal(unlinkat(fixture->dir.fd, "data", AT_REMOVEDIR), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -274,6 +309,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(
             test_data_dir_is_used_when_anything_of_a_running_node_is_there, setup, teardown),
         cmocka_unit_test_setup_teardown(test_data_dir_opened_twice_is_locked, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_data_dir_is_durable_with_the_directories_above_it,
+                                        setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
