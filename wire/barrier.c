@@ -1,18 +1,21 @@
 #include "wire/barrier.h"
 
 #include <nng/nng.h>
-
-#if NNG_MINOR_VERSION < 9
-
-bool barrier_pass(void)
-{
-    return true;
-}
-
-#else
-
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#ifndef NNG_OPT_SOCKET_FD
+#define NNG_OPT_SOCKET_FD "socket:fd"
+#endif
+
+/* The loaded library decides, because it may be newer than the headers of the build. */
+static bool is_barrier_needed(void)
+{
+    const char *dot = strchr(nng_version(), '.');
+    return dot != NULL && strtol(dot + 1, NULL, 10) >= 9;
+}
 
 /* Allocating a listener resolves its address, and binds nothing. The resolver's threads complete
  * every operation under one mutex. */
@@ -67,6 +70,9 @@ static bool poller_pass(nng_aio *aio)
 
 bool barrier_pass(void)
 {
+    if (!is_barrier_needed())
+        return true;
+
     nng_aio *aio;
     if (!resolver_pass() || nng_aio_alloc(&aio, NULL, NULL) != 0)
         return false;
@@ -74,5 +80,3 @@ bool barrier_pass(void)
     nng_aio_free(aio);
     return has_passed;
 }
-
-#endif

@@ -19,4 +19,11 @@ static inline struct timespec deadline_after(uint32_t timeout_ms)
     return at;
 }
 
+/* Returns the time of that clock. nng_clock is the wall clock in nng 1.5. */
+static inline uint64_t deadline_now_ms(void)
+{
+    const struct timespec now = deadline_after(0);
+    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
+
 #endif

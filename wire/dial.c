@@ -2,13 +2,13 @@
 
 #include <arpa/inet.h>
 #include <nng/nng.h>
-#include <nng/supplemental/util/platform.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "proto/base/limits.h"
 #include "proto/messages/address.h"
 #include "wire/barrier.h"
+#include "wire/deadline.h"
 #include "wire/now.h"
 
 enum { ADDRESS_MS_MIN = 250 };
@@ -18,7 +18,7 @@ struct route {
     struct host_addresses addresses;
     size_t next;
     char port[8];
-    nng_time deadline_ms;
+    uint64_t deadline_ms;
 };
 
 /* One stage: a lookup, or an attempt to connect to one address. */
@@ -28,6 +28,8 @@ struct dial {
     nng_stream_dialer *dialer; /* NULL: a lookup */
     nng_stream *unconfirmed;   /* owned; see confirm_start */
     nng_aio *aio;
+    struct reaper_timer timer;
+    uint32_t timeout_ms;
     struct resolver_request lookup;
     struct route route;
 };
@@ -45,9 +47,7 @@ const char *url_of(struct bytes address, char *url_out, size_t url_size)
     return written > 0 && (size_t)written < url_size ? NULL : "the address is too long";
 }
 
-/* On the reaper's thread. A dial that ends just when its time is up is given up by nng's timer
- * thread too, which enters the dialer: only the freeing of the aio waits for that, so the dialer is
- * freed after it. */
+/* On the reaper's thread. The aio refers to the dialer, so it is freed first. */
 static void dial_bury(struct reap_item *item)
 {
     struct dial *dial = (struct dial *)item;
@@ -87,6 +87,13 @@ static struct dial *dial_new(struct connection *connection, const struct route *
     return dial;
 }
 
+/* Runs under the connection's mutex, so dial_done cannot stop the timer before it has started. */
+static void dial_timer_start(struct dial *dial, uint32_t timeout_ms)
+{
+    dial->timeout_ms = timeout_ms;
+    reaper_timer_start(&dial->connection->wire->reaper, &dial->timer, dial->aio, timeout_ms);
+}
+
 /* The three functions below run under the connection's mutex. They return NULL if a stage was
  * started, or else the reason as static text. */
 
@@ -109,10 +116,10 @@ static const char *connect_start(struct connection *connection, struct bytes add
     dial->dialer = dialer;
     nng_stream_dialer_set_bool(dialer, NNG_OPT_TCP_NODELAY, true);
     nng_stream_dialer_set_bool(dialer, NNG_OPT_TCP_KEEPALIVE, true);
-    nng_aio_set_timeout(dial->aio, (nng_duration)timeout_ms);
     reaper_expect(&connection->wire->reaper);
     connection->dial = dial->aio;
     nng_stream_dialer_dial(dialer, dial->aio);
+    dial_timer_start(dial, (uint32_t)timeout_ms);
     return NULL;
 }
 
@@ -122,7 +129,7 @@ static const char *connect_next(struct connection *connection, struct route *rou
 {
     while (failure != NULL && route->next < route->addresses.count) {
         char address[NUMERIC_HOST_BYTES + sizeof route->port];
-        const nng_time now_ms = nng_clock();
+        const uint64_t now_ms = deadline_now_ms();
         const uint64_t left_ms = route->deadline_ms > now_ms ? route->deadline_ms - now_ms : 0;
         const uint64_t share_ms = left_ms / (route->addresses.count - route->next);
         snprintf(address, sizeof address, "%s:%s", route->addresses.at[route->next++], route->port);
@@ -140,12 +147,13 @@ static const char *lookup_start(struct connection *connection, const char *host,
         return "out of memory";
     snprintf(dial->lookup.host, sizeof dial->lookup.host, "%s", host);
     dial->lookup.aio = dial->aio;
-    if (!resolver_start(connection->wire->resolver, &dial->lookup, timeout_ms)) {
+    if (!resolver_start(connection->wire->resolver, &dial->lookup)) {
         dial_bury(&dial->reap_item); /* its aio was never used */
         return "cannot start a thread to resolve the host name";
     }
     reaper_expect(&connection->wire->reaper);
     connection->dial = dial->aio;
+    dial_timer_start(dial, timeout_ms);
     return NULL;
 }
 
@@ -180,6 +188,7 @@ static bool confirm_start(struct dial *dial)
         return false;
     dial->unconfirmed = stream;
     nng_stream_send(stream, dial->aio);
+    dial_timer_start(dial, dial->timeout_ms);
     return true;
 }
 
@@ -198,6 +207,7 @@ static void dial_done(void *self)
     struct wire *wire = connection->wire;
     const int result = nng_aio_result(dial->aio);
     pthread_mutex_lock(&connection->mutex);
+    reaper_timer_stop(&wire->reaper, &dial->timer);
     if (confirm_start(dial)) {
         pthread_mutex_unlock(&connection->mutex);
         return;
@@ -232,7 +242,7 @@ void dial_begin(struct connection *connection, struct bytes address, uint32_t ti
 {
     char host[NAME_BYTES_MAX + 1];
     timeout_ms = timeout_ms < 1 ? 1 : timeout_ms;
-    struct route route = {.deadline_ms = nng_clock() + timeout_ms};
+    struct route route = {.deadline_ms = deadline_now_ms() + timeout_ms};
     pthread_mutex_lock(&connection->mutex);
     const char *failure = name_split(address, host, &route)
                               ? lookup_start(connection, host, timeout_ms, &route)

@@ -25,6 +25,7 @@ struct listener {
     nng_aio *aio;
     struct connection *ready; /* for the next accept; NULL: no memory for it yet */
     bool is_pausing;          /* the aio sleeps */
+    struct reaper_timer pause;
     _Atomic bool is_closing;
 };
 
@@ -73,6 +74,13 @@ static void backlog_raise(uint16_t port)
     closedir(directory);
 }
 
+static void pause_accepting(struct listener *listener)
+{
+    listener->is_pausing = true;
+    reaper_sleep(listener->aio);
+    reaper_timer_start(&listener->wire->reaper, &listener->pause, listener->aio, ACCEPT_PAUSE_MS);
+}
+
 static void accept_next(struct listener *listener)
 {
     if (listener->ready == NULL)
@@ -81,7 +89,7 @@ static void accept_next(struct listener *listener)
         listener->ready->is_local = listener->is_local;
     listener->is_pausing = listener->ready == NULL;
     if (listener->is_pausing)
-        nng_sleep_aio(ACCEPT_PAUSE_MS, listener->aio);
+        pause_accepting(listener);
     else
         nng_stream_listener_accept(listener->listener, listener->aio);
 }
@@ -105,12 +113,6 @@ static bool accepted(struct listener *listener, nng_stream *stream)
     }
     pthread_mutex_unlock(&connection->mutex);
     return has_room;
-}
-
-static void pause_accepting(struct listener *listener)
-{
-    listener->is_pausing = true;
-    nng_sleep_aio(ACCEPT_PAUSE_MS, listener->aio);
 }
 
 static void accept_done(void *self)
@@ -193,5 +195,6 @@ void listener_close(struct listener *listener)
     listener->is_closing = true;
     nng_stream_listener_close(listener->listener);
     nng_aio_stop(listener->aio);
+    reaper_timer_stop(&listener->wire->reaper, &listener->pause);
     listener_free(listener);
 }

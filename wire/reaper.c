@@ -7,12 +7,31 @@
 
 #include "wire/deadline.h"
 
-static void wait_for_change(struct reaper *reaper)
+static bool is_before(struct timespec a, struct timespec b)
 {
-    const struct timespec alarm = reaper->alarm;
-    if (!reaper->has_alarm) {
-        pthread_cond_wait(&reaper->changed, &reaper->mutex);
-    } else if (pthread_cond_timedwait(&reaper->changed, &reaper->mutex, &alarm) == ETIMEDOUT) {
+    return a.tv_sec < b.tv_sec || (a.tv_sec == b.tv_sec && a.tv_nsec < b.tv_nsec);
+}
+
+static void timer_remove(struct reaper *reaper, struct reaper_timer *timer)
+{
+    if (timer->aio != NULL)
+        LIST_REMOVE(&reaper->timers, timer, link);
+    timer->aio = NULL;
+}
+
+static void deadlines_fire(struct reaper *reaper)
+{
+    const struct timespec now = deadline_after(0);
+
+    /* The mutex keeps each aio alive. An abort only queues the callback for another thread. */
+    for (struct reaper_timer *at = reaper->timers.first; at != NULL; at = at->link.next) {
+        if (is_before(now, at->at))
+            continue;
+        nng_aio_abort(at->aio, NNG_ETIMEDOUT);
+        timer_remove(reaper, at);
+    }
+
+    if (reaper->has_alarm && !is_before(now, reaper->alarm)) {
         reaper->has_alarm = false;
         pthread_mutex_unlock(&reaper->mutex);
         notices_wake(reaper->notices);
@@ -20,10 +39,30 @@ static void wait_for_change(struct reaper *reaper)
     }
 }
 
+static void wait_for_change(struct reaper *reaper)
+{
+    struct timespec next = reaper->alarm;
+    bool has_next = reaper->has_alarm;
+    for (const struct reaper_timer *at = reaper->timers.first; at != NULL; at = at->link.next) {
+        if (!has_next || is_before(at->at, next))
+            next = at->at;
+        has_next = true;
+    }
+
+    if (has_next)
+        pthread_cond_timedwait(&reaper->changed, &reaper->mutex, &next);
+    else
+        pthread_cond_wait(&reaper->changed, &reaper->mutex);
+}
+
 static struct reap_item *next_item(struct reaper *reaper)
 {
-    while (reaper->first == NULL && !reaper->is_stopping)
+    deadlines_fire(reaper);
+    while (reaper->first == NULL && !reaper->is_stopping) {
         wait_for_change(reaper);
+        deadlines_fire(reaper);
+    }
+
     struct reap_item *item = reaper->first;
     if (item == NULL)
         return NULL;
@@ -96,15 +135,31 @@ void reaper_alarm(struct reaper *reaper, uint32_t timeout_ms)
 {
     const struct timespec at = deadline_after(timeout_ms);
     pthread_mutex_lock(&reaper->mutex);
-    const bool is_earlier =
-        !reaper->has_alarm || at.tv_sec < reaper->alarm.tv_sec ||
-        (at.tv_sec == reaper->alarm.tv_sec && at.tv_nsec < reaper->alarm.tv_nsec);
+    const bool is_earlier = !reaper->has_alarm || is_before(at, reaper->alarm);
     if (is_earlier)
         reaper->alarm = at;
     reaper->has_alarm = true;
     pthread_mutex_unlock(&reaper->mutex);
     if (is_earlier)
         pthread_cond_broadcast(&reaper->changed);
+}
+
+void reaper_timer_start(struct reaper *reaper, struct reaper_timer *timer, nng_aio *aio,
+                        uint32_t timeout_ms)
+{
+    pthread_mutex_lock(&reaper->mutex);
+    timer_remove(reaper, timer);
+    *timer = (struct reaper_timer){.aio = aio, .at = deadline_after(timeout_ms)};
+    LIST_APPEND(&reaper->timers, timer, link);
+    pthread_cond_broadcast(&reaper->changed);
+    pthread_mutex_unlock(&reaper->mutex);
+}
+
+void reaper_timer_stop(struct reaper *reaper, struct reaper_timer *timer)
+{
+    pthread_mutex_lock(&reaper->mutex);
+    timer_remove(reaper, timer);
+    pthread_mutex_unlock(&reaper->mutex);
 }
 
 void reaper_expect(struct reaper *reaper)

@@ -7,7 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <nng/supplemental/util/platform.h>
+#include "wire/deadline.h"
+#include "wire/reaper.h"
 
 /* A lookup that hangs does not notice that the name server is back, so a dial joins it only while
  * it is recent, or while the name has the maximum number of lookups. */
@@ -16,7 +17,7 @@ enum { LOOKUP_SHARED_MS = 2000, LOOKUPS_PER_HOST_MAX = 8 };
 struct lookup {
     struct resolver *resolver;
     char host[NAME_BYTES_MAX + 1];
-    nng_time started_ms;
+    uint64_t started_ms;
     LIST_LINK(struct lookup) link;
 };
 
@@ -107,7 +108,7 @@ static void *lookup_run(void *self)
 
 static bool can_share_lookup(const struct resolver *resolver, const char *host)
 {
-    const nng_time now_ms = nng_clock();
+    const uint64_t now_ms = deadline_now_ms();
     size_t count = 0;
     for (const struct lookup *at = resolver->lookups.first; at != NULL; at = at->link.next)
         if (strcmp(at->host, host) == 0 &&
@@ -124,7 +125,7 @@ static bool lookup_start(struct resolver *resolver, const char *host)
     if (lookup == NULL)
         return false;
     lookup->resolver = resolver;
-    lookup->started_ms = nng_clock();
+    lookup->started_ms = deadline_now_ms();
     snprintf(lookup->host, sizeof lookup->host, "%s", host);
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
@@ -139,8 +140,7 @@ static bool lookup_start(struct resolver *resolver, const char *host)
     return true;
 }
 
-bool resolver_start(struct resolver *resolver, struct resolver_request *request,
-                    uint32_t timeout_ms)
+bool resolver_start(struct resolver *resolver, struct resolver_request *request)
 {
     pthread_mutex_lock(&resolver->mutex);
     request->result = (struct host_addresses){.failure = "the name server is not responding"};
@@ -149,7 +149,7 @@ bool resolver_start(struct resolver *resolver, struct resolver_request *request,
     if (is_started) {
         request->is_pending = true;
         LIST_APPEND(&resolver->requests, request, link);
-        nng_sleep_aio((nng_duration)timeout_ms, request->aio);
+        reaper_sleep(request->aio);
     }
     pthread_mutex_unlock(&resolver->mutex);
     return is_started;

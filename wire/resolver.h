@@ -27,7 +27,7 @@ struct resolver;
 
 struct resolver_request {
     char host[NAME_BYTES_MAX + 1];
-    nng_aio *aio; /* completes on a result, on the timeout, or when it is cancelled */
+    nng_aio *aio;                 /* completes on a result, or when it is aborted */
     struct host_addresses result; /* valid after resolver_finish */
     bool is_pending;
     LIST_LINK(struct resolver_request) link;
@@ -40,8 +40,7 @@ void resolver_release(struct resolver *resolver);
 
 /* Starts to resolve request->host. Returns false, without using the aio, if no thread can be
  * started. */
-bool resolver_start(struct resolver *resolver, struct resolver_request *request,
-                    uint32_t timeout_ms);
+bool resolver_start(struct resolver *resolver, struct resolver_request *request);
 /* Detaches the request from its lookup. The callback of the aio must call this. */
 void resolver_finish(struct resolver *resolver, struct resolver_request *request);
 

@@ -10,6 +10,8 @@
 #include <poll.h>
 #include <semaphore.h>
 #include <stdio.h>
+#include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "wire/wire.h"
@@ -176,6 +178,34 @@ static void test_hung_lookup_delays_nothing_else(void **state)
     assert_int_equal(outcome_of(bed, late).kind, WIRE_DIALLED);
 }
 
+static _Thread_local time_t wall_lead_s;
+
+/* Replaces the function of libc for nng too, which the linker's --wrap would not. */
+/* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name) */
+__attribute__((visibility("default"), no_sanitize("address", "thread"))) int
+clock_gettime(clockid_t clock, struct timespec *now)
+{
+    const int result = (int)syscall(SYS_clock_gettime, clock, now);
+    if (clock == CLOCK_REALTIME)
+        now->tv_sec += wall_lead_s;
+    return result;
+}
+
+static void test_dial_times_out_although_the_wall_clock_is_set_back(void **state)
+{
+    struct bed *bed = *state;
+    int blackhole[BLACKHOLE_FDS];
+    blackhole_open("127.0.0.3", bed->port, blackhole);
+
+    wall_lead_s = 3600;
+    const uint64_t connection = dial(bed, "127.0.0.3", 20);
+    wall_lead_s = 0;
+    assert_int_equal(outcome_of(bed, connection).kind, WIRE_CLOSED);
+
+    for (size_t i = 0; i < BLACKHOLE_FDS; i++)
+        close(blackhole[i]);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -185,6 +215,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_silent_address_is_never_reported_as_connected, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(test_failures_name_their_cause, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_dial_times_out_although_the_wall_clock_is_set_back,
+                                        setup, teardown),
     };
     sem_init(&lookup_entered, 0, 0);
     sem_init(&lookup_released, 0, 0);
