@@ -20,6 +20,6 @@ endif()
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pawl_room(store_lmdb
   FOLDERS lmdb
-  ROOMS store
+  ROOMS store runtime
   LIBRARIES PkgConfig::LMDB PkgConfig::ZSTD)
 pawl_hot(row_digest.c)

@@ -57,7 +57,7 @@ ARROWS = {
     "wire/noise": (["proto"], ["sodium"]),
     "wire": (["proto", "wire/noise"], ["nng", "sodium"]),
     "node/log": (["proto"], []),
-    "node/store": (["proto"], ["lmdb", "sodium", "xxhash", "zstd"]),
+    "node/store": (["proto", "runtime"], ["lmdb", "sodium", "xxhash", "zstd"]),
     "node/backup": (["proto", "node/store"], ["zstd", "xxhash"]),
     "node/replica": (["proto", "raft", "workflow", "node/log", "node/store", "node/backup",
                       "workflow/dispatch", "workflow/time"], []),

@@ -199,8 +199,24 @@ def test_access_and_configuration(test):
     foreign = Api(Gateway(test, *reader.gateway_options).start())
     assert 'another cluster' in foreign.getNamespaceStatistics(status=503)['detail']
     reader.kill()
-    os.truncate(os.path.join(reader.data, 'data.mdb'), 8192)
-    assert 'corrupt' in refusal('--data', reader.data)
+    pathlib.Path(reader.data, 'data.mdb').write_bytes(b'not a store' * 1000)
+    assert 'corrupt; delete the directory' in refusal('--data', reader.data)
+
+
+def test_truncated_statistics_are_kept_and_rebuilt(test):
+    _, reader, api = open_shop(test)
+    api.start('quick', 'counted')
+    reader.start()
+    assert current(api, 'quick')['runs']['completed'] == 1
+    reader.kill()
+
+    path = pathlib.Path(reader.data, 'data.mdb')
+    os.truncate(path, 8192)
+    damaged = path.read_bytes()
+    reader.start()
+    assert current(api, 'quick')['runs']['completed'] == 1
+    [kept] = path.parent.glob('truncated-*.mdb')
+    assert kept.read_bytes() == damaged and kept.name in reader.log()
 
 
 def test_a_backlog_the_retention_an_outage_and_a_lost_directory(test):

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "node/store/lmdb/lmdb_store.h"
+#include "runtime/lmdb_inspect.h"
 
 enum { META_PAGES = 2 };
 enum { FREE_PAGES = 0, NAMES = 1 }; /* LMDB's own tables */
@@ -29,43 +30,18 @@ static uint64_t bytes_there(const struct rows_lmdb *store)
     return is_known ? (uint64_t)stat.st_size : 0;
 }
 
-/* How the first two pages begin: LMDB's MDB_meta, in its data version 1. */
-struct meta_page {
-    size_t page_number;
-    uint16_t page_head[4];
-    uint32_t magic, version;
-    size_t map_address, map_bytes;
-    struct {
-        uint32_t page_bytes; /* in the first */
-        uint16_t flags, depth;
-        size_t counts[4], root;
-    } trees[2];
-    size_t last_page, transaction;
-};
-
-static bool meta_read(int file, uint64_t offset, struct meta_page *meta_out)
-{
-    enum { PAGE_BYTES_MIN = 512, PAGE_BYTES_MAX = 64 << 10 };
-    if (pread(file, meta_out, sizeof *meta_out, (off_t)offset) != (ssize_t)sizeof *meta_out)
-        return false;
-    const uint32_t bytes = meta_out->trees[0].page_bytes;
-    return bytes >= PAGE_BYTES_MIN && bytes <= PAGE_BYTES_MAX && (bytes & (bytes - 1)) == 0;
-}
-
 static enum pawl_error file_check(int file, struct pawl_diag *diag)
 {
-    struct meta_page first, second;
-    struct stat stat;
-    if (fstat(file, &stat) != 0 || stat.st_size == 0)
+    switch (lmdb_inspect(file)) {
+    case LMDB_COMPLETE:
         return PAWL_OK;
-    if (!meta_read(file, 0, &first) || !meta_read(file, first.trees[0].page_bytes, &second) ||
-        first.trees[0].page_bytes != second.trees[0].page_bytes)
-        return lmdb_damaged("the file header", diag);
-    const struct meta_page *newer = second.transaction > first.transaction ? &second : &first;
-    if (fstat(file, &stat) == 0 && /* again: somebody may be writing */
-        newer->last_page >= (uint64_t)stat.st_size / newer->trees[0].page_bytes)
+    case LMDB_TRUNCATED:
         return diag_fail(diag, PAWL_E_CORRUPT, "the store: the file is truncated");
-    return PAWL_OK;
+    case LMDB_BAD_HEADER:
+    case LMDB_UNREADABLE:
+        break;
+    }
+    return lmdb_damaged("the file header", diag);
 }
 
 enum pawl_error lmdb_file_check(const char *path, struct pawl_diag *diag)

@@ -107,8 +107,8 @@ enum pawl_error lmdb_map_grow(struct rows_lmdb *store, struct pawl_diag *diag);
 
 /* ---- lmdb_file.c: how long the file is ---- */
 
-/* Make the file as long as the pages that are in use: after every commit, so that one that is too
- * short when it is opened has lost something. */
+/* Extends the file to its last page after a commit. Releases before 0.7.0 reject a shorter file,
+ * even if only free pages are absent. */
 void lmdb_file_complete(const struct rows_lmdb *store);
 /* Before LMDB opens the one in a folder: it divides by the size of a page and maps up to the last
  * one, whatever the file says that these are. PAWL_E_CORRUPT. */

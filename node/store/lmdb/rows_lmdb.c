@@ -110,11 +110,23 @@ static enum pawl_error lock_file_reserve(const char *path, struct pawl_diag *dia
                : PAWL_OK;
 }
 
+/* LMDB lets its data file survive an exec. A node that restarts itself to replace its store would
+ * keep the space of the deleted file. */
+static int close_on_exec(MDB_env *env)
+{
+    mdb_filehandle_t file;
+    const int code = mdb_env_get_fd(env, &file);
+    if (code != 0)
+        return code;
+    return fcntl(file, F_SETFD, FD_CLOEXEC) == 0 ? 0 : errno;
+}
+
 static enum pawl_error env_open(struct rows_lmdb *store, const char *path, struct pawl_diag *diag)
 {
     const struct rows_lmdb_options *options = &store->options;
     const unsigned database_count = options->partition_count * LMDB_TABLE_COUNT + 1;
-    const unsigned flags = MDB_NOTLS | MDB_NOMEMINIT | MDB_NORDAHEAD /* lmdb_ahead.c */ |
+    /* MDB_NOMEMINIT would copy freed memory, and with it erased values, into the file. */
+    const unsigned flags = MDB_NOTLS | MDB_NORDAHEAD /* lmdb_ahead.c */ |
                            (options->is_read_only ? MDB_RDONLY | MDB_NOLOCK : 0) |
                            (options->is_synced_late ? MDB_NOSYNC : 0);
     const uint64_t map_bytes = lmdb_map_begin(options->map_bytes, file_bytes_at(path));
@@ -128,6 +140,8 @@ static enum pawl_error env_open(struct rows_lmdb *store, const char *path, struc
         code = mdb_env_set_maxdbs(store->env, database_count);
     if (code == 0)
         code = mdb_env_open(store->env, path, flags, 0600);
+    if (code == 0)
+        code = close_on_exec(store->env);
     if (code == ENOMEM)
         return diag_fail(diag, PAWL_E_NO_MEMORY,
                          "the store: %s: this process cannot map the %llu MiB of address space "

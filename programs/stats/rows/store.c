@@ -2,12 +2,18 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdint.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "runtime/clock.h"
+#include "runtime/lmdb_inspect.h"
+#include "runtime/log.h"
+
+#define DATA_FILE "data.mdb"
 /* Address space only: the file grows as it is used. */
 #define MAP_BYTES ((size_t)256 << 30)
 
@@ -44,6 +50,11 @@ static enum pawl_error failure_explain(const struct store *store, int failure,
                          store->directory);
     if (failure == MDB_INVALID || failure == MDB_CORRUPTED || failure == MDB_PAGE_NOTFOUND)
         return corruption_explain(store, diag);
+    if (failure == EACCES)
+        return diag_fail(diag, PAWL_E_IO,
+                         "cannot use the directory %s: %s; make it and its files writable for the "
+                         "user that runs pawl",
+                         store->directory, mdb_strerror(failure));
     return diag_fail(diag, PAWL_E_IO, "cannot use the directory %s: %s", store->directory,
                      mdb_strerror(failure));
 }
@@ -129,18 +140,42 @@ static int lock_file_allocate(int directory_fd)
     return result;
 }
 
-/* Reading beyond the end of a truncated file would be a SIGBUS too. */
-static int length_check(MDB_env *environment)
+/* The statistics are derived data, so an empty store can take the place of a truncated one. */
+static int truncated_set_aside(const struct store *store, int directory_fd)
 {
-    MDB_envinfo info;
-    MDB_stat pages;
-    struct stat file;
-    int fd = -1;
-    if (mdb_env_info(environment, &info) != 0 || mdb_env_stat(environment, &pages) != 0 ||
-        mdb_env_get_fd(environment, &fd) != 0 || fstat(fd, &file) != 0)
-        return EIO;
-    const size_t used = pages.ms_branch_pages + pages.ms_leaf_pages + pages.ms_overflow_pages + 2;
-    return (size_t)file.st_size < used * pages.ms_psize ? MDB_CORRUPTED : 0;
+    char name[48];
+    snprintf(name, sizeof name, "truncated-%" PRIu64 ".mdb", clock_wall_us());
+    if (renameat(directory_fd, DATA_FILE, directory_fd, name) != 0)
+        return errno;
+
+    log_plain("warn",
+              "the statistics in %s are truncated; rebuilding them. The damaged file is kept as %s",
+              store->directory, name);
+    return 0;
+}
+
+/* Reading beyond the end of a truncated file would be a SIGBUS too. */
+static int data_file_check(const struct store *store, int directory_fd)
+{
+    const int fd = openat(directory_fd, DATA_FILE, O_RDWR | O_CLOEXEC);
+    if (fd < 0)
+        return errno == ENOENT ? 0 : errno;
+
+    const enum lmdb_condition condition = lmdb_inspect(fd);
+    const int read_error = errno;
+    close(fd);
+
+    switch (condition) {
+    case LMDB_COMPLETE:
+        break;
+    case LMDB_TRUNCATED:
+        return truncated_set_aside(store, directory_fd);
+    case LMDB_BAD_HEADER:
+        return MDB_INVALID;
+    case LMDB_UNREADABLE:
+        return read_error;
+    }
+    return 0;
 }
 
 static int environment_open(struct store *store)
@@ -151,8 +186,6 @@ static int environment_open(struct store *store)
         result = mdb_env_set_mapsize(store->environment, MAP_BYTES);
     if (result == 0)
         result = mdb_env_open(store->environment, store->directory, MDB_NOTLS, 0600);
-    if (result == 0)
-        result = length_check(store->environment);
     if (result == 0)
         result = mdb_txn_begin(store->environment, NULL, MDB_RDONLY, &first);
     if (result == 0) {
@@ -191,6 +224,8 @@ enum pawl_error store_open(struct store *store, const char *directory, struct pa
                                "directory",
                                directory);
     int result = lock_file_allocate(fd);
+    if (result == 0)
+        result = data_file_check(store, fd);
     if (result == 0)
         result = environment_open(store);
     return result == 0 ? format_check(store, diag) : failure_explain(store, result, diag);

@@ -21,7 +21,8 @@ struct transaction {
     int failure; /* of LMDB */
 };
 
-/* Creates the directory if it is missing. Returns PAWL_E_LOCKED if another reader has it. */
+/* Creates the directory if it is missing, and replaces a truncated file with an empty one. Returns
+ * PAWL_E_LOCKED if another reader has the directory. */
 MUST_USE enum pawl_error store_open(struct store *store, const char *directory,
                                     struct pawl_diag *diag);
 

@@ -24,3 +24,5 @@ pawl_test(store_pool_test SOURCES pool_test.c ROOMS store proto LIBRARIES suppor
 pawl_test(store_row_digest_test SOURCES row_digest_test.c ROOMS store proto)
 pawl_test(store_lmdb_many_values_test SOURCES lmdb_many_values_test.c subject.c scratch.c
   ROOMS store_lmdb store proto LIBRARIES support_disk)
+pawl_test(store_lmdb_inspect_test SOURCES lmdb_inspect_test.c scratch.c ROOMS runtime
+  LIBRARIES PkgConfig::LMDB)

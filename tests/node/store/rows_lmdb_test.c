@@ -823,6 +823,42 @@ static void test_rows_lmdb_snapshots_on_threads_show_whole_flushes(void **state)
     scratch_remove(&fixture.scratch);
 }
 
+static void test_rows_lmdb_writes_no_freed_memory(void **state)
+{
+    enum { BLOCKS = 256, BLOCK_BYTES = 8192 };
+    static const char erased[16] = "ada@example.com";
+    static char *volatile blocks[BLOCKS];
+    static char content[1 << 20];
+    (void)state;
+
+    /* Every other block stays allocated, so that the heap keeps the freed ones. */
+    for (size_t i = 0; i < BLOCKS; i++) {
+        blocks[i] = malloc(BLOCK_BYTES);
+        for (size_t at = 0; at < BLOCK_BYTES; at += sizeof erased)
+            memcpy(blocks[i] + at, erased, sizeof erased);
+    }
+    for (size_t i = 0; i < BLOCKS; i += 2)
+        free(blocks[i]);
+
+    struct fixture fixture;
+    char path[128];
+    scratch_make(&fixture.scratch);
+    open_usual(&fixture);
+    assert_int_equal(put(&fixture, 1, BYTES_LITERAL("key"), BYTES_LITERAL("retained")), PAWL_OK);
+    rows_lmdb_close(fixture.store);
+
+    data_path(&fixture, path);
+    const int file = open(path, O_RDONLY);
+    assert_in_range(read(file, content, sizeof content), 1, sizeof content - 1);
+    assert_non_null(memmem(content, sizeof content, "retained", 8));
+    assert_null(memmem(content, sizeof content, erased, sizeof erased));
+
+    close(file);
+    for (size_t i = 1; i < BLOCKS; i += 2)
+        free(blocks[i]);
+    scratch_remove(&fixture.scratch);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -845,6 +881,7 @@ int main(void)
         cmocka_unit_test(test_rows_lmdb_snapshots_on_threads_show_whole_flushes),
         cmocka_unit_test(test_rows_lmdb_killed_in_a_flush_has_one_flush_whole),
         cmocka_unit_test(test_rows_lmdb_full_disk_drops_the_flush_and_goes_on_with_room),
+        cmocka_unit_test(test_rows_lmdb_writes_no_freed_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
