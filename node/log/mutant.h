@@ -23,6 +23,7 @@
     MUTANT(NAME_UNSYNCED, "a segment that a kill left is appended to before its name is durable")  \
     MUTANT(TAIL_UNCLEANED, "what a torn tail left behind stays in the segment")                    \
     MUTANT(LOSS_FORGOTTEN, "a log that begins where one was lost does not say so")                 \
+    MUTANT(HEADLESS_IGNORED, "a newest segment without a header counts as never written")          \
     MUTANT(SUMMARY_BELIEVED, "a segment's summary is believed, whatever it is of")
 
 enum wal_mutant {

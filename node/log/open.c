@@ -37,7 +37,7 @@ static enum pawl_error owner_check(const struct wal *wal, struct pawl_diag *diag
 static enum pawl_error log_begin(struct wal *wal, struct wal_recovery *recovery,
                                  struct pawl_diag *diag)
 {
-    if (wal->options.has_begun) {
+    if (wal->options.has_begun || wal->segments.headless_count > 0) {
         wal->incarnation = WAL_MUTANT(LOSS_FORGOTTEN) ? 0 : 1;
         recovery->health = WAL_DAMAGED;
         (void)diag_fail(&recovery->diag, PAWL_OK, "no log was found");
@@ -45,13 +45,38 @@ static enum pawl_error log_begin(struct wal *wal, struct wal_recovery *recovery,
     return wal_roll(wal, 0, diag);
 }
 
+static enum pawl_error headless_describe(const struct wal *wal, struct pawl_diag *diag)
+{
+    char name[WAL_NAME_BYTES];
+    wal_segment_name(wal->segments.headless[0], name);
+    return diag_fail(diag, PAWL_E_CORRUPT, "%s of the log is empty or has no readable header",
+                     name);
+}
+
+static enum pawl_error headless_set_aside(struct wal *wal, struct wal_recovery *recovery,
+                                          struct pawl_diag *diag)
+{
+    recovery->headless_count = wal->segments.headless_count;
+    (void)headless_describe(wal, &recovery->diag);
+
+    for (size_t i = 0; i < wal->segments.headless_count; i++)
+        TRY(wal_summary_remove(&wal->options.disk, wal->segments.headless[i], diag));
+    return wal_segments_set_aside(&wal->segments, diag);
+}
+
 static enum pawl_error open_or_begin(struct wal *wal, struct wal_recovery *recovery,
                                      struct pawl_diag *diag)
 {
     TRY(wal_segments_load(&wal->segments, diag));
     TRY(owner_check(wal, diag));
-    return wal->segments.count > 0 ? wal_recover(wal, recovery, diag)
-                                   : log_begin(wal, recovery, diag);
+
+    const bool has_headless = wal->segments.headless_count > 0;
+    if (has_headless && wal->options.rejects_damage)
+        return headless_describe(wal, diag);
+
+    TRY(wal->segments.count > 0 ? wal_recover(wal, recovery, diag)
+                                : log_begin(wal, recovery, diag));
+    return has_headless ? headless_set_aside(wal, recovery, diag) : PAWL_OK;
 }
 
 static enum pawl_error partitions_list(const struct wal *wal, struct arena *arena,

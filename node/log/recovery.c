@@ -287,6 +287,10 @@ static enum wal_health tail_classify(const struct wal *wal, const struct image *
 {
     if (WAL_MUTANT(DAMAGE_TRUNCATED))
         return WAL_HEALTHY;
+    /* A later segment exists, but has lost its header. */
+    if (wal_segments_newest(&wal->segments) > image->segment->header.sequence &&
+        !WAL_MUTANT(HEADLESS_IGNORED))
+        return WAL_DAMAGED;
     if (durable_evidence(image, stop) >= wal->next_sequence)
         return WAL_DAMAGED;
     if (image->is_short || stop->is_nonsense || !tail_is_torn(image, stop))
@@ -486,6 +490,8 @@ enum pawl_error wal_recover(struct wal *wal, struct wal_recovery *recovery, stru
     struct stop stop = {0};
     for (size_t i = 0; i < wal->segments.count && recovery->health == WAL_HEALTHY; i++)
         TRY(segment_recover(wal, i, &stop, recovery, diag));
+    if (recovery->health != WAL_HEALTHY && wal->options.rejects_damage)
+        return diag_fail(diag, PAWL_E_CORRUPT, "%s", recovery->diag.text);
     if (recovery->health != WAL_HEALTHY)
         return incarnation_begin(wal, &stop, diag);
     for (size_t i = 0; i < wal->slots.count; i++)

@@ -48,8 +48,11 @@ enum pawl_error wal_disk_error(struct pawl_diag *diag, int error, const char *ac
                                const char *name)
 {
     bool is_full = error == ENOSPC || error == EDQUOT;
-    return diag_fail(diag, is_full ? PAWL_E_DISK_FULL : PAWL_E_IO, "cannot %s %s: %s", action, name,
-                     strerror(error));
+    const char *advice = error == EACCES ? "; make the data directory and its files writable for "
+                                           "the user that runs pawl"
+                                         : "";
+    return diag_fail(diag, is_full ? PAWL_E_DISK_FULL : PAWL_E_IO, "cannot %s %s: %s%s", action,
+                     name, strerror(error), advice);
 }
 
 /* After these there is no way back: whatever went wrong, the disk's state is unknown. */
@@ -81,12 +84,14 @@ void wal_segments_done(struct wal_segments *segments)
         segments->disk.close(segments->disk.self, segments->making.file);
     segments->making.file = NULL;
     free(segments->segment);
+    free(segments->headless);
     free(segments->blank);
     free(segments->zeros);
     segments->segment = NULL;
+    segments->headless = NULL;
     segments->blank = NULL;
     segments->zeros = NULL;
-    segments->count = segments->blank_count = 0;
+    segments->count = segments->headless_count = segments->blank_count = 0;
 }
 
 static enum pawl_error segment_reserve(struct wal_segments *segments)
@@ -211,7 +216,7 @@ static enum pawl_error directory_read(struct wal_segments *segments, struct pawl
     return disk_final(diag, error, "remove", FRESH_NAME);
 }
 
-/* Both copies of the header must be there after this, or the segment cannot be used. */
+/* Restores one copy of the header from the other. Returns PAWL_E_NOT_FOUND if neither is intact. */
 static enum pawl_error header_load(struct wal_segments *segments, struct wal_segment *segment,
                                    const char *name, struct pawl_diag *diag)
 {
@@ -226,11 +231,19 @@ static enum pawl_error header_load(struct wal_segments *segments, struct wal_seg
     for (int i = 0; i < 2; i++)
         outcomes[i] = wal_segment_header_decode(copies + i * WAL_SECTOR_BYTES, &headers[i]);
     if (outcomes[0] == PAWL_E_VERSION || outcomes[1] == PAWL_E_VERSION)
-        return diag_fail(diag, PAWL_E_VERSION, "%s has a format newer than version %d", name,
-                         WAL_VERSION);
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "%s has a format newer than version %d; run the release of pawl that "
+                         "wrote it, or a later one",
+                         name, WAL_VERSION);
     int good = outcomes[0] == PAWL_OK ? 0 : 1;
-    if (outcomes[good] != PAWL_OK || headers[good].sequence != segment->header.sequence)
-        return diag_fail(diag, PAWL_E_CORRUPT, "both copies of the header of %s are corrupt", name);
+    if (outcomes[good] != PAWL_OK)
+        return PAWL_E_NOT_FOUND;
+    if (headers[good].sequence != segment->header.sequence)
+        return diag_fail(
+            diag, PAWL_E_CORRUPT,
+            "%s contains segment %" PRIu64
+            " of the log; restore the file's name, or rebuild the node from its peers or a backup",
+            name, headers[good].sequence);
     segment->header = headers[good];
     if (outcomes[1 - good] == PAWL_OK)
         return PAWL_OK;
@@ -249,6 +262,21 @@ static enum pawl_error segment_load(struct wal_segments *segments, struct wal_se
     int error = segments->disk.open(segments->disk.self, name, false, &segment->file);
     TRY(disk_final(diag, error, "open", name));
     return header_load(segments, segment, name, diag);
+}
+
+/* Moves a segment from the list to the headless ones. */
+static enum pawl_error headless_add(struct wal_segments *segments, size_t position)
+{
+    struct wal_segment *segment = &segments->segment[position];
+    if (!ARRAY_RESERVE(&segments->headless, &segments->headless_capacity,
+                       segments->headless_count + 1))
+        return PAWL_E_NO_MEMORY;
+    segments->headless[segments->headless_count++] = segment->header.sequence;
+
+    segments->disk.close(segments->disk.self, segment->file);
+    segments->count--;
+    memmove(segment, segment + 1, (segments->count - position) * sizeof *segment);
+    return PAWL_OK;
 }
 
 static enum pawl_error beginning_is_zero(struct wal_segments *segments, struct disk_file *file,
@@ -314,8 +342,15 @@ enum pawl_error wal_segments_load(struct wal_segments *segments, struct pawl_dia
 {
     segments->next_blank = 1;
     TRY(directory_read(segments, diag));
-    for (size_t i = 0; i < segments->count; i++)
-        TRY(segment_load(segments, &segments->segment[i], diag));
+    for (size_t i = 0; i < segments->count;) {
+        const enum pawl_error error = segment_load(segments, &segments->segment[i], diag);
+        if (error == PAWL_OK)
+            i++;
+        else if (error == PAWL_E_NOT_FOUND)
+            TRY(headless_add(segments, i));
+        else
+            return error;
+    }
     for (size_t i = segments->blank_count; i > 0; i--) {
         bool is_kept = false;
         TRY(blank_check(segments, i - 1, &is_kept, diag));
@@ -323,6 +358,31 @@ enum pawl_error wal_segments_load(struct wal_segments *segments, struct pawl_dia
             blank_drop(segments, i - 1);
     }
     return PAWL_OK;
+}
+
+uint64_t wal_segments_newest(const struct wal_segments *segments)
+{
+    const uint64_t readable =
+        segments->count > 0 ? wal_segments_last(segments)->header.sequence : 0;
+    const uint64_t headless =
+        segments->headless_count > 0 ? segments->headless[segments->headless_count - 1] : 0;
+    return readable > headless ? readable : headless;
+}
+
+enum pawl_error wal_segments_set_aside(struct wal_segments *segments, struct pawl_diag *diag)
+{
+    for (size_t i = 0; i < segments->headless_count; i++) {
+        char name[WAL_NAME_BYTES], kept[WAL_NAME_BYTES];
+        wal_segment_name(segments->headless[i], name);
+        snprintf(kept, sizeof kept, "corrupt-%0*" PRIu64, NUMBER_DIGITS, segments->headless[i]);
+
+        const int error = segments->disk.rename(segments->disk.self, name, kept);
+        if (error != 0)
+            return wal_disk_error(diag, error, "rename", name);
+    }
+
+    segments->headless_count = 0;
+    return directory_sync(segments, diag);
 }
 
 /* --- blanks --- */

@@ -6,6 +6,8 @@
  * Nothing in a blank is ever part of the log.
  * 3. Segments are in ascending order; the last one is the one that is appended to.
  * 4. A used blank whose content is known can be recycled: its residue map replaces the zeros.
+ * 5. A segment without a readable header is *headless*, and not in the list. Its name is the only
+ * evidence of its records, so it keeps that name until recovery has made the loss durable.
  */
 #ifndef PAWL_NODE_LOG_SEGMENT_H
 #define PAWL_NODE_LOG_SEGMENT_H
@@ -39,6 +41,8 @@ struct wal_segments {
     uint64_t segment_bytes; /* of new ones */
     struct wal_segment *segment;
     size_t count, capacity;
+    uint64_t *headless; /* their sequence numbers, ascending */
+    size_t headless_count, headless_capacity;
     struct wal_blank *blank;
     size_t blank_count, blank_capacity;
     uint64_t next_blank;
@@ -62,6 +66,11 @@ void wal_segments_done(struct wal_segments *segments); /* closes the files */
  * takes stock of the blanks, removes what a crash left half made. PAWL_E_CORRUPT, PAWL_E_VERSION,
  * PAWL_E_IO, PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error wal_segments_load(struct wal_segments *segments, struct pawl_diag *diag);
+/* Returns the highest sequence number, including those of headless segments; 0 if there is none. */
+uint64_t wal_segments_newest(const struct wal_segments *segments);
+/* Renames each headless segment to corrupt-N, a name that the log ignores. */
+MUST_USE enum pawl_error wal_segments_set_aside(struct wal_segments *segments,
+                                                struct pawl_diag *diag);
 
 /* Go on making one more zeroed blank, from a used one if there is one, else from a new file: at
  * most bytes_max zeros, synced. PAWL_E_DISK_FULL: it is given up. PAWL_E_NO_MEMORY. */

@@ -65,8 +65,7 @@ static enum pawl_error summary_keep(struct wal *wal, uint64_t sequence,
 
 enum pawl_error wal_roll(struct wal *wal, uint64_t previous, struct pawl_diag *diag)
 {
-    const struct wal_segments *segments = &wal->segments;
-    uint64_t sequence = segments->count > 0 ? wal_segments_last(segments)->header.sequence + 1 : 1;
+    const uint64_t sequence = wal_segments_newest(&wal->segments) + 1;
     const struct wal_segment_header header = {
         .sequence = sequence,
         .previous = previous,

@@ -23,9 +23,10 @@ struct wal_options {
     uint64_t salt;          /* random, fresh for every open */
     uint64_t segment_bytes; /* 16 MiB; the simulator uses small ones */
     uint32_t
-        spare_segments; /* prepared ahead, and kept as a reserve of real blocks for a full disk */
-    bool has_begun;     /* this node has had a log: an empty directory has lost it */
-    bool reads_all;     /* also segments that are full, whose summaries say what they hold */
+        spare_segments;  /* prepared ahead, and kept as a reserve of real blocks for a full disk */
+    bool has_begun;      /* this node has had a log: an empty directory has lost it */
+    bool reads_all;      /* also segments that are full, whose summaries say what they hold */
+    bool rejects_damage; /* a damaged segment is PAWL_E_CORRUPT, and no record is discarded */
 };
 
 struct wal_entry {
@@ -71,8 +72,11 @@ struct wal_partition {
 struct wal_recovery {
     enum wal_health health;
     struct pawl_diag diag; /* what was found and where, when not simply healthy */
-    uint64_t torn_bytes;   /* cut off at the end */
-    uint64_t incarnation;  /* of the node; a partition that is expected and missing here, with this
+    /* Segments without a header, now named corrupt-N. Losing only the oldest ones leaves a healthy
+     * log that starts later. `diag` names the first. */
+    size_t headless_count;
+    uint64_t torn_bytes;  /* cut off at the end */
+    uint64_t incarnation; /* of the node; a partition that is expected and missing here, with this
                               above 0, was lost with the end of the log: its vote is withheld too */
     struct wal_partition *partitions; /* ascending; in the arena */
     size_t partition_count;
@@ -81,7 +85,7 @@ struct wal_recovery {
 struct wal;
 
 /* Open and recover, or begin a new log in an empty directory. PAWL_E_IO, PAWL_E_WRONG_CLUSTER,
- * PAWL_E_CORRUPT (a segment's header is damaged beyond use), PAWL_E_VERSION (a newer format),
+ * PAWL_E_CORRUPT (a misnamed segment, or `rejects_damage`), PAWL_E_VERSION (a newer format),
  * PAWL_E_NO_MEMORY, PAWL_E_DISK_FULL (no room to begin, or to clean the end; try again). With
  * health UNDECIDABLE or DAMAGED the log opens, holds the valid prefix, and has been given a new
  * incarnation: that is durable in one step with the log, so however this call ends, no later one

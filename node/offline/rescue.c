@@ -48,7 +48,7 @@ static void put_problems(struct buffer *out, const struct at_rest *node)
     const struct wal_recovery *recovery = &node->recovery;
     struct buffer texts = {0};
     uint32_t count = 0;
-    if (recovery->health != WAL_HEALTHY)
+    if (recovery->health != WAL_HEALTHY || recovery->headless_count > 0)
         count++, pack_text(&texts, recovery->diag.text);
     if (node->restored.has_lost_entries)
         count++, pack_text(&texts, "the log is missing entries that the store contains");

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "node/host/crash.h"
+#include "node/host/disk_aside.h"
 #include "node/host/say.h"
 #include "node/storage/takeover.h"
 #include "node/store/rows_lost.h"
@@ -43,15 +44,23 @@ struct wal_options storage_log_options(const struct storage *storage, struct dis
     return options;
 }
 
-static enum pawl_error open_log(struct storage *storage, struct arena *arena,
-                                struct wal_recovery *recovery, struct pawl_diag *diag)
+enum on_damage { DAMAGE_REJECT, DAMAGE_REPAIR };
+
+static enum pawl_error open_log(struct storage *storage, enum on_damage on_damage,
+                                struct arena *arena, struct wal_recovery *recovery,
+                                struct pawl_diag *diag)
 {
     char folder[PATH_BYTES];
     TRY(open_folder(storage, "log", folder, diag));
     TRY(disk_posix_open(folder, &storage->log_disk, diag));
-    const struct wal_options options =
-        storage_log_options(storage, disk_posix_port(storage->log_disk));
-    return wal_open(&options, arena, recovery, &storage->wal, diag);
+    struct wal_options options = storage_log_options(storage, disk_posix_port(storage->log_disk));
+    options.rejects_damage = on_damage == DAMAGE_REJECT;
+    TRY(wal_open(&options, arena, recovery, &storage->wal, diag));
+
+    if (recovery->headless_count > 0)
+        say(SAY_WARNING, "unreadable log segments are kept as log/corrupt-N; check the disk",
+            "count=%zu found=\"%s\"", recovery->headless_count, recovery->diag.text);
+    return PAWL_OK;
 }
 
 static void say_damage(const struct storage *storage, const struct wal_recovery *recovery,
@@ -225,15 +234,69 @@ struct filled_place storage_filled_place(const struct storage *storage)
                                  .sum_key = rows_sum_key_of(storage->identity->cluster)};
 }
 
+static enum pawl_error load(struct storage *storage, enum on_damage on_damage,
+                            struct wal_recovery *recovery, struct arena *arena,
+                            struct replica_restored *restored_out, struct pawl_diag *diag)
+{
+    const struct filled_place filled = storage_filled_place(storage);
+    TRY(open_log(storage, on_damage, arena, recovery, diag));
+    FAILPOINT("log-opened");
+    TRY(filled_install(&filled, storage->wal, recovery, arena, diag));
+    return read_store(storage, recovery, arena, restored_out, diag);
+}
+
+/* Only a repaired log shows whether this node has peers. So this repairs a copy in memory, and
+ * fails if the node could not start with the result. */
+static enum pawl_error rehearse_repair(struct storage *storage, size_t arena_limit,
+                                       struct pawl_diag *diag)
+{
+    char folder[PATH_BYTES];
+    struct disk_aside *copy;
+    snprintf(folder, sizeof folder, "%s/log", storage->path);
+    TRY(disk_aside_open(folder, &copy, diag));
+
+    const struct wal_options options = storage_log_options(storage, disk_aside_port(copy));
+    struct arena arena = {.limit = arena_limit};
+    struct wal_recovery recovery;
+    struct replica_restored restored;
+    enum pawl_error error = wal_open(&options, &arena, &recovery, &storage->wal, diag);
+    if (error == PAWL_OK)
+        error = read_store(storage, &recovery, &arena, &restored, diag);
+    if (error == PAWL_OK)
+        error = check_loss(storage, &restored, diag);
+
+    storage_close(storage);
+    arena_done(&arena);
+    disk_aside_close(copy);
+    return error;
+}
+
+static enum pawl_error load_or_repair(struct storage *storage, struct wal_recovery *recovery,
+                                      struct arena *arena, struct replica_restored *restored_out,
+                                      struct pawl_diag *diag)
+{
+    struct pawl_diag found = {.text = ""};
+    const enum pawl_error error =
+        load(storage, DAMAGE_REJECT, recovery, arena, restored_out, &found);
+    if (error == PAWL_OK)
+        return PAWL_OK;
+    if (error != PAWL_E_CORRUPT)
+        return diag_fail(diag, error, "%s", found.text);
+
+    say(SAY_WARNING, "the data of this node is corrupt", "found=\"%s\"", found.text);
+    storage_close(storage);
+
+    /* A waiting snapshot comes from a peer, or from a restore that has written no entry yet. */
+    if (!filled_is_there(storage->dir))
+        TRY(rehearse_repair(storage, arena->limit, diag));
+    return load(storage, DAMAGE_REPAIR, recovery, arena, restored_out, diag);
+}
+
 enum pawl_error storage_open(struct storage *storage, struct arena *arena,
                              struct replica_restored *restored_out, struct pawl_diag *diag)
 {
     struct wal_recovery recovery;
-    const struct filled_place filled = storage_filled_place(storage);
-    TRY(open_log(storage, arena, &recovery, diag));
-    FAILPOINT("log-opened");
-    TRY(filled_install(&filled, storage->wal, &recovery, arena, diag));
-    TRY(read_store(storage, &recovery, arena, restored_out, diag));
+    TRY(load_or_repair(storage, &recovery, arena, restored_out, diag));
     TRY(check_loss(storage, restored_out, diag));
     if (restored_out->is_store_lost)
         TRY(do_without_store(storage, &recovery, restored_out, diag));
@@ -267,7 +330,7 @@ enum pawl_error storage_prepare(struct storage *storage, struct pawl_diag *diag)
 {
     struct arena arena = {0};
     struct wal_recovery recovery;
-    const enum pawl_error error = open_log(storage, &arena, &recovery, diag);
+    const enum pawl_error error = open_log(storage, DAMAGE_REPAIR, &arena, &recovery, diag);
     storage_close(storage);
     arena_done(&arena);
     return error;

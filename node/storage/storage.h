@@ -7,7 +7,8 @@
  * byte, and the vote is withheld until others have filled the node.
  * 3. A store that is gone or cannot be read is left as it was found, until the others have filled
  * this node with another one. The log stays, with its term and vote; the vote is withheld.
- * 4. Who is the only member can be filled by nobody, and is not opened.
+ * 4. Who is the only member can be filled by nobody, and is not opened. Repairing a log discards
+ * the entries after the damage, so that node's log stays as it was found.
  * 5. That a store is damaged is remembered in its folder, and goes with it.
  */
 #ifndef PAWL_NODE_STORAGE_H

@@ -1,5 +1,6 @@
 /* The start-up of a real node, killed at every call by which it changes its directory: whatever it
  * had lost, no later start gives its vote back; and who has lost nothing withholds nothing. */
+#include <fcntl.h>
 #include <ftw.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,6 +14,7 @@
 
 #include <cmocka.h>
 
+#include "node/offline/at_rest.h"
 #include "node/storage/filled.h"
 #include "node/storage/storage.h"
 #include "node/store/rows_sum.h"
@@ -253,6 +255,135 @@ static void test_storage_of_the_only_member_without_its_store_is_refused_and_unt
     assert_false(is_withheld);
 }
 
+/* ---- damaged segments ---- */
+
+enum { DAMAGE_BYTES = 1024, SMALL_SEGMENT_BYTES = 8192 };
+
+/* Replaces the log with one of three segments. Each has one entry that the store does not have. */
+static void begin_with_three_segments(size_t member_count)
+{
+    char folder[128];
+    struct disk_posix *disk;
+    begin_late(member_count);
+    lose("log");
+    snprintf(folder, sizeof folder, "%s/log", directory);
+    assert_int_equal(mkdir(folder, 0700), 0);
+    assert_int_equal(disk_posix_open(folder, &disk, NULL), PAWL_OK);
+
+    const struct wal_options options = {.disk = disk_posix_port(disk),
+                                        .cluster = {{2}},
+                                        .node = 1,
+                                        .salt = 1,
+                                        .segment_bytes = SMALL_SEGMENT_BYTES};
+    const struct wal_record state = {.kind = WAL_HARD_STATE, .term = FILLED_TERM};
+    struct wal_record record = {
+        .kind = WAL_START,
+        .entry = {.index = FILLED_INDEX, .term = FILLED_TERM, .kind = RAFT_ENTRY_NOOP}};
+    struct arena arena = {0};
+    struct wal_recovery recovery;
+    struct wal *wal;
+    assert_int_equal(wal_open(&options, &arena, &recovery, &wal, NULL), PAWL_OK);
+    assert_int_equal(wal_append(wal, &record), PAWL_OK);
+
+    record.kind = WAL_ENTRY;
+    for (int segment = 0; segment < 3; segment++) {
+        record.entry.index++;
+        assert_int_equal(wal_append(wal, &record), PAWL_OK);
+        for (int i = 0; i < 100; i++) /* more than half a segment */
+            assert_int_equal(wal_append(wal, &state), PAWL_OK);
+        assert_int_equal(wal_sync(wal, NULL), PAWL_OK);
+    }
+
+    wal_close(wal);
+    disk_posix_close(disk);
+    arena_done(&arena);
+}
+
+/* Exchanges `content` with a part of a segment. */
+static void segment_swap(unsigned segment, off_t offset, uint8_t content[DAMAGE_BYTES])
+{
+    char path[128];
+    uint8_t before[DAMAGE_BYTES];
+    snprintf(path, sizeof path, "%s/log/segment-%020u", directory, segment);
+    const int fd = open(path, O_RDWR);
+    assert_int_equal(pread(fd, before, DAMAGE_BYTES, offset), DAMAGE_BYTES);
+    assert_int_equal(pwrite(fd, content, DAMAGE_BYTES, offset), DAMAGE_BYTES);
+    close(fd);
+    memcpy(content, before, DAMAGE_BYTES);
+}
+
+/* Returns the entry from which `pawl offline recover` would continue. */
+static uint64_t recoverable_index(void)
+{
+    struct data_dir dir;
+    struct at_rest node = {.path = directory, .dir = &dir};
+    assert_int_equal(data_dir_open_there(directory, &dir, NULL), PAWL_OK);
+    assert_int_equal(at_rest_open(&node, NULL), PAWL_OK);
+
+    const uint64_t index = node.rows.mark.index;
+    at_rest_close(&node);
+    data_dir_close(&dir);
+    return index;
+}
+
+static void test_storage_of_the_only_member_keeps_a_damaged_log_as_it_is(void **state)
+{
+    bool is_withheld;
+    (void)state;
+    begin_with_three_segments(1);
+
+    /* The header, and then the first records, of each segment in turn. */
+    for (unsigned i = 0; i < 6; i++) {
+        uint8_t content[DAMAGE_BYTES] = {0};
+        segment_swap(i % 3 + 1, i / 3 * DAMAGE_BYTES, content);
+        assert_int_equal(start(&is_withheld), PAWL_E_CORRUPT);
+        assert_in_range(recoverable_index(), FILLED_INDEX, FILLED_INDEX + 2);
+
+        segment_swap(i % 3 + 1, i / 3 * DAMAGE_BYTES, content);
+        assert_int_equal(start(&is_withheld), PAWL_OK);
+        assert_false(is_withheld);
+        assert_int_equal(last_restored.log.last_index, FILLED_INDEX + 3);
+    }
+}
+
+static void test_storage_of_a_member_continues_before_a_headless_segment(void **state)
+{
+    (void)state;
+    for (unsigned segment = 1; segment <= 3; segment++) {
+        begin_with_three_segments(3);
+        segment_swap(segment, 0, (uint8_t[DAMAGE_BYTES]){0});
+
+        for (int again = 0; again < 2; again++) {
+            bool is_withheld;
+            assert_int_equal(start(&is_withheld), PAWL_OK);
+            assert_true(is_withheld && !last_restored.is_store_lost);
+            assert_int_equal(last_restored.log.last_index, FILLED_INDEX + segment - 1);
+        }
+    }
+}
+
+static void test_storage_loses_nothing_with_an_old_segment_that_the_store_covers(void **state)
+{
+    char folder[128];
+    struct rows_lmdb *store;
+    (void)state;
+    begin_with_three_segments(1);
+    snprintf(folder, sizeof folder, "%s/store", directory);
+
+    const struct rows_lmdb_options options = {
+        .path = folder, .partition_count = 1, .sum_key = rows_sum_key_of((struct id128){{2}})};
+    const struct rows_mark mark = {.index = FILLED_INDEX + 1, .term = FILLED_TERM};
+    assert_int_equal(rows_lmdb_open(&options, &store, NULL), PAWL_OK);
+    assert_int_equal(rows_lmdb_port(store).flush(store, 0, &mark, NULL, 0, NULL), PAWL_OK);
+    rows_lmdb_close(store);
+
+    bool is_withheld;
+    segment_swap(1, 0, (uint8_t[DAMAGE_BYTES]){0});
+    assert_int_equal(start(&is_withheld), PAWL_OK);
+    assert_false(is_withheld);
+    assert_int_equal(last_restored.log.last_index, FILLED_INDEX + 3);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -270,6 +401,12 @@ int main(void)
         cmocka_unit_test_setup_teardown(
             test_storage_of_the_only_member_without_its_store_is_refused_and_untouched, setup,
             teardown),
+        cmocka_unit_test_setup_teardown(
+            test_storage_of_the_only_member_keeps_a_damaged_log_as_it_is, setup, teardown),
+        cmocka_unit_test_setup_teardown(
+            test_storage_of_a_member_continues_before_a_headless_segment, setup, teardown),
+        cmocka_unit_test_setup_teardown(
+            test_storage_loses_nothing_with_an_old_segment_that_the_store_covers, setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -227,11 +227,11 @@ static enum pawl_error begin_behind(struct wal *wal, struct wal_partition *log,
 }
 
 /* It ends before the store's last entry; or it has lost the record that replaced older entries, and
- * those stand there again. */
+ * those stand there again; or it has lost the entries that follow the store's. */
 static bool is_below_store(const struct wal *wal, const struct wal_partition *log,
                            const struct rows_mark *mark)
 {
-    return log->last_index < mark->index ||
+    return log->last_index < mark->index || log->base_index > mark->index ||
            (log->is_vote_withheld && mark->index > log->base_index &&
             wal_term_at(wal, log->partition, mark->index) < mark->term);
 }
@@ -315,11 +315,15 @@ enum pawl_error replica_follow_store(struct wal *wal, struct wal_recovery *recov
 }
 
 /* PAWL_E_CORRUPT: it is of no use to this log. */
-static enum pawl_error read_fitting_store(const struct rows_port *rows, struct arena *arena,
+static enum pawl_error read_fitting_store(const struct wal_recovery *recovery,
+                                          const struct rows_port *rows, struct arena *arena,
                                           struct replica_restored *restored, struct pawl_diag *diag)
 {
     TRY(read_store(rows, arena, restored, diag));
     if (restored->mark.index >= restored->log.base_index)
+        return PAWL_OK;
+    /* The log has caused the gap, so the store is the part to keep. */
+    if (recovery->headless_count > 0 && restored->mark.index > 0)
         return PAWL_OK;
     return diag_fail(
         diag, PAWL_E_CORRUPT, "the store ends at entry %llu, but the log starts after entry %llu",
@@ -366,7 +370,7 @@ static enum pawl_error restore(struct wal *wal, const struct wal_recovery *recov
     struct replica_restored restored = {0};
     const bool is_known = find_log(recovery, &restored.log);
     const enum pawl_error error =
-        rows != NULL ? read_fitting_store(rows, arena, &restored, diag) : PAWL_E_CORRUPT;
+        rows != NULL ? read_fitting_store(recovery, rows, arena, &restored, diag) : PAWL_E_CORRUPT;
     if (error == PAWL_E_CORRUPT)
         do_without_store(recovery, &restored);
     else if (error == PAWL_OK)

@@ -283,17 +283,20 @@ static const char *healthy_check(struct world *world)
     return world->recovery.health == WAL_HEALTHY ? wrong : NULL;
 }
 
-/* After damage: an error, or a health that says so under a new incarnation with every vote
+/* After damage: a health that says so under a new incarnation with every vote
  * withheld, or everything that was synced is there. And it stays so: a second open must not forget.
  */
 static const char *damage_check(struct world *world)
 {
     enum pawl_error error = world_open(world);
-    if (error == PAWL_E_CORRUPT || error == PAWL_E_VERSION || error == PAWL_E_WRONG_CLUSTER)
-        return NULL;
     if (error != PAWL_OK)
         return pawl_error_name(error);
     if (world->recovery.health == WAL_HEALTHY) {
+        /* Without its oldest segment the log starts later, as after a compaction. */
+        if (sim_disk_content(world->disk, "corrupt-00000000000000000001").data != NULL)
+            for (size_t i = 0; i < world->recovery.partition_count; i++)
+                world->cut[world->recovery.partitions[i].partition] =
+                    world->recovery.partitions[i].base_index;
         const char *wrong = healthy_check(world);
         if (wrong != NULL || world->recovery.health == WAL_HEALTHY)
             return wrong;
@@ -490,6 +493,48 @@ const char *suite_damage_then_power_cuts(uint64_t seed)
                 break;
             wrong = at(wrong, "power cut in the recovery from damage at call", seed, calls);
         }
+        world_done(&subject);
+    }
+    return wrong;
+}
+
+/* Zeroes the headers of the segments in the set, whose bit N stands for segment N. */
+static const char *headless_check(struct world *world, unsigned set)
+{
+    char name[40];
+    for (unsigned segment = 1; set >> segment != 0; segment++) {
+        snprintf(name, sizeof name, "segment-%020u", segment);
+        for (uint64_t copy = 0; copy < 2 && (set >> segment & 1) != 0; copy++)
+            if (!sim_disk_zero_sector(world->disk, name, copy))
+                return "the log has too few segments";
+    }
+
+    const char *wrong = NULL;
+    for (uint64_t calls = 0; wrong == NULL && damage_cut(world, calls, &wrong); calls++)
+        continue;
+    if (wrong == NULL)
+        wrong = damage_cut_check(world);
+
+    for (unsigned segment = 1; wrong == NULL && set >> segment != 0; segment++) {
+        snprintf(name, sizeof name, "corrupt-%020u", segment);
+        if ((sim_disk_content(world->disk, name).size > 0) != ((set >> segment & 1) != 0))
+            wrong = "the kept files are not the damaged ones";
+    }
+    return wrong;
+}
+
+const char *suite_headless_segments(uint64_t seed)
+{
+    enum { OLDEST = 1 << 1, MIDDLE = 1 << 2, NEWEST = 1 << 3 };
+    static const unsigned sets[] = {NEWEST, MIDDLE, MIDDLE | NEWEST, OLDEST | NEWEST,
+                                    OLDEST | MIDDLE | NEWEST};
+    static struct world subject;
+
+    const char *wrong = NULL;
+    for (size_t i = 0; i < sizeof sets / sizeof *sets && wrong == NULL; i++) {
+        if (damage_subject(&subject, seed) != PAWL_OK)
+            return subject.diag.text;
+        wrong = at(headless_check(&subject, sets[i]), "headless segments", seed, sets[i]);
         world_done(&subject);
     }
     return wrong;

@@ -16,6 +16,8 @@ static const char *first_wrong(void)
     if (wrong == NULL)
         wrong = suite_reuse(1);
     if (wrong == NULL)
+        wrong = suite_headless_segments(1);
+    if (wrong == NULL)
         wrong = suite_reuse_power_cuts(1);
     if (wrong == NULL)
         wrong = suite_aligned_power_cuts(1);

@@ -155,7 +155,12 @@ static void test_wal_open_with_both_header_copies_damaged_is_corrupt(void **stat
     world_close(&world);
     for (unsigned copy = 0; copy < 2; copy++)
         assert_true(sim_disk_flip(world.disk, "segment-00000000000000000001", 512 * copy + 20, 3));
+    world.options.rejects_damage = true;
     assert_int_equal(world_open(&world), PAWL_E_CORRUPT);
+
+    world.options.rejects_damage = false;
+    must(world_open(&world));
+    assert_int_equal(world.recovery.health, WAL_DAMAGED);
 }
 
 static void test_wal_open_with_larger_segments_uses_them_from_the_next_on(void **state)

@@ -1,7 +1,9 @@
 """What a node does about a disk that has lost or changed what was on it: it notices, and nothing
 acknowledged is lost."""
+import contextlib
 import glob
 import os
+import pathlib
 import re
 import shutil
 
@@ -232,22 +234,39 @@ def case_several_segments(test):
 
 
 def case_unreadable_log(test):
-    """Both copies of a segment's header are gone: this is for a person."""
+    """The others rebuild a node whose segment has lost its header, and the file is kept."""
     cluster = _formed(test)
     record = Record(test)
     record.add(5)
     node = cluster.followers()[0]
-    node.kill()
-    path = node.newest_segment()
-    shutil.copy(path, test.path('segment'))
-    for length in (0, test.random.randrange(1, 512)):
-        os.truncate(path, length)
-        _refuses(test, node, f'a log cut to {length} bytes', r'PAWL_CORRUPT')
-    test.check('the others go on', not record.missing())
-    shutil.copy(test.path('segment'), path)
+    path = pathlib.Path(node.newest_segment())
+    damaged = bytes(4096) + path.read_bytes()[4096:]
+    _check_withheld_and_filled(test, cluster, record, node, 'a zeroed header',
+                               lambda: path.write_bytes(damaged))
+    kept = path.with_name(path.name.replace('segment', 'corrupt'))
+    test.check('the file is kept', kept.read_bytes() == damaged and path.name in node.said())
+
+
+def case_empty_segment_of_the_only_node(test):
+    """The node changes nothing, and the command that it suggests works."""
+    cluster = test.cluster(1).form()
+    record = Record(test)
+    record.add(3)
+    node = cluster.nodes[0]
+    node.flush()
+    node.stop()
+    os.truncate(node.newest_segment(), 0)
+    files = sorted(glob.glob(node.path('log', 'segment-*')))
+
+    _refuses(test, node, 'an empty segment', 'pawl offline recover')
+    test.check('the log is unchanged', sorted(glob.glob(node.path('log', 'segment-*'))) == files)
+
+    plan = test.pawl('offline', 'recover', '--data', node.data)
+    abandoned = re.search(r'--abandon ([0-9a-f-]{36})', plan.err)[1]
+    test.pawl_ok('offline', 'recover', '--data', node.data, '--abandon', abandoned)
     node.start()
-    cluster.wait_level()
-    test.note('it is taken back with its log')
+    cluster.leader()
+    test.check('the runs of the store are recovered', not record.missing())
 
 
 def case_missing_log(test):
@@ -419,6 +438,14 @@ def case_changed_store_of_the_only_node(test):
     test.check('a new store is made from the log', not missing, missing)
 
 
+def _open_files(node):
+    paths = []
+    for link in glob.glob(f'/proc/{node.pid}/fd/*'):
+        with contextlib.suppress(FileNotFoundError):
+            paths.append(os.readlink(link))
+    return paths
+
+
 def case_shrunk_store(test):
     """A node that runs cannot read its store any more: it says so and begins again without it, as
     the same process, and the others fill it."""
@@ -437,3 +464,6 @@ def case_shrunk_store(test):
                and 'quarantinedBecause' not in node.status())
     missing = record.missing()
     test.check('nothing acknowledged is lost', not missing, missing)
+    stores = [path for path in _open_files(node) if 'data.mdb' in path]
+    test.check('the deleted store is closed',
+               stores and not any(path.endswith('(deleted)') for path in stores), stores)

@@ -264,6 +264,31 @@ static void flip_bit(struct sim_node *node)
               (unsigned long long)offset, choice.name);
 }
 
+static void consider_segment(void *user, const char *name)
+{
+    if (strncmp(name, "segment-", 8) == 0)
+        consider_file(user, name);
+}
+
+static void lose_header(struct sim_node *node)
+{
+    struct file_choice choice = {.random = &node->random};
+    const struct disk_port disk = sim_disk_port(node->disk);
+    if (disk.list(disk.self, consider_segment, &choice) != 0 || choice.count == 0)
+        return;
+
+    const bool is_emptied = random_chance(&node->random, 500000);
+    if (is_emptied)
+        (void)sim_disk_shorten(node->disk, choice.name, 0);
+    for (uint64_t sector = 0; !is_emptied && sector < 8; sector++)
+        (void)sim_disk_zero_sector(node->disk, choice.name, sector);
+
+    node->is_damaged = node->was_damaged = node->wants_cuts_in_start = true;
+    node->has_lost_store |= choice.count > 1; /* the rest of the log may start after the store */
+    sim_trace(node->sim, "node %u: %s has lost its %s", (unsigned)node->index + 1, choice.name,
+              is_emptied ? "content" : "header");
+}
+
 static void remove_log(struct sim_node *node)
 {
     struct file_choice choice;
@@ -317,7 +342,10 @@ void sim_node_damage(struct sim_node *node, uint64_t boot_after_us)
     if (!membership_survives(node->sim, node))
         return;
     sim_node_kill(node, boot_after_us);
-    if (random_chance(&node->random, 500000))
+    struct random random = random_fork_named(&node->random, BYTES_LITERAL("header"));
+    if (random_chance(&random, 250000))
+        lose_header(node);
+    else if (random_chance(&node->random, 500000))
         flip_bit(node);
     else
         lose_files(node);
@@ -351,11 +379,15 @@ static enum pawl_error open_log(struct sim_node *node, struct replica_restored *
         .has_begun = node->has_begun,
     };
     struct wal_recovery recovery;
-    TRY(wal_open(&options, &node->boot_arena, &recovery, &node->wal, diag));
+    enum pawl_error error = wal_open(&options, &node->boot_arena, &recovery, &node->wal, diag);
+    if (error == PAWL_E_CORRUPT)
+        sim_fail(node->sim, "P13", "node %u does not repair its log: %s", (unsigned)node->index + 1,
+                 diag->text);
+    TRY(error);
     if (recovery.health != WAL_HEALTHY && !node->is_damaged && !has_rot_unseen(node))
         sim_fail(node->sim, "P13", "node %u: the log took a crash for damage: %s",
                  (unsigned)node->index + 1, recovery.diag.text);
-    enum pawl_error error = staging_install(node, &recovery, diag);
+    error = staging_install(node, &recovery, diag);
     if (error == PAWL_OK)
         error = rot_restore(node, &recovery, restored, diag);
     if (error != PAWL_OK) {
