@@ -23,6 +23,7 @@ static const struct sim_definition *definition_draw(struct workload *workload,
     options.is_padded = random_chance(random, 300000);
     uint64_t shape = random_below(random, UINT32_MAX);
     options.ends_early = shape % 3 == 0;
+    options.has_final_steps = options.is_safe && shape % 2 == 0;
     struct buffer text = {0};
     shape_write(level, options, &shape, &text);
     const char *source = arena_string(&workload->arena, buffer_bytes(&text));
