@@ -288,6 +288,19 @@ def renew_a_compensation(api):
     assert api.migrateRun(renewal, run=run)['renewedCompensations'] == 1
 
 
+def cancel_too_late(api):
+    api.deploy("""
+        document: {dsl: 1.0.3, namespace: shop, name: parcel, version: 1.0.0,
+                   metadata: {pawl: {defaults: safe}}}
+        do:
+        - send: {call: parcel.send, metadata: {pawl: {commit: true}}}
+        - travel: {wait: P1D}
+        """)
+    run = api.start('parcel', 'parcel')
+    serve(api, 'parcel.send', output={})
+    assert api.cancelRun({}, run=run)['committed'] and api.getRun(run=run)['committed']
+
+
 def leave_unknown_outcomes(api):
     api.deploy("""
         document: {dsl: 1.0.3, namespace: shop, name: doubt, version: 1.0.0,
@@ -788,6 +801,7 @@ def test_every_operation(test):
     leave_a_note(api)
     delete_unsettled_runs(api)
     renew_a_compensation(api)
+    cancel_too_late(api)
     submit_and_reassign(api)
     call_the_rest_with_examples(api)
     pass_a_file(api)

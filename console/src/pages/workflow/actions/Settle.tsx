@@ -42,8 +42,8 @@ function SettleDialog({
     reason: reason || undefined,
   };
 
-  const ifDone = isCompensation ? 'continue without sending it' : 'keep its compensation';
-  const ifNone = isCompensation ? 'wait for a retry' : 'discard its compensation';
+  const ifDone = isCompensation ? 'continue without sending it' : 'keep its compensation or commit';
+  const ifNone = isCompensation ? 'wait for a retry' : 'discard its compensation or commit';
 
   let missing: string | undefined;
   if (!effect) missing = 'State whether the step happened.';
