@@ -1,3 +1,16 @@
+/* Describes each read of a field: whether the field exists, and how the expression uses it.
+ *
+ * A missing field is a mistake in `.price * 2`, but is expected in `.price == null`. Lint and the
+ * data check of a migration need to distinguish the two. The shape of the object gives the field's
+ * *presence*, and the enclosing nodes of the syntax tree give its *use*.
+ *
+ * A path is a chain of NODE_INDEX nodes, each with its key in child 0 and its target in child 1.
+ * Inference reaches the first field first, and each node passes its result to its parent. The path
+ * is thus reported once, at its last field, with the highest `enum presence` of all its fields.
+ *
+ * For example, if only `coupon` is optional, `.order.coupon.code == null` gives one report. Its
+ * `field` is `coupon`, its use is READ_FOR_PRESENCE, and `uncertain` is 2, for `coupon` and `code`.
+ */
 #include "workflow/shape/reads.h"
 
 static bool is_native(const struct node *node, const char *name)
@@ -22,7 +35,9 @@ static bool compares_with_null(const struct node *node)
            (is_constant(node->child[0], DATUM_NULL) || is_constant(node->child[1], DATUM_NULL));
 }
 
-/* Returns true for `.a.b // default` or `$x.a // default`. `root` is the kind of its start. */
+/* Returns whether the node, or its leftmost operand, is a path with a default. `root` selects the
+ * form: NODE_IDENTITY for `.a.b // default`, or NODE_VARIABLE for `$x.a // default`, where $x is
+ * the innermost variable. */
 static bool gives_default(const struct node *node, enum node_kind root)
 {
     if (node->kind == NODE_OPERATE)
@@ -90,6 +105,7 @@ static enum presence presence_of(const struct shape *target, struct bytes name)
     return target->rest == REST_DECLARED ? PRESENCE_UNDECLARED : PRESENCE_UNKNOWN;
 }
 
+/* Returns whether the parent reads a further named field of the same path. */
 static bool is_continued(const struct ancestry *at)
 {
     const struct node *parent = at->parent != NULL ? at->parent->node : NULL;

@@ -1,3 +1,19 @@
+/* Sends the records of a partition concurrently, and keeps related records in order.
+ *
+ * Sending one record at a time would cost a round trip for each. But the leader can reorder
+ * concurrent requests, and Kafka commits only one offset for a partition. The window therefore
+ * keeps the unfinished records in a list, in the order of their arrival. window.h states the rules.
+ *
+ * Each ordering key works like a lock with a queue. Among the entries that have the same key in one
+ * slot, all but the oldest are blocked, and releasing the key unblocks the next. `done_offset`
+ * advances only when the first entry is removed. An entry that is removed from the middle leaves
+ * its `last_offset` with its predecessor.
+ *
+ * For example, offset 5 is a signal, and offset 6 starts the signal's workflow. The signal finds no
+ * workflow, so it waits and releases all keys except KEY_SIGNAL. The start is then sent,
+ * acknowledged and removed, but its offset cannot be committed yet. When a retry delivers the
+ * signal, `done_offset` becomes 7.
+ */
 #include "programs/kafka/records/window.h"
 
 #include <assert.h>
@@ -30,6 +46,7 @@ static bool key_is_held(const struct window *window, size_t slot, uint64_t key)
     return false;
 }
 
+/* Releases the keys in the first `count` slots, and unblocks the next entry that has each key. */
 static void keys_release(struct entry *entry, size_t count)
 {
     for (size_t slot = 0; slot < count; slot++) {
@@ -67,6 +84,8 @@ static void waiting_begin(struct window *window, struct entry *entry, uint64_t n
     keys_release(entry, KEY_SIGNAL);
 }
 
+/* Returns whether only a waiting signal blocks this signal. The entry must then wait too, or its
+ * other keys would block the start that both signals need. */
 static bool follows_waiting_signal(const struct entry *entry)
 {
     return entry->is_blocked[KEY_SIGNAL] && !entry->is_blocked[KEY_WORKFLOW] &&

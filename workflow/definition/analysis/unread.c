@@ -1,3 +1,18 @@
+/* Proves that nothing reads the list that a `listen` or a subscription collects.
+ *
+ * Such a task returns all the events or messages that it has handled, so a long-lived one would
+ * reach the size limit of a value. The engine may discard the list if no reader can notice that.
+ *
+ * An output becomes the input of the next task, and many tasks pass their input on unchanged. The
+ * search follows the list along every such path, until a task reads or replaces it. One possible
+ * reader on any path is enough to keep the list. Each task is visited at most once for its input
+ * and once for its output. A second visit returns false, because the first visit reports any
+ * reader, so the search also terminates in loops.
+ *
+ * For example, a `listen` is followed by a `wait` and by `set: {done: true}`. The `wait` passes the
+ * list on and the `set` replaces it, so the list may be discarded. Without the `set`, the list
+ * would be the workflow's result, and is kept.
+ */
 #include "workflow/definition/analysis/unread.h"
 
 /* Follows one value along every path that it can take unchanged. */
@@ -30,7 +45,8 @@ static bool template_reads_output(const struct template *template)
     return template != NULL && ((template->slots & slots) != 0 || template_reads_dot(template));
 }
 
-/* The value is the result of a list of `owner`. */
+/* Returns whether the value is read after it has become the result of a task list of `owner`. In a
+ * sequential `for`, that result is the input of the next iteration, or the output of the loop. */
 static bool is_result_read(struct search *search, const struct task *owner)
 {
     if (!owner->kind->has_rounds)
@@ -96,7 +112,8 @@ static bool passes_input(const struct task *task)
            (spec != NULL && spec->first == 0 && (spec->has_do || spec->retry == NULL));
 }
 
-/* The task has no `input.from`, and none of its expressions reads the input. */
+/* Returns whether the input reaches a reader although none of the task's expressions reads it: a
+ * worker, a child, an inner task or a later task can receive it. The task has no `input.from`. */
 static bool is_used_implicitly(struct search *search, const struct task *task)
 {
     if (is_kind(task, "set") || is_kind(task, "emit") || is_kind(task, "raise") ||

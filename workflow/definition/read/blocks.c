@@ -1,3 +1,17 @@
+/* Reads the designer's settings, and follows a block's branches from one version to another.
+ *
+ * A migration matches tasks by name, but the designer names the tasks of a branch after the
+ * branch's position. After an author inserts an answer, the same name belongs to another branch,
+ * and a waiting run would continue in the wrong one.
+ *
+ * This file therefore pairs the branches by their settings. Those with the same kind, label and
+ * condition pair first. The remaining ones of each kind count as edited, and pair in their order.
+ * Each task then takes the number of its branch's partner. A branch has at most one partner, which
+ * is of its own kind, and the tasks of a branch without a partner get an empty name.
+ *
+ * For example, the answers of the block `review` change from [Approve, Reject] to [Approve,
+ * Escalate, Reject]. The task `review-0` keeps its name, and `review-1` becomes `review-2`.
+ */
 #include "workflow/definition/read/blocks.h"
 
 #include <stdio.h>
@@ -102,7 +116,9 @@ struct branch_name {
     bool is_correction;
 };
 
-/* Returns false unless the name is that of a task of one of the block's branches. */
+/* Splits a name such as `review-won2` around its branch number. Returns false unless the name
+ * belongs to a branch of the block `id`. The forms must match those that
+ * console/src/designer/model/write.ts produces. */
 static bool name_parse(struct bytes name, struct bytes id, struct branch_name *parsed)
 {
     static const char *const parts[] = {"-correction", "_correction", "-",
@@ -157,7 +173,8 @@ enum pawl_error block_branches_rename(const struct definition *from, const struc
     branches_pair(&old, &fresh, false);
     branches_pair(&old, &fresh, true);
 
-    /* The corrections of "Send back" are outside their block. */
+    /* Search all tasks, because the correction of a "Send back", in which the requester revises the
+     * request, is outside the block that sends it back. */
     for (uint32_t i = 1; i < from->task_count; i++) {
         struct branch_name name;
         if (!name_parse(from->tasks[i]->name, id, &name) || name.number >= old.count)
@@ -165,7 +182,11 @@ enum pawl_error block_branches_rename(const struct definition *from, const struc
         const uint32_t number = old.at[name.number].partner;
         renaming->has_send_back |= name.is_correction && number != name.number;
 
-        /* A run in a correction has the old name in its data, which must not select a later one. */
+        /* The corrections of a block follow each other in the order of their numbers, and each runs
+         * if `.returnedBy` equals its name. A migration does not change that value. If correction 2
+         * became 1, a run inside it would finish it and then also enter the new correction 2, so
+         * the task gets no name. A higher number is safe, because the run is then already past any
+         * task that has the old name. */
         if (number == UNPAIRED || (name.is_correction && number < name.number))
             renaming->names[i] = bytes_of(NULL, 0);
         else if (number != name.number)

@@ -1,3 +1,17 @@
+/* Compares two versions of a value in linear time.
+ *
+ * The comparison runs inside a decision, where a minimal diff would be too expensive. Most new
+ * values differ from their base in a few places, so a greedy search is enough. It first sets aside
+ * the common suffix. It then takes *probes* of 64 bytes from the value, at 0, 16, 48, 112 and so on
+ * bytes after the previous match, and looks for each in the rest of the base. The first hit is
+ * extended in both directions, which recovers the equal bytes that the probes have jumped over.
+ *
+ * Every match has been compared byte for byte, and follows the previous match in both versions. All
+ * searches share one budget. A missed match only makes the patch larger.
+ *
+ * For example, a base has 5,000 bytes, and the 10 at offset 1,000 are replaced by 30 others. The
+ * suffix is a match of 3,990 bytes, and the first probe extends to a match of 1,000.
+ */
 #include "workflow/rows/values/matches.h"
 
 enum {
@@ -33,7 +47,9 @@ static size_t equal_before(const uint8_t *a, const uint8_t *b, size_t most)
     return size;
 }
 
-/* Returns where the base has the probe at `gap` of the value, or NULL. */
+/* Returns where the base has the probe that starts at offset `gap` of the value, or NULL. The same
+ * offset is tried first, and costs no budget. The search then covers a window that grows with the
+ * gap, and with the number of bytes by which the value is shorter than the base. */
 static const uint8_t *probe_find(struct bytes base, struct bytes value, size_t gap, size_t *budget)
 {
     if (gap + PROBE_BYTES <= base.size &&

@@ -1,3 +1,20 @@
+/* Encodes a value as byte ranges of earlier rows, and reads it back. patch.h has the format.
+ *
+ * A chain of differences would make each read slower than the last, and keep every old row alive. A
+ * patch therefore points directly at the rows that store its bytes. Encoding has four steps:
+ *
+ * 1. matches_find finds the ranges that the new value shares with the base value.
+ * 2. shared_find translates those ranges, through the base's extents, into ranges of stored rows.
+ * 3. sources_choose rejects the rows of which too little is used.
+ * 4. patch_plan fills the gaps with *literals*, which are bytes in the patch's own row.
+ *
+ * The extents, in their order, always form exactly the value. A patch reads at most
+ * PATCH_SOURCES_MAX other rows, and uses at least three quarters of each.
+ *
+ * For example, row 1 has 10,000 bytes, and value 2 changes 20 in the middle. Row 2 has three
+ * extents: the start of row 1, a literal, and the rest of row 1. If value 3 changes another place,
+ * its patch also points at row 1, and copies the 20 bytes instead of depending on row 2.
+ */
 #include "workflow/rows/values/patch.h"
 
 #include <assert.h>
@@ -145,6 +162,8 @@ struct shared {
     size_t used_bytes[1 + PATCH_SOURCES_MAX]; /* of each source */
 };
 
+/* Intersects the matches with the base's extents. Both ascend by their offset in the base value, so
+ * each iteration advances the one that ends first. */
 static void shared_find(const struct patch *base, const struct matches *matches,
                         struct shared *shared)
 {
@@ -172,8 +191,9 @@ static void shared_find(const struct patch *base, const struct matches *matches,
     }
 }
 
-/* Gives up the two smallest sources, and then each that has at most about half of the bytes so far.
- * A growing value thus copies its bytes only a few times. */
+/* Drops the two smallest sources, and then each next smallest that has at most 9/16 of the bytes
+ * dropped so far. The new row absorbs their bytes. Small rows thus merge into much larger ones, and
+ * a value that keeps growing copies each byte only a few times. */
 static void smallest_drop(size_t *used_bytes, size_t count)
 {
     for (size_t dropped = 0, bytes = 0; dropped < count; dropped++) {
@@ -216,7 +236,9 @@ static void literal_add(struct patch *patch, size_t end)
     patch->value_bytes = end;
 }
 
-/* In the result, the extents of source 0 still address the value, and its size is their sum. */
+/* Lists the sources and extents of the new patch. The size of the row's head is not known yet, so a
+ * literal has its offset in the value, which patch_write converts. The size of source 0 is the
+ * total of the literals. */
 static void patch_plan(const struct patch *base, const struct shared *shared, size_t value_bytes,
                        struct patch *patch)
 {

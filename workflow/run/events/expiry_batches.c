@@ -1,3 +1,22 @@
+/* Expires many events in one decision.
+ *
+ * One log entry for each expired event would make deleting events about as expensive as publishing
+ * them. Expiry times are therefore rounded up to a tick, and the timer that fires also does the
+ * work of others in its tick. A TIMER_EVENT_EXPIRY has one of three forms:
+ *
+ * - The timer of one event takes along the following such timers of its namespace.
+ * - The timer of a range (`end`) covers consecutive events, and stays until none is left.
+ * - The timer of a list (`ids`) deletes the IDs that were kept to detect duplicates after their
+ *   events were deleted.
+ *
+ * This file only forms the batches; event_expiry.c decides whether each event may be deleted. An
+ * event for which a run may be listening is always alone in its batch. Every event that a batch
+ * leaves out still has a timer.
+ *
+ * For example, a range has 100 small events, and a run listens for the 41st. One decision deletes
+ * 40 events and advances the start of the range. The next decides about the 41st alone, and a third
+ * deletes the other 59.
+ */
 #include "workflow/run/events/expiry_batches.h"
 
 #include "workflow/run/decision/timer_rows.h"
@@ -20,8 +39,8 @@ struct batch {
     size_t found_count; /* of a range: the batch, and events that remain for a later decision */
 };
 
-/* The first timer of an event has its type, and the topics that it had when it was published. They
- * avoid loading the event, and allow loading the listeners together with the ID. */
+/* Describes the expiry of a single event. The event's first timer carries the type and the topics
+ * in its `errand`, so the event need not be loaded, and the listeners load together with the ID. */
 static struct expiry expiry_of(struct bytes timer_key, const struct timer_row *timer)
 {
     return (struct expiry){.namespace_name = key_namespace(timer->row),
@@ -133,7 +152,8 @@ static enum pawl_error type_read(struct decide *decide, struct expiry *expiry, s
     return PAWL_OK;
 }
 
-/* The row of a schedule has a value, and that of a run has none. */
+/* Sets `has_listeners` if a run may be listening on the topic. Schedules, whose rows have a value,
+ * do not count. A full page does, because the row of a run could follow it. */
 static enum pawl_error listeners_read(struct decide *decide, struct expiry *expiry,
                                       struct topic topic)
 {
@@ -160,7 +180,8 @@ static enum pawl_error miss_note(enum pawl_error error, enum pawl_error *missed)
     return PAWL_OK;
 }
 
-/* Reads what the expiries depend on, and shortens the batch if that is too much. */
+/* Loads the IDs, types and listeners of the batch. Ends the batch at its limits, or before the
+ * first event that has listeners, but always keeps one event. */
 static enum pawl_error batch_read(struct decide *decide, struct batch *batch)
 {
     enum pawl_error missed = PAWL_OK;

@@ -1,3 +1,17 @@
+/* Restarts the timeouts around a task after its incident is resolved, under `defaults: safe`.
+ *
+ * An incident can stay open for longer than the timeouts around it. Firing such a timeout after the
+ * repair would revoke the step that the operator has just retried, and dropping it would leave the
+ * task without a limit.
+ *
+ * No list of these timeouts is kept. A frame needs a restart if its task declares a timeout, or a
+ * limit for each attempt, but the frame's due time is 0. A timeout that is still running is never
+ * extended, and none restarts while any branch inside its task has an incident. Each of those
+ * branches has a copy of the frame, and all copies get the same new timer.
+ *
+ * For example, a `do` has a timeout of ten minutes, and one of its steps raises an incident. An
+ * operator retries the step an hour later. The `do` then has ten minutes from that retry.
+ */
 #include "workflow/run/execute/deadlines.h"
 
 #include <assert.h>
@@ -16,7 +30,8 @@ static bool has_incident(const struct run *run, const struct token *token, uint3
     return false;
 }
 
-/* A duration that can no longer be computed, such as the time until a past date, has run out. */
+/* Evaluates the duration again, and sets the timer. If the expression now fails, as the time until
+ * a past date does, the timer is due immediately. */
 static enum pawl_error timer_restart(struct decide *decide, struct run *run,
                                      const struct token *token, struct task_frame *frame,
                                      enum timer_kind kind)
@@ -43,7 +58,8 @@ static enum pawl_error frame_restart(struct decide *decide, struct run *run,
         spec != NULL && spec->retry != NULL && spec->retry->attempt_limit.is_given;
     const bool lacks_attempt =
         limits_attempts && frame->phase == PHASE_BODY && frame->attempt_us == 0;
-    /* A step's own timeout is renewed with the step, whose input may be gone. */
+    /* Skip the timeout of a step, which is renewed together with the step. The input from which its
+     * duration is computed may no longer be stored. */
     const bool is_step = branch_place(&token->row) == BRANCH_CALLING && !token->row.undoing.is_on &&
                          depth + 1 == token->frame_count;
     const bool lacks_timeout = task->timeout.is_given && !is_step && frame->timeout_us == 0;

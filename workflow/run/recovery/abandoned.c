@@ -1,3 +1,19 @@
+/* Finds the completed work of branches that a run continues without.
+ *
+ * When a branch loses a race or is ended by a caught error, its completed steps keep their effects.
+ * If the run then succeeds, nothing compensates them, so they must be listed.
+ *
+ * The pending compensations are the record of that work, but they do not name their branch. A
+ * `struct abandoned` selects them by three facts: the task lies inside the branch, the compensation
+ * was stored after the fork or loop started, and its item path lies inside the branch's item. The
+ * last two exclude earlier visits and other items of the same tasks. These selectors are never
+ * stored, so the decision that ends the branches must also list their work. Listing neither runs
+ * nor removes a compensation.
+ *
+ * For example, one branch of a race reserves a seat, with a compensation, and then waits for a
+ * payment. The other branch, a timer, wins. The reservation is listed as abandoned until it is
+ * compensated or settled.
+ */
 #include "workflow/run/recovery/abandoned.h"
 
 #include <assert.h>
@@ -149,7 +165,8 @@ static enum pawl_error items_read(struct decide *decide, struct bytes array, str
     return PAWL_OK;
 }
 
-/* A step that has completed in a drain also stands for its function. */
+/* Returns whether the work with this key has an entry. The entry of a step that has completed
+ * during a drain also represents the reusable task whose compensation covers that step. */
 static bool is_listed(struct list listed, struct bytes key)
 {
     const struct unknown_step *entries = listed.elements;
@@ -186,6 +203,7 @@ static enum pawl_error work_list(struct decide *decide, struct run *run,
     TRY(wf_unknown_add(decide, run, &entry));
 
     TRY(wf_unknown_list(decide, run, &listed));
+    /* A full list counts the work without keeping its key. Remember that, to count it only once. */
     pending->is_counted = run->row.unknown_count > count_before && !is_listed(listed, key);
     return PAWL_OK;
 }

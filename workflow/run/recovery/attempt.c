@@ -1,3 +1,18 @@
+/* Determines what a failed attempt has done to the outside world.
+ *
+ * An error alone does not show whether a step took effect: a declined charge did not, but one that
+ * timed out may have. Retries and compensations depend on the difference. A worker can state the
+ * effect in its report. If the worker states none, attempt_infer guesses from the error. A replay
+ * uses the verdict that the history has recorded, if there is one.
+ *
+ * wf_attempt_judge merges that verdict into the step, and wf_attempt_account then lists the step or
+ * stores its compensation. A recorded verdict can only raise the step's outcome (state/outcome.h),
+ * because one attempt proves nothing about an earlier one.
+ *
+ * For example, attempt 1 of a charge reports the effect `unknown`, and attempt 2 is declined with
+ * the effect `none`. The step's outcome remains unknown, and the error that a `catch` receives has
+ * the effect `unknown`.
+ */
 #include "workflow/run/recovery/attempt.h"
 
 #include <assert.h>
@@ -20,6 +35,7 @@ static bool is_transport_error(const struct problem *problem)
            problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN);
 }
 
+/* Returns whether the error implies that the handler succeeded, and only its result was lost. */
 static bool is_result_error(const struct problem *problem)
 {
     const bool is_too_large = problem_is(problem->type, PROBLEM_QUOTA) &&
@@ -30,8 +46,10 @@ static bool is_result_error(const struct problem *problem)
     return is_too_large || is_undeliverable;
 }
 
-/* Older SDKs report an exception that the handler did not expect, such as a socket's timeout, with
- * the name of its class as the title. The history does not say whether an error was final. */
+/* Returns whether a step that commits or is covered by a compensation has failed with an exception
+ * that its handler did not expect, such as a socket's timeout. Older SDKs report that as a runtime
+ * error that is not final, with the name of the class as its title. The history does not record
+ * whether an error was final, so a replay checks whether the compensation was stored. */
 static bool is_unexpected(const struct decide *decide, const struct run *run,
                           const struct token *token)
 {
@@ -148,12 +166,13 @@ static bool shows_doubt(const struct run *run, const struct step_row *step, bool
     if (!is_in_doubt || step->is_undo || run->definition->tasks[step->task]->is_part)
         return false;
 
-    /* Neither the worker nor the author has asked for more than the standard's errors. */
+    /* If the worker has stated no effect and the definition does not use `defaults: safe`, keep the
+     * standard's error object unchanged, because definitions pass it on. */
     if (is_inferred && !run->definition->is_safe)
         return false;
 
-    /* The parent of such an old child, and the worker of a generated definition, take any effect
-     * to mean that the step is unrepeatable. */
+    /* Two readers take any effect in an error to mean that the step is unrepeatable: the parent of
+     * a child that does not track its `work`, and the worker of a generated definition. */
     const bool is_untracked_child = run->row.parent.step != 0 && run->row.work == 0;
     return !is_untracked_child && !code_is_generated(definition_value(run->definition));
 }

@@ -1,3 +1,18 @@
+/* Keeps what a late report reveals about a step in doubt.
+ *
+ * A worker can report after its attempt has lost its lease or was revoked. The run may have
+ * continued, so the report must be rejected. But the report often has the very fact that an
+ * operator would have to look up, so the step's entry among the unknown outcomes keeps two things:
+ *
+ * - `late` is the most informative report so far, which `settle` can use. Only a report of a
+ *   strictly higher weight replaces it, so a repeated report stores no further value.
+ * - `sole_effect` is what the only doubtful attempt has done, if there was only one. From that,
+ *   rows/derived/note.h decides whether the entry still needs an operator.
+ *
+ * Neither of them moves a token. For example, an at-most-once charge loses its lease, and the run
+ * stops with an incident. The worker then reports a receipt. The run remains stopped, but the entry
+ * now has the effect `done` and the receipt, with which an operator can settle the step.
+ */
 #include "workflow/run/recovery/evidence.h"
 
 #include <assert.h>
@@ -34,7 +49,8 @@ static bool is_past_attempt(const struct step_row *step, const struct msg_fence 
     return had_others && (!step_was_out(step) || fence->index < step->fence.index);
 }
 
-/* The worker may have a new session by now, so only its credential can vouch for it. */
+/* Returns whether the sender may serve this step type. The worker may have reconnected with a new
+ * session, so the check uses its credential. */
 static bool may_serve(const struct decide *decide, const struct run *run, struct bytes type)
 {
     const struct credential_row *by = decide->context->by;
@@ -56,7 +72,9 @@ static enum step_effect proven_effect(const struct msg_report *report, const str
     return was_sole && report->fault.effect == EFFECT_NONE ? EFFECT_NONE : EFFECT_UNKNOWN;
 }
 
-/* A step that is dispatched again after a lost lease is not listed yet. It may never complete. */
+/* Lists a step that is being retried after a lost lease or a handover, if the late report shows an
+ * effect. Such a step may have no entry yet to keep the report, and its retry may never
+ * complete. */
 static enum pawl_error retried_list(struct decide *decide, struct run *run,
                                     const struct token *token, const struct step_row *step)
 {
@@ -97,7 +115,8 @@ static bool may_be_dispatched(const struct run *run, const struct pending_undo *
     return pending->is_in_doubt || pending->is_overdue;
 }
 
-/* Finds whether a worker may already have received the compensation of the entry. */
+/* Finds whether a worker may already have received the entry's compensation. That compensation
+ * could have run before the late attempt took effect, and would then have reversed nothing. */
 static enum pawl_error is_overtaken(struct decide *decide, struct run *run,
                                     const struct unknown_step *entry, bool *is_overtaken_out)
 {
@@ -136,7 +155,7 @@ static enum pawl_error sole_effect_keep(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
-/* Returns no bytes for a result that a punctual report could not have stored either. */
+/* Returns the error or the result of the report, or no bytes if the result exceeds the quota. */
 static enum pawl_error reported_value(struct decide *decide, const struct run *run,
                                       const struct problem *error, struct bytes *value_out)
 {

@@ -1,3 +1,19 @@
+/* Decides whether branches must drain before they are ended, and freezes them meanwhile.
+ *
+ * The winner of a race, an error or a cancel ends other branches. Revoking their running steps
+ * would leave it unknown whether there is anything to compensate. A *drain* postpones the ending
+ * until the work that freeze.h names has finished.
+ *
+ * A *scope* is a number of frames, counted from the workflow's own. It contains every token that
+ * shares that many frames with the given token, so scope 1 is the whole run. A drain freezes all
+ * tokens of its scope. A frozen token moves only inside a call whose compensation it may yet store,
+ * and enters only tasks that compute. Every other move is parked.
+ *
+ * For example, under `defaults: safe`, a timer wins a race while a worker runs a charge that has a
+ * refund. The winner's move is parked, and both branches are frozen. When the worker reports, the
+ * losing branch stores the refund, but does not start its next step. execute/drain.c then lets the
+ * winner continue.
+ */
 #include "workflow/run/recovery/freeze.h"
 
 #include <assert.h>
@@ -22,8 +38,9 @@ bool wf_drain_awaits_step(const struct decide *decide, const struct run *run,
            !WF_MUTANT(SCOPE_NOT_DRAINED);
 }
 
-/* Without `defaults: safe`, any timeout around a compensation interrupts it. With the setting,
- * only that of the `pawl.compensate` task does. */
+/* Returns whether the token's compensation continues although the task at scope `expired` has timed
+ * out. Without `defaults: safe`, any timeout around a compensation interrupts it. With the setting,
+ * only the timeout of the `pawl.compensate` task itself does. */
 static bool outlasts_timeout(const struct run *run, const struct token *token, uint32_t expired)
 {
     return run->definition->is_safe &&
@@ -76,6 +93,7 @@ enum pawl_error wf_drain_start(struct decide *decide, struct run *run, struct to
                            wf_run_task(run, &token->frames[scope - 1]), bytes_string(sequel));
 }
 
+/* Returns whether all other tokens of the scope have joined, and none of them leads a drain. */
 static bool is_alone(const struct run *run, const struct token *token, uint32_t scope)
 {
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
@@ -89,6 +107,8 @@ static bool is_alone(const struct run *run, const struct token *token, uint32_t 
 enum pawl_error wf_drain_before_move(struct decide *decide, struct run *run, struct token *token,
                                      uint32_t scope)
 {
+    /* A frozen token starts no second drain. It may end only a scope that lies strictly inside the
+     * draining one, and whose other branches have finished. */
     if (branch_is_in_drain(&token->row)) {
         if (scope <= branch_drain_scope(&token->row) || !is_alone(run, token, scope))
             wf_move_park(token);

@@ -1,3 +1,20 @@
+/* Rebuilds the frames of a run whose new version nests the same blocks differently.
+ *
+ * A token has one frame for each task around its position, and a migration normally maps those
+ * frames one to one. But the designer generates *wrappers*, such as plain `do` and `try` tasks, so
+ * a small edit can change the depth of the block at which a run waits.
+ *
+ * The innermost task determines the new frames: they are the chain of its owners in the new
+ * version. A task that already had a frame keeps it, and a new wrapper gets a fresh one.
+ *
+ * Idempotency keys are computed from the frames, so no step may need its old key afterwards. Every
+ * token must therefore be waiting for a person, an event, a timer or other branches, and be outside
+ * any `try` that can repeat. All later steps get keys that the run has not used.
+ *
+ * For example, a run waits for an approval, and the author adds "Send back" to an earlier block.
+ * That puts both blocks into a `try` inside a `do`. The token gains a frame for each wrapper, and
+ * its human task stays open.
+ */
 #include "workflow/run/repair/migrate_wrappers.h"
 
 #include <assert.h>
@@ -16,7 +33,8 @@ static uint32_t first_change(const struct counterparts *tasks, const struct task
     return 0;
 }
 
-/* Outside its wrapper, a call would get the key that it had in the wrapper's first round. */
+/* Returns whether a call moves out of the wrapper `around`. Unless the keys are renewed, that call
+ * would reuse the key that it had in the wrapper's first round. */
 static bool loses_call(const struct counterparts *tasks, const struct task *around)
 {
     for (uint32_t i = around->index + 1; i <= around->last; i++) {
@@ -56,6 +74,8 @@ bool wf_wrappers_differ(const struct counterparts *tasks, const struct task_fram
     return first_change(tasks, frames, count) != 0;
 }
 
+/* Returns whether stored state may refer to the loop's items by paths, which depend on the
+ * frames. */
 static bool has_item_paths(const struct run *run, const struct task *loop)
 {
     const struct undo_scope *scopes = run->row.undo_scopes.elements;
@@ -94,7 +114,8 @@ bool wf_wrappers_can_change(const struct run *run, const struct counterparts *ta
     return true;
 }
 
-/* A new wrapper starts when its owner did, so that it compensates the blocks that have run. */
+/* Returns the token's frame for the task, or a new one. A new wrapper counts as started with its
+ * owner, so that a compensation inside the wrapper covers the blocks that have already run. */
 static struct task_frame frame_for(const struct token *token, uint32_t task,
                                    const struct task_frame *owner)
 {
@@ -129,8 +150,9 @@ static enum pawl_error frames_rebuild(struct decide *decide, const struct defini
     return PAWL_OK;
 }
 
-/* Starts one new branch of the innermost race whose last token this is. Tokens are in the order of
- * their branches, so the new token follows, and is the last one in its turn. */
+/* Starts one new branch of the innermost race that has gained one, and whose last token this is.
+ * The new token is inserted directly after this one, so the caller's loop visits it next, and
+ * starts any further branch from there. */
 static enum pawl_error next_branch_start(struct decide *decide, struct run *run,
                                          struct token *token)
 {
@@ -163,7 +185,8 @@ enum pawl_error wf_wrappers_change(struct decide *decide, struct run *run)
     for (struct token *token = run->tokens; token != NULL; token = token->next)
         TRY(next_branch_start(decide, run, token));
 
-    /* A key also counts the renewals of the tasks around its call, which the call may have left. */
+    /* Renew all keys. A key counts the renewals of the run and of the tasks around its call. A call
+     * may have left those tasks, so the run's new count must exceed the sum of them all. */
     const struct undo_scope *scopes = run->row.undo_scopes.elements;
     for (size_t i = 0; i < run->row.undo_scopes.count; i++)
         run->row.undo_rounds += scopes[i].rounds;

@@ -1,3 +1,18 @@
+/* Decides whether a step that has failed or was interrupted may run again.
+ *
+ * Retry policies, compensations and repairs must agree on what a step may have done. A step
+ * therefore stores one outcome, and the table below gives the consequences of each. The outcomes
+ * are ordered from "nothing happened" to "it happened", and a further failure never lowers one. An
+ * attempt that ends without a report counts as unknown.
+ *
+ * A `try` that retries runs its whole list again, including steps that no token refers to any more.
+ * Its frame therefore counts the unrepeatable steps inside it. Every branch inside the `try` has a
+ * copy of that frame, and all copies have the same count.
+ *
+ * For example, an at-most-once charge fails with an unknown outcome, and an inner `catch` handles
+ * the error. A later step then fails inside an outer `try` that has a retry policy. That `try` has
+ * the count 1, so it does not retry, and the charge is not sent twice.
+ */
 #include "workflow/run/state/outcome.h"
 
 #include <assert.h>
@@ -110,6 +125,7 @@ void wf_unrepeatable_count(const struct run *run, const struct token *token, int
     for (uint32_t i = 1; i < token->frame_count && run->definition != NULL; i++) {
         const struct task_frame *frame = &token->frames[i];
         const int count = frame->unrepeatable_count + change;
+        /* A count that has reached its maximum is no longer exact, so it never decreases. */
         const bool is_saturated = frame->unrepeatable_count == UINT8_MAX;
         if (!wf_try_covers(wf_run_task(run, frame), frame) || is_saturated || count < 0)
             continue;

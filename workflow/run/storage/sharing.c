@@ -1,3 +1,19 @@
+/* Chooses the earlier value on which a new one is based, and tracks which patch owns which rows.
+ *
+ * A step that changes one member of a large document produces a new value. Writing all of it would
+ * copy the document to every node's log and store again. The engine does not know from which value
+ * an expression derived the new one, so this file tries a few *bases* of a similar size: the run's
+ * input, the values that this decision has replaced, and its new lasting values. A *lasting* value
+ * keeps its row as long as the run exists, because the history refers to it.
+ *
+ * Rows have no reference counts. Instead, every row that a patch reads is either lasting or owned
+ * by that patch alone. A base that is not lasting therefore has at most one *heir*, which takes
+ * over the rows that it needs. The other rows that the base owned are deleted in the same decision.
+ *
+ * For example, $context is value 5, with 100 kB, and a task appends a few bytes. Value 6 becomes a
+ * patch that owns row 5. After another append, value 7 takes over row 5 and copies the few bytes of
+ * row 6, which is deleted. Deleting value 7 finally deletes rows 7 and 5.
+ */
 #include "workflow/run/storage/sharing.h"
 
 #include <assert.h>
@@ -10,7 +26,7 @@ enum {
     COMPARISONS_MAX = 8, /* in one decision */
     BASES_TRIED_MAX = 2, /* for one value */
     BASES_MAX = 16,
-    /* A patch takes over rows only in a run with so few patches that one entry can delete all. */
+    /* Limits the patches that own rows, so that one log entry can delete all of their rows. */
     OWNERS_MAX = 16,
 };
 
@@ -40,7 +56,7 @@ static enum pawl_error patch_get(struct decide *decide, const struct run *run, u
     return patch_decode(row, number, patch_out);
 }
 
-/* An earlier release may have stored the row without counting it. */
+/* Deletes a row. `stored_bytes` stops at 0, because an earlier release may not have counted it. */
 static enum pawl_error row_delete(struct decide *decide, struct run *run, uint32_t number,
                                   size_t bytes)
 {
@@ -119,7 +135,8 @@ static void base_add(struct sharing *sharing, uint32_t number, size_t size, stru
             (struct base){.number = number, .size = size, .slot = slot};
 }
 
-/* Lists the input, and the values that this decision has replaced. Both lists ascend by number. */
+/* Collects the run's input and the values that this decision has replaced. The old header's values
+ * and the slots both ascend by number, so one pass compares them. */
 static void bases_find(struct sharing *sharing)
 {
     const struct run *run = sharing->run;
@@ -171,6 +188,7 @@ static enum pawl_error base_read(const struct sharing *sharing, const struct bas
         TRY(patch_get(sharing->decide, sharing->run, base->number, patch));
     if (value_out->data == NULL)
         TRY(stored_value_get(&sharing->decide->changes, sharing->run->id, base->number, value_out));
+    /* A lasting base still needs its rows, so the new patch must not own them. */
     for (size_t i = 0; is_lasting(base) && i < patch->source_count; i++)
         patch->sources[i].is_owned = false;
     return PAWL_OK;

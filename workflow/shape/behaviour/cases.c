@@ -1,3 +1,16 @@
+/* Warns about a case of a `switch`, or a branch of an `if`, that can never be taken.
+ *
+ * The first true condition wins, so a narrow condition after a wider one is unreachable. This file
+ * tries to prove that the later condition (`narrow`) implies an earlier one (`wide`). It splits
+ * both at `and` and `or`. Two comparisons of the same expression with constants are then compared
+ * as ranges, and any other parts must have equal syntax trees.
+ *
+ * A warning needs a proof, so an unknown construct or an exhausted budget gives none. Conditions
+ * are compared in pairs, which misses a case that only several earlier ones cover together.
+ *
+ * For example, `.total > 1000 and .urgent` after `.total > 100` gets a warning, because every total
+ * above 1000 is also above 100. In the opposite order, both cases can be taken.
+ */
 #include "workflow/shape/behaviour/cases.h"
 
 #include "proto/reasons/reasons.h"
@@ -47,7 +60,8 @@ static bool folded_texts_equal(struct bytes a, struct bytes b)
     return a.size > 0 && a.size == b.size;
 }
 
-/* The parser limits the depth. A program's own function can differ from another of its name. */
+/* Returns whether two syntax trees are equal. Calls must refer to the same function, because two
+ * expressions can define different functions of one name. The parser limits the recursion. */
 static bool nodes_equal(const struct node *a, const struct node *b)
 {
     if (folded_texts_equal(folded_text(a), folded_text(b)))
@@ -95,7 +109,7 @@ static bool comparison_read(const struct node *node, struct comparison *out)
     return !is_mirrored || bound_read(node->child[1], &out->bound);
 }
 
-/* Returns whether every value that satisfies `narrow` satisfies `wide`. */
+/* Returns true only if every value that satisfies `narrow` satisfies `wide`. */
 static bool comparison_implies(struct comparison narrow, struct comparison wide)
 {
     if (datum_is_number(narrow.bound) != datum_is_number(wide.bound))
@@ -145,7 +159,8 @@ static bool implies(const struct node *narrow, const struct node *wide, int *ste
     return narrow->kind != NODE_CONSTANT && nodes_equal(narrow, wide);
 }
 
-/* A repeated text has the warning `dead-code`. */
+/* Returns whether `earlier` takes all values of `later`. Conditions with identical text are
+ * excluded, because they already get the warning `dead-code`. */
 static bool covers(const struct switch_case *earlier, const struct switch_case *later)
 {
     int steps = STEPS_MAX;

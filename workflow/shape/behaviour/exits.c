@@ -1,3 +1,22 @@
+/* Warns about rejections and deadlines that lead somewhere that the author is unlikely to intend.
+ *
+ * An *exit* is a way out of a wait other than success: a person rejects, or a deadline passes. The
+ * language has no construct for a rejection, so this file looks for later conditions that read the
+ * answer, among the reads that the analysis of the data flow has logged. It reports four mistakes:
+ *
+ * - A caught deadline continues as if the answer had arrived.
+ * - An exit ends the run or the item without compensating an earlier step.
+ * - The exit of one item ends all items of a loop.
+ * - A task that seems meant for the rejection also runs after an approval.
+ *
+ * Tasks are numbered in the order of the document, and a task contains those from its `index` to
+ * its `last`. The checks use that order in place of the order of execution, so they are heuristics,
+ * and only produce warnings.
+ *
+ * For example, a run reserves stock, with a compensation, and asks for an approval. If the
+ * rejection only has `then: end`, the run completes and the stock stays reserved. A call of
+ * pawl.compensate in the rejection, or of pawl.commit before the approval, removes the warning.
+ */
 #include "workflow/shape/behaviour/exits.h"
 
 #include "proto/reasons/reasons.h"
@@ -35,7 +54,9 @@ static bool catch_only_continues(const struct review *review, const struct task 
     return true;
 }
 
-/* A value of the `catch` that is read later is a deliberate default. */
+/* Returns whether the definition may react to the missed deadline. Either a later condition reads a
+ * value that may come from the `try`, or an expression reads a value that the `catch` has set,
+ * which is then a deliberate default. */
 static bool is_deadline_noticed(const struct review *review, const struct task *handler)
 {
     const uint32_t caught = handler->catch_spec->first;
@@ -59,7 +80,8 @@ static enum pawl_error deadline_check(const struct review *review, const struct 
     for (const struct task *at = handler; at->index != 0; at = tasks[at->owner])
         for (uint32_t i = at->next; i != 0; i = tasks[i]->next)
             has_later_step |= review_has_effect(review, i, tasks[i]->last);
-    /* A step inside the `try` is one that the deadline skips. */
+    /* If a step follows the wait inside the `try`, the deadline skips that step, so the run does
+     * not continue as if it had an answer. */
     if (!has_later_step || review_has_effect(review, waiting->index, handler->last) ||
         !catch_only_continues(review, handler) || is_deadline_noticed(review, handler))
         return PAWL_OK;
@@ -126,7 +148,8 @@ static enum pawl_error all_items_warn(const struct review *review, const struct 
                        exit, TEXT_OF(human->name), TEXT_OF(loop->name));
 }
 
-/* A loop without steps asks one approver after the other, and one rejection rightly ends it. */
+/* Returns the innermost loop around the task if that loop has an effect, or NULL. A loop without
+ * effects only asks one approver after another, and one rejection is meant to end it. */
 static const struct task *working_loop(const struct review *review, const struct task *task)
 {
     while (task->index != 0 && !is_loop(task))
@@ -154,7 +177,8 @@ static enum pawl_error rejection_check(const struct review *review, const struct
     const bool leaves_item =
         loop != NULL && test->owner == loop->index && test->flow.kind == FLOW_EXIT;
     const struct task *step = stored_step(review, ends || loop == NULL ? 1 : loop->index, human);
-    /* The tasks of a switch's other cases follow it. A task with steps may be the approval. */
+    /* A switch jumps to tasks outside itself, so a pawl.compensate anywhere after it counts. A test
+     * that contains steps gets no warning, because it may be the path of the approval. */
     const uint32_t last = test->kind == &task_switch ? review->compile->task_count - 1 : test->last;
     if ((!ends && !leaves_item) || step == NULL ||
         review_has_effect(review, test->index, test->last) ||

@@ -1,3 +1,23 @@
+/* Limits how many operations of a function run concurrently.
+ *
+ * A running operation has a *lane*, which is a token in the run's header. A function may request
+ * far more operations than the header can hold, or than one decision could remove when the run
+ * finishes. Under rules 2, the excess waits instead of failing, so an operation passes through
+ * these stages:
+ *
+ * 1. A queued operation exists only as a command in a recorded turn (queue.c).
+ * 2. A deferred operation is in the header, but has no lane. Only two kinds use this stage: a sleep
+ *    waits until it is among those due first, and a `compensate` waits for earlier work.
+ * 3. An open operation has a lane.
+ * 4. A completed or failed operation keeps its outcome in the header until a turn consumes it.
+ *
+ * The operations of one queue enter the header in the order of their IDs. A kind that has nothing
+ * in the header always has room for one operation, so the other kinds cannot starve it.
+ *
+ * For example, a function requests 200 small steps. The first 64 get lanes, and each one that
+ * finishes admits another. If no turn consumes the results, admission stops at 128 steps in the
+ * header, which is STEP_LANES_MAX plus PENDING_MAX.
+ */
 #include "workflow/tasks/code/admission.h"
 
 #include "workflow/run/decision/decision.h"
@@ -31,6 +51,8 @@ static const struct {
     [QUEUE_OF_STEPS] = {STEP_LANES_MAX, 0},
 };
 
+/* Counts the operations in the header by kind. `open` counts those without an outcome, and
+ * `ending_writes` is the used part of ENDING_WRITES_MAX. */
 struct tally {
     uint32_t open[QUEUE_NONE + 1], all[QUEUE_NONE + 1];
     uint32_t ending_writes;
@@ -136,7 +158,8 @@ static struct sleeps sleeps_of(const struct code_row *code)
     return sleeps;
 }
 
-/* Only the sleeps that are due first need lanes and timers. An earlier one displaces the last. */
+/* Gives lanes, and thus timers, to the SLEEP_LANES_MAX sleeps that are due first. If all of those
+ * lanes are in use, an earlier sleep replaces the one that is due last, which is deferred again. */
 static enum pawl_error sleeps_open(struct decide *decide, struct run *run, bool *has_opened)
 {
     for (;;) {
@@ -157,6 +180,7 @@ static enum pawl_error sleeps_open(struct decide *decide, struct run *run, bool 
     }
 }
 
+/* Starts each deferred `compensate` once no earlier operation can still store a compensation. */
 static enum pawl_error compensations_open(struct decide *decide, struct run *run, bool *has_opened)
 {
     struct code_row *code = run_code(&run->row);
@@ -199,6 +223,8 @@ enum pawl_error code_lanes_fill(struct decide *decide, struct run *run, bool *ha
 
 /* ---- commands ---- */
 
+/* Cancels a step, and adds an operation that waits for the report of the step's worker. That
+ * operation completes immediately if the step is not running, or if no lane is available. */
 static enum pawl_error stop_add(struct decide *decide, struct run *run,
                                 const struct code_command *command)
 {
@@ -217,7 +243,7 @@ static enum pawl_error stop_add(struct decide *decide, struct run *run,
     if (waits)
         return code_lane_open(decide, run, operation, value_null);
 
-    /* Thousands can be pending, so they keep no labels. */
+    /* Thousands of completed stops can wait in the header for a turn, so drop their labels. */
     *operation = (struct code_operation){.id = stop.id,
                                          .task = stop.task,
                                          .has_stopped = stop.has_stopped,
@@ -271,8 +297,8 @@ enum pawl_error code_operation_cancel(struct decide *decide, struct run *run, ui
     if (!operation_has_lane(operation))
         return code_operation_discard(decide, run, operation);
 
-    /* It ends now, so that a later command of the turn can have its lane. One that this turn has
-     * opened has done nothing yet. */
+    /* Remove the lane immediately, so that a later command of this turn can use its capacity. A
+     * lane that this same turn has opened has not started any work yet. */
     operation->state = OPERATION_CANCELLED;
     return code_lanes_sweep(decide, run);
 }

@@ -1,3 +1,22 @@
+/* Records the work that a function leaves behind, so that an operator can see it.
+ *
+ * A function can return or be cancelled without using everything that it has requested. The engine
+ * sees only its operations, not its branches or `finally` blocks. This file therefore judges by the
+ * state of each operation and by what the SDK reports, and adds two kinds of entry to the run's
+ * unknown outcomes (run/storage/unknown.h):
+ *
+ * - Abandoned work has completed and has a pending compensation, but the function does not use its
+ *   result. The entry has the work's own key, so the compensation removes the entry.
+ * - An omission is a dropped operation, an error that nothing has read, or an unfinished clean-up.
+ *   Each of the three has one fixed key in a run, so a thousand dropped steps make one entry.
+ *
+ * Work that already has an entry gets no second one, because the keys are unique. Listing never
+ * starts or compensates work, and rows/derived/note.h decides which entries need an operator.
+ *
+ * For example, a function races two bookings that have compensations, and both complete. The
+ * function returns the first and names the second in `losers`, which is listed as abandoned. If a
+ * mail step is still queued at that time, the mail is listed as dropped.
+ */
 #include "workflow/tasks/code/listing.h"
 
 #include <assert.h>
@@ -15,7 +34,8 @@
 /* Returns the pending compensation of an operation that has completed, or NULL. */
 static const struct pending_undo *compensation_find(const struct run *run, uint32_t id)
 {
-    /* The lane has ended, but these frames are enough to identify its work. */
+    /* A compensation names its operation by the item path of the lane. The lane no longer exists,
+     * so rebuild the two frames from which that path is computed. */
     struct task_frame frames[] = {run->tokens->frames[0], {.task = CODE_FUNCTION, .round = id}};
     struct item_buffer buffer;
     const struct bytes item = wf_item_path(&(struct token){.frames = frames}, 1, &buffer);
@@ -39,9 +59,8 @@ static struct bytes work_type(const struct undo_row *undo)
     return bytes_of(undo->pointer.data + start, undo->pointer.size - start);
 }
 
-/* Lists a completed step or child whose result the function does not use, as a drain lists the
- * loser of a race. It leaves the list when it is compensated or settled. `type` is empty if the
- * caller does not know it. */
+/* Lists a completed step or child as abandoned, if it has a pending compensation. The entry stays
+ * until the work is compensated or settled. `type` is empty if the caller does not know it. */
 static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_t id,
                                  struct bytes type)
 {
@@ -97,7 +116,8 @@ enum pawl_error code_losers_list(struct decide *decide, struct run *run, struct 
 
 /* ---- work that has not happened ---- */
 
-/* No step has the key, which only names the entry for a settlement. */
+/* Lists an omission under the key `RUN/key`. That is not the idempotency key of any step; it only
+ * gives an operator a name by which to settle the entry. */
 static enum pawl_error omission_list(struct decide *decide, struct run *run, struct bytes name,
                                      struct bytes type, const char *key, enum listing_cause cause)
 {
@@ -130,7 +150,8 @@ enum pawl_error code_unread_list(struct decide *decide, struct run *run, struct 
     if (!run_has_rules_2(&run->row))
         return code_turn_reject(decide, "'unread' needs rules 2");
 
-    /* The entry is only a note, but the error that nothing has read can be that of any doubt. */
+    /* The entry for an unread error is only a note. But the engine does not know which step raised
+     * that error, so none of the run's failures may still count as handled. */
     if (run->row.keeps_notes && run->row.handled_count > 0)
         TRY(wf_unknown_unhandle(decide, run));
     return omission_list(decide, run, name, code_spec_of(run->definition)->type, "unread",
@@ -147,7 +168,9 @@ static enum pawl_error operation_list(struct decide *decide, struct run *run,
     return omission_list(decide, run, dropped->name, type, "dropped", LISTED_DROPPED);
 }
 
-/* The end of the run accounts for a running step, unless it takes the assignment back. */
+/* Returns whether the operation is an open step, child or signal that is not running. A step that
+ * the current decision has assigned is included, because no worker has seen that attempt. Any other
+ * running step is accounted for when it is revoked. */
 static bool is_dropped(const struct decide *decide, const struct run *run,
                        const struct code_operation *operation)
 {
@@ -176,9 +199,10 @@ enum pawl_error code_dropped_list(struct decide *decide, struct run *run)
 
 /* ---- the cancel of the run ---- */
 
-/* No runtime can see that an operation is in a `finally` block. But the cancel would reverse a step
- * with a compensation anyway, and the first operation has nothing to clean up, unless its whole run
- * is the clean-up of a parent. */
+/* Returns whether the operation could belong to a `finally` block. No SDK can report that, so every
+ * step, child and signal qualifies, with two exceptions. A step with a compensation would be
+ * reversed by the cancel anyway. Operation 1 has no earlier work to clean up, unless the run is a
+ * child, which may itself be the clean-up of its parent. */
 static bool may_be_clean_up(const struct run *run, const struct code_operation *operation)
 {
     if (operation->id == 1 && run->row.parent.depth == 0)
@@ -189,7 +213,9 @@ static bool may_be_clean_up(const struct run *run, const struct code_operation *
            (operation->task == CODE_STEP && operation->compensation.size == 0);
 }
 
-/* An incident has already told the operator that the step has not happened. */
+/* Returns whether cancelling the operation would hide that it has failed or has not run. Nothing is
+ * hidden if the step has an incident, or if its error was pending while the function itself had one
+ * (`is_cancel_first`). */
 static bool is_lost_unnoticed(const struct decide *decide, const struct run *run,
                               const struct code_operation *operation)
 {
@@ -203,6 +229,8 @@ enum pawl_error code_cancelled_list(struct decide *decide, struct run *run, uint
                                     struct queued_cancels *queued)
 {
     const struct code_row *code = run_code(&run->row);
+    /* The function is answering the run's cancel if it has consumed that input, which clears
+     * `cancelled_us`, and its operations have not been released yet. */
     const bool is_answer = code->is_holding && code->cancelled_us == 0;
     if (!is_answer)
         return PAWL_OK;

@@ -1,3 +1,19 @@
+/* Queues the operations of a function without storing them a second time.
+ *
+ * A function can request thousands of operations, of which admission.c starts only some. Keeping
+ * the others in the run's header would make every decision rewrite them. Their commands are already
+ * in the rows of the recorded turns, so a queue is only a cursor into those rows (`turn`, `offset`)
+ * and a count. Each kind has its own queue, so that waiting steps do not block a sleep. Under rules
+ * 1, only steps and children are queued, and they share one queue.
+ *
+ * Exactly `count` commands of the queue's kind follow the cursor. Their IDs ascend, and none is
+ * below `first_id`. A recorded turn never changes, so a cancelled command stays in that count, and
+ * a bit in `cancelled` marks it to be skipped.
+ *
+ * For example, a turn has the commands step 10, sleep 11, step 12 and step 13. After step 10 is
+ * taken, the queue of steps points at sleep 11, with `first_id` 11 and `count` 2. If step 12 is
+ * then cancelled, the next take passes 11 and 12, returns 13, and leaves the queue empty.
+ */
 #include "workflow/tasks/code/queue.h"
 
 #include <assert.h>
@@ -41,7 +57,8 @@ static enum queue_kind kind_of_event(const struct run *run, struct bytes event)
     return QUEUE_NONE;
 }
 
-/* Returns NULL for a queue that is not stored. */
+/* Returns the queue, or NULL if it is not stored. The queue of steps always exists. The others are
+ * stored together, and only while one of them has a command. */
 static struct code_queue *queue_of(const struct run *run, enum queue_kind kind)
 {
     struct code_row *code = run_code(&run->row);
@@ -82,6 +99,8 @@ enum pawl_error code_queue_add(struct decide *decide, struct run *run,
 
 /* ---- cancelling ---- */
 
+/* Returns the index of the byte that has the ID's bit. The bitmap starts at `first_id` rounded down
+ * to a multiple of 8, so an advancing queue drops whole bytes and never shifts bits. */
 static size_t cancelled_byte(const struct code_queue *queue, uint32_t id)
 {
     assert(id >= queue->first_id);
@@ -94,7 +113,9 @@ static bool is_queued_cancelled(const struct code_queue *queue, uint32_t id)
     return at < queue->cancelled.size && (queue->cancelled.data[at] >> id % 8 & 1) != 0;
 }
 
-/* The ID may also be that of another kind of operation, whose bit nothing reads. */
+/* Marks the ID as cancelled. Finding the operation's kind would require reading the turns, so the
+ * caller marks every queue that could have the ID. A queue tests only the bits of its own
+ * commands. */
 static enum pawl_error queued_cancel(struct decide *decide, struct code_queue *queue, uint32_t id)
 {
     const size_t at = cancelled_byte(queue, id), before = queue->cancelled.size;
@@ -123,6 +144,7 @@ enum pawl_error code_queue_cancel(struct decide *decide, struct run *run, uint32
 
 /* ---- taking ---- */
 
+/* Removes the command `id`, which was just read, from the count and the bitmap. */
 static void queue_pass(struct code_queue *queue, uint32_t id)
 {
     const size_t passed = cancelled_byte(queue, id + 1);
