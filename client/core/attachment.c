@@ -194,6 +194,7 @@ static void attach(struct client_core *core, struct link *link)
         .credit = core->offer.credit,
         .types = {.elements = core->offer.types, .count = core->offer.type_count},
         .namespace_name = core->offer.namespace_name,
+        .can_confirm = true,
         .program = label_bytes(&core->name),
         .version = label_bytes(&core->version),
         .host = label_bytes(&core->host),
@@ -208,6 +209,7 @@ static void attach(struct client_core *core, struct link *link)
         return;
     }
     core->offer.is_changed = false;
+    core->heartbeat_ms = link->heartbeat_ms;
     attachment->state = ATTACHMENT_ASKED;
     attachment->number++;
     attachment->term = core->leader.term;
@@ -293,6 +295,8 @@ bool attached_take(struct client_core *core, struct link *link, struct bytes bod
     const uint64_t silent_ms = long_silence_ms(core);
     attachment->state = ATTACHMENT_HELD;
     core->requests.waits_max = attached.waits_max;
+    attachment->confirm_ms = attached.confirm_ms;
+    attachment->confirm_at_ms = UINT64_MAX;
     attachment->fail_count = 0;
     attachment->lease_until_ms = 0;
     attachment->heard_ms = attachment->asked_ms;
@@ -337,6 +341,30 @@ void heartbeat_take(struct client_core *core, struct link *link, struct bytes bo
     }
 }
 
+/* The leader stops assigning steps unless a frame follows soon. That is usually a report, so the
+ * confirmation waits, and quick steps need none. */
+static void confirmation_schedule(struct client_core *core)
+{
+    struct attachment *attachment = &core->attachment;
+    if (attachment->confirm_ms == 0 || attachment->confirm_at_ms != UINT64_MAX)
+        return;
+
+    attachment->confirm_at_ms = core->now_ms + attachment->confirm_ms;
+    core->settled_until_ms = earlier(core->settled_until_ms, attachment->confirm_at_ms);
+}
+
+static void confirm(struct client_core *core, struct link *link)
+{
+    const struct msg_heartbeat message = {.partition = PARTITION_FIRST,
+                                          .term = core->attachment.term,
+                                          .attachment = core->attachment.number,
+                                          .is_confirmation = true};
+
+    core->attachment.confirm_at_ms = UINT64_MAX;
+    if (!outbox_send(&core->outbox, link->connection, FRAME_HEARTBEAT, &schema_heartbeat, &message))
+        attachment_break(core, link, "out of memory");
+}
+
 void handouts_take(struct client_core *core, struct link *link, struct bytes body)
 {
     struct msg_handouts handouts;
@@ -353,6 +381,7 @@ void handouts_take(struct client_core *core, struct link *link, struct bytes bod
         return;
     }
     const struct msg_handout *handout = handouts.handouts.elements;
+    confirmation_schedule(core);
     if (handouts.clock_ms != 0) {
         clock_heard(core, handouts.clock_ms);
         lease_brought(core,
@@ -394,6 +423,7 @@ static void heartbeat(struct client_core *core, struct link *link)
     if (attachment->heartbeats_unheard == 0)
         attachment->beat_ms = core->now_ms;
     attachment->heartbeats_unheard++;
+    attachment->confirm_at_ms = UINT64_MAX;
     attachment->heartbeat_at_ms = core->now_ms + core->heartbeat_ms;
 }
 
@@ -426,6 +456,8 @@ void attachment_tick(struct client_core *core)
         attachment_break(core, link, "the leader does not answer");
     else if (attachment->state == ATTACHMENT_HELD && core->now_ms >= attachment->heartbeat_at_ms)
         heartbeat(core, link);
+    else if (attachment->state == ATTACHMENT_HELD && core->now_ms >= attachment->confirm_at_ms)
+        confirm(core, link);
 }
 
 uint64_t attachment_deadline(const struct client_core *core)
@@ -440,7 +472,7 @@ uint64_t attachment_deadline(const struct client_core *core)
     case ATTACHMENT_HELD:
         break;
     }
-    return core->attachment.heartbeat_at_ms;
+    return earlier(core->attachment.heartbeat_at_ms, core->attachment.confirm_at_ms);
 }
 
 /* The offer */

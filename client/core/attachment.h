@@ -28,6 +28,8 @@ struct attachment {
     uint64_t asked_for;   /* the newest request then: what came later was not refused with it */
     uint64_t retry_at_ms; /* no attach before */
     uint32_t fail_count;
+    uint32_t confirm_ms;    /* as in struct msg_attached */
+    uint64_t confirm_at_ms; /* UINT64_MAX: a frame has followed the last assignment */
     uint64_t heartbeat_at_ms;
     uint32_t heartbeats_unheard; /* sent since the leader was last heard */
     uint64_t beat_ms;            /* when the first of those was sent */

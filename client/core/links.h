@@ -20,8 +20,9 @@ struct link {
     size_t address;      /* index */
     uint64_t passed_to;  /* the node that the one at this address shall pass it on to; 0: itself */
     uint64_t node;       /* ready */
-    uint64_t since_ms;   /* in this state */
-    uint64_t told_term;  /* the highest term that it has told the leader of */
+    uint32_t heartbeat_ms; /* ready: the interval that its node asks for */
+    uint64_t since_ms;     /* in this state */
+    uint64_t told_term;    /* the highest term that it has told the leader of */
 };
 
 struct link *link_find(struct client_core *core, uint64_t connection);

@@ -139,8 +139,11 @@ static bool request_send(struct client_core *core, struct request *request,
         .body = bytes_of(request->body, request->body_bytes),
         .wait_ms = is_result && request->is_patient ? wait_ms_of(core, request) : 0,
     };
-    if (outbox_send(&core->outbox, connection, FRAME_REQUEST, &schema_request, &message))
+    if (outbox_send(&core->outbox, connection, FRAME_REQUEST, &schema_request, &message)) {
+        if (is_bound)
+            core->attachment.confirm_at_ms = UINT64_MAX;
         return true;
+    }
     request_delay(core, request);
     return false;
 }

@@ -210,7 +210,7 @@ static enum pawl_error greet(struct replica *replica, struct client_connection *
                                   .cluster = options->cluster,
                                   .node = options->node,
                                   .name = options->name,
-                                  .heartbeat_ms = SESSION_HEARTBEAT_MS,
+                                  .heartbeat_ms = sessions_heartbeat_ms(&replica->partition),
                                   .backoff_ms_max = RECONNECT_BACKOFF_MS_MAX,
                                   .term = replica->partition.role.term};
     struct msg_member members[MEMBERS_MAX];

@@ -107,6 +107,7 @@ static const struct field attach_fields[] = {
     FIELD(struct msg_attach, pid, 12, FIELD_U32, .meaning = "its process there"),
     FIELD(struct msg_attach, serving_ms, 13, FIELD_U64,
           .meaning = "for how long it has been a worker"),
+    FIELD(struct msg_attach, can_confirm, 20, FIELD_BOOL, .meaning = "it confirms assignments"),
 };
 const struct schema schema_attach = SCHEMA("attach", struct msg_attach, attach_fields);
 
@@ -124,6 +125,8 @@ static const struct field attached_fields[] = {
     FIELD(struct msg_attached, detail, 8, FIELD_STRING, .meaning = "for people"),
     FIELD(struct msg_attached, waits_max, 9, FIELD_U32,
           .meaning = "waiting requests allowed in addition to others; absent: cannot cancel"),
+    FIELD(struct msg_attached, confirm_ms, 20, FIELD_U32,
+          .meaning = "send a frame this soon after an assignment"),
 };
 const struct schema schema_attached = SCHEMA("attached", struct msg_attached, attached_fields);
 
@@ -241,6 +244,8 @@ static const struct field report_fields[] = {
           .meaning = "for the history, one on each line"),
     FIELD(struct msg_report, is_keyless, 31, FIELD_BOOL,
           .meaning = "the service cannot recognise a repetition"),
+    FIELD(struct msg_report, is_unsent, 40, FIELD_BOOL,
+          .meaning = "the stated effect is that of an earlier attempt"),
 };
 SCHEMA_LOOPS(report)
 const struct schema schema_report = SCHEMA_LOOPED("report", struct msg_report, report);
@@ -617,6 +622,8 @@ static const struct field heartbeat_fields[] = {
           .meaning = "in the answer: the cluster's clock"),
     FIELD(struct msg_heartbeat, monotonic_ms, 6, FIELD_U64,
           .meaning = "in the answer: the leader's monotonic clock"),
+    FIELD(struct msg_heartbeat, is_confirmation, 7, FIELD_BOOL,
+          .meaning = "of assignments; it gets no response"),
 };
 const struct schema schema_heartbeat = SCHEMA("heartbeat", struct msg_heartbeat, heartbeat_fields);
 

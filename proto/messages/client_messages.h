@@ -111,6 +111,7 @@ struct msg_attach {
     struct list types;           /* struct bytes: step types it serves */
     struct list held;            /* struct msg_fence: received, report not yet acknowledged */
     struct bytes namespace_name; /* whose steps it serves; empty: "default" */
+    bool can_confirm;            /* it follows `confirm_ms` of the response */
     /* Of a worker, for people: */
     struct bytes program, version, host;
     uint32_t pid;
@@ -128,6 +129,7 @@ struct msg_attached {
     struct bytes detail;   /* for people, when it failed */
     uint32_t waits_max;    /* waiting requests that the connection may have in addition to others;
                               0: an older node, which does not accept FRAME_CANCEL either */
+    uint32_t confirm_ms;   /* send a frame this soon after an assignment; 0: an older node */
 };
 
 struct msg_request {
@@ -219,8 +221,9 @@ struct msg_report {
     struct id128 run;
     uint32_t step;
     struct msg_fence fence;
-    uint8_t outcome;     /* enum report_outcome */
-    bool is_keyless;     /* the service cannot recognise a repetition of the step */
+    uint8_t outcome; /* enum report_outcome */
+    bool is_keyless; /* the service cannot recognise a repetition of the step */
+    bool is_unsent;  /* the attempt did nothing; the effect of its failure is an earlier one's */
     struct bytes output; /* value */
     struct msg_fault fault;
     struct bytes warning; /* one on each line */
@@ -602,6 +605,7 @@ struct msg_heartbeat {
     uint64_t sent_ms;      /* on the session's own clock; the answer repeats it */
     uint64_t clock_ms;     /* the cluster's; in the answer */
     uint64_t monotonic_ms; /* of the leader; in the answer */
+    bool is_confirmation;  /* of assignments; it gets no response */
 };
 
 struct msg_goodbye {

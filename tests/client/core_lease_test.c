@@ -252,6 +252,30 @@ static void test_rejected_worker_has_its_tasks_withdrawn(void **state)
     rig_close(&rig);
 }
 
+static void test_assignments_are_confirmed_unless_a_request_follows(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_attach(&rig);
+    offer(&rig, 3);
+    hear(&rig, 1, FRAME_ATTACHED, &schema_attached,
+         &(struct msg_attached){.term = 5, .attachment = 2, .confirm_ms = 20});
+    buffer_reset(&rig.film);
+
+    hear_handout(&rig, 1, 5, 2, 10);
+    rig.now_ms += 15;
+    hear_handout(&rig, 1, 5, 2, 11);
+    tick_due(&rig, 5);
+    expect(&rig, "handout 10.1\nhandout 11.1\n1> confirm 2\n");
+
+    hear_handout(&rig, 1, 5, 2, 12);
+    report(&rig, 1, 5, 10);
+    rig.now_ms += 50;
+    tick(&rig);
+    expect(&rig, "handout 12.1\n1> request 1 kind 2 attachment 2\n");
+    rig_close(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -266,6 +290,7 @@ int main(void)
         cmocka_unit_test(test_handout_may_overtake_the_answer_that_made_room_for_it),
         cmocka_unit_test(test_deadlines_are_told_on_the_clock_of_the_process),
         cmocka_unit_test(test_withdrawn_handout_is_told_and_held_until_its_report_is_answered),
+        cmocka_unit_test(test_assignments_are_confirmed_unless_a_request_follows),
         cmocka_unit_test(test_rejected_worker_has_its_tasks_withdrawn),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

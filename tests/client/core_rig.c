@@ -87,7 +87,8 @@ static void say_send(struct rig *rig, const struct client_output *output)
     case FRAME_HEARTBEAT:
         assert_int_equal(
             codec_decode(&schema_heartbeat, output->body, &rig->arena, &heartbeat, NULL), PAWL_OK);
-        say(rig, "heartbeat %llu", (unsigned long long)heartbeat.attachment);
+        say(rig, "%s %llu", heartbeat.is_confirmation ? "confirm" : "heartbeat",
+            (unsigned long long)heartbeat.attachment);
         break;
     case FRAME_GOODBYE:
         say_goodbye(rig, output->body);

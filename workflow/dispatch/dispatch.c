@@ -44,6 +44,8 @@ struct session {
     struct id128 id;
     uint64_t number;
     uint32_t credit, taken;
+    uint32_t offered_credit; /* equals `credit` unless the session is paused */
+    bool is_paused;
     uint64_t take_count;     /* ever */
     bool is_last;            /* since one of its hand-outs was withdrawn */
     uint8_t freedom;         /* as its types have it */
@@ -406,7 +408,8 @@ enum pawl_error dispatch_session_put(struct dispatch *dispatch, struct id128 id,
         session = session_add(dispatch, id);
     if (session == NULL)
         return PAWL_E_NO_MEMORY;
-    session->credit = credit;
+    session->offered_credit = credit;
+    session->credit = session->is_paused ? 0 : credit;
     session_settle(dispatch, session);
     if (types_are_same(dispatch, session, types, type_count))
         return PAWL_OK;
@@ -443,6 +446,17 @@ void dispatch_session_remove(struct dispatch *dispatch, struct id128 id)
     session_free(session);
 }
 
+void dispatch_session_pause(struct dispatch *dispatch, struct id128 id, bool is_paused)
+{
+    struct session *session = session_find(dispatch, id);
+    if (session == NULL)
+        return;
+
+    session->is_paused = is_paused;
+    session->credit = is_paused ? 0 : session->offered_credit;
+    session_settle(dispatch, session);
+}
+
 bool dispatch_session_has(const struct dispatch *dispatch, struct id128 session)
 {
     return session_find(dispatch, session) != NULL;
@@ -458,7 +472,7 @@ struct dispatch_load dispatch_load(const struct dispatch *dispatch)
 {
     struct dispatch_load load = {0};
     for (size_t i = 0; i < dispatch->session_count; i++) {
-        load.credit += dispatch->sessions[i].session->credit;
+        load.credit += dispatch->sessions[i].session->offered_credit;
         load.taken += dispatch->sessions[i].session->taken;
     }
     for (size_t i = 0; i < dispatch->type_count; i++)

@@ -48,6 +48,8 @@ MUST_USE enum pawl_error dispatch_session_put_for(struct dispatch *dispatch, str
                                                   uint32_t credit, struct share_holder *holder,
                                                   unsigned pool);
 void dispatch_session_remove(struct dispatch *dispatch, struct id128 session);
+/* A paused session keeps its types and its steps, but has no credit, even if it is put again. */
+void dispatch_session_pause(struct dispatch *dispatch, struct id128 session, bool is_paused);
 /* Somebody serves the type. */
 bool dispatch_serves(const struct dispatch *dispatch, struct bytes type);
 bool dispatch_session_has(const struct dispatch *dispatch, struct id128 session);

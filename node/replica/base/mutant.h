@@ -46,6 +46,7 @@ enum node_mutant {
     NODE_MUTANT_TERMS_GO_ON,        /* those of a new cluster, from where a backup was made */
     NODE_MUTANT_SESSION_OUTLIVES,   /* the cluster in which it was handed steps */
     NODE_MUTANT_PLACE_OF_ANYBODY,   /* a backup goes on with what another cluster has */
+    NODE_MUTANT_SILENT_WORKER_ASSIGNED,
     NODE_MUTANT_LEASE_ENDS_WITH_CONNECTION,
     NODE_MUTANT_LEASE_RENEWED_IN_PART,      /* by a new leader */
     NODE_MUTANT_REMOTE_HELD_IGNORED,        /* a poll returns steps that the worker holds */

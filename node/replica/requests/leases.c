@@ -206,6 +206,11 @@ void leases_due(struct partition *partition)
     struct client_session *next;
     if (!role_decides(partition) || !sessions_are_due(partition))
         return;
+
+    /* First, so that the steps of an expired session do not go to a silent one. */
+    for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next)
+        silence_check(partition, s);
+
     for (struct client_session *s = partition->sessions.all.first; s != NULL; s = next) {
         next = s->link.next;
         undelivered_revoke(partition, s);

@@ -34,6 +34,7 @@ static void reply(struct partition *partition, uint64_t connection, const struct
         .clock_ms = error == PAWL_OK ? timekeeper_now_us(partition) / 1000 : 0,
         .withdrawn = {.elements = withdrawn->at, .count = withdrawn->count},
         .monotonic_ms = replica_now_ms(partition->replica),
+        .confirm_ms = SILENCE_CONFIRM_MS,
         .waits_max = CONNECTION_WAITS_MAX - CONNECTION_REQUESTS_MAX};
     connection_send(partition->replica, connection, FRAME_ATTACHED, &schema_attached, &message);
 }
@@ -91,6 +92,7 @@ static void attached(struct partition *partition, struct client_session *session
         return;
     }
     session_attached(session);
+    silence_watch(partition, session, attach->can_confirm);
     reply(partition, session->connection, attach, PAWL_OK, withdrawn);
 }
 

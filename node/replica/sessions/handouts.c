@@ -34,15 +34,21 @@ static size_t encode_handout(const struct partition *partition, uint64_t attachm
     return connection_encode(&schema_handouts, &message, out);
 }
 
-static void send_again(struct partition *partition, const struct client_session *session,
-                       const struct msg_handout *handout)
+static void send_frame(struct partition *partition, struct client_session *session,
+                       struct bytes frame)
 {
     const struct links_port *links = &partition->replica->options.links;
+    (void)links->client_send(links->self, session->connection, FRAME_HANDOUTS, frame);
+    silence_assigned(partition, session);
+}
+
+static void send_again(struct partition *partition, struct client_session *session,
+                       const struct msg_handout *handout)
+{
     struct buffer *frame = &partition->replica->frame;
     buffer_reset(frame);
     if (encode_handout(partition, session->attachment, handout, 0, frame) > 0)
-        (void)links->client_send(links->self, session->connection, FRAME_HANDOUTS,
-                                 buffer_bytes(frame));
+        send_frame(partition, session, buffer_bytes(frame));
 }
 
 size_t handouts_encode(const struct partition *partition, const struct decision_handout *handout,
@@ -72,8 +78,7 @@ static void send_anew(struct partition *partition, const struct client_session *
 void handouts_send(struct partition *partition, struct id128 id, uint64_t attachment,
                    struct bytes frame)
 {
-    const struct links_port *links = &partition->replica->options.links;
-    const struct client_session *session = session_find(partition, id);
+    struct client_session *session = session_find(partition, id);
     if (session == NULL || !session->is_attached)
         return; /* it attaches and is found not to hold it, or it loses the lease */
     if (session->remote != NULL)
@@ -81,7 +86,7 @@ void handouts_send(struct partition *partition, struct id128 id, uint64_t attach
     else if (frame.size == 0)
         return;
     else if (session->attachment == attachment)
-        (void)links->client_send(links->self, session->connection, FRAME_HANDOUTS, frame);
+        send_frame(partition, session, frame);
     else
         send_anew(partition, session, frame);
 }

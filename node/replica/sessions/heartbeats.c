@@ -12,7 +12,7 @@ void heartbeats_take(struct partition *partition, const struct msg_heartbeat *me
 {
     struct heartbeats *heartbeats = &partition->heartbeats;
     if (!session_renew(partition, connection, message->term, message->attachment) ||
-        !share_admit(connection->share.holder, POOL_HEARTBEATS, 1))
+        message->is_confirmation || !share_admit(connection->share.holder, POOL_HEARTBEATS, 1))
         return;
     struct heartbeat *heartbeat = malloc(sizeof *heartbeat);
     if (heartbeat == NULL)

@@ -209,7 +209,7 @@ static enum pawl_error worker_read(const struct partition *partition,
         .places = places_of(&card),
         .taken = dispatch_session_taken(partition->dispatch, session->id),
         .since_us = timekeeper_now_us(partition) - (now_us - session->worker.since_us),
-        .is_away = !session->is_attached,
+        .is_away = !session->is_attached || silence_is_long(partition, session),
         .is_leaving = session->worker.is_leaving,
         .is_drained = session->worker.is_drained};
     return PAWL_OK;

@@ -23,6 +23,18 @@ void session_expire_at(struct partition *partition, struct client_session *sessi
         partition->sessions.due_us = expires_us;
 }
 
+/* libpawl of every release gives up a connection when its fourth heartbeat in a row is due without
+ * a response. The lease must then leave time to reach the leader through another node. */
+uint32_t sessions_heartbeat_ms(const struct partition *partition)
+{
+    enum { INTERVALS = 4, DETOUR_MS = 2000 };
+    const uint32_t given_ms = partition->replica->options.session_lease_ms;
+    const uint32_t lease_ms = given_ms > SESSION_LEASE_MS_MIN ? given_ms : SESSION_LEASE_MS_MIN;
+
+    const uint32_t interval_ms = (lease_ms - DETOUR_MS) / INTERVALS;
+    return interval_ms < SESSION_HEARTBEAT_MS ? interval_ms : SESSION_HEARTBEAT_MS;
+}
+
 void session_lease_begin(struct partition *partition, struct client_session *session)
 {
     const struct replica *replica = partition->replica;
@@ -71,8 +83,10 @@ bool session_renew(struct partition *partition, const struct client_connection *
                              session != NULL && session->is_attached &&
                              session->connection == connection->number &&
                              session->attachment == attachment;
-    if (is_attached)
+    if (is_attached) {
         session_lease_begin(partition, session);
+        silence_heard(partition, session);
+    }
     return is_attached || (NODE_MUTANT(ATTACHMENT_UNCHECKED) && session != NULL);
 }
 
@@ -160,8 +174,11 @@ bool sessions_are_due(struct partition *partition)
 
 void sessions_extend(struct partition *partition, uint64_t gap_us)
 {
-    for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next)
+    for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next) {
         s->expires_us += gap_us;
+        if (s->silence.state == SILENCE_EXPECTING)
+            s->silence.expected_us += gap_us;
+    }
 }
 
 void sessions_init(struct partition *partition, uint64_t map_seed)

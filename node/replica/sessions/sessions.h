@@ -9,6 +9,7 @@
 #include "node/replica/base/fences.h"
 #include "node/replica/base/id_map.h"
 #include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/silence.h"
 #include "node/replica/sessions/types.h"
 
 struct partition;
@@ -19,6 +20,7 @@ struct client_session {
     uint64_t connection; /* 0: not attached now */
     uint64_t attachment; /* the newest seen */
     uint64_t expires_us; /* monotonic; silent until then, it loses its leases */
+    struct silence silence;
     bool is_attached;
     bool is_dismissed;        /* it has said goodbye or was rejected, so its end is no expiry */
     bool is_lost;             /* its hand-outs are being taken back */
@@ -69,6 +71,8 @@ bool session_is_newest(const struct partition *partition, struct id128 id, uint6
 bool session_renew(struct partition *partition, const struct client_connection *connection,
                    uint64_t term, uint64_t attachment);
 
+/* Returns the interval of heartbeats that suits this node's lease. */
+uint32_t sessions_heartbeat_ms(const struct partition *partition);
 void session_lease_begin(struct partition *partition, struct client_session *session);
 void session_expire_at(struct partition *partition, struct client_session *session,
                        uint64_t expires_us);

@@ -113,6 +113,9 @@ static void test_event_stays_for_who_waits_to_take_it(void **state)
     for (int i = 0; i < 10; i++)
         single_sleep(single, SECOND_US / 2);
     assert_int_equal(single_held(single, JOB_COMPUTE), 1);
+    single_frame(
+        single, 2, FRAME_HEARTBEAT, &schema_heartbeat,
+        &(struct msg_heartbeat){.term = replica_status(single->replica).term, .attachment = 1});
     release(single);
     assert_int_equal(single->handouts.count, 1);
 }

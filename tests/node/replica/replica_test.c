@@ -257,8 +257,10 @@ static void test_session_that_attaches_again_gets_just_what_it_does_not_hold(voi
     struct msg_fence held[STEPS / 2];
     single_attach(single, 1, 1, 1);
     single_attach_holder(single, 2, 2, 1, "a.work", STEPS, NULL, 0);
+    single->holds_flushes = true; /* so that no heartbeat of the worker becomes due */
     for (uint8_t i = 0; i < STEPS; i++)
         start(single, 1, 1, i, (uint8_t)(11 + i));
+    single->holds_flushes = false;
     assert_int_equal(single->handouts.count, STEPS);
     for (size_t i = 0; i < STEPS / 2; i++) /* every other one, in no order */
         held[i] = single->handouts.fences[2 * (i * 7 % (STEPS / 2))];

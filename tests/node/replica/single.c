@@ -477,6 +477,7 @@ static void attach_with(struct single *single, uint64_t connection, uint8_t sess
                                       .session = id_of(session),
                                       .types = types,
                                       .credit = credit,
+                                      .can_confirm = single->workers_confirm,
                                       .held = held};
     single_meet(single, connection, (struct bytes){NULL, 0}); /* if nobody was met before */
     single_frame(single, connection, FRAME_HELLO, &schema_hello, &hello);

@@ -21,6 +21,7 @@ struct single {
     bool holds_flushes, holds_queries; /* and these */
     bool holds_computations;
     bool holds_query_thread;  /* queries, and the background scans that share their thread */
+    bool workers_confirm;     /* stated in each attach */
     uint32_t wait_ms;         /* sent with each request */
     size_t clean_bytes_max;   /* of its options, from the next restart on; 0: as shipped */
     uint32_t lease_ms;        /* likewise */

@@ -3,7 +3,9 @@ import re
 import time
 from pathlib import Path
 
+import pytest
 from cluster import SHIPPED, SUPPORT, free_ports, wait_until
+from network import CUT, TEST, machines
 from relay import Relay
 
 OUTAGE_S = 3
@@ -97,3 +99,20 @@ def case_a_lost_lease_is_logged_on_both_sides(test):
     line = r'lost the lease on the step payment.charge of the workflow (\w+) after \d+ s'
     wait_until('both losses', lambda: len(set(re.findall(line, worker.log()))) == 2)
     assert all(finish(test, name) > 1 for name in ('running', 'finished'))
+
+
+@pytest.mark.slow
+def case_the_shortest_lease_survives_a_cut_between_worker_and_leader(test):
+    if not test.is_isolated:
+        pytest.skip('needs the permission to create namespaces')
+    network, cluster = machines(test, 3, worker_lease='5s', election_timeout='2s')
+    cluster.form()
+    serve(test, 'worker')
+    hold(test, 'once', 'once')
+
+    leader = cluster.leader()
+    network.set_both(CUT, [TEST], [leader.host])
+    time.sleep(7)
+
+    assert finish(test, 'once') == 1
+    assert EXPIRY not in leader.log()
