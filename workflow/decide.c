@@ -4,6 +4,7 @@
 #include "workflow/engine.h"
 #include "workflow/run/commands/signals.h"
 #include "workflow/run/control/quarantine.h"
+#include "workflow/run/control/unbegun.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
@@ -80,7 +81,8 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_START:
         return decide->command->verb == VERB_REQUEST ? wf_submit(decide) : wf_start(decide);
     case CMD_STEP_REPORT:
-        return decide->command->report.turn.size > 0 ? code_report(decide) : wf_report(decide);
+        return decide->command->report.turn.size > 0 ? code_report(decide)
+                                                     : wf_report_and_settle(decide);
     case CMD_TURNS:
         return code_turns_read(decide);
     case CMD_TASK:

@@ -56,6 +56,11 @@ void assignment_note_keyless(struct pawl_task *task)
     task->is_keyless = true;
 }
 
+void assignment_note_unsent(struct pawl_task *task)
+{
+    task->is_unsent = true;
+}
+
 const char *assignment_output_filter(const struct pawl_task *task)
 {
     return (const char *)task->handout.output_filter.data;

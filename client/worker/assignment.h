@@ -15,10 +15,11 @@ bool assignment_is_in_doubt(const struct pawl_task *task);
 /* Returns true if an earlier attempt of a `try` has completed the step as keyless. */
 bool assignment_has_completed_before(const struct pawl_task *task);
 enum empty_segment assignment_empty_segment(const struct pawl_task *task);
-/* These two add to the task's report. Call them on the thread that reports it. A warning is omitted
+/* These add to the task's report. Call them on the thread that reports it. A warning is omitted
  * if the report has it already, and is truncated to what is left of WARNING_BYTES_MAX. */
 void assignment_warn(struct pawl_task *task, const char *text);
 void assignment_note_keyless(struct pawl_task *task);
+void assignment_note_unsent(struct pawl_task *task);
 /* Returns the jq program that reduces a result that is too large, or "". */
 const char *assignment_output_filter(const struct pawl_task *task);
 /* Returns the time until the cluster times the attempt out; UINT64_MAX if it has no limit. */

@@ -207,6 +207,7 @@ static struct msg_report report_of(const struct pawl_task *task, enum report_out
                                .step = task->handout.step,
                                .fence = task->handout.fence,
                                .is_keyless = has_outcome && task->is_keyless,
+                               .is_unsent = has_outcome && task->is_unsent,
                                .warning =
                                    has_outcome ? buffer_bytes(&task->warning) : bytes_of(NULL, 0),
                                .outcome = (uint8_t)outcome};

@@ -15,6 +15,7 @@
 #include "tests/sim/check/cluster/ledger.h"
 #include "tests/sim/check/cluster/membership.h"
 #include "tests/sim/check/cluster/passes.h"
+#include "tests/sim/check/cluster/silent_workers.h"
 #include "tests/sim/check/cluster/trail.h"
 #include "tests/sim/check/engine/batching.h"
 #include "tests/sim/check/engine/beginnings.h"
@@ -56,6 +57,7 @@ struct sim {
     struct promises promises;
     struct ledger ledger;
     struct passes passes;
+    struct unconfirmed unconfirmed[SIM_HOSTS_MAX];
     struct incidents incidents;
     struct settlements settlements;
     struct gating gating;

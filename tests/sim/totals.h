@@ -56,6 +56,9 @@
     X(RUNS_MIGRATED, "times that one came to another version")                                     \
     X(VERSIONS_DELETED, "versions deleted")                                                        \
     X(WITHDRAWALS, "versions withdrawn or restored")                                               \
+    X(MACHINES_FROZEN, "machines frozen")                                                          \
+    X(MACHINES_CUT_OFF, "machines cut off")                                                        \
+    X(RULED_OUT, "steps ruled out by their workers")                                               \
     X(SETTLEMENTS, "steps settled")                                                                \
     X(FAMILIES_DELETED, "runs deleted with children")                                              \
     X(REASSIGNMENTS, "human tasks reassigned")                                                     \

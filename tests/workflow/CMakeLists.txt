@@ -14,6 +14,8 @@ pawl_test(workflow_until_test SOURCES tasks/until_test.c recovery/steps.c suppor
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_attempts_test SOURCES recovery/attempts_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_unbegun_test SOURCES recovery/unbegun_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_variants_transcript_test SOURCES variants/variants_test.c
   variants/values.c variants/definitions.c recovery/steps.c support/driver.c
   ../transcripts/script.c ../transcripts/transcript.c ROOMS shape workflow

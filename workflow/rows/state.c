@@ -100,6 +100,9 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, empty_segment, 57, FIELD_U8),
     FIELD(struct step_row, nature, 58, FIELD_U8),
     FIELD(struct step_row, assigned_s, 60, FIELD_U32),
+    FIELD(struct step_row, lost_index, 90, FIELD_U64),
+    FIELD(struct step_row, lost_session, 91, FIELD_ID),
+    FIELD(struct step_row, doubtful_count, 92, FIELD_U32),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);

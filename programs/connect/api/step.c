@@ -238,6 +238,7 @@ static enum pawl_error repetition_check(struct call *call, const struct api *api
 
     if (assignment_is_in_doubt(call->task)) {
         call->effect.earlier = PAWL_EFFECT_UNKNOWN;
+        assignment_note_unsent(call->task);
 
         /* The resource may have had another address then, so the message names none. */
         return call_refuse(call, "outcome-unknown",

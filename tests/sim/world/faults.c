@@ -2,6 +2,7 @@
 
 #include "client/core/state.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/world/machines.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
 
@@ -397,6 +398,11 @@ void faults_strike(struct sim *sim, const struct event *event)
     struct fault *fault = &sim->faults.faults[event->target];
     if (sim->is_healing)
         return;
+    sim->faults.changed_us = sim->events.now_us;
+    if (fault->machine != MACHINE_KEPT) {
+        machine_set_lost(sim, fault, true);
+        return;
+    }
     totals_fault(&sim->totals, fault->kind);
     sim_trace(sim, "fault: %s", fault_kind_text(fault->kind));
     if (fault->kind <= FAULT_SLOW_NODE)
@@ -414,10 +420,15 @@ void faults_strike(struct sim *sim, const struct event *event)
 
 void faults_pass(struct sim *sim, const struct event *event)
 {
-    const struct fault *fault = &sim->faults.faults[event->target];
+    struct fault *fault = &sim->faults.faults[event->target];
     struct sim_node *node = &sim->nodes[fault->node];
     if (sim->is_healing)
         return;
+    sim->faults.changed_us = sim->events.now_us;
+    if (fault->machine != MACHINE_KEPT) {
+        machine_set_lost(sim, fault, false);
+        return;
+    }
     sim_trace(sim, "fault: %s is over", fault_kind_text(fault->kind));
     if (is_of_all(fault))
         pause_all(sim, false);
@@ -525,4 +536,6 @@ void faults_begin(struct sim *sim)
         add_fault(sim, SECONDS(1) / 2, plan->fault_until_us - SECONDS(5), SECONDS(8));
     for (size_t i = 0; i < plan->storm_count; i++)
         add_fault(sim, plan->storm_from_us, plan->storm_until_us, SECONDS(1));
+    if (plan->has_lost_machines && !plan->is_calm)
+        machines_plan(sim);
 }

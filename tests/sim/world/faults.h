@@ -13,8 +13,11 @@ struct sim;
 
 enum { FAULTS_MAX = 128 };
 
+enum machine_loss { MACHINE_KEPT, MACHINE_FROZEN, MACHINE_CUT_OFF };
+
 struct fault {
     enum fault_kind kind;
+    enum machine_loss machine; /* a loss replaces `kind`; see machines.h */
     uint64_t begin_us, end_us;
     uint32_t node, other; /* node: SIM_NODES_MAX when it struck none */
     uint32_t host;
@@ -24,6 +27,7 @@ struct fault_schedule {
     struct random random;
     struct fault faults[FAULTS_MAX];
     size_t count;
+    uint64_t changed_us; /* when a fault last started or ended */
     int64_t walls_on_us; /* by so much all wall clocks have been set on */
 };
 

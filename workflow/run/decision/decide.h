@@ -74,6 +74,7 @@ struct decide {
     struct zone_uses zones;   /* by the expressions of the decision */
     struct bytes finished_by; /* the credential that finishes a step by its key */
     data_checker check_data;  /* set for the commands that can migrate */
+    bool is_step_ruled_out;   /* the reported failure has ended the last attempt in doubt */
     bool is_turn_rejected;    /* the report is decided again, without its turn */
     struct bytes turn_error;  /* why that turn is invalid; empty: it is only stale */
 };

@@ -23,6 +23,7 @@
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/lost_attempt.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/queue.h"
 #include "workflow/run/throttle/verdict.h"
@@ -95,6 +96,7 @@ static enum pawl_error step_lost(struct decide *decide, struct run *run, struct 
 {
     if (step->is_at_most_once)
         return outcome_unknown(decide, run, token, step, "was lost");
+    wf_lost_attempt_note(decide, run, token, step);
     step->losses++;
     step->attempt++;
     if (step->is_undo)
@@ -136,6 +138,8 @@ enum pawl_error wf_step_returned(struct decide *decide, struct run *run, struct 
     if (is_begun && step->is_at_most_once)
         return outcome_unknown(decide, run, token, step, "stopped");
     step->was_handed_over |= is_begun;
+    if (!is_begun)
+        wf_attempt_rule_out(step);
     if (step->losses == 0 && !step->was_handed_over)
         step->fence = (struct msg_fence){.index = 0}; /* it has surely never begun */
     return step_requeue(decide, run, token, step);

@@ -25,6 +25,7 @@
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/http_step.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/lost_attempt.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 
@@ -203,6 +204,13 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
     return error == PAWL_E_EXPRESSION ? wf_fault_raise(decide, run, token) : error;
 }
 
+/* A failure by key has no fence, and can be that of any attempt. */
+static bool states_no_effect(const struct decide *decide)
+{
+    const struct msg_report *report = report_of(decide);
+    return report->fence.index != 0 && (report->fault.effect == EFFECT_NONE || report->is_unsent);
+}
+
 static enum pawl_error report_failed(struct decide *decide, struct run *run, struct token *token,
                                      struct step_row *step)
 {
@@ -228,7 +236,10 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     TRY(wf_scratch_take(decide, begin, &event.value));
     step->is_workless = step->is_child && decide->context->level >= LEVEL_OUTCOMES &&
                         !decide->command->leaves_work && !decide->command->leaves_undos;
+    if (states_no_effect(decide))
+        wf_attempt_rule_out(step);
     TRY(step_end(decide, run, token, step, STEP_FAILED));
+    decide->is_step_ruled_out = wf_attempts_are_ruled_out(step);
     TRY(wf_journal(decide, run, &event));
     if (step->is_undo)
         return wf_undo_failed(decide, run, token);

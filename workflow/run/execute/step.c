@@ -24,6 +24,7 @@
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/human.h"
+#include "workflow/run/state/lost_attempt.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
@@ -62,6 +63,8 @@ static enum pawl_error over_keep(struct decide *decide, const struct run *run, s
     struct step_row *over = ARENA_NEW(decide->arena, struct step_row);
     if (over == NULL)
         return PAWL_E_NO_MEMORY;
+    if (step_state_of(step) == STEP_ABANDONED)
+        wf_lost_attempt_note(decide, run, token, step);
     wf_outcome_record(decide, step);
     if (wf_outcome_is_unrepeatable(step))
         wf_unrepeatable_count(run, token, 1);
@@ -152,7 +155,8 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
         .has_compensation = step->has_compensation,
         .is_compensation = step->is_undo,
         .is_in_doubt =
-            step->outcome >= OUTCOME_UNKNOWN || step->losses > 0 || step->was_handed_over,
+            (step->outcome >= OUTCOME_UNKNOWN || step->losses > 0 || step->was_handed_over) &&
+            !wf_attempts_are_ruled_out(step),
         .has_callback = step->has_callback,
     };
     if (row->code.count > 0 && !step->is_undo) {
@@ -218,6 +222,7 @@ enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct 
 {
     const uint32_t number = token->row.step;
     wf_step_become(step, STEP_OUT);
+    wf_attempt_count(step);
     step->ready_us = 0;
     step->assigned_s =
         is_timed(decide, step) ? step_assigned_s(&run->row, decide->context->now_us) : 0;

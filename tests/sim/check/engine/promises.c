@@ -10,6 +10,7 @@
 #include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/state.h"
 
 typedef unsigned long long ull;
@@ -642,6 +643,20 @@ static void step_skipped(const struct page *page, struct story *story,
         undo_forget(story, sim_task_name(event->task), 0);
 }
 
+static void step_ruled_out(struct story *story, const struct journal_event *event)
+{
+    struct node_elements steps =
+        node_elements_of(value_map_part(event->value, BYTES_LITERAL("steps")));
+
+    for (struct bytes step; node_element_next(&steps, &step);) {
+        struct bytes key = value_map_string(step, BYTES_LITERAL("compensationOf"));
+        while (key.size > 0 && key.data[--key.size] != '/') /* removes the visit */
+            continue;
+        if (key.size > 0)
+            undo_forget(story, sim_task_name(key), 0);
+    }
+}
+
 static void step_settled(struct story *story, const struct journal_event *event)
 {
     assert(story->is_doubted);
@@ -680,8 +695,10 @@ static void clean_up_check(const struct page *page, struct story *story,
 static void story_goes_on(const struct page *page, struct story *story,
                           const struct journal_event *event)
 {
+    silent_workers_follow(page->sim, page->index, event);
     if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("settle"))) {
-        step_settled(story, event); /* which does not reopen a finished run */
+        /* Neither reopens a finished run. */
+        (settles_unbegun(event) ? step_ruled_out : step_settled)(story, event);
         return;
     }
     if (story->is_ended && story->is_awaited && event->kind == EV_WORKFLOW_RESUMED) {
@@ -744,6 +761,8 @@ static void past_lived(const struct page *page, struct story *story,
         step_find(story, event->step)->is_completed = true;
     else if (event->kind == EV_COMPENSATION_CAPTURED)
         undo_captured(story, event);
+    else if (settles_unbegun(event))
+        step_ruled_out(story, event);
     else if (event->kind == EV_UNDO_COMPLETED && story->undo_count > 0)
         undo_remove(story, story->undo_count - 1);
     else if (is_fork)
