@@ -7,8 +7,8 @@ from functools import partial
 import bench_echo
 import bench_steps
 from figures import Figures, alternate, median, report
-from harness import BenchError, build
-from options import add_json, add_shared
+from harness import BenchError, build, last_release
+from options import add_json, add_release, add_shared
 
 REPORT = """\
 {one[concurrency]} open workflows (medians of {one[runs]} runs in alternation)
@@ -34,6 +34,7 @@ def bound(one: Figures, connections_us: float) -> Figures:
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, concurrency=256, workers=256, seconds=4, payload=200, runs=3)
+    add_release(parser)
     add_json(parser)
 
 
@@ -47,10 +48,17 @@ def main(options: argparse.Namespace) -> None:
         'echo, one': partial(echo, 1),
         'echo, many': partial(echo, options.workers),
     }
+    compared = ('one', 'many') if options.release else ()
+    for name in compared:
+        systems[f'release_{name}'] = partial(systems[name], programs=last_release().programs)
     results, errors = alternate('', options.runs, systems)
     if errors:
         raise BenchError('a run failed')
     one, many = (bench_steps.combine(results[name]) for name in ('one', 'many'))
     ratio = round(many['steps_per_s'] / one['steps_per_s'], 3)
     added_us = exchange_us(results['echo, many']) - exchange_us(results['echo, one'])
-    report(options, {'one': one, 'many': many, 'ratio': ratio} | bound(one, added_us), REPORT)
+    figures, template = {'one': one, 'many': many, 'ratio': ratio} | bound(one, added_us), REPORT
+    for name in compared:
+        figures[f'release_{name}'] = bench_steps.compare(results[name], results[f'release_{name}'])
+        template += bench_steps.comparison_report(f'release_{name}')
+    report(options, figures, template)

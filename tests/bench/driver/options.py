@@ -44,6 +44,12 @@ def add_json(parser: argparse.ArgumentParser) -> None:
     parser.add_argument('--json', action='store_true', help='print the figures as JSON')
 
 
+def add_release(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        '--release', action='store_true', help='also measure the servers of the last release'
+    )
+
+
 def given(options: argparse.Namespace, *names: str) -> list[object]:
     """Returns the named options as arguments of a measuring program."""
     words: list[object] = []

@@ -5,7 +5,7 @@ import json
 import os
 import time
 import urllib.request
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -20,7 +20,6 @@ from harness import (
     work_directory,
 )
 
-HOSTS = {f'n{k}': f'127.0.0.{k}' for k in (1, 2, 3)}
 PORTS = ('client', 'peer', 'monitor', 'http', 'webhooks', 'stats')
 START_SECONDS = 60
 
@@ -29,6 +28,17 @@ START_SECONDS = 60
 class ServedCluster(GatewayCluster):
     urls: list[str]  # of the gateways
     part_pids: dict[str, list[int]]  # of every process, by its part or as `supervisor`
+
+
+@dataclass(frozen=True)
+class Placement:
+    """Where the machines 1 to 3 run."""
+
+    host: Callable[[int], str]
+    command: Callable[[int, list[object]], list[object]]
+
+
+LOOPBACK = Placement(lambda machine: f'127.0.0.{machine}', lambda _, words: words)
 
 
 def ready_pids(address: str) -> dict[str, int]:
@@ -45,30 +55,39 @@ def ready_pids(address: str) -> dict[str, int]:
 
 
 @contextlib.contextmanager
-def served_cluster(*, has_statistics: bool, programs: Path = BUILD) -> Iterator[ServedCluster]:
-    """Deploys DEFINITIONS. The load goes to the first machine's gateway."""
+def served_cluster(
+    *,
+    has_statistics: bool,
+    programs: Path = BUILD,
+    placement: Placement = LOOPBACK,
+    more: Mapping[str, object] | None = None,
+) -> Iterator[ServedCluster]:
+    """Deploys DEFINITIONS. The load goes to the first machine's gateway. `more` has further keys
+    of pawl.yaml."""
+    hosts = {f'n{k}': placement.host(k) for k in (1, 2, 3)}
     ports = dict(zip(PORTS, free_ports(len(PORTS)), strict=True))
     pawl, supervisors = programs / 'bin' / 'pawl', []
-    nodes = [{'name': name, 'host': host} for name, host in HOSTS.items()]
+    nodes = [{'name': name, 'host': host} for name, host in hosts.items()]
     settings = {'nodes': nodes, 'ports': ports, 'stats': {} if has_statistics else False}
     with work_directory() as directory, contextlib.ExitStack() as stack:
         file, connection = directory / 'pawl.yaml', directory / 'connection'
-        file.write_text(json.dumps(settings))
+        file.write_text(json.dumps({**settings, **(more or {})}))
         run(pawl, 'secret', 'create', file)
-        for name in HOSTS:
+        for machine, name in enumerate(hosts, 1):
             log = stack.enter_context((directory / f'{name}.log').open('w'))
             words: list[object] = [pawl, 'serve', file, '--name', name, '--data', directory / name]
+            words = placement.command(machine, words)
             supervisor = stack.enter_context(background(words, dict(os.environ), log))
             supervisors.append(supervisor.pid)
             stack.callback(supervisor.wait)
             stack.callback(supervisor.terminate)
-        pids = [ready_pids(f'{host}:{ports["monitor"]}') for host in HOSTS.values()]
+        pids = [ready_pids(f'{host}:{ports["monitor"]}') for host in hosts.values()]
         local = (pawl, '--connection', directory / 'n1' / 'pawl.sock')
         run(*local, 'auth', 'create', 'bench', '--can', 'admin', '--out', connection)
         environment = {
             **os.environ,
             'PAWL_CONNECTION': str(connection),
-            'PAWL_URL': f'http://{HOSTS["n1"]}:{ports["http"]}',
+            'PAWL_URL': f'http://{hosts["n1"]}:{ports["http"]}',
             'PAWL_TOKEN': run(pawl, '--connection', connection, 'auth', 'token').strip(),
         }
         by_part = {name: [parts[name] for parts in pids] for name in pids[0]}
@@ -77,7 +96,7 @@ def served_cluster(*, has_statistics: bool, programs: Path = BUILD) -> Iterator[
             by_part['node'],
             directory,
             pids[0]['gateway'],
-            urls=[f'http://{host}:{ports["http"]}' for host in HOSTS.values()],
+            urls=[f'http://{host}:{ports["http"]}' for host in hosts.values()],
             part_pids=by_part | {'supervisor': supervisors},
         )
         for name, tasks in DEFINITIONS.items():

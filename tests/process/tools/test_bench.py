@@ -8,6 +8,8 @@ import xml.etree.ElementTree as ET
 import bench_budget
 import bench_compare
 import bench_production
+import bench_steps
+import lost_machine
 import pytest
 from figures import median, median_ratios, warm_until_steady
 from harness import ROOT, BenchError
@@ -68,6 +70,21 @@ def test_ratios_are_taken_within_each_pair():
     pairs = [({'a': own, 'b': 1}, {'a': base, 'b': base - 1})
              for own, base in [(4, 1), (16, 8), (3, 6)]]
     assert median_ratios(pairs) == {'a': 2}
+
+
+def test_the_last_release_is_compared_run_by_run():
+    released = [steps(rate) | {'workers': 1} for rate in (100, 200, 400)]
+    figures = bench_steps.compare([steps(90), steps(300), steps(400)], released)
+    line = bench_steps.comparison_report('old').format(old=figures)
+    assert '200 steps/s' in line and line.endswith('1.0 times its rate (0.9 to 1.5)')
+
+
+def test_a_lost_machine_is_judged_by_the_books_of_the_service():
+    runs = {'paid': {'status': 'completed'}, 'cleared': {'status': 'faulted'},
+            'doubted': {'status': 'faulted', 'unknownOutcomes': 1}}
+    assert lost_machine.audit(runs, ['paid']) == {'unknown': 1, 'never_sent': 1, 'wrong': 0}
+    assert lost_machine.audit(runs, ['cleared', 'doubted', 'doubted']) == {
+        'unknown': 1, 'never_sent': 0, 'wrong': 3}
 
 
 def test_a_warm_up_lasts_while_the_rate_rises():
