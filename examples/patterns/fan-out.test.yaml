@@ -15,7 +15,7 @@ scenarios:
       mail.invoice: [{ with: { order: b }, error: { type: validation, title: No address } }]
       bank.refund: [{ with: { order: b } }]
     expect:
-      path: [charge, charge, charge, invoice, invoice, invoice, done, done, report]
+      path: [charge, charge, charge, invoice, invoice, invoice, report]
       compensations: [bank.refund]
       output: { billed: [a, c], failed: [{ id: b, error: No address }] }
 
@@ -51,6 +51,11 @@ scenarios:
       path: [charge, charge, charge]
       compensations: [bank.refund, bank.refund, bank.refund]
       took: PT1S
+
+  a cancel waits for the running invoices, and keeps their charges:
+    input: *orders
+    cancel: { after: PT1.5S }
+    expect: { compensations: [], took: PT2S }
 
   no orders:
     input: { orders: [] }

@@ -15,7 +15,9 @@ do:
             with: { order: '${ $order.id }', amount: '${ $order.amount }' }
             metadata:
               pawl: { compensate: { call: bank.refund, with: { order: '${ $order.id }' } } }
-        - invoice: { call: mail.invoice, with: { order: '${ $order.id }' } }
-        - done: { call: pawl.commit }
+        - invoice:
+            call: mail.invoice
+            with: { order: '${ $order.id }' }
+            metadata: { pawl: { commit: true } }
   - report:
       set: { billed: '${ map(select(.error | not) | .id) }', failed: '${ map(select(.error)) }' }

@@ -38,3 +38,10 @@ scenarios:
     expect:
       compensations: [payment.refund, inventory.release]
       output: { status: cancelled, reason: Undeliverable address }
+
+  a cancel during the shipment refunds nothing:
+    input: *order
+    steps:
+      shipping.book: { after: PT1M, output: { trackingId: t-1 } }
+    cancel: { after: PT30S }
+    expect: { compensations: [], took: PT1M }

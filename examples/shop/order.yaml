@@ -1,10 +1,11 @@
 # Reserve the stock, wait for an approval if the order is large, charge the card and ship. If a step
-# fails permanently, the completed steps are compensated in reverse order.
+# fails permanently, the completed steps are compensated in reverse order. The shipment makes them
+# final.
 document:
   dsl: '1.0.3'
   namespace: shop
   name: order
-  version: '1.2.0'
+  version: '1.3.0'
   metadata:
     pawl:
       defaults: safe
@@ -126,6 +127,7 @@ do:
             with:
               orderId: ${ $workflow.input.orderId }
               address: ${ $workflow.input.address }
+            metadata: { pawl: { commit: true } }
         - notify:
             try:
               - send:

@@ -22,3 +22,12 @@ scenarios:
     expect:
       output: { expired: true }
       compensations: [refund, release]
+
+  a cancel during the shipment comes too late:
+    input: *order
+    steps:
+      ship: { after: PT1M }
+    cancel: { after: PT30S }
+    expect:
+      compensations: []
+      took: PT1M

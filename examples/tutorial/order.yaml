@@ -29,3 +29,4 @@ do:
   - ship:
       call: ship
       with: { address: '${ $workflow.input.address }' }
+      metadata: { pawl: { commit: true } }

@@ -59,7 +59,16 @@ func runOrder(ctx *workflow.Context, cart Cart) (Receipt, error) {
 			return Receipt{}, err
 		}
 	}
-	return ship.Start(ctx, cart.Address).Get()
+
+	// The point of no return: a cancel waits for the shipment, which makes the order final.
+	var receipt Receipt
+	err := ctx.Shield(func() (err error) {
+		if receipt, err = ship.Start(ctx, cart.Address).Get(); err == nil {
+			ctx.Commit()
+		}
+		return err
+	})
+	return receipt, err
 }
 
 // payments stands in for the bank, which charges once for each key.

@@ -54,7 +54,14 @@ async def order(ctx: pawl.Context, cart: dict[str, Any]) -> dict[str, Any]:
     if cart["amount"] > 40 and await approved(timeout=2 * 86400) is None:
         await ctx.compensate()
         return {"expired": True}
-    return await ship(cart["address"])
+
+    # The point of no return: a cancel waits for the shipment, which makes the order final.
+    async def ship_and_commit() -> dict[str, str]:
+        shipment = await ship(cart["address"])
+        await ctx.commit()
+        return shipment
+
+    return await ctx.shield(ship_and_commit())
 
 
 def new_worker() -> pawl.Worker:

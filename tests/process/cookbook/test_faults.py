@@ -134,13 +134,8 @@ def check_billing(story: Story, numbers: list[int]) -> None:
     story.expect_output()
     shown = story.get(story.path)
     billed, unbilled = ['bank.charge', 'mail.invoice'], ([], ['bank.charge', 'bank.refund'])
-    if story.cancelled_run:  # an invoice has no compensation, so a cancel does not wait for it
-        others = [each for each in books.values() if each not in (billed, *unbilled)]
-        for each in others:
-            assert each[0] == 'bank.charge' and sorted(each[1:]) == ['bank.refund', 'mail.invoice']
-        shown = story.gateway.test.pawl_ok('-n', 'patterns', '-o', 'json', 'wf', 'show',
-                                           story.name).json
-        assert len(others) <= shown.get('unknownOutcomes', 0), (books, shown)
+    if story.cancelled_run:
+        assert all(each in (billed, *unbilled) for each in books.values()), (books, shown)
         return
     failed = {each['id'] for each in shown['output']['failed']}
     assert not failed or story.fault in ('final-error', 'malformed')

@@ -45,7 +45,13 @@ export const order = workflow('order', '1.0.0', async (ctx, cart: Cart) => {
     await ctx.compensate();
     return { expired: true };
   }
-  return await ship(cart.address);
+
+  // The point of no return: a cancel waits for the shipment, which makes the order final.
+  return await ctx.shield(async () => {
+    const shipment = await ship(cart.address);
+    ctx.commit();
+    return shipment;
+  });
 });
 
 export function createWorker(options?: WorkerOptions): Worker {

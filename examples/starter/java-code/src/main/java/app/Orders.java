@@ -48,7 +48,14 @@ public final class Orders {
       ctx.compensate();
       return new Shipment(null);
     }
-    return ctx.start(SHIP, cart.address()).get();
+
+    // The point of no return: a cancel waits for the shipment, which makes the order final.
+    return ctx.shield(
+        () -> {
+          Shipment shipment = ctx.start(SHIP, cart.address()).get();
+          ctx.commit();
+          return shipment;
+        });
   }
 
   static Void log(Object input, Step step) {
