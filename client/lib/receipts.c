@@ -29,6 +29,15 @@ enum pawl_error cluster_resume_ask(struct pawl *pawl, struct pawl_answer **answe
     return question_wait(pawl, &question, answer_out, diag);
 }
 
+enum pawl_error maintenance_ask(struct pawl *pawl, uint64_t node, struct pawl_answer **answer_out,
+                                struct pawl_diag *diag)
+{
+    const struct msg_drain message = {.node = node, .is_maintenance = true};
+    const struct question question = {
+        .kind = REQUEST_DRAIN, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
 enum pawl_error serve_record_ask(struct pawl *pawl, uint64_t version, struct bytes value,
                                  struct pawl_answer **answer_out, struct pawl_diag *diag)
 {

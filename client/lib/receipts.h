@@ -17,6 +17,10 @@ enum pawl_error successor_ask(struct pawl *pawl, struct pawl_answer **answer_out
 /* Ends the pause of a restored cluster, if it has one. Answer: as of pawl_change_members. */
 enum pawl_error cluster_resume_ask(struct pawl *pawl, struct pawl_answer **answer_out,
                                    struct pawl_diag *diag);
+/* Like pawl_drain, but puts the node's machine in maintenance, and does not wait for a new leader.
+ * A node that does not support LEVEL_MAINTENANCE is only drained. */
+enum pawl_error maintenance_ask(struct pawl *pawl, uint64_t node, struct pawl_answer **answer_out,
+                                struct pawl_diag *diag);
 
 /* Replaces the record of pawl serve with `value`, unless that is empty. Answer: version, value.
  * PAWL_E_CONFLICT: the record's version is not `version`. Below cluster version 13, this function

@@ -5,6 +5,7 @@
 #include "node/cluster/forming.h"
 #include "node/host/say.h"
 #include "node/storage/system.h"
+#include "runtime/maintenance.h"
 #include "runtime/parts.h"
 
 enum pawl_error running_open(struct running *run, struct arena *arena,
@@ -20,6 +21,11 @@ enum pawl_error running_open(struct running *run, struct arena *arena,
                                            .compacting = compaction_port(&run->compaction),
                                            .disk = disk_posix_port(run->storage.log_disk)};
     return runner_new(&options, &run->runner);
+}
+
+static enum pawl_error maintenance_set(bool is_on, struct pawl_diag *diag)
+{
+    return maintenance_mark(getenv(MAINTENANCE_VARIABLE), is_on, diag);
 }
 
 void running_configure(const struct running *run, const struct daemon_options *settings,
@@ -47,6 +53,10 @@ void running_configure(const struct running *run, const struct daemon_options *s
     memcpy(options->cluster_key.open, &keys->open, sizeof keys->open);
     memcpy(options->members, identity->members, sizeof options->members);
     timing_apply(&settings->timing, options);
+
+    const char *directory = getenv(MAINTENANCE_VARIABLE);
+    options->maintenance_set = directory != NULL ? maintenance_set : NULL;
+    options->starts_drained = directory != NULL && maintenance_is_marked(directory);
 }
 
 void running_find_members(const struct running *run, const struct daemon_options *settings,

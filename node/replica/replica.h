@@ -86,6 +86,9 @@ struct replica_options {
     void (*queue_unserved)(struct bytes namespace_name, struct bytes type, int64_t age_s);
     /* Returns the status's `parts`, or no bytes. Never blocks; may be NULL. */
     struct bytes (*parts_read)(void);
+    /* Starts or ends the maintenance of the machine. NULL without a supervisor. */
+    enum pawl_error (*maintenance_set)(bool is_on, struct pawl_diag *diag);
+    bool starts_drained;      /* because the machine is in maintenance */
     bool serves_metrics;      /* so it lists the deployed names, whose counters start at zero */
     struct bytes stopped;     /* as an earlier life's status said it; size 0: it has not */
     struct bytes quarantined; /* the same, for the store that it has still */

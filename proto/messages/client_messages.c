@@ -525,6 +525,7 @@ static const struct field drain_fields[] = {
     FIELD(struct msg_drain, node, 1, FIELD_U64, .is_required = true,
           .meaning = "id of the node that is meant"),
     FIELD(struct msg_drain, is_over, 2, FIELD_BOOL, .meaning = "it may lead again"),
+    FIELD(struct msg_drain, is_maintenance, 3, FIELD_BOOL, .meaning = "of the whole machine"),
 };
 const struct schema schema_drain = SCHEMA("drain", struct msg_drain, drain_fields);
 

@@ -524,6 +524,7 @@ struct msg_transfer {
 struct msg_drain {
     uint64_t node; /* that is meant; others refuse */
     bool is_over;
+    bool is_maintenance; /* also of its machine, and across restarts; LEVEL_MAINTENANCE */
 };
 
 /* Who holds the secret half of `key` may do this from now on. */

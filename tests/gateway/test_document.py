@@ -75,6 +75,7 @@ COMMANDS = {
     'auth ls': ['listCredentials'], 'auth delete': ['revokeCredential'], 'auth whoami': ['whoami'],
     'auth issued': ['listIssuedCredentials'], 'auth unblock': ['unblockCredential'],
     'auth can-i': ['checkPermission'], 'audit': ['listAuditRecords'],
+    'node maintain': 'takes a gateway out of service, so it must not depend on one',
     'cluster init': "needs the node's local socket, before any credential exists",
     'cluster join': "needs the new node's local socket",
     'stats': ['getNamespaceStatistics', 'getDefinitionStatistics'],

@@ -214,18 +214,29 @@ static void answer_drain(struct partition *partition, struct origin origin)
 static enum pawl_error drain(struct partition *partition, const struct msg_request *request,
                              struct origin origin, struct pawl_diag *diag)
 {
+    const struct replica_options *options = &partition->replica->options;
     struct msg_drain wanted;
     TRY(codec_decode(&schema_drain, request->body, &partition->replica->turn_arena, &wanted, diag));
     if (wanted.node != partition->replica->options.node)
         return diag_fail(diag, PAWL_E_NOT_FOUND,
                          "a different node responded at that address; nothing was changed");
+    if (wanted.is_maintenance && options->maintenance_set == NULL)
+        return diag_fail(diag, PAWL_E_UNSUPPORTED,
+                         "%.*s does not run under a pawl serve that supports maintenance; nothing "
+                         "was changed; drain the node and its workers separately",
+                         (int)options->name.size, (const char *)options->name.data);
     if (partition->transfer.asked_count == TRANSFERS_ASKED_MAX)
         return PAWL_E_BUSY;
     if (!act_note(partition, origin, wanted.is_over ? "node-resumed" : "node-drained",
                   partition->replica->options.name))
         return PAWL_E_BUSY;
+
+    if (options->maintenance_set != NULL && (wanted.is_maintenance || wanted.is_over))
+        TRY(options->maintenance_set(!wanted.is_over, diag));
     fitness_drain(partition, !wanted.is_over);
-    if (wanted.is_over || partition->role.kind != RAFT_LEADER) {
+
+    /* Maintenance also starts without a successor. transfer_due moves the leadership if it can. */
+    if (wanted.is_over || wanted.is_maintenance || partition->role.kind != RAFT_LEADER) {
         answer_drain(partition, origin);
         return PAWL_OK;
     }

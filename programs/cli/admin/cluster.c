@@ -91,14 +91,23 @@ static void leadership_print(struct bytes answer)
     answer_map_print(API_Leadership, answer);
 }
 
+static enum pawl_error status_ask(struct pawl *pawl, uint64_t node, struct pawl_answer **answer_out,
+                                  struct pawl_diag *diag)
+{
+    (void)node;
+    return pawl_status(pawl, answer_out, diag);
+}
+
 enum exit_code node_status(const struct arguments *arguments)
 {
     struct session session;
     enum exit_code code = session_open(&session, arguments);
     if (code != EXIT_OK)
         return code;
-    code = session_answered(&session, pawl_status(session.pawl, &session.answer, &session.diag),
-                            status_print);
+    const enum pawl_error error = arguments->word_count > 0
+                                      ? ask_node(&session, status_ask)
+                                      : pawl_status(session.pawl, &session.answer, &session.diag);
+    code = session_answered(&session, error, status_print);
     session_close(&session);
     return code;
 }
@@ -311,9 +320,8 @@ enum exit_code cluster_status(const struct arguments *arguments)
 
 /* ---- who belongs to it ---- */
 
-/* A command that asks for one thing, and prints the answer. */
-static enum exit_code ask(const struct arguments *arguments,
-                          enum pawl_error (*call)(struct session *session))
+enum exit_code cluster_command_run(const struct arguments *arguments,
+                                   enum pawl_error (*call)(struct session *session))
 {
     struct session session;
     enum exit_code code = session_open(&session, arguments);
@@ -343,7 +351,7 @@ static enum pawl_error call_init(struct session *session)
 
 enum exit_code cluster_init(const struct arguments *arguments)
 {
-    return ask(arguments, call_init);
+    return cluster_command_run(arguments, call_init);
 }
 
 /* The cluster has as many members as it wants, and will take work in a moment. A node that has not
@@ -389,7 +397,7 @@ static enum pawl_error call_join(struct session *session)
 
 enum exit_code cluster_join(const struct arguments *arguments)
 {
-    return ask(arguments, call_join);
+    return cluster_command_run(arguments, call_join);
 }
 
 static enum pawl_error call_remove(struct session *session)
@@ -404,7 +412,7 @@ static enum pawl_error call_remove(struct session *session)
 
 enum exit_code cluster_remove(const struct arguments *arguments)
 {
-    return ask(arguments, call_remove);
+    return cluster_command_run(arguments, call_remove);
 }
 
 static enum pawl_error call_voters(struct session *session)
@@ -416,7 +424,7 @@ static enum pawl_error call_voters(struct session *session)
 
 enum exit_code cluster_voters(const struct arguments *arguments)
 {
-    return ask(arguments, call_voters);
+    return cluster_command_run(arguments, call_voters);
 }
 
 static enum pawl_error call_standby(struct session *session)
@@ -431,7 +439,7 @@ static enum pawl_error call_standby(struct session *session)
 
 enum exit_code cluster_standby(const struct arguments *arguments)
 {
-    return ask(arguments, call_standby);
+    return cluster_command_run(arguments, call_standby);
 }
 
 static enum pawl_error call_cluster_resume(struct session *session)
@@ -441,7 +449,7 @@ static enum pawl_error call_cluster_resume(struct session *session)
 
 enum exit_code cluster_resume(const struct arguments *arguments)
 {
-    const enum exit_code code = ask(arguments, call_cluster_resume);
+    const enum exit_code code = cluster_command_run(arguments, call_cluster_resume);
 
     /* The answer does not show whether the cluster was paused before. */
     if (code == EXIT_OK && !wants_json(arguments))
@@ -460,7 +468,7 @@ static enum pawl_error call_transfer(struct session *session)
 
 enum exit_code cluster_transfer(const struct arguments *arguments)
 {
-    return ask(arguments, call_transfer);
+    return cluster_command_run(arguments, call_transfer);
 }
 
 static enum pawl_error call_unblock(struct session *session)
@@ -470,12 +478,8 @@ static enum pawl_error call_unblock(struct session *session)
 
 enum exit_code cluster_unblock(const struct arguments *arguments)
 {
-    return ask(arguments, call_unblock);
+    return cluster_command_run(arguments, call_unblock);
 }
-
-/* What one node is asked for, whoever leads. */
-typedef enum pawl_error (*node_request)(struct pawl *pawl, uint64_t node,
-                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* It is not the leader that is asked: there need not be one. */
 static enum pawl_error ask_at(struct session *session, const char *address, uint64_t node,
@@ -498,11 +502,12 @@ static enum pawl_error ask_at(struct session *session, const char *address, uint
     return error;
 }
 
-static enum pawl_error ask_node(struct session *session, node_request request)
+enum pawl_error ask_node(struct session *session, node_request request)
 {
     const char *name = session->arguments->words[0];
     struct bytes member;
     char address[NAME_BYTES_MAX + 1];
+    session_answer_take(session, NULL);
     TRY(pawl_status(session->pawl, &session->answer, &session->diag));
     if (!member_find(session_value(session), name, &member))
         return diag_fail(&session->diag, PAWL_E_NOT_FOUND,
@@ -529,23 +534,7 @@ static enum pawl_error call_drain(struct session *session)
 
 enum exit_code node_drain(const struct arguments *arguments)
 {
-    return ask(arguments, call_drain);
-}
-
-static enum pawl_error resume(struct pawl *pawl, uint64_t node, struct pawl_answer **answer_out,
-                              struct pawl_diag *diag)
-{
-    return pawl_drain(pawl, node, true, answer_out, diag);
-}
-
-static enum pawl_error call_resume(struct session *session)
-{
-    return ask_node(session, resume);
-}
-
-enum exit_code node_resume(const struct arguments *arguments)
-{
-    return ask(arguments, call_resume);
+    return cluster_command_run(arguments, call_drain);
 }
 
 static enum pawl_error call_compact(struct session *session)
@@ -555,5 +544,5 @@ static enum pawl_error call_compact(struct session *session)
 
 enum exit_code node_compact(const struct arguments *arguments)
 {
-    return ask(arguments, call_compact);
+    return cluster_command_run(arguments, call_compact);
 }

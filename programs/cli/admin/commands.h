@@ -31,6 +31,7 @@ enum exit_code cluster_transfer(const struct arguments *arguments);
 enum exit_code cluster_unblock(const struct arguments *arguments);
 enum exit_code node_drain(const struct arguments *arguments);
 enum exit_code node_compact(const struct arguments *arguments);
+enum exit_code node_maintain(const struct arguments *arguments);
 enum exit_code node_resume(const struct arguments *arguments);
 enum exit_code node_status(const struct arguments *arguments);
 enum exit_code offline_check(const struct arguments *arguments);

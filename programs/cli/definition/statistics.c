@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "programs/cli/definition/commands.h"
+#include "programs/cli/definition/local_reader.h"
 #include "programs/common/shell/channel.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/session.h"
@@ -104,16 +105,61 @@ static struct bytes zone_of(struct bytes from)
     return timestamp_parse_offset(offset, &seconds) ? offset : bytes_of(NULL, 0);
 }
 
-static enum pawl_error query_pack(struct session *session, struct buffer *query)
+struct reader {
+    const char *address, *key_path;
+    struct bytes cluster_key;
+    /* Storage for those. */
+    struct local_reader local;
+    char connection[CONNECTION_LINE_BYTES];
+};
+
+/* A socket has no cluster key, so the node is asked for it. The key is in the session's answer. */
+static enum pawl_error reader_find_by_socket(struct session *session, const char *socket,
+                                             struct reader *reader)
+{
+    session_answer_take(session, NULL);
+    TRY(pawl_status(session->pawl, &session->answer, &session->diag));
+    reader->cluster_key = value_map_string(session_value(session), BYTES_LITERAL("clusterKey"));
+    if (reader->key_path != NULL)
+        return PAWL_OK;
+
+    TRY(local_reader_find(socket, &reader->local, &session->diag));
+    reader->key_path = reader->local.key_path;
+    if (session->arguments->values[OPTION_STATS] == NULL)
+        reader->address = reader->local.address;
+    return PAWL_OK;
+}
+
+static enum pawl_error reader_find(struct session *session, struct reader *reader)
+{
+    const char *const *values = session->arguments->values;
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    struct access access;
+    reader->address = values[OPTION_STATS] != NULL ? values[OPTION_STATS] : STATS_ADDRESS;
+    reader->key_path = values[OPTION_STATS_KEY];
+
+    TRY(session_options(session->arguments, path, &options, &session->diag));
+    TRY(access_find(options.connection, &access, &session->diag));
+    if (access.socket[0] != '\0')
+        return reader_find_by_socket(session, access.socket, reader);
+
+    if (reader->key_path == NULL)
+        return diag_fail(&session->diag, PAWL_E_INVALID,
+                         "missing the key of the statistics reader; pass --stats-key FILE, or "
+                         "connect through the socket of pawl serve");
+    connection_line_show(&access.line, reader->connection);
+    reader->cluster_key = channel_cluster_key(reader->connection);
+    return PAWL_OK;
+}
+
+static enum pawl_error query_pack(struct session *session, struct reader *reader,
+                                  struct buffer *query)
 {
     const char *const *values = session->arguments->values;
     const char *name = session->arguments->words[0], *version = values[OPTION_VERSION];
-    char path[ACCESS_PATH_BYTES], cluster[PAWL_CONNECTION_BYTES];
-    struct pawl_options options;
     TRY(pawl_definition_show(session->pawl, name, version, &session->answer, &session->diag));
-    if (values[OPTION_STATS_KEY] == NULL)
-        return diag_fail(&session->diag, PAWL_E_INVALID,
-                         "missing the key of the statistics reader; pass --stats-key FILE");
+    TRY(reader_find(session, reader));
     for (const enum option *at = (const enum option[]){OPTION_FROM, OPTION_TO, OPTION_COUNT};
          *at != OPTION_COUNT; at++)
         if (values[*at] != NULL && timestamp_parse(bytes_string(values[*at]), &(int64_t){0}))
@@ -121,10 +167,8 @@ static enum pawl_error query_pack(struct session *session, struct buffer *query)
                              "--%s must be a timestamp such as 2026-12-01 or "
                              "2026-12-01T00:00+01:00",
                              option_rows[*at].name);
-    TRY(session_options(session->arguments, path, &options, &session->diag));
-    TRY(pawl_connection_public(options.connection, cluster, sizeof cluster, &session->diag));
     pack_map(query, 7);
-    pack_pair_string(query, "cluster", channel_cluster_key(cluster));
+    pack_pair_string(query, "cluster", reader->cluster_key);
     pack_pair_string(query, "namespace", bytes_string(pawl_namespace(session->pawl)));
     pack_pair_string(query, "definition", bytes_string(name));
     pack_pair_string(query, "version", bytes_string(version));
@@ -137,14 +181,15 @@ static enum pawl_error query_pack(struct session *session, struct buffer *query)
 static enum pawl_error reader_ask(struct session *session, struct buffer *query,
                                   struct buffer *reply)
 {
-    const char *const *values = session->arguments->values;
-    struct channel_key key = {.service = &channel_statistics, .path = values[OPTION_STATS_KEY]};
+    struct reader reader = {0};
     int64_t error;
-    TRY(query_pack(session, query));
+    TRY(query_pack(session, &reader, query));
+
+    struct channel_key key = {.service = &channel_statistics, .path = reader.key_path};
     TRY(channel_key_read(&key, &session->diag));
-    TRY(channel_ask(values[OPTION_STATS] != NULL ? values[OPTION_STATS] : STATS_ADDRESS, &key,
-                    query, session->timeout_ms != 0 ? session->timeout_ms : TIMEOUT_MS_DEFAULT,
-                    reply, &session->diag));
+    TRY(channel_ask(reader.address, &key, query,
+                    session->timeout_ms != 0 ? session->timeout_ms : TIMEOUT_MS_DEFAULT, reply,
+                    &session->diag));
     if (!value_integer(value_map_part(buffer_bytes(reply), BYTES_LITERAL("error")), &error))
         return PAWL_OK;
     const struct bytes detail = value_map_string(buffer_bytes(reply), BYTES_LITERAL("detail"));

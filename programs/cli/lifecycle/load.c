@@ -11,8 +11,10 @@
 #include <unistd.h>
 
 #include "client/lib/access.h"
+#include "programs/cli/definition/local_reader.h"
 #include "programs/cli/lifecycle/self.h"
 #include "programs/cli/serve/check.h"
+#include "proto/messages/key_text.h"
 #include "runtime/log.h"
 
 /* The parts have other working directories. */
@@ -262,6 +264,26 @@ static void former_store_report(const struct machine *machine)
                   own.directory, machine->file);
 }
 
+static void reader_publish(const struct machine *machine)
+{
+    const struct plan *plan = machine->plan;
+    bool has_reader = false;
+    for (size_t i = 0; i < plan->spec_count; i++)
+        has_reader |= plan->specs[i].role == ROLE_STATS;
+    if (!has_reader || machine->dev_line != NULL) {
+        local_reader_withdraw(plan->data);
+        return;
+    }
+
+    uint8_t key[KEY_BYTES];
+    char text[KEY_TEXT_BYTES];
+    secret_derive(&plan->secret, STATS_KEY_LABEL, key);
+    key_format(key, text);
+    if (!local_reader_publish(plan->data, plan->stats_address, text))
+        log_print("warn", "cannot write to %s/parts: %s; pawl def stats may fail until a reload",
+                  plan->data, strerror(errno));
+}
+
 enum pawl_error machine_open(struct machine *machine, struct pawl_diag *diag)
 {
     machine->sandbox_problem = sandbox_problem();
@@ -273,6 +295,7 @@ enum pawl_error machine_open(struct machine *machine, struct pawl_diag *diag)
     isolation_report(machine);
     definitions_report(machine);
     former_store_report(machine);
+    reader_publish(machine);
     TRY(backups_open(&machine->backups, diag));
     return status_open(&machine->status, diag);
 }
@@ -289,5 +312,6 @@ void machine_reload(struct machine *machine, struct pawl_diag *diag)
     isolation_report(machine);
     definitions_report(machine);
     former_store_report(machine);
+    reader_publish(machine);
     log_print("info", "reloaded %s", machine->file);
 }

@@ -56,6 +56,8 @@ static void metrics_write(struct exchange *exchange)
     prometheus_single(out, "pawl_serve_file_differs", "gauge",
                       "1 if this machine's file is not the revision in force", NULL,
                       served->is_file_outdated);
+    prometheus_single(out, "pawl_serve_maintenance", "gauge", "1 if this machine is in maintenance",
+                      NULL, served->maintenance != MAINTENANCE_OFF);
     if (served->backup_max_age_s > 0) {
         prometheus_single(out, "pawl_backup_max_age_seconds", "gauge",
                           "Twice the interval of backups", NULL, (double)served->backup_max_age_s);
@@ -84,12 +86,23 @@ static void parts_write(struct exchange *exchange)
     buffer_done(&value);
 }
 
+/* The gateway and the webhooks keep serving the connections that a balancer has already made. */
+static bool is_withdrawn(const char *name)
+{
+    if (served->maintenance == MAINTENANCE_OFF)
+        return false;
+    return name == NULL || (!served->is_only_machine &&
+                            (strcmp(name, "gateway") == 0 || strcmp(name, "hooks") == 0));
+}
+
 /* `name` is NULL for all parts. Returns the HTTP status, as the next function does. */
 static const char *readiness_write(struct exchange *exchange, const char *name)
 {
     bool is_known = name == NULL;
     if (served->is_stopping || exchange->count == 0)
         put(&exchange->body, served->is_stopping ? "stopping\n" : "starting\n");
+    else if (is_withdrawn(name))
+        put(&exchange->body, "in maintenance\n");
     for (size_t i = 0; i < exchange->count; i++) {
         const struct part_status *part = &exchange->parts[i];
         char line[sizeof *part];

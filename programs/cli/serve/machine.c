@@ -16,6 +16,7 @@
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/log.h"
+#include "runtime/maintenance.h"
 
 enum { GRACE_MS = 30000, CALL_MS = 3000, RETRY_MS = 200, AUDIT_MS = 10000, INSPECTION_MS = 1000 };
 
@@ -23,9 +24,15 @@ enum { GRACE_MS = 30000, CALL_MS = 3000, RETRY_MS = 200, AUDIT_MS = 10000, INSPE
     for (struct part * (item) = (machine)->parts; (item) < (machine)->parts + 2 * PARTS_MAX;       \
          (item)++)
 
+static bool is_in_maintenance(const struct machine *machine, const struct part *part)
+{
+    return part->is_worker && machine->status.maintenance != MAINTENANCE_OFF;
+}
+
 static bool is_allowed(const struct machine *machine, const struct part *part)
 {
     return part->spec != NULL && !standing_holds(&machine->standing, part->spec->role) &&
+           !is_in_maintenance(machine, part) &&
            (part->spec->role != ROLE_FILES || machine->needs_file_keeper);
 }
 
@@ -475,6 +482,10 @@ static void part_keep(struct machine *machine, struct part *part)
         }
         return;
     }
+    if (is_in_maintenance(machine, part)) {
+        part_dismiss(machine, part);
+        return;
+    }
     if (!is_allowed(machine, part)) {
         process_stop(machine, child);
         return;
@@ -662,8 +673,41 @@ static void turn_keep(struct machine *machine)
         machine->provision_ms = 0;
 }
 
+static bool has_running_worker(struct machine *machine)
+{
+    EACH_PART (part, machine)
+        if (part->is_worker && part->child.pid != 0)
+            return true;
+    return machine->retirees.count > 0;
+}
+
+/* An operator stops the machine when it is reported as idle. So that report is withdrawn for one
+ * tick before a connector starts, in case the next maintenance begins just then. */
+static void maintenance_keep(struct machine *machine)
+{
+    const enum maintenance before = machine->status.maintenance;
+    enum maintenance state = before == MAINTENANCE_IDLE ? MAINTENANCE_DRAINING : MAINTENANCE_OFF;
+    if (machine->dev_line == NULL && maintenance_is_marked(machine->plan->data))
+        state = has_running_worker(machine) ? MAINTENANCE_DRAINING : MAINTENANCE_IDLE;
+    if (state == before)
+        return;
+
+    machine->status.maintenance = state;
+    if (before == MAINTENANCE_OFF)
+        log_print("warn",
+                  "this machine is in maintenance, and takes no steps until pawl node resume");
+    if (state == MAINTENANCE_IDLE)
+        log_print("info", "this machine is idle");
+    if (state == MAINTENANCE_OFF) {
+        log_print("info", "the maintenance has ended");
+        machine->provision_ms = machine->inspection_ms = 0;
+    }
+}
+
 enum pawl_error machine_tick(struct machine *machine, struct pawl_diag *diag)
 {
+    maintenance_keep(machine);
+
     /* Scripts cannot read a replaced /etc/hosts until their part has a new sandbox. */
     const bool has_new_system_file = machine->plan->survey.system_files.count > 0 &&
                                      file_has_changed("/etc", &machine->etc_version);
@@ -753,6 +797,7 @@ enum pawl_error machine_adopt(struct machine *machine, struct plan *plan, struct
         machine->reloaded_from = record_digest(machine->plan->config.document.root);
     plan_free(machine->plan);
     machine->plan = plan;
+    machine->status.is_only_machine = plan->config.node_count == 1;
     for (const struct spec *spec = plan->specs; spec < plan->specs + plan->spec_count; spec++) {
         const uint64_t basis = key_basis_of(plan, spec);
         struct part *part =

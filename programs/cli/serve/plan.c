@@ -11,6 +11,7 @@
 #include "programs/common/shell/arguments.h"
 #include "proto/messages/rights.h"
 #include "runtime/log.h"
+#include "runtime/maintenance.h"
 #include "runtime/parts.h"
 
 /* These use the variables `plan` and `spec`. */
@@ -340,6 +341,7 @@ static void node_add(struct plan *plan)
                          "PAWLD_HEARTBEAT_INTERVAL=*", "PAWLD_WORKER_LEASE=*",
                          "PAWLD_FLUSH_INTERVAL=*", "PAWLD_DEBUG=*"));
     ADD(environment, PARTS_VARIABLE "=%d", STDIN_FILENO);
+    ADD(environment, MAINTENANCE_VARIABLE "=%s", plan->data);
     ADD(sandbox.writable, "%s", plan->data);
     spec->sandbox.is_trusted = true;
 }
@@ -367,8 +369,8 @@ static void stats_add(struct plan *plan, struct spec *gateway)
     options_pass(plan, spec, SETTING("stats"));
     stats_peers_add(plan, spec);
     permit(plan, spec, "*", "read");
-    key_attach(plan, spec, "key", "statistics key");
-    key_attach(plan, gateway, "stats-key", "statistics key");
+    key_attach(plan, spec, "key", STATS_KEY_LABEL);
+    key_attach(plan, gateway, "stats-key", STATS_KEY_LABEL);
     TEXTS_ADD(&plan->config.arena, &gateway->words, "--stats=%s", plan->stats_address);
 }
 

@@ -37,4 +37,6 @@ bool secret_may_found(const struct secret *secret, struct config *config);
 /* Returns the text of the node's formation file. */
 struct bytes secret_formation(const struct secret *secret, struct config *config);
 
+#define STATS_KEY_LABEL "statistics key" /* for secret_derive */
+
 #endif

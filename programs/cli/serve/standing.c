@@ -114,10 +114,21 @@ static struct bytes member_of_machine(struct provision *provision, struct bytes 
     return bytes_of(NULL, 0);
 }
 
+/* Another machine in maintenance may be stopped while this node restarts. */
+static bool is_needed_for_maintenance(const struct statuses *statuses)
+{
+    for (size_t i = 1; i < statuses->count; i++)
+        if (maintenance_of(statuses->at[i]) != MAINTENANCE_OFF)
+            return !cluster_can_spare(statuses->at, statuses->count,
+                                      (uint64_t)member_node_id(statuses->at[0]));
+    return false;
+}
+
 bool standing_allows_restart(const struct standing *standing, struct provision *provision)
 {
     struct pawl_answer *answer = NULL;
     struct buffer report = {0};
+    bool is_needed = false;
     if (standing->state == STANDING_STANDBY)
         return true;
 
@@ -127,6 +138,7 @@ bool standing_allows_restart(const struct standing *standing, struct provision *
         value.data = pawl_answer_msgpack(answer, &value.size);
         statuses_split(value, &statuses);
         cluster_report(statuses.at, statuses.count, &report);
+        is_needed = is_needed_for_maintenance(&statuses);
     }
     pawl_answer_free(answer);
     memory_require(!report.is_failed);
@@ -138,7 +150,7 @@ bool standing_allows_restart(const struct standing *standing, struct provision *
     const bool is_allowed =
         cluster.size > 0 &&
         (voters == 1 || value_map_string(cluster, BYTES_LITERAL("leader")).size == 0 ||
-         value_map_string(cluster, BYTES_LITERAL("restartNext")).size > 0);
+         (value_map_string(cluster, BYTES_LITERAL("restartNext")).size > 0 && !is_needed));
     buffer_done(&report);
     return is_allowed;
 }

@@ -93,7 +93,11 @@ static void part_probe(const struct status *status, struct part_status *part)
     struct buffer body = {0};
     const enum part_state before = part->state;
     const bool is_node = strcmp(part->name, "node") == 0;
-    const bool is_ready = part_get(part, is_node ? "/readyz?include=caught_up" : "/readyz", &body);
+    /* In maintenance the drain is no failure of the node, for which a reload would wait. */
+    const char *node_path = status->maintenance == MAINTENANCE_OFF
+                                ? "/readyz?include=caught_up"
+                                : "/readyz?include=caught_up&exclude=drain";
+    const bool is_ready = part_get(part, is_node ? node_path : "/readyz", &body);
     const bool has_answered = body.size > 0;
     const struct bytes text =
         utf8_cut(has_answered ? bytes_of(body.data, body.size - 1) : BYTES_LITERAL("no answer"),
@@ -154,7 +158,7 @@ enum pawl_error status_open(struct status *status, struct pawl_diag *diag)
 
 void status_update(struct status *status, struct part_status *parts, size_t count)
 {
-    struct part_health health[STATUSES_MAX];
+    struct part_health health[STATUSES_MAX + 2];
     size_t published = 0;
     pthread_mutex_lock(&status->mutex);
     for (struct part_status *part = parts; part < parts + count; part++) {
@@ -171,6 +175,10 @@ void status_update(struct status *status, struct part_status *parts, size_t coun
     }
     if (status->is_file_outdated) /* a problem of the cluster, but no reason to fail /readyz */
         health[published++] = (struct part_health){REPORT_PART_FILE, HEALTH_NOT_READY, 0};
+    if (status->maintenance != MAINTENANCE_OFF)
+        health[published++] = (struct part_health){
+            REPORT_PART_MAINTENANCE,
+            status->maintenance == MAINTENANCE_IDLE ? HEALTH_READY : HEALTH_NOT_READY, 0};
     memcpy(status->parts, parts, count * sizeof *parts);
     status->count = count;
     parts_publish(status->health_fd, health, published);

@@ -5,6 +5,7 @@
 #include <pthread.h>
 
 #include "programs/cli/serve/plan.h"
+#include "programs/common/admin/report.h"
 
 enum part_state { PART_STARTING, PART_READY, PART_UNREADY, PART_FAILED, PART_STOPPING };
 enum { STATUSES_MAX = PARTS_MAX + 3 }; /* with `rules`, `mounts` and `change` */
@@ -28,6 +29,8 @@ struct status {
     int health_fd; /* runtime/parts.h */
     bool is_quiet; /* a part's first readiness is not logged */
     _Atomic bool is_stopping, is_reload_rejected, is_file_outdated;
+    _Atomic enum maintenance maintenance;
+    _Atomic bool is_only_machine;                     /* so no other one can take its requests */
     _Atomic uint64_t backup_max_age_s, backup_time_s; /* the first is 0 without backups */
 };
 

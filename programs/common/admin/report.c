@@ -74,6 +74,21 @@ static bool is_text(struct bytes text, const char *wanted)
     return bytes_equal(text, bytes_string(wanted));
 }
 
+enum maintenance maintenance_of(struct bytes status)
+{
+    struct value_cursor cursor = value_cursor_of(value_map_part(status, BYTES_LITERAL("parts")));
+    struct value_head head;
+    struct bytes part;
+    if (value_next(&cursor, &head) != PAWL_OK)
+        return MAINTENANCE_OFF;
+
+    while (value_take(&cursor, &part) == PAWL_OK)
+        if (is_text(text_of(part, "name"), REPORT_PART_MAINTENANCE))
+            return is_text(text_of(part, "state"), "ready") ? MAINTENANCE_IDLE
+                                                            : MAINTENANCE_DRAINING;
+    return MAINTENANCE_OFF;
+}
+
 /* ---- who is right ---- */
 
 static bool is_leading(struct bytes status)
@@ -173,6 +188,29 @@ static int spare(const struct scene *scene)
     return scene->has_leader ? least : -1;
 }
 
+bool cluster_can_spare(const struct bytes *statuses, size_t status_count, uint64_t node)
+{
+    struct scene scene = {.node_count = 0};
+    look(&scene, statuses, status_count);
+
+    for (struct node *at = scene.nodes; at < scene.nodes + scene.node_count; at++)
+        if (number_of(at->member, "node") == node || flag_of(at->status, "drained"))
+            at->is_sound = false;
+    return !scene.is_joint && spare(&scene) >= 0;
+}
+
+/* Returns why the node holds the cluster version back, or NULL. */
+static const char *hold_of(const struct scene *scene, const struct node *node)
+{
+    if (scene->version >= scene->supported_version)
+        return NULL;
+    if (node->status.size == 0)
+        return "unreachable";
+    if (number_of(node->status, "supportedClusterVersion") <= scene->version)
+        return "older-release";
+    return number_of(node->status, "maxClusterVersion") <= scene->version ? "setting" : NULL;
+}
+
 /* As numbers between dots: 0.10 comes after 0.9, and releases that do not say theirs first. */
 static int compare_releases(const struct node *a, const struct node *b)
 {
@@ -182,15 +220,17 @@ static int compare_releases(const struct node *a, const struct node *b)
     return strverscmp(texts[0], texts[1]);
 }
 
-/* Who was drained for it, then the oldest release, then who was started longest ago; the leader
- * last. */
-static bool is_before(const struct node *a, const struct node *b)
+/* Prefers a drained node, then the oldest release, then a node that holds the cluster version back,
+ * then a follower, and then the longest uptime. */
+static bool is_before(const struct scene *scene, const struct node *a, const struct node *b)
 {
     if (flag_of(a->status, "drained") != flag_of(b->status, "drained"))
         return flag_of(a->status, "drained");
     const int release = compare_releases(a, b);
     if (release != 0)
         return release < 0;
+    if ((hold_of(scene, a) != NULL) != (hold_of(scene, b) != NULL))
+        return hold_of(scene, a) != NULL;
     if (is_leading(a->status) != is_leading(b->status))
         return is_leading(b->status);
     return number_of(a->status, "uptimeMs") > number_of(b->status, "uptimeMs");
@@ -203,6 +243,17 @@ static bool is_current_standby(const struct node *node)
            number_of(node->member, "lagMs") <= STANDBY_LAG_MS_MAX;
 }
 
+bool cluster_has_caught_up(const struct bytes *statuses, size_t status_count, uint64_t node)
+{
+    struct scene scene = {.node_count = 0};
+    look(&scene, statuses, status_count);
+
+    for (const struct node *at = scene.nodes; at < scene.nodes + scene.node_count; at++)
+        if (number_of(at->member, "node") == node)
+            return scene.has_leader && (at->is_sound || is_current_standby(at));
+    return false;
+}
+
 static const struct node *restart_next(const struct scene *scene)
 {
     const struct node *next = NULL;
@@ -211,10 +262,10 @@ static const struct node *restart_next(const struct scene *scene)
     for (size_t i = 0; i < scene->node_count; i++) {
         const struct node *node = &scene->nodes[i];
         const bool is_ready = node->is_sound || is_current_standby(node);
-        if (is_ready && (next == NULL || is_before(node, next)))
+        if (is_ready && (next == NULL || is_before(scene, node, next)))
             next = node;
     }
-    return next;
+    return next != NULL && maintenance_of(next->status) == MAINTENANCE_DRAINING ? NULL : next;
 }
 
 /* ---- the cluster version ---- */
@@ -230,18 +281,6 @@ static void version_find(struct scene *scene)
         if (supported > scene->supported_version)
             scene->supported_version = supported;
     }
-}
-
-/* Returns why the node holds the cluster version back, or NULL. */
-static const char *hold_of(const struct scene *scene, const struct node *node)
-{
-    if (scene->version >= scene->supported_version)
-        return NULL;
-    if (node->status.size == 0)
-        return "unreachable";
-    if (number_of(node->status, "supportedClusterVersion") <= scene->version)
-        return "older-release";
-    return number_of(node->status, "maxClusterVersion") <= scene->version ? "setting" : NULL;
 }
 
 static void put_version(struct buffer *out, const struct scene *scene)
@@ -281,6 +320,16 @@ static void problem(struct scene *scene, struct reason reason, const char *forma
     pack_map(&scene->reasons, reason_pair_count(reason));
     reason_pack(&scene->reasons, reason);
     scene->problem_count++;
+}
+
+static void maintenance_problem(struct scene *scene, const struct node *node)
+{
+    const bool is_idle = maintenance_of(node->status) == MAINTENANCE_IDLE;
+    problem(scene,
+            REASON_WITH(&scene->arena, NODE_IN_MAINTENANCE, named_text("node", node->name),
+                        named_flag("isIdle", is_idle)),
+            "%.*s is in maintenance, and %s", TEXT(node->name),
+            is_idle ? "idle" : "is finishing its running steps");
 }
 
 static void node_problems(struct scene *scene, const struct node *node)
@@ -326,7 +375,9 @@ static void node_problems(struct scene *scene, const struct node *node)
         problem(scene, REASON_WITH(&scene->arena, DATA_DIFFERS, named_text("node", node->name)),
                 "%.*s has data that differs from another node: %.*s", TEXT(node->name),
                 TEXT(text_of(node->status, "rowsDisputed")));
-    if (flag_of(node->status, "drained"))
+    if (maintenance_of(node->status) != MAINTENANCE_OFF)
+        maintenance_problem(scene, node);
+    else if (flag_of(node->status, "drained"))
         problem(scene, REASON_WITH(&scene->arena, NODE_DRAINED, named_text("node", node->name)),
                 "%.*s is drained and cannot be the leader until the node is resumed",
                 TEXT(node->name));
@@ -348,6 +399,8 @@ static void part_problems(struct scene *scene, const struct node *node)
         return;
     while (value_take(&cursor, &part) == PAWL_OK) {
         const struct bytes state = text_of(part, "state");
+        if (is_text(text_of(part, "name"), REPORT_PART_MAINTENANCE))
+            continue;
         if (is_text(text_of(part, "name"), REPORT_PART_FILE)) {
             problem(scene, REASON_WITH(&scene->arena, FILE_DIFFERS, named_text("node", node->name)),
                     "the pawl.yaml of %.*s is not the revision that is in force; give every "

@@ -10,6 +10,13 @@
 
 /* A machine lists a part of this name only while its file is not the revision in force. */
 #define REPORT_PART_FILE "pawl.yaml"
+/* A machine lists this part only in maintenance. It is ready once the machine is idle. */
+#define REPORT_PART_MAINTENANCE "maintenance"
+
+enum maintenance { MAINTENANCE_OFF, MAINTENANCE_DRAINING, MAINTENANCE_IDLE };
+
+/* Reads a node's status. */
+enum maintenance maintenance_of(struct bytes status);
 
 /* Append the report to out. statuses: answers to STATUS, one a node, in any order; at least one.
  *
@@ -20,5 +27,10 @@
  * are null when there is none. survives: how many voters more may fail. A node under `pawl serve`
  * also has parts[]. */
 void cluster_report(const struct bytes *statuses, size_t status_count, struct buffer *out);
+/* Returns whether a majority remains without this node, and without the drained nodes, which may
+ * be stopped at any time. */
+bool cluster_can_spare(const struct bytes *statuses, size_t status_count, uint64_t node);
+/* Returns whether the node has a leader, and is close enough to it to count as healthy. */
+bool cluster_has_caught_up(const struct bytes *statuses, size_t status_count, uint64_t node);
 
 #endif

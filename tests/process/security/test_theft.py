@@ -27,7 +27,7 @@ ASKING = {
     'def delete': ('hold@1.0.0', 'deploy'),
     'def withdraw': ('hold@1.0.0', 'deploy'),
     'def restore': ('hold@1.0.0', 'deploy'),
-    'def stats': ('hold', 'read'),
+    'def stats': ('hold', 'read'), 'node maintain': ('n1', 'admin'),
     'def ls': ('', 'read'), 'def show': ('hold', 'read'), 'wf start': ('hold', 'start'),
     'wf show': ('kept', 'read'), 'wf result': ('kept --timeout 5s', 'read'), 'wf ls': ('', 'read'),
     'wf history': ('kept', 'read'), 'wf why': ('kept', 'read'),

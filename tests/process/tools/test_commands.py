@@ -70,6 +70,10 @@ def _nodes(story, cluster):
     assert story('cluster resume -o json').json['members']
     story('node drain n1', 'drained: true')
     story('node resume n1', 'drained: false')
+    unsupervised = story.test.pawl('node', 'maintain', 'n1', '--yes')
+    assert 'does not run under a pawl serve' in unsupervised.err
+    story.tell(['node', 'maintain'])  # tests/process/serve runs it
+    story('node status n1', 'drained: false')
     story('node compact n3', 'storeBytes')
     story('node defragment n3', 'storeBytes')
 
