@@ -81,6 +81,11 @@ WRAP(__attribute__((format(printf, 2, 3))) void, log_plain, const char *level, c
 
 /* ---- threads ---- */
 
+/* The log's writer can start only once, but this process runs the command several times. */
+WRAP(void, log_stop_waiting, void)
+{
+}
+
 static jmp_buf round_end;
 static bool is_in_round;
 
@@ -160,6 +165,8 @@ static void check_answer(const struct launch *launch, struct fake_process *proce
         launch->attachment_count > 0 ? launch->attachments[0] : BYTES_LITERAL("");
     if (fakes.stalled != NULL && strstr(process->launch, fakes.stalled) != NULL) {
         process->output_fd = dup(launch->output_fd);
+        if (fakes.failing_mount != NULL)
+            fakes.hung_mount = fakes.failing_mount;
         RECORD("a check stalls");
         return;
     }

@@ -41,9 +41,10 @@ extern struct fakes {
         int output_fd; /* that a stalled check keeps open until it is killed; 0: none */
     } processes[FAKE_PROCESSES_MAX];
     size_t process_count;
-    struct texts objections; /* "WORD OUTPUT": a check that is given WORD fails with OUTPUT */
-    const char *stalled;     /* a check that is given this word never finishes; may be NULL */
-    struct texts answers;    /* "PART PATH STATUS BODY"; the newest one counts */
+    struct texts objections;   /* "WORD OUTPUT": a check that is given WORD fails with OUTPUT */
+    const char *stalled;       /* a check that is given this word never finishes; may be NULL */
+    const char *failing_mount; /* becomes `hung_mount` when a check stalls; may be NULL */
+    struct texts answers;      /* "PART PATH STATUS BODY"; the newest one counts */
 
     bool holds_threads; /* they run only in fake_thread_round */
     struct {
