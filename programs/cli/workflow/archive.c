@@ -292,7 +292,8 @@ static enum pawl_error run_delete(struct hand *hand, const struct archived *arch
                                          .run = archived->run,
                                          .seen = archived->told,
                                          .by = hand->archive->by,
-                                         .reason = reason};
+                                         .reason = reason,
+                                         .options_json = "{\"archived\":true}"};
     return pawl_control(hand->session.pawl, &control, NULL, &hand->session.diag);
 }
 

@@ -82,6 +82,10 @@ def case_what_is_written(test):
     wait_until('it to go on by itself', lambda: _there(test) == {'open'})
     second = test.pawl('archive', folder, *OLD, namespace='shop')
     test.check('one at a time', second.code != 0 and 'another pawl archive' in second.err, second)
+    records = test.pawl_ok('-o', 'json', 'audit').json['acts']
+    assert [(record['act'], record['count']) for record in records
+            if record['act'] in ('workflows-archived', 'workflow-deleted')] == [
+        ('workflows-archived', 3)]
 
 
 def case_a_retention_rule_that_comes_first(test):

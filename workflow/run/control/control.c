@@ -278,9 +278,12 @@ static enum pawl_error run_delete(struct decide *decide, struct run *run)
     if (is_needed)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(NEEDED_BY_PARENT),
                          "its parent workflow may still compensate it; delete the parent first");
-    TRY(wf_audit_with_reason(decide, run->row.namespace_name, "workflow-deleted",
-                             run->row.workflow_id,
-                             decide->command->control.reason)); /* its history goes with it */
+    if (decide->command->control.is_archived)
+        TRY(wf_audit_hourly(decide, run->row.namespace_name, "workflows-archived"));
+    else
+        TRY(wf_audit_with_reason(decide, run->row.namespace_name, "workflow-deleted",
+                                 run->row.workflow_id,
+                                 decide->command->control.reason)); /* its history goes with it */
     const struct owed_work owed = wf_owed_work(&run->row);
     run->discarded_signal_count = owed.counts[OWED_SIGNALS];
     run->discarded_compensation_count = owed.counts[OWED_COMPENSATIONS];

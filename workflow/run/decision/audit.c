@@ -1,8 +1,12 @@
 /* The rows of the audit trail are numbered, and with each new one the oldest goes. */
 #include "workflow/run/decision/audit.h"
 
-/* How far back wf_audit_counted looks. */
-enum { RECENT_ROWS = 8, RECENT_US = 60 * 1000 * 1000 };
+/* How far back a counted operation looks for an equal record. */
+struct lookback {
+    uint64_t rows, us;
+};
+static const struct lookback last_minute = {8, UINT64_C(60) * 1000 * 1000};
+static const struct lookback last_hour = {64, UINT64_C(3600) * 1000 * 1000};
 
 static enum pawl_error newest_get(struct decide *decide, uint64_t *number_out)
 {
@@ -35,15 +39,16 @@ static bool is_repetition(const struct audit_row *row, const struct audit_row *e
            bytes_equal(row->detail, earlier->detail) && bytes_equal(row->reason, earlier->reason);
 }
 
-static enum pawl_error counted_put(struct decide *decide, const struct audit_row *row)
+static enum pawl_error counted_put(struct decide *decide, const struct audit_row *row,
+                                   const struct lookback *lookback)
 {
     uint64_t newest;
     TRY(newest_get(decide, &newest));
-    for (uint64_t number = newest; number > 0 && newest - number < RECENT_ROWS; number--) {
+    for (uint64_t number = newest; number > 0 && newest - number < lookback->rows; number--) {
         const struct bytes key = key_audit(decide->arena, number);
         struct audit_row earlier;
         TRY(changes_get_row(&decide->changes, TABLE_AUDIT, key, &schema_audit_row, &earlier));
-        if (earlier.at_us + RECENT_US < row->at_us)
+        if (earlier.at_us + lookback->us < row->at_us)
             break;
         if (is_repetition(row, &earlier)) {
             earlier.count++;
@@ -65,16 +70,17 @@ enum pawl_error wf_audit_sparingly(struct decide *decide, struct audit_row row, 
     TRY(changes_get_row(&decide->changes, TABLE_AUDIT,
                         key_audit(decide->arena, newest + 1 - HOURLY_ROWS_MAX), &schema_audit_row,
                         &earlier));
-    if (earlier.at_us + (uint64_t)60 * RECENT_US < row.at_us)
+    if (earlier.at_us + last_hour.us < row.at_us)
         return wf_audit_put(decide, &row);
     row.detail = bytes_string(summary);
     row.reason = bytes_of(NULL, 0);
     row.count = 1;
-    return counted_put(decide, &row);
+    return counted_put(decide, &row, &last_minute);
 }
 
-/* Adds the time and the caller. */
-static enum pawl_error record(struct decide *decide, struct audit_row row)
+/* Adds the time and the caller. The operation is counted unless `lookback` is NULL. */
+static enum pawl_error record(struct decide *decide, struct audit_row row,
+                              const struct lookback *lookback)
 {
     const struct credential_row *by = decide->context->by;
     if (by == NULL)
@@ -82,7 +88,8 @@ static enum pawl_error record(struct decide *decide, struct audit_row row)
     row.at_us = decide->context->now_us;
     row.by = by->name;
     row.key = decide->context->by_key;
-    return row.count > 0 ? counted_put(decide, &row) : wf_audit_put(decide, &row);
+    row.count = lookback != NULL;
+    return lookback != NULL ? counted_put(decide, &row, lookback) : wf_audit_put(decide, &row);
 }
 
 static struct audit_row row_in(struct bytes namespace_name, const char *act, struct bytes detail,
@@ -98,25 +105,29 @@ static struct audit_row row_in(struct bytes namespace_name, const char *act, str
 
 enum pawl_error wf_audit(struct decide *decide, const char *act, struct bytes detail)
 {
-    return record(decide, (struct audit_row){.act = bytes_string(act), .detail = detail});
+    return record(decide, (struct audit_row){.act = bytes_string(act), .detail = detail}, NULL);
 }
 
 enum pawl_error wf_audit_in(struct decide *decide, struct bytes namespace_name, const char *act,
                             struct bytes detail)
 {
-    return record(decide, row_in(namespace_name, act, detail, bytes_of(NULL, 0)));
+    return record(decide, row_in(namespace_name, act, detail, bytes_of(NULL, 0)), NULL);
 }
 
 enum pawl_error wf_audit_with_reason(struct decide *decide, struct bytes namespace_name,
                                      const char *act, struct bytes detail, struct bytes reason)
 {
-    return record(decide, row_in(namespace_name, act, detail, reason));
+    return record(decide, row_in(namespace_name, act, detail, reason), NULL);
 }
 
 enum pawl_error wf_audit_counted(struct decide *decide, struct bytes namespace_name,
                                  const char *act, struct bytes detail, struct bytes reason)
 {
-    struct audit_row row = row_in(namespace_name, act, detail, reason);
-    row.count = 1;
-    return record(decide, row);
+    return record(decide, row_in(namespace_name, act, detail, reason), &last_minute);
+}
+
+enum pawl_error wf_audit_hourly(struct decide *decide, struct bytes namespace_name, const char *act)
+{
+    return record(decide, row_in(namespace_name, act, namespace_name, bytes_of(NULL, 0)),
+                  &last_hour);
 }

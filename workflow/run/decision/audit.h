@@ -17,6 +17,9 @@ MUST_USE enum pawl_error wf_audit_with_reason(struct decide *decide, struct byte
 MUST_USE enum pawl_error wf_audit_counted(struct decide *decide, struct bytes namespace_name,
                                           const char *act, struct bytes detail,
                                           struct bytes reason);
+/* Likewise for work that goes on all day, so that a caller adds one record an hour. */
+MUST_USE enum pawl_error wf_audit_hourly(struct decide *decide, struct bytes namespace_name,
+                                         const char *act);
 MUST_USE enum pawl_error wf_audit_put(struct decide *decide, const struct audit_row *row);
 /* For what no caller has asked for. While the log grows quickly, the record is only counted, with
  * `summary` as its detail, so that it does not displace the operations of people. */
