@@ -111,7 +111,6 @@ enum {
     LEVEL_MAINTENANCE = 15,      /* of a machine, with its connectors and its gateway */
     LEVEL_NOTES = 15,            /* listed work that needs no operator; `harmless` */
     LEVEL_COMMITTING_STEPS = 15, /* `commit: true` on a step */
-    LEVEL_ATTEMPT_TIMEOUTS = 15, /* a timeout that counts from each dispatch */
     RELEASE_LEVEL = 15,
 };
 
