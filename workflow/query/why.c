@@ -24,6 +24,7 @@
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/repair/precondition.h"
+#include "workflow/run/state/fault_summary.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/state/token.h"
@@ -554,7 +555,7 @@ static enum pawl_error failure_tell(struct search *search)
     TRY(query_value(search->query, search->run->id, &row->values, row->result, &fault));
     problem_unpack(fault, &problem);
     wait->task = problem.instance;
-    wait->detail = problem_reason(&problem);
+    TRY(wf_problem_summary(search->query->arena, &problem, &wait->detail));
     wait->since_us = row->ended_us;
     const uint32_t count = wf_owed_work(row).counts[OWED_SIGNALS];
     char text[48];
@@ -586,8 +587,7 @@ static enum pawl_error error_before(struct search *search, const struct journal_
             TRY(query_value(search->query, search->run->id, &search->run->row.values,
                             event->value_number, &value));
         problem_unpack(value, &problem);
-        *text_out = problem_reason(&problem);
-        return PAWL_OK;
+        return wf_problem_summary(search->query->arena, &problem, text_out);
     }
     return PAWL_OK;
 }

@@ -14,6 +14,7 @@
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/fault_summary.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 
@@ -226,8 +227,9 @@ static enum pawl_error person_ask(struct decide *decide, struct run *run, struct
                                   struct task_frame *frame)
 {
     const struct task *task = wf_run_task(run, frame);
-    struct bytes detail;
-    TRY(wf_fault_describe(decide, task->name, problem_reason(&decide->fault.problem), &detail));
+    struct bytes summary, detail;
+    TRY(wf_fault_summary(decide, &summary));
+    TRY(wf_fault_describe(decide, task->name, summary, &detail));
     TRY(wf_value_add(decide, run, decide->fault.value, &frame->error));
     frame->phase = PHASE_RETRY;
     frame->retried_step = decide->fault.step;

@@ -21,6 +21,7 @@
 #include "workflow/run/recovery/http_step.h"
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/fault_summary.h"
 #include "workflow/run/state/item.h"
 
 /* A replay learns only afterwards that a resumed step got a new child. Returns whether the record
@@ -393,9 +394,11 @@ static enum pawl_error retry_choose(struct decide *decide, struct run *run, stru
 static enum pawl_error undo_exhausted(struct decide *decide, struct run *run, struct token *token,
                                       const struct undo_row *undo)
 {
+    struct bytes summary;
+    TRY(wf_fault_summary(decide, &summary));
+
     const struct bytes parts[] = {BYTES_LITERAL("'"), undo->type,
-                                  BYTES_LITERAL("' failed for the last time: "),
-                                  problem_reason(&decide->fault.problem)};
+                                  BYTES_LITERAL("' failed for the last time: "), summary};
     struct bytes detail;
     TRY(wf_text_join(decide, parts, sizeof parts / sizeof parts[0], &detail));
     return wf_run_pause(decide, run, token, "compensation-exhausted", undo->pointer, detail);

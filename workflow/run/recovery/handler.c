@@ -3,6 +3,7 @@
 #include "workflow/rows/mutant.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/fault_summary.h"
 #include "workflow/run/state/outcome.h"
 
 /* No policy retries a scope in which an at-most-once step of another branch may have run. */
@@ -38,8 +39,7 @@ static enum pawl_error frames_ask(struct decide *decide, struct run *run, struct
             break;
         }
     }
-    plan->reason = problem_reason(&decide->fault.problem);
-    return PAWL_OK;
+    return wf_fault_summary(decide, &plan->reason);
 }
 
 /* The unwinding asks again, with the same fuel and random numbers, and so gets the same answers. */

@@ -8,6 +8,7 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/state/fault_summary.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/listing.h"
 #include "workflow/tasks/code/tasks.h"
@@ -160,7 +161,10 @@ enum pawl_error code_lane_halt(struct decide *decide, struct run *run,
     token->row.has_failed_item = false;
 
     TRY(wf_listen_again(decide, run, wf_token_top(token)));
-    return wf_halt_with_incident(decide, run, token, problem_reason(&decide->fault.problem));
+
+    struct bytes summary;
+    TRY(wf_fault_summary(decide, &summary));
+    return wf_halt_with_incident(decide, run, token, summary);
 }
 
 enum pawl_error code_lane_interrupt(struct decide *decide, struct run *run, struct token *token)

@@ -1,0 +1,53 @@
+#include "workflow/run/state/fault_summary.h"
+
+#include <string.h>
+
+#include "proto/messages/peer_messages.h"
+#include "proto/messages/remote_messages.h"
+#include "workflow/run/decision/decision.h"
+
+/* The engine and the SDKs give these titles to errors whose detail is complete. */
+static const char *const general_titles[] = {REPORT_UNDELIVERABLE, "Invalid turn",
+                                             "Error in workflow code"};
+
+static bool title_adds_to_detail(const struct problem *problem)
+{
+    const struct bytes title = problem->title;
+    if (!problem_is(problem->type, PROBLEM_RUNTIME) || title.size == 0 || problem->detail.size == 0)
+        return false;
+
+    for (size_t i = 0; i < sizeof general_titles / sizeof general_titles[0]; i++)
+        if (bytes_equal(title, bytes_string(general_titles[i])))
+            return false;
+    return !bytes_equal(title, problem_of(PROBLEM_RUNTIME).title) &&
+           !bytes_have_prefix(problem->detail, title);
+}
+
+enum pawl_error wf_problem_summary(struct arena *arena, const struct problem *problem,
+                                   struct bytes *summary_out)
+{
+    *summary_out = problem_reason(problem);
+    if (!title_adds_to_detail(problem))
+        return PAWL_OK;
+
+    const struct bytes title = problem->title, separator = BYTES_LITERAL(": ");
+    const size_t size = title.size + separator.size + problem->detail.size;
+    uint8_t *text = arena_room(arena, size);
+    if (text == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    memcpy(text, title.data, title.size);
+    memcpy(text + title.size, separator.data, separator.size);
+    memcpy(text + title.size + separator.size, problem->detail.data, problem->detail.size);
+    *summary_out = bytes_of(text, size);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_fault_summary(struct decide *decide, struct bytes *summary_out)
+{
+    if (decide->context->level >= LEVEL_NOTES)
+        return wf_problem_summary(decide->arena, &decide->fault.problem, summary_out);
+
+    *summary_out = problem_reason(&decide->fault.problem);
+    return PAWL_OK;
+}
