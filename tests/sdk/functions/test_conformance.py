@@ -122,6 +122,13 @@ def test_a_harmless_step_with_a_compensation_is_rejected_by_the_sdk(play, langua
     assert 'cannot have compensate' in str(run.history).lower()
 
 
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_the_incident_of_a_failed_step_names_its_exception(play, language):
+    for program in (step('bad'), guarded(step('bad'), then=[step('unlock')])):
+        run = play(language, Scenario([program], None))
+        assert ['KeyError' in each['detail'] for each in run.incidents] == [True], run.incidents
+
+
 def check_cancelled(scenario, outcome):
     effects = outcome.effects
     assert outcome.status == 'cancelled'

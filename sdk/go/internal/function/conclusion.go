@@ -111,6 +111,9 @@ func (e *Execution) judge(err error) *api.WorkflowError {
 	case isListed || failure.order < e.compensatedOrder:
 		return problemOf(failure.Problem)
 	case e.current.ID != failure.id:
+		if problem := failure.Problem; problem.Title != "" && problem.Detail != "" {
+			err = fmt.Errorf("%w; the step's error is %s", err, problem.Title)
+		}
 		e.Abort("%v; retry does not repeat %s, because the function has waited again since its "+
 			"error arrived; cancel the run, or set FailOn and retry; with PauseOnError, later runs "+
 			"pause at the step itself", err, failure.Name)

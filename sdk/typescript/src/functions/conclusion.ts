@@ -263,9 +263,11 @@ export class Conclusion {
 
     if (isListed || !this.#uncompensated?.has(error)) return problemOf(error);
     if (error === thrown && input.input === 'error') throw new Uncaught(input.id);
+    const title = error.title && error.detail ? `the step's error is ${error.title}; ` : '';
     throw this.#execution.describe(
       error,
-      `retry does not repeat ${error.step}, because the function went on after its error; ` +
+      title +
+        `retry does not repeat ${error.step}, because the function went on after its error; ` +
         'cancel the run, or add StepFailedError to failOn and retry; with pauseOnError, later ' +
         'runs pause at the step itself',
     );

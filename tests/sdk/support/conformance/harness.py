@@ -89,6 +89,7 @@ class Run:
                    for sent in self._updates]
         listed = [self._labels.get(step.get('key'), step['task'].rpartition('/')[2])
                   for step in shown.get('unknownSteps', [])]
+        self.incidents = shown.get('incidents', [])
         self.listed_notes = [step.get('note') for step in shown.get('unknownSteps', [])]
         return Outcome(self._effects, shown['status'], shown.get('output') or [],
                        [each.get('reply') or each.get('reason') for each in replies],
@@ -184,7 +185,7 @@ class Run:
             return
         if label.startswith('bad') or (label.startswith('flaky') and step['attempt'] == 1):
             error = {'type': 'runtime', 'status': 400 if label.startswith('bad') else 503,
-                     'effect': 'none'}
+                     'effect': 'none', 'title': 'KeyError', 'detail': "'customer'"}
             self._report(_report_of(step, 'failed', error=error))
             return
 

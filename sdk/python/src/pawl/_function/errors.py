@@ -47,6 +47,14 @@ def defect(error: BaseException, source: str, remedy: str = "") -> WorkflowCodeE
     return described
 
 
+def late_failure(error: StepFailed, source: str) -> WorkflowCodeError:
+    """Return the error for a step's failure that escapes after further operations."""
+    title = f"; the step's error is {error.title}" if error.title and error.detail else ""
+    return defect(error, source, f"{title}; retry does not repeat the step, because other "
+                  "operations followed it: correct the function or cancel the run; with "
+                  "pause_on_error=True, a run pauses at the step")
+
+
 def incident(error: WorkflowCodeError) -> StepError:
     """Return the error of a step that cannot run because of a defect. It ends in a traceback."""
     lines, cause = [str(error)], error.__cause__

@@ -28,7 +28,14 @@ from pawl._function.checks import Checks, check_losses
 from pawl._function.commands import describe
 from pawl._function.context import Context
 from pawl._function.declaration import Function
-from pawl._function.errors import CODE_ERROR_TYPE, Uncaught, defect, leaves, problem_of
+from pawl._function.errors import (
+    CODE_ERROR_TYPE,
+    Uncaught,
+    defect,
+    late_failure,
+    leaves,
+    problem_of,
+)
 from pawl._function.late_work import LateWork, is_reversible
 from pawl._function.loop import Loop
 from pawl._function.losers import Losers, Work
@@ -400,9 +407,7 @@ class Program:
             if self._delivered_error and self._delivered_error[0] is error:
                 raise Uncaught(self._delivered_error[1])
             if error in self._uncompensated:
-                raise defect(error, self._function._source, "; retry does not repeat the step, "
-                             "because other operations followed it: correct the function or "
-                             "cancel the run; with pause_on_error=True, a run pauses at the step")
+                raise late_failure(error, self._function._source)
 
     # Operations
 

@@ -109,9 +109,10 @@ final class Ending {
             Defects.escaped(
                 error,
                 code.source(),
-                "; retry does not repeat the step, because the function has waited for something"
-                    + " else since: correct the function or cancel the run; with ctx.all or"
-                    + " pauseOnError, a run pauses at the step"));
+                titleOf(error)
+                    + "; retry does not repeat the step, because the function has waited for"
+                    + " something else since: correct the function or cancel the run; with ctx.all"
+                    + " or pauseOnError, a run pauses at the step"));
       } else if (!(error instanceof StepFailedException)) {
         throw program.abort(Defects.escaped(error, code.source(), ""));
       }
@@ -178,5 +179,15 @@ final class Ending {
       }
       program.warn(message.source(), text);
     }
+  }
+
+  /** Returns a clause with the title of a step's error, which a message with a detail omits. */
+  private static String titleOf(Throwable error) {
+    if (error instanceof StepFailedException failed
+        && failed.problem().title() != null
+        && failed.problem().detail() != null) {
+      return "; the step's error is " + failed.problem().title();
+    }
+    return "";
   }
 }
