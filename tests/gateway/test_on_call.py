@@ -226,6 +226,7 @@ def test_the_keys_of_a_parent_settle_its_children(shop):
 def test_the_commands_that_why_prints_repair_a_try_and_a_refund(shop):
     def follow(start):
         [line] = [each for each in shop.run('wf why o1').splitlines() if start in each]
+        line = line.replace('KEY', shop.keys['o1'])
         shop.run(line.split('pawl ', 1)[1].replace('JSON', '{}'))
 
     shop.open("""
@@ -469,15 +470,15 @@ def test_an_incident_has_one_line_for_each_fact_and_repair(shop):
     shop.serve(lambda _: failure(504, 'no answer\r\n\tat Bank.send\x1b[2J\n', 'unknown'))
     key = shop.keys['o1']
     text = shop.run('wf why o1').replace(key, 'KEY')
-    assert text.replace(f'{key[:36]} -n {shop.test.shop}', 'RUN').startswith("""\
+    assert text.replace(f'{key[:36]} -n {shop.test.shop}', 'RUN') == """\
 /do/1/charge: an operator must resolve incident 1: 'charge' failed: no answer
   |     at Bank.send?[2J
   effect: unknown, so ask the service whether it happened
   key: KEY
-  if it happened:                pawl wf settle RUN --effect done --key 'KEY' --result JSON
-  if it did not:                 pawl wf settle RUN --effect none --key 'KEY'
+  if it happened:                pawl wf settle RUN --effect done --incident 1 --result JSON
+  if it did not:                 pawl wf settle RUN --effect none --incident 1
   to compensate and end the run: pawl wf cancel RUN
-1 step has"""), text
+"""
     for output in (shop.run('incident ls'), shop.run('wf result o1', 8)):
         assert 'no answer\n  |     at Bank.send' in output
 

@@ -221,6 +221,8 @@ static void why_print(struct bytes answer)
         text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
         printf(" is not waiting: it is %.*s\n", (int)status.size, (const char *)status.data);
     }
+
+    struct buffer shown_keys = {0};
     for (uint32_t i = 0; i < head.count && value_take(&cursor, &wait) == PAWL_OK; i++) {
         const struct bytes task = value_map_string(wait, BYTES_LITERAL("task"));
         uint32_t earlier;
@@ -236,12 +238,14 @@ static void why_print(struct bytes answer)
                    alike - ITEMS_SHOWN);
             continue;
         }
-        wait_print(answer, wait);
+        wait_print(answer, wait, &shown_keys);
         progress_print(wait);
         hint_print(wait_hint(wait));
     }
     loops_print(answer);
-    unknown_outcomes_print(answer);
+    listed_work_print(answer, buffer_bytes(&shown_keys));
+    undeclared_tasks_print(answer);
+    buffer_done(&shown_keys);
 }
 
 static enum exit_code why(struct session *session, const struct pawl_target *target)

@@ -93,7 +93,56 @@ static void part_print(const char *before, struct bytes text, const char *after)
 
 /* ---- repairs ---- */
 
-static void flags_print(struct bytes why, struct bytes repair)
+static bool have_same(struct bytes map, struct bytes other, const char *key)
+{
+    return bytes_equal(value_map_string(map, bytes_string(key)),
+                       value_map_string(other, bytes_string(key)));
+}
+
+/* Returns whether the wait has stopped at the very step that has the key, and not at a `try` around
+ * that step or at its compensation. */
+static bool is_stopped_at(struct bytes why, struct bytes wait, struct bytes key)
+{
+    struct node_elements steps = list_of(why, "unknownSteps");
+    for (struct bytes step; node_element_next(&steps, &step);)
+        if (bytes_equal(value_map_string(step, BYTES_LITERAL("key")), key))
+            return have_same(step, why, "workflowId") && have_same(step, wait, "task");
+    return false;
+}
+
+/* Names a step without repeating its long key. A command without any selector would be shorter, but
+ * if the run has moved on before the operator runs it, it would settle another step. */
+static void selector_print(struct bytes why, struct bytes wait, struct bytes repair,
+                           struct bytes key)
+{
+    const struct bytes request = value_map_part(repair, BYTES_LITERAL("request"));
+    const bool has_incident = value_map_part(request, BYTES_LITERAL("incident")).size > 0;
+    int64_t incident;
+
+    if (list_of(wait, "keys").left != 1 ||
+        list_of(wait, "choices").left == 0) /* no line has it alone */
+        word_print(" --key", key);
+    else if (!has_incident && is_stopped_at(why, wait, key) &&
+             value_integer(value_map_part(wait, BYTES_LITERAL("incident")), &incident))
+        printf(" --incident %lld", (long long)incident);
+    else
+        fputs(" --key KEY", stdout);
+}
+
+/* Returns whether the run has one listed step, and can never get another. The cluster requires a
+ * key to deny work that has a cause. */
+static bool is_key_implied(struct bytes why, struct bytes repair)
+{
+    struct node_elements steps = list_of(why, "unknownSteps");
+    struct bytes only;
+    if (has_member(why, "status", "faulted") || steps.left != 1 ||
+        !node_element_next(&steps, &only))
+        return false;
+    return have_same(only, why, "workflowId") &&
+           (has_member(only, "cause", "") || has_member(repair, "when", "happened"));
+}
+
+static void flags_print(struct bytes why, struct bytes wait, struct bytes repair)
 {
     struct node_pairs pairs = node_pairs_of(value_map_part(repair, BYTES_LITERAL("request")));
     for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
@@ -104,6 +153,11 @@ static void flags_print(struct bytes why, struct bytes repair)
             continue;
 
         struct bytes text;
+        if (strcmp(option->name, "key") == 0 && value_string(pair.value, &text)) {
+            selector_print(why, wait, repair, text);
+            continue;
+        }
+
         int64_t number;
         const bool is_target =
             has_member(repair, "operation", "move") && strcmp(option->name, "task") == 0;
@@ -116,15 +170,11 @@ static void flags_print(struct bytes why, struct bytes repair)
             word_print("", text);
     }
 
-    struct node_elements steps = list_of(why, "unknownSteps");
-    struct bytes only;
-    if (has_member(repair, "needs", "key") && steps.left == 1 && node_element_next(&steps, &only))
-        word_print(" --key", value_map_string(only, BYTES_LITERAL("key")));
-    else
+    if (!has_member(repair, "needs", "key") || !is_key_implied(why, repair))
         part_print(" ", phrase_of(placeholders, repair, "needs"), "");
 }
 
-static void command_print(struct bytes why, struct bytes repair)
+static void command_print(struct bytes why, struct bytes wait, struct bytes repair)
 {
     const bool is_give_up = has_member(repair, "operation", "give-up");
     if (is_give_up) {
@@ -138,7 +188,7 @@ static void command_print(struct bytes why, struct bytes repair)
     if (is_give_up || !has_member(why, "namespace", "default"))
         part_print(" -n ", value_map_string(why, BYTES_LITERAL("namespace")), "");
     if (!is_give_up)
-        flags_print(why, repair);
+        flags_print(why, wait, repair);
 }
 
 static struct bytes label_of(struct bytes repair)
@@ -147,7 +197,7 @@ static struct bytes label_of(struct bytes repair)
                                                 : phrase_of(conditions, repair, "when");
 }
 
-static void repairs_print(struct bytes why, struct node_elements repairs)
+static void repairs_print(struct bytes why, struct bytes wait, struct node_elements repairs)
 {
     size_t width = 0;
     struct node_elements measured = repairs;
@@ -157,7 +207,7 @@ static void repairs_print(struct bytes why, struct node_elements repairs)
     for (struct bytes repair; node_element_next(&repairs, &repair);) {
         part_print("  ", label_of(repair), ": ");
         printf("%*s", (int)(width - label_of(repair).size), "");
-        command_print(why, repair);
+        command_print(why, wait, repair);
         putchar('\n');
     }
 }
@@ -191,11 +241,12 @@ static void texts_print(const char *label, struct node_elements texts)
         part_print(label, text, "\n");
 }
 
-static void keys_print(struct bytes why, struct node_elements keys)
+static void keys_print(struct bytes why, struct node_elements keys, struct buffer *shown_keys)
 {
     struct bytes key;
     for (struct bytes each; node_element_next(&keys, &each) && value_string(each, &key);) {
         part_print("  key: ", key, "\n");
+        pack_string(shown_keys, key);
 
         struct node_elements steps = list_of(why, "unknownSteps");
         for (struct bytes step; node_element_next(&steps, &step);)
@@ -204,39 +255,58 @@ static void keys_print(struct bytes why, struct node_elements keys)
     }
 }
 
-/* The service need not be asked about such work, so only one of the wait's repairs applies. */
-static void known_work_print(struct bytes why, struct node_elements repairs)
+static void answer_print(struct bytes why, struct bytes wait, const char *when, const char *label)
 {
-    puts("work that has taken effect was not compensated");
+    struct node_elements repairs = list_of(wait, "repairs");
     for (struct bytes repair; node_element_next(&repairs, &repair);) {
-        if (!has_member(repair, "when", "happened"))
+        if (!has_member(repair, "when", when))
             continue;
-        fputs("  after you have reversed it in the service, or to keep it: ", stdout);
-        command_print(why, repair);
+        fputs(label, stdout);
+        command_print(why, wait, repair);
         putchar('\n');
     }
 }
 
-void wait_print(struct bytes why, struct bytes wait)
+/* A finished run has one wait for all its unsettled work, but each kind asks something else. */
+static void unsettled_work_print(struct bytes why, struct bytes wait, struct bytes shown_keys)
 {
-    if (has_member(wait, "because", "unknown-outcomes") && outcomes_are_known(why)) {
-        known_work_print(why, list_of(wait, "repairs"));
+    const struct work_counts counts = listed_work_count(why, shown_keys);
+    if (counts.of[WORK_IN_DOUBT] > 0) {
+        puts("work may have taken effect, and was not compensated; check each key in the service");
+        repairs_print(why, wait, list_of(wait, "repairs"));
+    }
+    if (counts.of[WORK_DONE] > 0) {
+        puts("work that has taken effect was not compensated");
+        answer_print(why, wait, "happened",
+                     "  after you have reversed it in the service, or to keep it: ");
+    }
+    if (counts.of[WORK_UNFINISHED] > 0) {
+        puts("the function has left work unfinished");
+        answer_print(why, wait, "not-happened", "  if it is not needed:            ");
+        answer_print(why, wait, "happened", "  after you have done it by hand: ");
+    }
+}
+
+void wait_print(struct bytes why, struct bytes wait, struct buffer *shown_keys)
+{
+    if (has_member(wait, "because", "unknown-outcomes")) {
+        unsettled_work_print(why, wait, buffer_bytes(shown_keys));
         return;
     }
 
     const struct node_elements choices = list_of(wait, "choices");
     if (choices.left == 0) {
         part_print("", value_map_string(wait, BYTES_LITERAL("says")), "\n");
-        repairs_print(why, list_of(wait, "repairs"));
+        repairs_print(why, wait, list_of(wait, "repairs"));
         return;
     }
 
     summary_print(wait);
     part_print("  effect: ", phrase_of(effects, wait, "effect"), "\n");
     if (!has_member(wait, "effect", "none"))
-        keys_print(why, list_of(wait, "keys"));
+        keys_print(why, list_of(wait, "keys"), shown_keys);
     texts_print("  note: ", list_of(wait, "notes"));
-    repairs_print(why, choices);
+    repairs_print(why, wait, choices);
 }
 
 const char *wait_hint(struct bytes wait)

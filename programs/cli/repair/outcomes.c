@@ -27,6 +27,94 @@ void late_report_print(const char *indent, struct bytes step)
     puts(value_map_is_true(report, BYTES_LITERAL("omitted")) ? ", too large to show" : "");
 }
 
+static bool has_member(struct bytes map, const char *key, const char *text)
+{
+    return bytes_equal(value_map_string(map, bytes_string(key)), bytes_string(text));
+}
+
+static int64_t count_of(struct bytes answer, const char *key)
+{
+    int64_t count;
+    return value_integer(value_map_part(answer, bytes_string(key)), &count) ? count : 0;
+}
+
+static struct node_elements steps_of(struct bytes answer)
+{
+    return node_elements_of(value_map_part(answer, BYTES_LITERAL("unknownSteps")));
+}
+
+static enum work_kind kind_of(struct bytes step)
+{
+    if (!has_member(step, "note", ""))
+        return WORK_NOTE;
+    if (has_member(step, "cause", "dropped") || has_member(step, "cause", "unfinished"))
+        return WORK_UNFINISHED;
+    return has_member(step, "cause", "") ? WORK_IN_DOUBT : WORK_DONE;
+}
+
+static bool is_shown(struct bytes step, struct bytes shown_keys)
+{
+    if (shown_keys.size == 0)
+        return false;
+
+    struct value_cursor cursor = value_cursor_of(shown_keys);
+    struct bytes key;
+    for (struct bytes each; value_take(&cursor, &each) == PAWL_OK && value_string(each, &key);)
+        if (bytes_equal(key, value_map_string(step, BYTES_LITERAL("key"))))
+            return true;
+    return false;
+}
+
+struct work_counts listed_work_count(struct bytes answer, struct bytes shown_keys)
+{
+    struct work_counts counts = {{0}};
+    counts.of[WORK_NOTE] = count_of(answer, "noteCount");
+    counts.of[WORK_IN_DOUBT] = count_of(answer, "unknownOutcomes") - counts.of[WORK_NOTE];
+
+    struct node_elements steps = steps_of(answer);
+    for (struct bytes step; node_element_next(&steps, &step);) {
+        const enum work_kind kind = kind_of(step);
+        counts.of[kind == WORK_NOTE ? WORK_NOTE : WORK_IN_DOUBT]--;
+        counts.of[kind] += !is_shown(step, shown_keys);
+    }
+    return counts;
+}
+
+static const char *note_text(struct bytes step)
+{
+    static const char *const texts[][2] = {
+        {"read", "it only reads"},
+        {"harmless", "it is declared harmless"},
+        {"no-effect", "it was never dispatched, or failed without effect"},
+        {"compensated", "it reported success late, and was compensated afterwards"},
+        {"handled", "the workflow has handled its error"},
+    };
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+        if (has_member(step, "note", texts[i][0]))
+            return texts[i][1];
+    return NULL;
+}
+
+/* Returns what is known about a step beyond the heading of its list, or NULL. */
+static const char *remark_of(struct bytes step)
+{
+    if (kind_of(step) == WORK_NOTE)
+        return note_text(step);
+    if (has_member(step, "cause", "unfinished"))
+        return "the clean-up failed or timed out; finish it by hand, then settle";
+    if (has_member(step, "cause", "dropped"))
+        return "the function was cancelled or returned without this work, and possibly more;\n"
+               "    do it by hand if it is still needed, then settle";
+    if (kind_of(step) == WORK_DONE)
+        return "it took effect, and settling does not reverse that; do so in the service, or keep "
+               "it";
+    if (value_map_is_true(step, BYTES_LITERAL("interrupted")))
+        return "it took effect; no task used its result, or its compensation was interrupted";
+    if (value_map_is_true(step, BYTES_LITERAL("compensated")))
+        return "it was compensated, but possibly before it took effect";
+    return NULL;
+}
+
 static void step_print(struct bytes step, struct bytes workflow_id)
 {
     struct node_elements items = node_elements_of(value_map_part(step, BYTES_LITERAL("items")));
@@ -38,61 +126,92 @@ static void step_print(struct bytes step, struct bytes workflow_id)
         member_print(" of the child ", step, "workflowId");
     member_print(": ", step, "type");
     member_print(", key ", step, "key");
-    if (value_map_is_true(step, BYTES_LITERAL("interrupted")))
-        fputs(" (took effect; no task used its result, or its compensation was interrupted)",
-              stdout);
-    if (value_map_is_true(step, BYTES_LITERAL("compensated")))
-        fputs(" (compensated, but possibly before it took effect)", stdout);
     putchar('\n');
 
-    const struct bytes cause = value_map_string(step, BYTES_LITERAL("cause"));
-    if (bytes_equal(cause, BYTES_LITERAL("unfinished")))
-        puts("    the clean-up failed or timed out; finish it by hand, then settle");
-    else if (bytes_equal(cause, BYTES_LITERAL("dropped")))
-        puts("    the function was cancelled or returned without this work, and possibly more;\n"
-             "    do it by hand if it is still needed, then settle");
-    else if (cause.size > 0)
-        puts("    settling does not reverse this effect; do that in the service, or keep it");
+    const char *remark = remark_of(step);
+    if (remark != NULL)
+        printf("    %s\n", remark);
     late_report_print("    ", step);
 }
 
-bool outcomes_are_known(struct bytes answer)
+static void heading_print(enum work_kind kind, int64_t count)
 {
-    struct node_elements steps =
-        node_elements_of(value_map_part(answer, BYTES_LITERAL("unknownSteps")));
-    int64_t count;
-    if (!value_integer(value_map_part(answer, BYTES_LITERAL("unknownOutcomes")), &count))
-        return false;
+    static const char *const headings[WORK_KIND_COUNT][2] = {
+        [WORK_IN_DOUBT] = {"step has an unknown outcome", "steps have an unknown outcome"},
+        [WORK_DONE] = {"step has an unsettled effect", "steps have an unsettled effect"},
+        [WORK_UNFINISHED] = {"step is unfinished", "steps are unfinished"},
+        [WORK_NOTE] = {"note, which needs no action", "notes, which need no action"},
+    };
+    printf("%lld %s", (long long)count, headings[kind][count != 1]);
+}
 
-    for (struct bytes step; node_element_next(&steps, &step);)
-        count -= value_map_string(step, BYTES_LITERAL("cause")).size > 0;
-    return count == 0;
+void listed_work_print(struct bytes answer, struct bytes shown_keys)
+{
+    const struct work_counts counts = listed_work_count(answer, shown_keys);
+    for (enum work_kind kind = 0; kind < WORK_KIND_COUNT; kind++) {
+        int64_t left = counts.of[kind];
+        if (left <= 0)
+            continue;
+        heading_print(kind, left);
+        puts(":");
+
+        struct node_elements steps = steps_of(answer);
+        for (struct bytes step; node_element_next(&steps, &step);) {
+            if (kind_of(step) != kind || is_shown(step, shown_keys))
+                continue;
+            step_print(step, value_map_string(answer, BYTES_LITERAL("workflowId")));
+            left--;
+        }
+        if (left > 0)
+            printf("  %lld not listed; see the child workflows and pawl wf history\n",
+                   (long long)left);
+    }
 }
 
 void unknown_outcomes_print(struct bytes answer)
 {
-    struct bytes list;
-    int64_t count;
-    if (!value_integer(value_map_part(answer, BYTES_LITERAL("unknownOutcomes")), &count))
-        return;
-    printf("%lld %s %s", (long long)count, count == 1 ? "step has" : "steps have",
-           outcomes_are_known(answer) ? "an unsettled effect" : "an unknown outcome");
-    if (!value_map_get(answer, BYTES_LITERAL("unknownSteps"), &list)) {
-        puts(", and may have taken effect; pawl wf why lists the keys");
+    const struct bytes no_keys = BYTES_LITERAL("");
+    if (value_map_part(answer, BYTES_LITERAL("unknownSteps")).size > 0) {
+        listed_work_print(answer, no_keys);
         return;
     }
-    puts(":");
-    struct node_elements steps = node_elements_of(list);
-    for (struct bytes step; node_element_next(&steps, &step); count--)
-        step_print(step, value_map_string(answer, BYTES_LITERAL("workflowId")));
-    if (count > 0)
-        printf("  %lld not listed; see the child workflows and pawl wf history\n",
-               (long long)count);
+
+    const struct work_counts counts = listed_work_count(answer, no_keys);
+    if (counts.of[WORK_IN_DOUBT] > 0) {
+        heading_print(WORK_IN_DOUBT, counts.of[WORK_IN_DOUBT]);
+        printf(" or %s unfinished; pawl wf why lists the keys\n",
+               counts.of[WORK_IN_DOUBT] == 1 ? "is" : "are");
+    }
+    if (counts.of[WORK_NOTE] > 0) {
+        heading_print(WORK_NOTE, counts.of[WORK_NOTE]);
+        putchar('\n');
+    }
 }
 
-static bool has_member(struct bytes map, const char *key, const char *text)
+/* The items of a loop share their task. */
+static bool is_first_undeclared(struct bytes answer, struct bytes step)
 {
-    return bytes_equal(value_map_string(map, bytes_string(key)), bytes_string(text));
+    const struct bytes task = value_map_string(step, BYTES_LITERAL("task"));
+    struct node_elements steps = steps_of(answer);
+    for (struct bytes each; node_element_next(&steps, &each);)
+        if (value_map_is_true(each, BYTES_LITERAL("undeclared")) &&
+            bytes_equal(value_map_string(each, BYTES_LITERAL("task")), task))
+            return each.data == step.data;
+    return false;
+}
+
+void undeclared_tasks_print(struct bytes answer)
+{
+    uint32_t count = 0;
+    struct node_elements steps = steps_of(answer);
+    for (struct bytes step; node_element_next(&steps, &step);)
+        if (is_first_undeclared(answer, step))
+            member_print(count++ == 0 ? "not declared harmless: " : ", ", step, "task");
+
+    if (count > 0)
+        puts(
+            "\n  if it never matters whether such a step has run, set metadata.pawl.harmless: true,"
+            "\n  or the step option harmless in code; later runs then list it only as a note");
 }
 
 enum next_repair next_repair_find(struct session *session)

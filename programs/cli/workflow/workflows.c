@@ -158,7 +158,8 @@ static void show_print(struct bytes answer)
     static const struct column columns[] = {{"STEP", "step"},   {"TYPE", "type"},
                                             {"STATE", "state"}, {"ATTEMPT", "attempt"},
                                             {"DETAILS", NULL},  {0}};
-    static const char *const apart[] = {"steps", "loops", "unknownOutcomes", "unknownSteps", NULL};
+    static const char *const apart[] = {"steps",        "loops",     "unknownOutcomes",
+                                        "unknownSteps", "noteCount", NULL};
     struct bytes steps, omitted;
     struct buffer converted = {0}, rest = {0};
     names_convert(API_Workflow, answer, &converted);
