@@ -125,7 +125,10 @@ function StepSettings({ block, change }: Props<Step>) {
   const chooseUndo = (type: Action['type'] | '') => {
     const own = type === action.type && { call: action.call };
     const removal = type === 'service' && { method: 'delete' };
-    change({ undo: type ? { ...newAction(type, stepTypes), ...own, ...removal } : undefined });
+    change({
+      undo: type ? { ...newAction(type, stepTypes), ...own, ...removal } : undefined,
+      harmless: undefined,
+    });
   };
   return (
     <>
@@ -137,6 +140,13 @@ function StepSettings({ block, change }: Props<Step>) {
         />
       )}
       <ActionEditor action={action} onChange={(next) => change({ action: next })} />
+      {!undo && (
+        <Toggle
+          label="Harmless: if it is interrupted, nobody has to check whether it ran"
+          value={block.harmless}
+          onChange={(harmless) => change({ harmless })}
+        />
+      )}
       {action.type !== 'mail' && (
         <Section title="Result">
           <ResultsEditor

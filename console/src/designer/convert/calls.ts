@@ -89,7 +89,11 @@ function resultFields(at: Conversion, schema: unknown): Field[] {
 /** `key` is the member of `$context` in which the task kept its result. */
 export function stepOf(at: Conversion, body: Members, key?: string): Step {
   const { pawl } = membersOf(at, body.metadata, ['pawl']);
-  const { compensate, atMostOnce } = membersOf(at, pawl, ['compensate', 'atMostOnce']);
+  const { compensate, atMostOnce, harmless } = membersOf(at, pawl, [
+    'compensate',
+    'atMostOnce',
+    'harmless',
+  ]);
   const action = actionOf(at, body);
 
   const repeatsAsBefore = atMostOnce === undefined || (!atMostOnce && action.type !== 'service');
@@ -100,7 +104,8 @@ export function stepOf(at: Conversion, body: Members, key?: string): Step {
 
   const fields = resultFields(at, schemaOf(at, body.output));
   const results = receive(at, fields, key ? [`$context.${key}`] : []);
-  if (compensate === undefined) return { kind: 'step', action, results };
+  if (compensate === undefined)
+    return { kind: 'step', action, results, ...(harmless === true && { harmless }) };
 
   // Only the undo knows the result as `$output`.
   const sources = new Map(at.sources);

@@ -216,3 +216,9 @@ test.each(['complaint', 'expense-claim', 'onboarding'])(
     }
   },
 );
+
+test('a harmless task becomes a harmless block', () => {
+  const declared = '  - pay:\n      metadata: { pawl: { harmless: true } }\n';
+  const { definition } = converted(completed('expense-claim').replace('  - pay:\n', declared));
+  expect(opened(definition).blocks).toContainEqual(expect.objectContaining({ harmless: true }));
+});

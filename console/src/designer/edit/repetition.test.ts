@@ -24,3 +24,10 @@ test.each([
   const { changes } = setMethod(document, ['do', 0, 'send'], to);
   expect(changes.reduce<unknown>(applyToValue, document)).toEqual(definition(to, after));
 });
+
+test('a harmless request that becomes a POST may repeat', () => {
+  const task = { call: 'http', with: { method: 'get' }, metadata: { pawl: { harmless: true } } };
+  expect(setMethod(task, [], 'post').changes.reduce<unknown>(applyToValue, task)).toMatchObject({
+    metadata: { pawl: { harmless: true, atMostOnce: false } },
+  });
+});

@@ -3,6 +3,7 @@ import { stringAt, valueAt, type Path } from '../../diagram/graph';
 import { clearValue, setValue, type Action } from './actions';
 
 export const AT_MOST_ONCE = ['metadata', 'pawl', 'atMostOnce'];
+export const HARMLESS = ['metadata', 'pawl', 'harmless'];
 
 const needsChoice = (method = ''): boolean => /^(post|patch)$/i.test(method);
 
@@ -19,9 +20,10 @@ export function setMethod(document: unknown, path: Path, method: string): Action
   const methodPath = [...path, 'with', 'method'];
   const { changes } = setValue(methodPath, method);
   const isStated = valueAt(document, [...path, ...AT_MOST_ONCE]) !== undefined;
+  const isHarmless = valueAt(document, [...path, ...HARMLESS]) === true;
 
   if (needsChoice(method) && !isStated)
-    return { changes: [...changes, ...setAtMostOnce(document, path, true).changes] };
+    return { changes: [...changes, ...setAtMostOnce(document, path, !isHarmless).changes] };
   if (!needsChoice(method) && isStated && needsChoice(stringAt(document, methodPath)))
     return { changes: [...changes, ...setAtMostOnce(document, path).changes] };
   return { changes };

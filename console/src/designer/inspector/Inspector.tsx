@@ -19,7 +19,7 @@ import {
   openSlot,
   removeWithExits,
 } from '../edit/withExits';
-import { AT_MOST_ONCE, setAtMostOnce } from '../edit/repetition';
+import { AT_MOST_ONCE, HARMLESS, setAtMostOnce } from '../edit/repetition';
 import { EditError } from '../edit/source';
 import { exitOf, waitingOf } from '../edit/waiting';
 import { labelOf } from '../templates';
@@ -190,11 +190,13 @@ function TaskForm({ task }: { task: Task }) {
   const isStep = (kind === 'call' && body.call !== 'pawl.attributes') || kind === 'run';
   const has = (...keys: string[]) => keys.some((key) => key in body);
   const isOnce = valueAt(body, AT_MOST_ONCE);
-  const flags = ['atMostOnce', 'failFast', 'record', 'callback', 'since', 'gather'].map((flag) => [
-    'metadata',
-    'pawl',
-    flag,
-  ]);
+  const canBeHarmless =
+    !isOnce &&
+    !valueAt(body, ['metadata', 'pawl', 'compensate']) &&
+    !valueAt(body, ['run', 'workflow']);
+  const flags = ['atMostOnce', 'harmless', 'failFast', 'record', 'callback', 'since', 'gather'].map(
+    (flag) => ['metadata', 'pawl', flag],
+  );
   const moveTo = (to: number) =>
     attempt(() => moveWithExits(source.value, task, { list, index: to }));
   return (
@@ -313,6 +315,13 @@ function TaskForm({ task }: { task: Task }) {
                 setAtMostOnce(source.value, base, chosen ? chosen === 'true' : undefined)
               }
             />
+            {(canBeHarmless || valueAt(body, HARMLESS) === true) && (
+              <FlagField
+                label="Harmless: if it is interrupted, nobody has to check whether it ran"
+                base={base}
+                path={HARMLESS}
+              />
+            )}
             <FlagField
               label="Fail while the circuit breaker is open"
               base={base}

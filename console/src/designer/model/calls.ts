@@ -4,7 +4,7 @@ import { REQUESTER } from './facts';
 import {
   isScalar,
   isAsked,
-  isRead,
+  isHarmless,
   REQUEST,
   type Action,
   type Ask,
@@ -144,7 +144,7 @@ function argumentsOf(action: Action, reader: Reader, { format }: Process): Membe
  * and a mail may always repeat.
  */
 export function isAtMostOnce(block: Block): boolean {
-  if (block.kind !== 'step' || isRead(block.action)) return false;
+  if (block.kind !== 'step' || isHarmless(block)) return false;
 
   const hasErrorExit = block.branches.some(({ on }) => on === 'error');
   return hasErrorExit && (block.action.type === 'service' || block.action.type === 'worker');
@@ -169,6 +169,7 @@ export function stepCall(block: Block & Step, scope: Scope): Members {
     }),
     ...(action.type === 'mail' && { atMostOnce: false }),
     ...(isAtMostOnce(block) && { atMostOnce: true }),
+    ...(block.harmless && { harmless: true }),
   };
   return {
     call: action.call,

@@ -179,6 +179,21 @@ test('an error exit takes no refusal of a write that may have taken effect', () 
   expect(verdicts.map(({ failures }) => failures)).toEqual(Array(5).fill([]));
 });
 
+test('a harmless step is declared so, and may repeat before its error exit', () => {
+  const action: Action = { type: 'worker', call: 'quote', values: {} };
+  const block = service('call', { action, harmless: true }, refused(stop('Refused')));
+  const definition = definitionOf(processOf([], [block], 'Done'));
+  expect(JSON.stringify(definition)).toContain('"pawl":{"harmless":true}');
+  expect(read(parseSource(render(definition)).value)?.blocks).toEqual([block]);
+
+  const quote = [503, 404].map((status) => ({
+    error: { type: 'communication', status, effect: 'unknown' },
+  }));
+  const output = { outcome: 'Refused', call: { answer: 'Refused' } };
+  const scenarios = { only: { input: {}, steps: { quote }, expect: { output } } };
+  expect(verdictsOf([{ definition, scenarios }]).map(({ failures }) => failures)).toEqual([[]]);
+});
+
 test('a deadline counts working days, or from a date, in the zone of the process', () => {
   const waiting = (time: object) =>
     definitionOf(

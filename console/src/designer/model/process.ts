@@ -159,6 +159,8 @@ export interface Step {
   undo?: Action;
   /** It may run again without an undo when the request is sent back. */
   mayRepeat?: boolean;
+  /** It does not matter whether it has run, so an interrupted call needs no operator. */
+  harmless?: boolean;
   /** It runs once the request has an outcome, whichever that is. */
   closing?: boolean;
 }
@@ -244,3 +246,6 @@ export const isScalar = ({ type }: Field) => !['list', 'file', 'choices'].includ
 export const isRead = (action: Action) =>
   (action.type === 'service' && action.method === 'get') ||
   (action.type === 'sql' && /^\s*select\b/i.test(action.sql));
+
+/** Reports whether nobody has to find out if an attempt of the step has taken effect. */
+export const isHarmless = (step: Step) => step.harmless === true || isRead(step.action);

@@ -21,7 +21,7 @@ import { startFields } from './facts';
 import {
   DONE,
   isAsked,
-  isRead,
+  isHarmless,
   REQUEST,
   type Block,
   type Branch,
@@ -124,10 +124,10 @@ function caughtJq(block: Block, branch: Branch): string {
   const statuses = branch.status === undefined ? REFUSALS : [branch.status];
 
   // With an effect, the service may have done the work, which only an operator can find out.
-  const isHarmless = block.kind === 'step' && isRead(block.action);
+  const ignoresEffect = block.kind === 'step' && isHarmless(block);
   return (
     `(.status | IN(${statuses.join(', ')})) and ` +
-    (isHarmless ? '' : '.effect == null and ') +
+    (ignoresEffect ? '' : '.effect == null and ') +
     '(.type | test("/(expression|configuration|timeout|outcome-unknown)$") | not)'
   );
 }

@@ -12,7 +12,7 @@ export function keptAfterWithdrawal({ process: { request }, places }: Subject): 
   const inRequest = (place: Place) => places.get(place.records[1] ?? '') ?? place;
   const exposed = [...places.values()].find((place) => {
     const { block } = place;
-    const stays = block.kind === 'step' && changesSystem(block) && !block.undo;
+    const stays = block.kind === 'step' && changesSystem(block) && !block.undo && !block.harmless;
     return (
       stays &&
       !isClosing(block) &&
