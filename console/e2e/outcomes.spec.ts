@@ -1,5 +1,7 @@
 import type { Schemas } from '../src/api/client';
 import { expect, expectAccessible, test } from './fixtures';
+import { addNamed, choose } from './support/blocks';
+import { begin } from './support/company';
 import type { Cluster } from './support/cluster';
 import { button, expectStatus, openAction, submit, why, workflowUrl } from './support/pages';
 
@@ -38,8 +40,9 @@ test('an operator decides about a step whose outcome is unknown', async ({ page,
   await openAction(page, 'Skip');
   await submit(page, 'Skip');
   const list = page.getByRole('table', { name: 'Unknown outcomes' });
-  await expect(list).toContainText(key);
   await expect(button(why(page), 'Settle as done')).toBeVisible();
+  await expect(why(page)).toContainText(key);
+  await expect(list).toBeHidden(); // The incident has the only banner.
   await expectAccessible(page);
   await button(why(page), 'Settle as not done').click();
   await submit(page, 'Settle');
@@ -81,6 +84,7 @@ test('an operator settles the step of a finished run', async ({ page, cluster })
   await cluster.api('POST', `${API}/workflows/wire/terminate`, {});
   await page.goto(workflowUrl('outcomes', 'wire'));
   const list = page.getByRole('table', { name: 'Unknown outcomes' });
+  await expect(page.getByText('whether wire has run, declare it harmless')).toBeVisible();
   await button(list, 'Settle').click();
   await expect(page.getByRole('dialog')).toContainText(key);
   await page.getByRole('dialog').getByLabel('Outcome').selectOption('done');
@@ -129,4 +133,28 @@ test('a late report settles its step', async ({ page, cluster }) => {
   await button(why(page).getByRole('listitem').first(), 'Use the report').click();
   await submit(page, 'Settle');
   await expectStatus(page, 'Completed');
+});
+
+test('a note is on its run, without a banner', async ({ page, cluster }) => {
+  await deploy(cluster, 'quote', '', 'quote: {call: quote, metadata: {pawl: {harmless: true}}}');
+  const key = await startAndHold(cluster, 'quote', 'quote');
+  await cluster.api('POST', `${API}/workflows/quote/terminate`, {});
+  await page.goto(workflowUrl('outcomes', 'quote'));
+  await page.getByText('1 note, which needs no action').click();
+  const notes = page.getByRole('table', { name: 'Notes' });
+  await expect(notes).toContainText(key);
+  await expect(notes).toContainText('It is declared harmless');
+  await expect(page.locator('.notice.tone-danger, .notice.tone-warning')).toHaveCount(0);
+  await expectAccessible(page);
+});
+
+test('a block is harmless or has an undo', async ({ page }) => {
+  await begin(page, 'outcomes', 'Quote', 'An employee, with a form');
+  await addNamed(page, 'Service', 'Ask');
+  const harmless = page.getByLabel('Harmless');
+  await harmless.check();
+  await choose(page, 'Undo with', 'A service');
+  await expect(harmless).toBeHidden();
+  await choose(page, 'Undo with', 'Nothing');
+  await expect(harmless).not.toBeChecked();
 });

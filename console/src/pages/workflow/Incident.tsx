@@ -7,6 +7,8 @@ import { Button } from '../../ui';
 import { incidentKindOf, OPERATIONS, type ControlBody, type Operation } from './actions/operations';
 import { SettleButton } from './actions/Settle';
 import { describeChoices, describeEffect, describeLateReport, type Choice } from './choices';
+import { keysShownBy } from './listedWork';
+import { Undeclared } from './Undeclared';
 
 interface IncidentProps {
   workflow: Schemas['Workflow'];
@@ -51,7 +53,9 @@ function ChoiceButton({ workflow, wait, choice, onOperation }: IncidentProps & {
 
 /** Shows what happened, what is known about the effect, and the repairs that can work. */
 export function Incident(props: IncidentProps) {
-  const { summary = '', source, items, effect, keys = [], notes = [], choices = [] } = props.wait;
+  const { summary = '', source, items, effect, notes = [], choices = [] } = props.wait;
+  const keys = keysShownBy(props.wait);
+  const steps = props.workflow.unknownSteps?.filter(({ key }) => keys.includes(key)) ?? [];
   const withTitles = useWithTitles();
   const place = source ?? (items && `item ${items.join(',')}`);
   return (
@@ -70,16 +74,14 @@ export function Incident(props: IncidentProps) {
             <strong>Effect:</strong> {describeEffect(effect)}
           </p>
         )}
-        {effect !== 'none' &&
-          keys.map((key) => (
-            <p key={key}>
-              <strong>Key:</strong> <code>{key}</code>
-            </p>
-          ))}
-        {props.workflow.unknownSteps?.map(
+        {keys.map((key) => (
+          <p key={key}>
+            <strong>Key:</strong> <code>{key}</code>
+          </p>
+        ))}
+        {steps.map(
           ({ key, lateReport }) =>
-            lateReport &&
-            keys.includes(key) && (
+            lateReport && (
               <p key={key}>
                 <strong>Late report:</strong> {describeLateReport(lateReport)}
               </p>
@@ -97,6 +99,7 @@ export function Incident(props: IncidentProps) {
           </li>
         ))}
       </ol>
+      <Undeclared steps={steps} />
     </div>
   );
 }

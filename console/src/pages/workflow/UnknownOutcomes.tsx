@@ -7,25 +7,37 @@ import { Notice, Table, type Column } from '../../ui';
 import { isOpen } from '../common';
 import { SettleButton } from './actions/Settle';
 import { describeLateReport } from './choices';
+import { groupWork, keysShownBy, type Step, type WorkGroup } from './listedWork';
+import { Undeclared } from './Undeclared';
 
-type Step = Schemas['UnknownStep'];
+type Workflow = Schemas['Workflow'];
+type GroupProps = WorkGroup & { workflow: Workflow };
 
 const EXPANDED_MAX = 5;
 
+const NOTES: Record<string, string> = {
+  read: 'It only reads',
+  harmless: 'It is declared harmless',
+  'no-effect': 'It was never dispatched, or failed without effect',
+  compensated: 'It reported success late, and was compensated afterwards',
+  handled: 'The workflow has handled its error',
+};
+
 function compensationOf({ cause, interrupted, compensated }: Step): string {
-  if (cause === 'unfinished') return 'The clean-up failed or timed out';
-  if (cause === 'dropped') return 'None; the function did not await it';
   if (cause) return 'Has not run; the step took effect';
   if (interrupted) return 'Interrupted; the step completed';
   return compensated ? 'Ran, possibly before the effect' : 'Has not run';
 }
 
-/** Lists the steps of a run and its descendants that may have taken effect. */
-export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] }) {
+function reasonOf({ note, cause }: Step): string {
+  if (note) return NOTES[note] ?? note;
+  return cause === 'dropped' ? 'The function ended without it' : 'The clean-up failed or timed out';
+}
+
+function useStepColumns(workflow: Workflow): Column<Step>[] {
   const taskName = useTaskName();
-  const { namespace, status, unknownOutcomes: count, unknownSteps: steps = [] } = workflow;
-  if (!count) return null;
-  const columns: Column<Step>[] = [
+  const { namespace } = workflow;
+  return [
     {
       header: 'Task',
       cell: ({ task, items = [] }) => taskName(task + items.map((item) => `[${item}]`).join('')),
@@ -37,7 +49,41 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
     },
     { header: 'Type', cell: ({ type }) => type },
     { header: 'Idempotency key', cell: ({ key }) => <code>{key}</code> },
-    { header: 'Compensation', cell: compensationOf },
+  ];
+}
+
+function Notes({ workflow, steps, count }: GroupProps) {
+  const columns = [...useStepColumns(workflow), { header: 'Reason', cell: reasonOf }];
+  return (
+    <details>
+      <summary>
+        {plural(count, 'note')}, which {count === 1 ? 'needs' : 'need'} no action
+      </summary>
+      <Table stacks label="Notes" rows={steps} rowKey={({ key }) => key} columns={columns} />
+      {steps.length < count && <p className="muted">{count - steps.length} more are not listed.</p>}
+    </details>
+  );
+}
+
+function describe({ workflow, kind }: GroupProps): [state: string, advice: string] {
+  if (kind === 'unfinished')
+    return ['did not finish', 'Do the work by hand if it is still needed, and settle the step.'];
+  if (kind === 'done')
+    return ['took effect', 'Reverse each effect in its service or keep it, and settle the step.'];
+
+  const inquiry = isOpen(workflow.status)
+    ? 'A step leaves this list when a later attempt completes, or when you settle it.'
+    : 'Check each key in its service, and settle the step.';
+  return ['may have taken effect', inquiry];
+}
+
+function Unsettled(props: GroupProps) {
+  const { workflow, kind, steps, count } = props;
+  const columns: Column<Step>[] = [
+    ...useStepColumns(workflow),
+    kind === 'unfinished'
+      ? { header: 'Reason', cell: reasonOf }
+      : { header: 'Compensation', cell: compensationOf },
     {
       header: 'Action',
       cell: ({ key }) => <SettleButton workflow={workflow} stepKey={key} takesOutput />,
@@ -60,16 +106,14 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
         ),
     });
   }
-  const areKnown = steps.filter(({ cause }) => cause).length === count;
-  const inquiry = isOpen(status)
-    ? 'A step leaves this list when a later attempt completes, or when you settle it.'
-    : 'Check each key in its service, and settle the step.';
+
+  const [state, advice] = describe(props);
   return (
     <Notice
-      tone={isOpen(status) ? 'warning' : 'danger'}
-      title={`${plural(count, 'step')} ${areKnown ? 'took' : 'may have taken'} effect`}
+      tone={isOpen(workflow.status) ? 'warning' : 'danger'}
+      title={`${plural(count, 'step')} ${state}`}
     >
-      {areKnown ? 'Reverse each effect in its service or keep it, and settle the step.' : inquiry}
+      {advice}
       <details open={count <= EXPANDED_MAX}>
         <summary>{steps.length < count ? `${steps.length} of these steps` : 'Steps'}</summary>
         <Table
@@ -80,6 +124,15 @@ export function UnknownOutcomes({ workflow }: { workflow: Schemas['Workflow'] })
           columns={columns}
         />
       </details>
+      <Undeclared steps={steps} />
     </Notice>
   );
+}
+
+/** Lists the unsettled work and the notes of a run, except for the steps that its incidents show. */
+export function UnknownOutcomes(props: { workflow: Workflow; waits: Schemas['Wait'][] }) {
+  return groupWork(props.workflow, props.waits.flatMap(keysShownBy)).map((group) => {
+    const List = group.kind === 'note' ? Notes : Unsettled;
+    return <List key={group.kind} workflow={props.workflow} {...group} />;
+  });
 }

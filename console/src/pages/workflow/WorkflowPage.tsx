@@ -192,7 +192,7 @@ function RunView({ state }: { state: RunState }) {
           {waits.some(({ reason }) => reason === 'human-task') && (
             <Unreachable workflow={workflow} />
           )}
-          <UnknownOutcomes workflow={workflow} />
+          <UnknownOutcomes workflow={workflow} waits={waits} />
           <Warnings events={history.data?.events} />
           <Summary workflow={workflow} blocks={blocks} />
           <Activity

@@ -22,6 +22,7 @@ export function DryRun({
     result[name] ? changesOf(name, result[name].before, result[name].after) : [],
   );
   const { pendingCompensations, affectedChildren, awaitedChildren = [], tasks = [] } = result;
+  const unsettled = (result.unknownOutcomes ?? 0) - (result.noteCount ?? 0);
   const status = (
     <span className="row">
       <StatusBadge status={workflow.status} />
@@ -58,11 +59,8 @@ export function DryRun({
         ],
         ['Too late', result.committed && 'Committed work is not compensated'],
         ['Waits for', result.draining && plural(result.draining, 'running step')],
-        [
-          'Unknown outcomes',
-          result.unknownOutcomes &&
-            `${plural(result.unknownOutcomes, 'step')} may have taken effect`,
-        ],
+        ['Unsettled work', unsettled > 0 ? plural(unsettled, 'step') : undefined],
+        ['Notes', result.noteCount],
         ['Children stopped', affectedChildren || undefined],
         ['Children not paused', awaitedChildren.map((child) => child.workflowId).join(', ')],
         ['First timeout', result.timeoutAt && <Time value={result.timeoutAt} />],
