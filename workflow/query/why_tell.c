@@ -517,9 +517,8 @@ static void inquiry_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = REASON_WAIT_UNKNOWN_OUTCOMES;
     note(teller, named_number("steps", wait->step_count));
-    say(teller, "%u %s not compensated afterwards; check each key in the service", wait->step_count,
-        wait->step_count > 1 ? "steps may have taken effect, and were"
-                             : "step may have taken effect, and was");
+    say(teller, "%u %s unsettled; check each key in the service", wait->step_count,
+        wait->step_count > 1 ? "steps are" : "step is");
     if (!teller->why->lacks_settle)
         say(teller, ", and settle it");
 }
