@@ -3,6 +3,7 @@
 import urllib.parse
 from typing import Any
 
+import pytest
 from answers import lost_values
 from contract import Api
 from gateway import Gateway
@@ -14,6 +15,7 @@ from stored.sample import NODE_FILES, Kind, Sample, each_sample, stored_node
 from stub import Stub
 
 HEAD = "document: { dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0' }\n"
+LOGIN_PORT = 29000
 LATE_RESULTS = {'charged': {'output': {'receipt': 7}},
                 'failed': {'error': {'type': 'runtime', 'status': 500, 'effect': 'unknown'}}}
 SCHEDULES = {'acme': "--cron '0 6 * * *' --time-zone Europe/Berlin --overlap skip",
@@ -26,7 +28,7 @@ def _call_with_login(test: Any, issued: str) -> list[str]:
         return 200 if request.headers['authorization'] == f'Bearer for-{issued}' else 401, {}, {}
 
     tokens = {'access_token': f'for-{issued}', 'refresh_token': issued, 'expires_in': 3600}
-    service = Stub({'/token': lambda _: (200, {}, tokens), '/invoices': invoices})
+    service = Stub({'/token': lambda _: (200, {}, tokens), '/invoices': invoices}, port=LOGIN_PORT)
     test.defer(service.close)
     test.write('refresh', 'configured-token')
     login = {'tokenUrl': service.at('/token'), 'clientId': 'shop',
@@ -75,6 +77,8 @@ KINDS = LOGIN, RECORDS = (Kind('login', WITH_KEYED_SCHEDULES, _record_login, ('n
 
 @each_sample(LOGIN)
 def test_a_login_continues_with_its_rotated_token(test: Any, sample: Sample) -> None:
+    if not test.is_isolated:
+        pytest.skip('the login is bound to the recorded URL, whose port needs a network namespace')
     rotated = sample.unpack(test)
     assert _call_with_login(test, 'next-token') == [rotated]
 

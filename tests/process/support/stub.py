@@ -24,7 +24,7 @@ class Stub:
     no text becomes JSON. A function that takes two arguments gets the handler, and does it all.
     certificate: a file with it and its key, for https."""
 
-    def __init__(self, answers, certificate=None, host='127.0.0.1'):
+    def __init__(self, answers, certificate=None, host='127.0.0.1', port=0):
         self.asked, self.answers, self.ending = [], dict(answers), threading.Event()
         stub = self
 
@@ -59,7 +59,7 @@ class Stub:
             def handle_error(self, *_):
                 pass  # whoever asked has gone
 
-        self.server = Server((host, 0), Handler)
+        self.server = Server((host, port), Handler)
         self.server.daemon_threads = True
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
