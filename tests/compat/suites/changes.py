@@ -27,6 +27,8 @@ CHANGES = (
         f'{PROGRAM}[unread-branch-Fault.NONE-typescript]': 'failed',
     }),
     Change('A handled failure was listed like unsettled work.', {
+        'test_function_patterns::test_handlers_share_a_lock_across_continuations':
+            'passed, 1 noted',
         'functions::a retry policy sets the delays and the number of attempts': 'passed, 1 noted',
         'functions::a timeout of all attempts is explained ({})': 'passed, 1 noted',
         'functions::a timeout of all attempts is explained ({"retry":{"retries":0}})':
@@ -54,8 +56,6 @@ CHANGES = (
         'test_conformance::test_size_pauses_nothing[sleeps-200-typescript]': 'passed, 1 noted',
         'test_conformance::test_size_pauses_nothing[sleeps-200-go]': 'passed, 1 noted',
         'function-endings::forEach logs one line': 'passed, 1 noted',
-        'test_function_patterns::test_handlers_share_a_lock_across_continuations':
-            'passed, 1 noted',
         'FunctionWarningTest::theDroppedStepsOfALineAreLoggedOnceForEachRun': 'passed, 2 noted',
         f'{PROGRAM}[unshielded-clean-up-Fault.NONE-java]': 'passed, 1 noted',
         f'{PROGRAM}[unshielded-clean-up-Fault.NONE-python]': 'passed, 1 noted',
