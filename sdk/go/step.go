@@ -29,6 +29,8 @@ type StepInfo struct {
 
 	detached *atomic.Bool
 	reporter *reporter
+	// arguments is the input before decoding, which does not change when its type gains a field.
+	arguments *json.RawMessage
 }
 
 // Detach leaves the step open when the handler returns without an error, and ignores the handler's

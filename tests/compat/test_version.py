@@ -23,6 +23,7 @@ STAMPED = (
     'sdk/java/test/pom.xml',
     'sdk/java/spring-boot-starter/pom.xml',
     'tests/sdk/drivers/java/pom.xml',
+    'tests/sdk/transactions/java/pom.xml',
     'tests/bench/sdk/java/pom.xml',
     'examples/shop/notification/pom.xml',
     'examples/sdk/java.md',

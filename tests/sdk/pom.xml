@@ -10,6 +10,7 @@
   <modules>
     <module>../../sdk/java</module>
     <module>drivers/java</module>
+    <module>transactions/java</module>
     <module>../bench/sdk/java</module>
     <module>../../examples/shop/notification</module>
   </modules>
@@ -44,6 +45,7 @@
                   <sourceDirectories>
                     <directory>${top}/sdk/java</directory>
                     <directory>${top}/tests/sdk/drivers/java</directory>
+                    <directory>${top}/tests/sdk/transactions/java</directory>
                     <directory>${top}/tests/bench/sdk/java</directory>
                     <directory>${top}/examples/shop/notification/src</directory>
                     <directory>${top}/examples/starter/java</directory>

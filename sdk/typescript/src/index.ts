@@ -19,6 +19,7 @@ export { type Effect, StepError, type StepErrorOptions } from './errors.js';
 export { Client, type ClientOptions } from './node/client.js';
 export type { ConnectionOptions, HttpAgent, TlsOptions } from './node/options.js';
 export { type LogFields, logFields } from './worker/context.js';
+export { once, type PostgresConnection, type SqliteConnection } from './worker/once.js';
 export type {
   Handler,
   Middleware,

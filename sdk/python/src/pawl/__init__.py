@@ -37,6 +37,7 @@ from pawl._function.context import Context
 from pawl._function.declaration import Function, Schedule, function
 from pawl._logs import add_log_fields, log_fields
 from pawl._middleware import Call
+from pawl._once import once
 from pawl._shapes import register_shapes
 from pawl._step import Step
 from pawl._typed import Definition, StepType
@@ -86,6 +87,7 @@ __all__ = [
     "function",
     "human",
     "log_fields",
+    "once",
     "register_shapes",
     "signal",
     "step",

@@ -67,6 +67,7 @@ class Step(Generic[Input]):
     _save: Callable[["Step[Any]", int, Any], None] | None = field(
         default=None, init=False, repr=False
     )
+    _arguments: tuple[Any] | None = field(default=None, init=False, repr=False)  # unconverted
     _number: int = field(default=0, init=False, repr=False)
     _rules: int = field(default=1, init=False, repr=False)  # of the function that has started it
     _cancellation: _Cancellation = field(default_factory=_Cancellation, init=False, repr=False)

@@ -8,6 +8,7 @@ const MESSAGE_BYTES_MAX = 2048;
 const CAUSE_BYTES_MAX = 256;
 const CAUSES_MAX = 8;
 const FRAMES_MAX = 20;
+const ARGUMENTS = Symbol.for('pawl.arguments');
 
 /** One attempt at a step of a workflow. */
 export interface Step<Input = unknown> {
@@ -114,6 +115,16 @@ export async function validate<Value>(schema: Schema<Value>, input: unknown): Pr
   const result = validated(await schema['~standard'].validate(input), 'input');
   if ('problem' in result) throw invalidInput(result.problem);
   return result.value;
+}
+
+/** Replaces the input of a step with the value that its schema has returned. */
+export function withValidInput(step: WorkerStep, input: unknown): WorkerStep {
+  return Object.assign(step, { input, [ARGUMENTS]: argumentsOf(step) });
+}
+
+/** Returns the input without the defaults of a schema, which can differ between attempts. */
+export function argumentsOf(step: Step): unknown {
+  return ARGUMENTS in step ? step[ARGUMENTS] : step.input;
 }
 
 /** Fails a step whose handler has not run. */

@@ -25,6 +25,7 @@ import {
   type Schema,
   validate,
   withMiddleware,
+  withValidInput,
   type WorkerHandler,
 } from './step.js';
 import { TurnMarker } from './watchdog.js';
@@ -160,7 +161,7 @@ export class Worker {
     }
     const checked: WorkerHandler = async (step) => {
       const input = await validate(first as Schema<unknown>, step.input);
-      return handler(Object.assign(step, { input }));
+      return handler(withValidInput(step, input));
     };
     const check = typeof stepType === 'object' ? stepType['~check'] : undefined;
     this.#handlers.set(type, second ? checked : withCheck(handler, check));

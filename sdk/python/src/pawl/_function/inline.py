@@ -20,7 +20,7 @@ _NAME_BYTES_MAX = 128
 NO_INPUT: Any = ...
 
 
-def _annotated_result(closure: Callable[..., Any]) -> Any:
+def annotated_result(closure: Callable[..., Any]) -> Any:
     while isinstance(closure, functools.partial):
         closure = closure.func
     annotations = getattr(closure, "__annotations__", {})
@@ -54,7 +54,7 @@ class Inline(Declaration):
         self._input = copy.deepcopy(input) if self.has_input else None
         self._closure = closure
         self._use = (step("inline", **options)._use if options else {}) | {"kind": "inline"}
-        self._result_type = _annotated_result(closure) if returns is Any else hint(closure, returns)
+        self._result_type = annotated_result(closure) if returns is Any else hint(closure, returns)
 
     def handler(self, wait: Callable[[Awaitable[Any]], Any], warnings: Warnings) -> Handler:
         """`wait` runs an awaitable. Only its result shows that a lambda is asynchronous."""

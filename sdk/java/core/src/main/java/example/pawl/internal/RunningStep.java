@@ -1,5 +1,6 @@
 package example.pawl.internal;
 
+import example.pawl.JsonCodec;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
 import example.pawl.Step;
@@ -30,6 +31,11 @@ public final class RunningStep implements Step {
 
   public static Optional<Step> current() {
     return Optional.ofNullable(CURRENT.get());
+  }
+
+  /** Returns the codec of the worker that runs a handler on this thread, or else the default. */
+  public static JsonCodec currentCodec() {
+    return CURRENT.get() instanceof RunningStep step ? step.session.gateways.codec : Json.CODEC;
   }
 
   @Override

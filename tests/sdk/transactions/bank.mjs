@@ -1,0 +1,86 @@
+// The service of test_transactions.py, with node-postgres or libSQL. The latter has the interface
+// of better-sqlite3, and needs no compiler.
+import { randomUUID } from 'node:crypto';
+import { existsSync, writeSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { env } from 'node:process';
+
+import { once, Worker } from '../../../sdk/typescript/dist/index.js';
+
+const require = createRequire(import.meta.url); // Unlike an import, it follows NODE_PATH.
+const isSqlite = env.DATABASE.startsWith('/');
+const db = isSqlite && new (require('libsql'))(env.DATABASE, { timeout: 600_000 });
+const pool = !isSqlite && new (require('pg').Pool)({ connectionString: env.DATABASE });
+const execute = (client, text) => (isSqlite ? client.exec(text) : client.query(text));
+
+function reach(point) {
+  writeSync(1, `reached ${point}\n`);
+  while (existsSync(`${env.GATES}/${point}`)) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+  }
+}
+
+function book(client, amount) {
+  const entry = randomUUID();
+  const written = execute(client, `insert into entries values ('${entry}', ${amount})`);
+  function finish() {
+    reach('written');
+    if (amount < 0) throw new RangeError('the amount is negative');
+    return { entry };
+  }
+  return isSqlite ? finish() : written.then(finish);
+}
+
+async function deposit(step) {
+  const client = await pool.connect();
+  try {
+    await client.query('begin');
+    const receipt = await once(client, step, () => book(client, step.input.amount));
+    await client.query('commit');
+    return receipt;
+  } catch (error) {
+    await client.query('rollback');
+    throw error;
+  } finally {
+    client.release();
+  }
+}
+
+// With SQLite, nothing is awaited.
+function depositInSqlite(step) {
+  return db.transaction(() => once(db, step, () => book(db, step.input.amount)))();
+}
+
+async function careless(step) {
+  const { mistake, amounts } = step.input;
+  const client = db || (await pool.connect());
+  const bookOnce = (amount) => once(client, step, () => book(client, amount));
+  if (mistake === 'no transaction') return bookOnce(amounts[0]);
+
+  let end = mistake === 'no commit' ? 'rollback' : 'commit';
+  await execute(client, 'begin');
+  try {
+    for (const amount of amounts) await bookOnce(amount);
+  } catch (error) {
+    if (error instanceof RangeError) return;
+    end = 'rollback';
+    throw error;
+  } finally {
+    await execute(client, end);
+    client.release?.();
+  }
+}
+
+// This schema adds a value that differs in each attempt.
+const validate = (input) => ({ value: { ...input, trace: randomUUID() } });
+
+const worker = new Worker();
+worker.use(async (_, next) => {
+  reach('begun');
+  const output = await next();
+  reach('committed');
+  return output;
+});
+worker.step('deposit', { '~standard': { validate } }, isSqlite ? depositInSqlite : deposit);
+worker.step('careless', careless);
+await worker.run();

@@ -1,0 +1,69 @@
+"""The service of test_transactions.py, with Django and psycopg 3."""
+import os
+import uuid
+from contextlib import nullcontext, suppress
+from typing import Any
+from urllib.parse import unquote, urlsplit
+
+import django
+import pawl
+from django.conf import settings
+from django.db import close_old_connections, connection, models, transaction
+from gates import around_handler, reach
+
+url = urlsplit(os.environ["DATABASE"])
+settings.configure(DATABASES={"default": {
+    "ENGINE": "django.db.backends.postgresql", "NAME": url.path[1:], "HOST": url.hostname,
+    "PORT": url.port, "USER": url.username, "PASSWORD": unquote(url.password),
+    "CONN_MAX_AGE": None,
+} if url.scheme else {
+    "ENGINE": "django.db.backends.sqlite3", "NAME": url.path, "OPTIONS": {"timeout": 600},
+}})
+django.setup()
+
+worker = pawl.Worker(concurrency=1)  # Every attempt meets the connection of the previous one.
+worker.use(around_handler)
+
+
+class Entry(models.Model):
+    entry = models.TextField(primary_key=True)
+    amount = models.IntegerField()
+
+    class Meta:
+        app_label, db_table = "bank", "entries"
+
+
+def book(amount: int) -> dict[str, str]:
+    row, _ = Entry.objects.get_or_create(entry=str(uuid.uuid4()), amount=amount)
+    reach("written")
+    if amount < 0:
+        raise ValueError("the amount is negative")
+    return {"entry": row.entry}
+
+
+@worker.use
+def renew_connections(step: pawl.Step):
+    close_old_connections()
+    try:
+        yield
+    finally:
+        close_old_connections()
+
+
+@worker.step("deposit")
+@transaction.atomic
+def deposit(step: pawl.Step) -> dict[str, str]:
+    return pawl.once(connection, step, lambda: book(step.input["amount"]))
+
+
+@worker.step("careless")
+def careless(step: pawl.Step[Any]) -> None:
+    mistake = step.input["mistake"]
+    with nullcontext() if mistake == "no transaction" else transaction.atomic():
+        with suppress(ValueError):
+            for amount in step.input["amounts"]:
+                pawl.once(connection, step, lambda amount=amount: book(amount))
+        transaction.set_rollback(mistake == "no commit")
+
+
+worker.run()

@@ -1,0 +1,19 @@
+"""The points at which test_transactions.py can hold a handler of the Python services."""
+import os
+import time
+from collections.abc import Generator
+from typing import Any
+
+import pawl
+
+
+def reach(point: str) -> None:
+    print(f"reached {point}", flush=True)
+    while os.path.exists(f"{os.environ['GATES']}/{point}"):
+        time.sleep(0.01)
+
+
+def around_handler(_step: pawl.Step[Any]) -> Generator[None, Any, None]:
+    reach("begun")
+    yield
+    reach("committed")
