@@ -10,7 +10,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from typing import Any, Literal, Self, TypeVar, overload
 
 import httpx
@@ -49,7 +49,8 @@ _DEPLOY_INTERVAL = 1.0
 class _Run:
     """One run of a worker, supervised by a thread of its own until `done` is resolved.
 
-    The last of its sessions takes steps. Any others have an older token, and are draining.
+    It opens its first session once the workflows are deployed. The last of its sessions takes
+    steps. Any others have an older token, and are draining.
     """
 
     def __init__(self, worker: "Worker", loop: asyncio.AbstractEventLoop | None) -> None:
@@ -57,7 +58,12 @@ class _Run:
         token = gateways.token.read()
         handlers = dict(worker._handlers)
         self.done: Future[None] = Future()
+        self.started: Future[None] = Future()
+        """Resolved when the run opens its first session, or finishes without one."""
+        self.start_advice = ""
         self.is_finished = False
+        self._is_deployed = False
+        self._outage: Exception | None = None
         self._drain_timeout = worker._drain_timeout
         self._host = worker._host
         self._stops = 0
@@ -83,19 +89,24 @@ class _Run:
             "version": worker._version,
         }
         log.info("serving %s in namespace %s", ", ".join(types), gateways.namespace)
-        self._open_session(token)
+        if not (self._host.workflows or registry.functions):
+            self._open_session(token)
+            self.started.set_result(None)
+        elif not (worker._is_stop_pending or worker._early_signals):
+            # During an outage, a request lasts as long as its timeout. No stop waits for it.
+            threading.Thread(target=self._deploy, args=(worker._deploy,), name="pawl-deploy",
+                             daemon=True).start()
         threading.Thread(target=self._supervise, name="pawl-worker", daemon=True).start()
 
     @property
     def state(self) -> State:
-        session = self._sessions[-1]
         if self._error:
             return "failed"
         if self._stops:
             return "stopped" if self.is_finished else "draining"
-        if not session.has_served:
+        if not (self._sessions and self._sessions[-1].has_served):
             return "starting"
-        if session.error:
+        if self._sessions[-1].error:
             return "reconnecting"
         return "stalled" if self._functions.watchdog.error else "serving"
 
@@ -103,12 +114,43 @@ class _Run:
     def error(self) -> Exception | None:
         if self._error or self._stops:
             return self._error
+        if not self._sessions:
+            return self._outage
         return self._sessions[-1].error or self._functions.watchdog.error
 
     def stop(self, *, hurry: bool = False) -> None:
         """Start the drain. With `hurry`, end a drain that has already started."""
         self._stops = self._stops + 1 if hurry else max(self._stops, 1)
         self._changes.put(None)
+
+    def _deploy(self, attempt: Callable[[], None]) -> None:
+        while not (self._is_deployed or self._stops or self._error):
+            try:
+                attempt()
+                self._is_deployed = True
+            except Exception as error:
+                if self._stops:
+                    return
+                if isinstance(error, PawlError) and is_transient(error):
+                    self._outage = error
+                    log.warning("cannot deploy the workflows, retrying: %s%s", error,
+                                self.start_advice)
+                    time.sleep(_DEPLOY_INTERVAL)
+                else:
+                    log.error("the worker stops: %s", error)
+                    self._error = error
+        self._changes.put(None)
+
+    def _open_after_deployment(self) -> None:
+        self._wait(lambda: self._is_deployed or self._stops or self._error, float("inf"))
+        if self._stops or self._error:
+            return
+
+        try:
+            self._open_session(self._gateways.token.read())
+            self.started.set_result(None)
+        except Exception as error:
+            self._error = error
 
     def _open_session(self, token: str) -> None:
         held = HeldSteps(on_idle=lambda: self._changes.put(None))
@@ -164,6 +206,8 @@ class _Run:
     def _supervise(self) -> None:
         interval = _TOKEN_INTERVAL if self._gateways.token.can_change else float("inf")
         try:
+            if not self._sessions:
+                self._open_after_deployment()
             while not self._wait(lambda: self._stops or self._error, interval):
                 self._follow_token()
             for session in self._sessions:
@@ -189,6 +233,24 @@ class _Run:
             self.done.set_exception(self._error)
         else:
             self.done.set_result(None)
+        if not self.started.done():
+            self.started.set_result(None)
+
+    @contextlib.contextmanager
+    def entering(self, timeout: float | None) -> Iterator[None]:
+        """Surround the wait of a `with` statement, and raise the error of a failed start."""
+        if timeout is None:
+            self.start_advice = "; to start the application meanwhile, pass start_timeout"
+        try:
+            yield
+        except BaseException:
+            self.stop()
+            raise
+
+        if not self.started.done():
+            log.warning("the workflows are not deployed yet; continuing in the background")
+        elif not self._sessions:
+            self.done.result()
 
 
 @contextlib.contextmanager
@@ -222,13 +284,14 @@ class Worker:
     When it stops, handlers have `drain_timeout` seconds to finish. `name` and `version` appear in
     `pawl worker ls`.
 
-    The worker deploys and serves `workflows`, and keeps up to `cache_size` suspended functions. Its
-    start then waits until the cluster is reachable. It serves the declared `steps` and those in any
-    `uses`, with their compensations. It is `"stalled"` while a function has run for more than
-    `turn_timeout` seconds without waiting.
+    The worker deploys and serves `workflows`, and keeps up to `cache_size` suspended functions. It
+    serves the declared `steps` and those in any `uses`, with their compensations. It is `"stalled"`
+    while a function has run for more than `turn_timeout` seconds without waiting.
 
     As a context manager, the worker runs in the background and drains at the end of the block.
     It installs no signal handlers then. With `async with`, coroutines run on the current loop.
+    The block starts when the workflows are deployed, or after `start_timeout` seconds. Pass that
+    option in a web service, which must also start while the cluster is unreachable.
     """
 
     def __init__(
@@ -251,7 +314,10 @@ class Worker:
         steps: Sequence[DeclaredStep[Any, Any]] = (),
         cache_size: int = 2000,
         turn_timeout: float = TURN_TIMEOUT,
+        start_timeout: float | None = None,
     ) -> None:
+        if start_timeout is not None and not 0 <= start_timeout <= threading.TIMEOUT_MAX:
+            raise ValueError(f"start_timeout must be None or seconds from 0, not {start_timeout}")
         if not turn_timeout > 0:
             raise ValueError(f"turn_timeout must be more than 0, not {turn_timeout}")
         if not 1 <= concurrency <= _CONCURRENCY_MAX:
@@ -268,7 +334,7 @@ class Worker:
         self._start_error: Exception | None = None
         self._is_stop_pending = False
         self._early_signals = 0
-        self._is_deploying = False
+        self._start_timeout = start_timeout
         self._cache_size = cache_size
         self._turn_timeout = turn_timeout
         self._connect = lambda: Client(
@@ -289,8 +355,6 @@ class Worker:
     @property
     def state(self) -> State:
         """What the worker is doing. It is ready only while it is `"serving"`."""
-        if self._is_deploying:
-            return "starting"
         if self._start_error:
             return "failed"
         return self._run.state if self._run else "stopped"
@@ -344,7 +408,6 @@ class Worker:
         unreachable cluster is retried forever.
         """
         with _on_signals(self._signalled, True):
-            self._deploy()
             done = self._start(None).done
             while not done.done():
                 # The timeout runs the handler of a signal that another thread has received.
@@ -358,7 +421,6 @@ class Worker:
         Inside a server that handles signals itself, use `async with worker` instead.
         """
         with _on_signals(self._signalled, handle_signals):
-            await self._deploy_async()
             run = self._start(asyncio.get_running_loop())
             done = asyncio.wrap_future(run.done)
             try:
@@ -379,8 +441,9 @@ class Worker:
             self._run.stop()
 
     def __enter__(self) -> Self:
-        self._deploy()
-        self._start(None)
+        run = self._start(None)
+        with run.entering(self._start_timeout):
+            wait([run.started], self._start_timeout)
         return self
 
     def __exit__(self, *_exception: object) -> None:
@@ -389,8 +452,10 @@ class Worker:
         self._run.done.result()
 
     async def __aenter__(self) -> Self:
-        await self._deploy_async()
-        self._start(asyncio.get_running_loop())
+        run = self._start(asyncio.get_running_loop())
+        with run.entering(self._start_timeout):
+            if not run.started.done():
+                await asyncio.wait([asyncio.wrap_future(run.started)], timeout=self._start_timeout)
         return self
 
     async def __aexit__(self, *_exception: object) -> None:
@@ -408,27 +473,8 @@ class Worker:
             self._early_signals += 1
 
     def _deploy(self) -> None:
-        self._is_deploying = True
-        try:
-            while self._is_deploying and not (self._is_stop_pending or self._early_signals):
-                try:
-                    self._host.deploy()
-                    return self._registry.deploy(self._connect)
-                except Exception as error:
-                    self._start_error = error
-                    if not (isinstance(error, PawlError) and is_transient(error)):
-                        raise
-                    log.warning("cannot deploy the workflows, retrying: %s", error)
-                    time.sleep(_DEPLOY_INTERVAL)
-        finally:
-            self._is_deploying = False
-
-    async def _deploy_async(self) -> None:
-        if self._host.workflows or self._registry.functions:
-            try:
-                await asyncio.to_thread(self._deploy)
-            finally:
-                self._is_deploying = False  # Ends the thread after a cancellation.
+        self._host.deploy()
+        self._registry.deploy(self._connect)
 
     def _start(self, loop: asyncio.AbstractEventLoop | None) -> _Run:
         if self._is_running():

@@ -71,6 +71,17 @@ function withCheck(handler: WorkerHandler, check: Check | undefined): WorkerHand
   };
 }
 
+/** Listens to `signal`, or else to the process's signals. The result removes the listener. */
+function onStopRequest(signal: AbortSignal | undefined, action: () => void): () => void {
+  if (signal) signal.addEventListener('abort', action);
+  else for (const name of STOP_SIGNALS) process.on(name, action);
+
+  return () => {
+    signal?.removeEventListener('abort', action);
+    for (const name of STOP_SIGNALS) process.off(name, action);
+  };
+}
+
 /** Executes the steps of workflows. */
 export class Worker {
   readonly #options: WorkerOptions;
@@ -186,12 +197,12 @@ export class Worker {
     if (this.#options.workflows?.length) {
       const deployment = (this.#deployment = new AbortController());
       const abort = (): void => deployment.abort();
-      signal?.addEventListener('abort', abort);
+      const unsubscribe = onStopRequest(signal, abort);
       try {
         await this.#deploy(options.namespace, deployment.signal);
       } finally {
         this.#deployment = undefined;
-        signal?.removeEventListener('abort', abort);
+        unsubscribe();
         this.#host.close();
       }
       if (deployment.signal.aborted) return;
@@ -206,8 +217,7 @@ export class Worker {
     const stop = (): void => {
       runner.drain(requests++ === 0 ? this.#drainTimeoutMs() : 0);
     };
-    if (signal) signal.addEventListener('abort', stop);
-    else for (const name of STOP_SIGNALS) process.on(name, stop);
+    const unsubscribe = onStopRequest(signal, stop);
     try {
       await runner.done;
     } catch (error) {
@@ -215,8 +225,7 @@ export class Worker {
     } finally {
       this.#runner = undefined;
       this.#host.close();
-      signal?.removeEventListener('abort', stop);
-      for (const name of STOP_SIGNALS) process.off(name, stop);
+      unsubscribe();
     }
   }
 
