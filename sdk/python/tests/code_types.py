@@ -61,3 +61,40 @@ async def modern(ctx: pawl.Context, name: str) -> int:
 def caller(client: pawl.Client, box: Sandbox) -> None:
     assert_type(client.start(modern, "Ada").update(rename, "Grace"), int)
     assert_type(box.start(modern, "Ada").result(), int)
+
+
+@pawl.step("measure")
+def measure(name: str) -> int:
+    return len(name)
+
+
+@pawl.step("keyed")
+async def keyed(number: int, step: pawl.Step[int]) -> str:
+    return step.idempotency_key
+
+
+class Service:
+    @pawl.step("plain")
+    async def plain(self, name: str) -> int:
+        return len(name)
+
+    @pawl.step("whole")
+    def whole(self, step: pawl.Step[str]) -> int:
+        return step.attempt
+
+    @pawl.step("both")
+    def both(self, name: str, step: pawl.Step[str]) -> int:
+        return pawl.once(None, step, lambda: len(name))
+
+    def weigh(self, name: str) -> float:
+        return 1
+
+
+def serve(worker: pawl.Worker) -> None:
+    assert_type(measure, pawl.DeclaredStep[str, int])
+    assert_type(keyed, pawl.DeclaredStep[int, str])
+    assert_type(Service.plain, pawl.DeclaredStep[str, int])
+    assert_type(Service().whole, pawl.DeclaredStep[str, int])
+    assert_type(Service.both, pawl.DeclaredStep[str, int])
+    worker.step(remote)(Service().weigh)
+    worker.step(keyed)(Service().weigh)  # type: ignore[arg-type]

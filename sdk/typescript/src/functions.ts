@@ -34,4 +34,5 @@ export type { Schedule, WorkflowFunction, WorkflowOptions } from './functions/wo
 export { Client, type ClientOptions } from './node/client.js';
 export { once, type PostgresConnection, type SqliteConnection } from './worker/once.js';
 export type { Schema, Step, WorkerHandler, WorkerStep } from './worker/step.js';
+export { plain } from './worker/step.js';
 export { Worker, type WorkerOptions } from './worker/worker.js';

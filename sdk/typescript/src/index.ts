@@ -28,4 +28,5 @@ export type {
   WorkerHandler,
   WorkerStep,
 } from './worker/step.js';
+export { plain } from './worker/step.js';
 export { Worker, type WorkerOptions, type WorkerState } from './worker/worker.js';

@@ -7,7 +7,6 @@ import inspect
 import logging
 import queue
 import threading
-import typing
 from collections.abc import Callable, Sequence
 from typing import Any
 
@@ -16,33 +15,24 @@ from pawl._held import REPORT_BYTES_MAX, Job
 from pawl._logs import current_step, log
 from pawl._middleware import Middleware, around, around_async
 from pawl._problems import problem
+from pawl._signature import signature_of
 from pawl._step import Step
 from pawl._values import convert
 
 _STOP_DELAY_MAX = 5.0
 
 
-def input_type_of(function: Callable[..., Any]) -> Any:
-    """Return X if the function's parameter is annotated as `Step[X]`."""
-    signature = inspect.signature(function)
-    try:
-        parameter = next(iter(signature.bind(None).arguments))
-    except TypeError:
-        raise TypeError(f"the handler {function!r} must take one argument, the step") from None
-    hint = signature.parameters[parameter].annotation
-    if isinstance(hint, str) and "[" in hint:
-        # Only this annotation is evaluated; the others may name types that exist only for mypy.
-        hint = eval(hint, getattr(inspect.unwrap(function), "__globals__", {}))
-    return typing.get_args(hint)[0] if typing.get_origin(hint) is Step else Any
-
-
 class Handler:
-    def __init__(self, function: Callable[[Step[Any]], Any], input_type: Any = Any) -> None:
+    def __init__(self, function: Callable[..., Any], input_type: Any = Any) -> None:
         self.function = function
         self.has_middleware = True
         self.deliver: Callable[[Step[Any], Any], Any] | None = None
         """Turns a result into the output of the step, or raises ValueError."""
-        annotated = input_type_of(function)
+        self._signature = signature_of(function)
+        if self._signature.doubt:
+            log.warning("the handler %s receives the Step, and not its input; %s",
+                        getattr(function, "__qualname__", function), self._signature.doubt)
+        annotated = self._signature.input_type
         self.input_type = input_type if annotated is Any else annotated
         self.is_async = any(
             inspect.iscoroutinefunction(candidate)
@@ -59,7 +49,11 @@ class Handler:
                     str(error), type="validation", status=400, title="Invalid input",
                     retryable=False, effect="none",
                 ) from None
-        return self.function(step)
+
+        if self._signature.takes == "step":
+            return self.function(step)
+        keyword = self._signature.step_keyword
+        return self.function(step.input, **({keyword: step} if keyword else {}))
 
 
 def invalid_result(job: Job, reason: str) -> bytes:

@@ -29,7 +29,7 @@ class Registration(Protocol[Input, Output]):
     """The decorator for the handler of a StepType."""
 
     @overload
-    def __call__(
+    def __call__(  # type: ignore[overload-overlap]
         self, handler: Callable[[Step[Input]], Coroutine[Any, Any, Output]], /
     ) -> Callable[[Step[Input]], Coroutine[Any, Any, Output]]: ...
 
@@ -37,6 +37,26 @@ class Registration(Protocol[Input, Output]):
     def __call__(
         self, handler: Callable[[Step[Input]], Output], /
     ) -> Callable[[Step[Input]], Output]: ...
+
+    @overload
+    def __call__(
+        self, handler: Callable[[Input], Coroutine[Any, Any, Output]], /
+    ) -> Callable[[Input], Coroutine[Any, Any, Output]]: ...
+
+    @overload
+    def __call__(
+        self, handler: Callable[[Input], Output], /
+    ) -> Callable[[Input], Output]: ...
+
+    @overload
+    def __call__(
+        self, handler: Callable[[Input, Step[Input]], Coroutine[Any, Any, Output]], /
+    ) -> Callable[[Input, Step[Input]], Coroutine[Any, Any, Output]]: ...
+
+    @overload
+    def __call__(
+        self, handler: Callable[[Input, Step[Input]], Output], /
+    ) -> Callable[[Input, Step[Input]], Output]: ...
 
 
 def name_of(handle: str | Definition[Any, Any] | StepType[Any, Any]) -> str:

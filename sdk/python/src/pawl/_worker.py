@@ -35,7 +35,7 @@ from pawl._step import Step
 from pawl._token import identity_of
 from pawl._typed import Input, Output, Registration, StepType, name_of, types_of
 
-Function = TypeVar("Function", bound=Callable[[Step[Any]], Any])
+Function = TypeVar("Function", bound=Callable[..., Any])
 _Middleware = TypeVar("_Middleware", bound=Middleware[Step[Any]])
 State = Literal["starting", "serving", "stalled", "reconnecting", "draining", "stopped", "failed"]
 
@@ -380,15 +380,19 @@ class Worker:
     def step(self, type: str) -> Callable[[Function], Function]: ...
 
     @overload
-    def step(self, type: StepType[Input, Output]) -> Registration[Input, Output]: ...
+    def step(
+        self, type: StepType[Input, Output] | DeclaredStep[Input, Output]
+    ) -> Registration[Input, Output]: ...
 
-    def step(self, type: str | StepType[Any, Any]) -> Any:
+    def step(self, type: str | StepType[Any, Any] | DeclaredStep[Any, Any]) -> Any:
         """Return a decorator that registers the handler of a step type and leaves it unchanged.
 
-        A `def` handler runs on a thread, and an `async def` handler on an event loop.
+        A `def` handler runs on a thread, and an `async def` handler on an event loop. It receives
+        the Step, or the input if its parameter is annotated with a type of data.
         """
-        name, input_type = name_of(type), types_of(type)[0]
-        if not isinstance(type, str | StepType) or not name:
+        handle = type._type if isinstance(type, DeclaredStep) else type
+        name = name_of(handle)
+        if not isinstance(handle, str | StepType) or not name:
             raise TypeError('name the step type, as in @worker.step("payment.charge")')
 
         def register(function: Function) -> Function:
@@ -396,7 +400,10 @@ class Worker:
                 raise RuntimeError(f"cannot add the step type {name!r} to a running worker")
             if name in self._handlers:
                 raise ValueError(f"the step type {name!r} already has a handler")
-            self._handlers[name] = Handler(function, input_type)
+            if isinstance(type, DeclaredStep):
+                self._registry.add_handler(type._with_handler(function), type._input_type)
+            else:
+                self._handlers[name] = Handler(function, types_of(type)[0])
             return function
 
         return register

@@ -62,6 +62,17 @@ export type WorkerHandler<Input = unknown, Output = unknown> = (
 ) => Output | Promise<Output>;
 
 /**
+ * Returns the handler for a function that takes the step's input, and optionally the step. Bind a
+ * method first, as in `plain(billing.charge.bind(billing))`.
+ */
+export function plain<Input = void, Output = unknown>(
+  action: (input: Input, step: WorkerStep<Input>) => Output | Promise<Output>,
+): WorkerHandler<Input, Output> {
+  if (typeof action !== 'function') throw new TypeError('plain takes a function');
+  return (step) => action(step.input, step);
+}
+
+/**
  * Runs around a handler, and returns the step's output. To change the input, pass a copy of the step
  * to `next`.
  */

@@ -9,7 +9,12 @@ import { resolveConnection } from '../connection.js';
 import { invalid, PawlError } from '../errors.js';
 import { checkLatest, deploy } from '../functions/deployment.js';
 import { FunctionHost } from '../functions/host.js';
-import { type AnyStep, withHandlers } from '../functions/steps.js';
+import {
+  type AnyStep,
+  type DeclaredStep,
+  withCheckedResult,
+  withHandlers,
+} from '../functions/steps.js';
 import type { AnyFunction } from '../functions/workflow.js';
 import { Client } from '../node/client.js';
 import type { ConnectionOptions } from '../node/options.js';
@@ -138,9 +143,9 @@ export class Worker {
     return this;
   }
 
-  /** Registers a handler that must fit the types of its step type, and returns it. */
+  /** Registers a handler that must fit the types of its step type or declared step, and returns it. */
   step<Input, Output>(
-    type: StepType<Input, Output>,
+    type: StepType<Input, Output> | DeclaredStep<Input, Output>,
     handler: WorkerHandler<Fixed<Input>, Fixed<Output>>,
   ): Handler<Input, Output>;
   /**
@@ -158,11 +163,16 @@ export class Worker {
     handler: WorkerHandler<Input, Output>,
   ): Handler<Input, Output>;
   step(
-    stepType: string | StepType<unknown, unknown>,
+    given: string | StepType<unknown, unknown>,
     first: WorkerHandler | Schema<unknown>,
     second?: WorkerHandler,
   ): WorkerHandler {
+    const declared = (given as Partial<AnyStep> | undefined)?.['~step'];
+    const stepType = declared?.handle ?? given;
     const type = typeof stepType === 'object' ? stepType.type : stepType;
+    if (typeof type !== 'string') {
+      throw invalid("pass the name of a step type, or a step from 'pawl-sdk/functions'");
+    }
     const handler = second ?? first;
     if (typeof handler !== 'function') throw invalid(`the handler of ${type} is not a function`);
     if (this.#runner ?? this.#deployment)
@@ -175,7 +185,8 @@ export class Worker {
       return handler(withValidInput(step, input));
     };
     const check = typeof stepType === 'object' ? stepType['~check'] : undefined;
-    this.#handlers.set(type, second ? checked : withCheck(handler, check));
+    const served = second ? checked : withCheck(handler, check);
+    this.#handlers.set(type, declared ? withCheckedResult(declared.name, served) : served);
     return handler;
   }
 

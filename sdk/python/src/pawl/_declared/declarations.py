@@ -1,6 +1,7 @@
 """Declarations of the steps, signals and children that functions use."""
 
 import contextlib
+import copy
 import functools
 import inspect
 import re
@@ -8,10 +9,10 @@ import types
 import typing
 from collections.abc import Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar, overload
+from typing import Any, Generic, Self, TypeVar, overload
 
 from pawl._declared.operations import Duration, Json, Operation, converter, given, milliseconds
-from pawl._handlers import input_type_of
+from pawl._signature import needs_instance, signature_of
 from pawl._step import Step
 from pawl._typed import Definition, Input, Output, StepType, name_of, types_of
 from pawl._values import to_json
@@ -48,18 +49,46 @@ class Declaration:
 
 
 class DeclaredStep(Declaration, Generic[Input, Output]):
-    """Call it in a workflow function to run the step, or use it to decorate the step's handler."""
+    """Call it in a workflow function to run the step, or use it to decorate the step's handler.
 
-    handler: Callable[[Step[Input]], Any] | None = None
+    If the handler is a method, functions call `Class.method`, and workers serve `instance.method`.
+    """
+
+    handler: Callable[[Step[Input]], Any] | Callable[..., Any] | None = None
     _type: str | StepType[Input, Output]
     _compensation: "DeclaredStep[Any, Any] | None"
+    _attribute: tuple[type, str] | None = None  # where a method is declared
+
+    def __set_name__(self, owner: type, name: str) -> None:
+        if self.handler and needs_instance(self.handler):
+            self._attribute = self._attribute or (owner, name)
+
+    def __get__(self, instance: object, _owner: type | None = None) -> Self:
+        if not (self.handler and self._attribute and isinstance(instance, self._attribute[0])):
+            return self
+
+        bound = self._with_handler(types.MethodType(self.handler, instance))
+        if self._compensation and self._compensation._attribute:
+            owner, name = self._compensation._attribute
+            if isinstance(instance, owner):  # A subclass may have overridden the compensation.
+                own = getattr(instance, name)
+                bound._compensation = self._compensation._with_handler(getattr(own, "handler", own))
+        return bound
+
+    def _with_handler(self, handler: Callable[..., Any]) -> Self:
+        bound = copy.copy(self)
+        bound.handler, bound._attribute = handler, None
+        return bound
 
     @functools.cached_property
     def _input_type(self) -> Any:
         if "arguments" in self._use:  # The handler receives the result of the template.
             return Any
+        handler = self.handler
+        if handler and self._attribute:
+            handler = types.MethodType(handler, object())  # Only its signature is needed.
         with contextlib.suppress(NameError, TypeError):  # A worker reports a wrong handler.
-            if self.handler and (annotated := input_type_of(self.handler)) is not Any:
+            if handler and (annotated := signature_of(handler).input_type) is not Any:
                 return annotated
         return types_of(self._type)[0]
 
@@ -88,6 +117,46 @@ if typing.TYPE_CHECKING:
         @overload
         def __call__(  # type: ignore[overload-overlap]
             self, handler: Callable[[Step[A]], B], /
+        ) -> DeclaredStep[A, B]: ...
+
+        @overload
+        def __call__(  # type: ignore[overload-overlap]
+            self, handler: Callable[[Any, Step[A]], Coroutine[Any, Any, B]], /
+        ) -> DeclaredStep[A, B]: ...
+
+        @overload
+        def __call__(  # type: ignore[overload-overlap]
+            self, handler: Callable[[Any, Step[A]], B], /
+        ) -> DeclaredStep[A, B]: ...
+
+        @overload
+        def __call__(  # type: ignore[overload-overlap]
+            self, handler: Callable[[A], Coroutine[Any, Any, B]], /
+        ) -> DeclaredStep[A, B]: ...
+
+        @overload
+        def __call__(  # type: ignore[overload-overlap]
+            self, handler: Callable[[A], B], /
+        ) -> DeclaredStep[A, B]: ...
+
+        @overload
+        def __call__(  # type: ignore[overload-overlap]
+            self, handler: Callable[[Any, A], Coroutine[Any, Any, B]], /
+        ) -> DeclaredStep[A, B]: ...
+
+        @overload
+        def __call__(  # type: ignore[overload-overlap]
+            self, handler: Callable[[Any, A], B], /
+        ) -> DeclaredStep[A, B]: ...
+
+        @overload
+        def __call__(  # type: ignore[overload-overlap]
+            self, handler: Callable[[Any, A, Step[Any]], Coroutine[Any, Any, B]], /
+        ) -> DeclaredStep[A, B]: ...
+
+        @overload
+        def __call__(  # type: ignore[overload-overlap]
+            self, handler: Callable[[Any, A, Step[Any]], B], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload

@@ -34,6 +34,9 @@ class Registry:
             if not isinstance(step, DeclaredStep) or not (step.handler or step._compensation):
                 name = getattr(step, "name", step)
                 raise TypeError(f"steps has {name!r}, which is no pawl.step with a handler")
+            if step._attribute:
+                raise TypeError(f"steps has the method {step.name!r} of a class; take it from an "
+                                "instance")
             self._add_step(step)
 
         for function in functions:
@@ -48,15 +51,18 @@ class Registry:
     def _add_step(self, step: DeclaredStep[Any, Any]) -> None:
         if step._compensation:
             self._add_step(step._compensation)
-        if not step.handler:
-            return
+        if step.handler and not step._attribute:
+            self.add_handler(step, types_of(step._type)[0])
 
-        type, handler = step._use["type"], Handler(step.handler, types_of(step._type)[0])
+    def add_handler(self, step: DeclaredStep[Any, Any], input_type: Any) -> None:
+        """Serve a step without its compensation."""
+        assert step.handler
+        type, handler = step._use["type"], Handler(step.handler, input_type)
         check_supported(handler.input_type, f"the input of {step.name}")
         check_supported(step._result_type, f"the result of {step.name}")
         if step._result_type is not types.NoneType:
             handler.deliver = functools.partial(self._deliver, step)
-        if self._handlers.setdefault(type, handler).function is not step.handler:
+        if self._handlers.setdefault(type, handler).function != step.handler:
             raise ValueError(f"the step type {type!r} already has a handler")
 
     def _deliver(self, declared: DeclaredStep[Any, Any], _step: Step[Any], result: Any) -> Any:
