@@ -64,17 +64,20 @@ def caller(client: pawl.Client, box: Sandbox) -> None:
 
 
 @pawl.step("measure")
+@pawl.plain
 def measure(name: str) -> int:
     return len(name)
 
 
 @pawl.step("keyed")
+@pawl.plain
 async def keyed(number: int, step: pawl.Step[int]) -> str:
     return step.idempotency_key
 
 
 class Service:
     @pawl.step("plain")
+    @pawl.plain
     async def plain(self, name: str) -> int:
         return len(name)
 
@@ -83,9 +86,11 @@ class Service:
         return step.attempt
 
     @pawl.step("both")
+    @pawl.plain
     def both(self, name: str, step: pawl.Step[str]) -> int:
         return pawl.once(None, step, lambda: len(name))
 
+    @pawl.plain
     def weigh(self, name: str) -> float:
         return 1
 

@@ -23,10 +23,6 @@ class HasInput(Protocol):
     input: Any
 
 
-class Opaque:
-    pass
-
-
 DATA, ORDER = {"total": "1.50"}, Order(Decimal("1.50"))
 
 
@@ -42,17 +38,18 @@ def received(handler, input=DATA):
     return Handler(handler).call(make_step(input))
 
 
-def test_a_type_of_data_receives_the_converted_input(caplog):
+def test_a_plain_handler_receives_the_converted_input(caplog):
     passing = contextlib.contextmanager(lambda: (yield))()  # like Django's transaction.atomic
     for hint in (Order, "Order", Order | None, Annotated[Order, "note"]):
         for wrap in (lambda handler: handler), passing, functools.partial:
-            assert received(wrap(annotated(hint))) == ORDER
-    assert received(annotated("list[Order]"), [DATA]) == [ORDER]
-    assert received(annotated(dict[str, Any])) == DATA
+            assert received(pawl.plain(wrap(annotated(hint)))) == ORDER
+    assert received(pawl.plain(annotated("list[Order]")), [DATA]) == [ORDER]
+    assert received(pawl.plain(annotated(dict[str, Any]))) == DATA
+    assert received(pawl.plain("hello".__add__), "!") == "hello!"
     assert not caplog.text
 
     with pytest.raises(pawl.StepError) as rejection:
-        received(annotated(str))
+        received(pawl.plain(annotated(str)))
     assert (rejection.value.type, rejection.value.effect) == ("validation", "none")
 
 
@@ -62,21 +59,17 @@ def test_other_handlers_still_receive_the_step(caplog):
 
     hints = (Any, object, pawl.Step, pawl.Step[Order], "pawl.Step[Order]", "Step", pawl.Step | None,
              Annotated[pawl.Step, "note"], HasInput, HasInput | None, TypeVar("T"))
-    adapter = functools.wraps(annotated(Order))(lambda step: step)
+    adapter = functools.wraps(annotated(Order))(lambda *arguments: arguments[0])
     for handler in (*map(annotated, hints), lambda value: value, unused, adapter):
         assert isinstance(received(handler), pawl.Step), handler.__annotations__
     assert not caplog.text
 
 
-def test_a_doubtful_handler_receives_the_step_with_a_warning(caplog):
-    def misnamed(step: Order):
-        return step
-
-    wrapped = functools.wraps(annotated(Order))(lambda value: value)
-    for handler, remedy in ((misnamed, "rename"), (annotated(Opaque), "converted to Opaque"),
-                            (annotated("Missing"), "import Missing"), (wrapped, "*args")):
-        assert isinstance(received(handler), pawl.Step)
-        assert remedy in caplog.messages[-1]
+def test_an_annotation_alone_only_causes_a_warning(caplog):
+    for hint in (dict, Order, "Order"):
+        caplog.clear()
+        assert isinstance(received(annotated(hint)), pawl.Step)
+        assert "pawl.plain" in caplog.text
 
 
 @dataclass
@@ -88,6 +81,7 @@ class Billing:
         self.books.append(step.input["output"])
 
     @pawl.step("charge", compensate=refund)
+    @pawl.plain
     async def charge(self, order: Order, step: pawl.Step[Order]) -> Decimal:
         self.books.append((order, step.attempt))
         return 2 * order.total
@@ -121,6 +115,8 @@ def test_wrong_handlers_are_rejected():
 
     with pytest.raises(TypeError, match="into a dataclass"):
         pawl.Worker().step("transfer")(transfer)
+    with pytest.raises(TypeError, match="import Missing"):
+        Handler(pawl.plain(annotated("Missing")))
     with pytest.raises(TypeError, match="from an instance"):
         pawl.Worker(steps=[Billing.charge])
     with pytest.raises(ValueError, match="already has a handler"):

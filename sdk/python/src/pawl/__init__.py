@@ -39,6 +39,7 @@ from pawl._logs import add_log_fields, log_fields
 from pawl._middleware import Call
 from pawl._once import once
 from pawl._shapes import register_shapes
+from pawl._signature import plain
 from pawl._step import Step
 from pawl._typed import Definition, StepType
 from pawl._worker import Worker
@@ -88,6 +89,7 @@ __all__ = [
     "human",
     "log_fields",
     "once",
+    "plain",
     "register_shapes",
     "signal",
     "step",

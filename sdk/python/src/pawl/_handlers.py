@@ -29,9 +29,10 @@ class Handler:
         self.deliver: Callable[[Step[Any], Any], Any] | None = None
         """Turns a result into the output of the step, or raises ValueError."""
         self._signature = signature_of(function)
-        if self._signature.doubt:
-            log.warning("the handler %s receives the Step, and not its input; %s",
-                        getattr(function, "__qualname__", function), self._signature.doubt)
+        if self._signature.expects_input:
+            log.warning("the handler %s receives the Step, and not its input; decorate it with "
+                        "pawl.plain, or annotate its parameter as Step[...]",
+                        getattr(function, "__qualname__", function))
         annotated = self._signature.input_type
         self.input_type = input_type if annotated is Any else annotated
         self.is_async = any(

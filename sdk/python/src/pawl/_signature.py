@@ -1,7 +1,7 @@
-"""Reads from a handler's signature whether it takes the Step or the step's input.
+"""Reads from a handler's signature how to call it.
 
-A handler takes the Step unless its annotation describes data. Whenever that is in doubt, it gets
-the Step, because programs of earlier releases rely on it.
+A handler takes the Step unless it is marked as `plain`. Its annotation cannot decide that, because
+an adapter that takes the Step often copies the annotations of the function that it wraps.
 """
 
 import functools
@@ -9,12 +9,13 @@ import inspect
 import types
 import typing
 from collections.abc import Callable
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple, TypeVar, cast
 
 from pawl._step import Step
-from pawl._values.conversion import unsupported
 from pawl._values.records import UNIONS, parts
 
+_Function = TypeVar("_Function", bound=Callable[..., Any])
+_PLAIN_MARK = "_pawl_takes_input"
 _UNINFORMATIVE = (Any, object, types.NoneType, inspect.Parameter.empty, typing.Annotated, *UNIONS)
 
 
@@ -23,8 +24,26 @@ class Signature(NamedTuple):
     input_type: Any = Any
     step_keyword: str | None = None
     """The further parameter of a plain function that receives the Step."""
-    doubt: str | None = None
-    """Why a handler gets the Step although its annotation says otherwise."""
+    expects_input: bool = False
+    """The handler gets the Step, but its annotation describes data."""
+
+
+def plain(function: _Function) -> _Function:
+    """Return a handler that receives the step's input, converted to its annotated type.
+
+    A further parameter that is annotated as `Step` receives the step.
+    """
+    def call(*arguments: Any, **named: Any) -> Any:
+        return function(*arguments, **named)
+
+    async def call_async(*arguments: Any, **named: Any) -> Any:
+        return await function(*arguments, **named)
+
+    # The mark needs a wrapper, because a bound method takes no attributes.
+    is_async = any(map(inspect.iscoroutinefunction, (function, type(function).__call__)))
+    handler = functools.wraps(function)(call_async if is_async else call)
+    setattr(handler, _PLAIN_MARK, True)
+    return cast(_Function, handler)
 
 
 def needs_instance(function: Callable[..., Any]) -> bool:
@@ -45,32 +64,26 @@ def signature_of(function: Callable[..., Any]) -> Signature:
         signature.bind(None, **dict.fromkeys(keywords))
     except TypeError:
         remedy = ("take the method from an instance" if needs_instance(function) else
-                  found.doubt or "put several values into a dataclass")
-        raise TypeError(f"the handler {function!r} must take one argument, the step or its "
-                        f"annotated input; {remedy}") from None
+                  "put several values into a dataclass")
+        raise TypeError(f"the handler {function!r} must take one argument, the step, or with "
+                        f"pawl.plain its input; {remedy}") from None
     return found._replace(step_keyword=next(iter(keywords), None))
 
 
 def _first_parameter(function: Callable[..., Any], parameter: inspect.Parameter) -> Signature:
     hint = _hint(function, parameter)
+    if getattr(function, _PLAIN_MARK, False):
+        if isinstance(hint, str):
+            raise TypeError(f"cannot convert the input of {function!r}; import {hint} at run time")
+        return Signature("input", Any if hint is parameter.empty else hint)
+
     if _origin(hint) is Step:
         return Signature("step", *typing.get_args(hint))
 
-    is_unused = parameter.name.startswith("_") or parameter.kind is parameter.VAR_POSITIONAL
-    if is_unused or _can_be_step(hint):
-        return Signature("step")
-
-    if name := _wrapper_parameter(function):  # The wrapper may pass `step.input` on.
-        doubt = None if name == "step" else "let its decorator take *args, or a parameter `step`"
-    elif isinstance(hint, str):
-        doubt = None if parameter.name == "step" else f"define or import {hint} at run time"
-    elif parameter.name == "step":
-        doubt = "rename its parameter `step`, or annotate it as Step[...]"
-    elif name := unsupported(hint):
-        doubt = f"JSON cannot be converted to {name}, so use a dataclass or a Pydantic model"
-    else:
-        return Signature("input", hint)
-    return Signature("step", doubt=doubt)
+    # An adapter may pass the input on, and a name that exists only for mypy may be a Step.
+    is_unknown = hasattr(function, "__wrapped__") or isinstance(hint, str)
+    is_unused = parameter.name.startswith("_")
+    return Signature("step", expects_input=not (is_unknown or is_unused or _can_be_step(hint)))
 
 
 def _origin(hint: Any) -> Any:
@@ -83,9 +96,9 @@ def _hint(function: Callable[..., Any], parameter: inspect.Parameter) -> Any:
     if not isinstance(text, str):
         return text
 
-    while isinstance(function, functools.partial):
-        function = function.func
     inner = inspect.unwrap(function)
+    while isinstance(inner, functools.partial):
+        inner = inspect.unwrap(inner.func)
     source = inner if inspect.isroutine(inner) else type(inner).__call__
     try:
         return eval(text, getattr(source, "__globals__", {}))
@@ -97,18 +110,7 @@ def _hint(function: Callable[..., Any], parameter: inspect.Parameter) -> Any:
 
 def _can_be_step(hint: Any) -> bool:
     kinds = [kind for kind in map(_origin, parts(hint)) if kind not in _UNINFORMATIVE]
-    if not kinds or isinstance(kinds[0], typing.TypeVar):
+    if not kinds or isinstance(kinds[0], TypeVar):
         return True
     is_protocol = typing.Protocol in getattr(kinds[0], "__bases__", ())
     return is_protocol or any(isinstance(kind, type) and issubclass(kind, Step) for kind in kinds)
-
-
-def _wrapper_parameter(function: Any) -> str | None:
-    """Return the parameter of the first decorator that takes more than `self` and `*args`."""
-    while hasattr(function, "__wrapped__"):
-        code = getattr(function, "__code__", None)
-        for name in code.co_varnames[:code.co_argcount] if code else ():
-            if name != "self":
-                return str(name)
-        function = function.__wrapped__
-    return None

@@ -388,7 +388,7 @@ class Worker:
         """Return a decorator that registers the handler of a step type and leaves it unchanged.
 
         A `def` handler runs on a thread, and an `async def` handler on an event loop. It receives
-        the Step, or the input if its parameter is annotated with a type of data.
+        the Step, or the input if it is decorated with `pawl.plain`.
         """
         handle = type._type if isinstance(type, DeclaredStep) else type
         name = name_of(handle)
