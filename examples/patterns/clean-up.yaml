@@ -5,5 +5,5 @@ do:
   - create:
       call: vm.create
       metadata: { pawl: { compensate: { call: vm.delete, with: { id: '${ $output.id }' } } } }
-  - build: { call: vm.build, timeout: { after: PT1H } }
+  - build: { call: vm.build, timeout: { after: PT1H }, metadata: { pawl: { harmless: true } } }
   - release: { call: pawl.compensate }
