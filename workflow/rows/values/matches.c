@@ -3,7 +3,7 @@
  * The comparison runs inside a decision, where a minimal diff would be too expensive. Most new
  * values differ from their base in a few places, so a greedy search is enough. It first sets aside
  * the common suffix. It then takes *probes* of 64 bytes from the value, at 0, 16, 48, 112 and so on
- * bytes after the previous match, and looks for each in the rest of the base. The first hit is
+ * bytes after the previous match, and looks for each in a window of the base. The first hit is
  * extended in both directions, which recovers the equal bytes that the probes have jumped over.
  *
  * Every match has been compared byte for byte, and follows the previous match in both versions. All

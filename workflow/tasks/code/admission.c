@@ -2,7 +2,7 @@
  *
  * A running operation has a *lane*, which is a token in the run's header. A function may request
  * far more operations than the header can hold, or than one decision could remove when the run
- * finishes. Under rules 2, the excess waits instead of failing, so an operation passes through
+ * finishes. Under rules 2, the excess waits instead of failing, so an operation can pass through
  * these stages:
  *
  * 1. A queued operation exists only as a command in a recorded turn (queue.c).
