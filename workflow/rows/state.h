@@ -190,7 +190,7 @@ struct step_row {
     struct bytes queued;   /* struct queued, encoded: of a type that has limits; empty: of none */
     struct bytes output_filter; /* for its assignments; gone once the step has ended */
 
-    /* See run/state/lost_attempt.h: */
+    /* See run/recovery/lost_attempt.h: */
     uint64_t lost_index;       /* of that attempt's fence; 0: nothing is counted */
     struct id128 lost_session; /* none once that attempt is ruled out */
     uint32_t doubtful_count;

@@ -19,8 +19,7 @@ void session_expire_at(struct partition *partition, struct client_session *sessi
                        uint64_t expires_us)
 {
     session->expires_us = expires_us;
-    if (expires_us < partition->sessions.due_us)
-        partition->sessions.due_us = expires_us;
+    sessions_check_by(&partition->sessions, expires_us);
 }
 
 /* libpawl of every release gives up a connection when its fourth heartbeat in a row is due without
@@ -152,8 +151,7 @@ void session_delivery_failed(struct partition *partition, struct client_session 
     enum { DELAY_US = 10000 }; /* keeps the loop from spinning if the quarantine fails too */
     const uint64_t due_us = partition->replica->now_us + DELAY_US;
     session->undelivered = undelivered;
-    if (due_us < partition->sessions.due_us)
-        partition->sessions.due_us = due_us;
+    sessions_check_by(&partition->sessions, due_us);
 }
 
 struct undelivered session_take_undelivered(struct client_session *session)

@@ -91,6 +91,12 @@ struct undelivered session_take_undelivered(struct client_session *session);
 /* True: one may be due now. Then all are looked at, and each says with session_expire_at when it
  * is. */
 bool sessions_are_due(struct partition *partition);
+/* Makes the sessions due at this time at the latest. */
+static inline void sessions_check_by(struct sessions *sessions, uint64_t due_us)
+{
+    if (due_us < sessions->due_us)
+        sessions->due_us = due_us;
+}
 /* This node stood still, not its clients. */
 void sessions_extend(struct partition *partition, uint64_t gap_us);
 

@@ -32,8 +32,7 @@ static void frame_expect(struct partition *partition, struct client_session *ses
 
     silence->state = SILENCE_EXPECTING;
     silence->expected_us = at_us;
-    if (overdue_us(silence) < partition->sessions.due_us)
-        partition->sessions.due_us = overdue_us(silence);
+    sessions_check_by(&partition->sessions, overdue_us(silence));
 }
 
 void silence_watch(struct partition *partition, struct client_session *session, bool can_confirm)

@@ -24,8 +24,8 @@
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/http_step.h"
+#include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/state/fault.h"
-#include "workflow/run/state/lost_attempt.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 

@@ -2,7 +2,7 @@
 
 #include "tests/sim/sim.h"
 #include "workflow/definition/read/node.h"
-#include "workflow/run/control/unbegun.h"
+#include "workflow/run/reports/unbegun.h"
 
 enum {
     IN_TRANSIT_US = 100000,

@@ -2,15 +2,16 @@
  *
  * A process that was frozen finds assignments that it has lost meanwhile, and returns each under
  * its fence. Such a report is stale, but it proves that this attempt had no effect. Once that is
- * known of every attempt (run/state/lost_attempt.h), the step is settled with the effect `none`.
+ * known of every attempt (run/recovery/lost_attempt.h), the step is settled with the effect
+ * `none`.
  *
  * 1. Only the session that received the assignment can rule it out.
  * 2. The settlement is an operator's `settle`, with its own record in the history, so a fork
  *    replays it. It retries nothing, and does not take back an error that the run has seen.
  * 3. A step that is no longer listed as unknown, such as a settled one, stays as it is.
  */
-#ifndef PAWL_WORKFLOW_RUN_CONTROL_UNBEGUN_H
-#define PAWL_WORKFLOW_RUN_CONTROL_UNBEGUN_H
+#ifndef PAWL_WORKFLOW_RUN_REPORTS_UNBEGUN_H
+#define PAWL_WORKFLOW_RUN_REPORTS_UNBEGUN_H
 
 #include "proto/base/error.h"
 

@@ -1,11 +1,11 @@
 /* Tracks whether a step is in doubt only because of one attempt that ended without a report. The
- * worker of that attempt may return and state that it never started (run/control/unbegun.h).
+ * worker of that attempt may return and state that it never started (run/reports/unbegun.h).
  *
  * From that attempt on, the step counts the attempts that may have had an effect. Every dispatch
  * adds one, and only a worker's statement removes one, so any other ending keeps the doubt.
  */
-#ifndef PAWL_WORKFLOW_RUN_STATE_LOST_ATTEMPT_H
-#define PAWL_WORKFLOW_RUN_STATE_LOST_ATTEMPT_H
+#ifndef PAWL_WORKFLOW_RUN_RECOVERY_LOST_ATTEMPT_H
+#define PAWL_WORKFLOW_RUN_RECOVERY_LOST_ATTEMPT_H
 
 #include "workflow/run/eval/run.h"
 

@@ -1,4 +1,4 @@
-#include "workflow/run/control/unbegun.h"
+#include "workflow/run/reports/unbegun.h"
 
 #include <assert.h>
 
@@ -7,7 +7,7 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/execute/step.h"
-#include "workflow/run/state/lost_attempt.h"
+#include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/storage/unknown.h"
 
 /* Finds the entry that lists this step, and no other, as unknown; or NULL. */

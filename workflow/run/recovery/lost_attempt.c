@@ -1,4 +1,4 @@
-#include "workflow/run/state/lost_attempt.h"
+#include "workflow/run/recovery/lost_attempt.h"
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/state/outcome.h"
