@@ -5,7 +5,7 @@
 #include "node/cluster/forming.h"
 #include "node/host/say.h"
 #include "node/storage/system.h"
-#include "runtime/maintenance.h"
+#include "runtime/disk/maintenance.h"
 #include "runtime/parts.h"
 
 enum pawl_error running_open(struct running *run, struct arena *arena,

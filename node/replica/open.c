@@ -23,6 +23,7 @@
 #include "node/replica/maintenance/quarantine.h"
 #include "node/replica/maintenance/scrubbing.h"
 #include "node/replica/membership/configuration.h"
+#include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/remote/leaves.h"
@@ -213,7 +214,7 @@ static enum pawl_error partition_open(struct replica *replica,
     TRY(reads_init(partition, map_seed));
     TRY(fill_cache(partition, restored));
     scrubbing_init(partition);
-    partition->fitness.is_drained = replica->options.starts_drained;
+    fitness_drain(partition, replica->options.starts_drained);
     assert(!restored->is_store_lost || replica->options.quarantined.size > 0);
     quarantine_go_on(partition, replica->options.quarantined);
     return PAWL_OK;

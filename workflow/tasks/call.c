@@ -181,7 +181,9 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
     TRY(options_read(compile, node, task));
     if (node_get(node, "harmless", &harmless))
         CHECK(compile, harmless_read(compile, harmless, task));
-    CHECK(compile, commit_option_read(compile, node, task));
+
+    const bool is_step = task->kind == &task_call && !task->is_human;
+    CHECK(compile, commit_option_read(compile, node, is_step, task));
     return node_get(node, "callback", &callback) ? compile_callback(compile, callback, task)
                                                  : PAWL_OK;
 }

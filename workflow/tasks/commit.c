@@ -45,7 +45,8 @@ static enum pawl_error conflict_reject(struct compile *compile, struct bytes nod
                         "'commit' excludes '%s': %s", key, why);
 }
 
-enum pawl_error commit_option_read(struct compile *compile, struct bytes options, struct task *task)
+enum pawl_error commit_option_read(struct compile *compile, struct bytes options, bool is_step,
+                                   struct task *task)
 {
     struct bytes node, other;
     bool commits = false;
@@ -56,7 +57,7 @@ enum pawl_error commit_option_read(struct compile *compile, struct bytes options
     if (!commits)
         return PAWL_OK;
 
-    if (task->kind != &task_call || task->is_human)
+    if (!is_step)
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, MISPLACED_KEY, named_string("key", "commit")),
                             "'commit' applies only to a step whose result a worker reports; set it "

@@ -16,9 +16,9 @@ extern const struct task_kind task_attributes;
 /* Reads `with.scope` of a compensate or a commit: the name of an enclosing task. */
 MUST_USE enum pawl_error task_scope_read(struct compile *compile, struct bytes node,
                                          struct task *task);
-/* Reads the option `commit` of a step from its metadata.pawl. */
+/* Reads the option `commit` from metadata.pawl. `is_step`: a worker reports the result. */
 MUST_USE enum pawl_error commit_option_read(struct compile *compile, struct bytes options,
-                                            struct task *task);
+                                            bool is_step, struct task *task);
 /* Reads a call of pawl.human. */
 MUST_USE enum pawl_error human_read(struct compile *compile, struct task *task);
 /* Raises a fault if its evaluated arguments are invalid. */

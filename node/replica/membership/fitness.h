@@ -8,7 +8,7 @@
  * disk is full stands still too. A query may scan many rows, so queries are given ten seconds.
  * 3. That a node is drained is forgotten when it ends: whoever starts it again wants it to work,
  * and drains that were forgotten on one node after the other would add up. Only the drain of a
- * machine in maintenance lasts (runtime/maintenance.h).
+ * machine in maintenance lasts (runtime/disk/maintenance.h).
  */
 #ifndef PAWL_NODE_REPLICA_FITNESS_H
 #define PAWL_NODE_REPLICA_FITNESS_H

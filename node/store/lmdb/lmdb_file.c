@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "node/store/lmdb/lmdb_store.h"
-#include "runtime/lmdb_inspect.h"
+#include "runtime/disk/lmdb_inspect.h"
 
 enum { META_PAGES = 2 };
 enum { FREE_PAGES = 0, NAMES = 1 }; /* LMDB's own tables */

@@ -1,6 +1,6 @@
 /* pawl node maintain and pawl node resume.
  *
- * The machine keeps the state (runtime/maintenance.h). A command only sets it and then watches, so
+ * The machine keeps the state (runtime/disk/maintenance.h). A command only sets it and then watches, so
  * it can be interrupted and repeated at any point.
  *
  * Two operators must not both be told to stop a machine if the cluster can spare only one. There is

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "programs/cli/process/texts.h"
-#include "proto/messages/serve_record.h"
+#include "proto/value/serve_record.h"
 
 /* A store in the data directory does not exist yet. */
 static enum pawl_error marks_list(struct walk *walk, const char *path, struct texts *marks_out)

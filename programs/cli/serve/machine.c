@@ -14,9 +14,9 @@
 #include "programs/common/shell/command.h"
 #include "programs/common/shell/print.h"
 #include "runtime/clock.h"
+#include "runtime/disk/maintenance.h"
 #include "runtime/file.h"
 #include "runtime/log.h"
-#include "runtime/maintenance.h"
 
 enum { GRACE_MS = 30000, CALL_MS = 3000, RETRY_MS = 200, AUDIT_MS = 10000, INSPECTION_MS = 1000 };
 

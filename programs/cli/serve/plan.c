@@ -10,8 +10,8 @@
 #include "programs/common/resources/excerpt.h"
 #include "programs/common/shell/arguments.h"
 #include "proto/messages/rights.h"
+#include "runtime/disk/maintenance.h"
 #include "runtime/log.h"
-#include "runtime/maintenance.h"
 #include "runtime/parts.h"
 
 /* These use the variables `plan` and `spec`. */

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "runtime/clock.h"
-#include "runtime/lmdb_inspect.h"
+#include "runtime/disk/lmdb_inspect.h"
 #include "runtime/log.h"
 
 #define DATA_FILE "data.mdb"

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 #include <lmdb.h>
 
-#include "runtime/lmdb_inspect.h"
+#include "runtime/disk/lmdb_inspect.h"
 #include "tests/node/store/scratch.h"
 
 enum { FREE_TREE = 0, PAGES_MAX = 16384 };

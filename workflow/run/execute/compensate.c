@@ -12,6 +12,7 @@
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/eval/fault_summary.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"
@@ -21,7 +22,6 @@
 #include "workflow/run/recovery/http_step.h"
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
-#include "workflow/run/state/fault_summary.h"
 #include "workflow/run/state/item.h"
 
 /* A replay learns only afterwards that a resumed step got a new child. Returns whether the record

@@ -10,7 +10,7 @@
  * the others, it is asked about first.
  *
  * Invariant: no compensation starts while a committing step that covers it may have taken effect.
- * definition/analysis/committing_step.h rejects the definitions that could get around that. */
+ * definition/calls/committing_step.h rejects the definitions that could get around that. */
 #ifndef PAWL_WORKFLOW_RUN_RECOVERY_COMMIT_H
 #define PAWL_WORKFLOW_RUN_RECOVERY_COMMIT_H
 

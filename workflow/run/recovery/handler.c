@@ -1,9 +1,9 @@
 #include "workflow/run/recovery/handler.h"
 
 #include "workflow/rows/mutant.h"
+#include "workflow/run/eval/fault_summary.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/fault.h"
-#include "workflow/run/state/fault_summary.h"
 #include "workflow/run/state/outcome.h"
 
 /* No policy retries a scope in which an at-most-once step of another branch may have run. */

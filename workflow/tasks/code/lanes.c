@@ -4,11 +4,11 @@
 
 #include "proto/base/array.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/eval/fault_summary.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
-#include "workflow/run/state/fault_summary.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/listing.h"
 #include "workflow/tasks/code/tasks.h"

@@ -1,4 +1,4 @@
-#include "runtime/maintenance.h"
+#include "runtime/disk/maintenance.h"
 
 #include <errno.h>
 #include <fcntl.h>

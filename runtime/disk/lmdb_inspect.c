@@ -4,7 +4,7 @@
  *
  * That tree may itself be among the lost pages, and LMDB can only read it through the map. This
  * file therefore reads it with pread. The structs are those of LMDB's data version 1. */
-#include "runtime/lmdb_inspect.h"
+#include "runtime/disk/lmdb_inspect.h"
 
 #include <errno.h>
 #include <stdbool.h>

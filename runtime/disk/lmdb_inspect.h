@@ -1,7 +1,7 @@
 /* Checks an LMDB data file before LMDB maps it. LMDB trusts the file's header, and an access to a
  * page after the end of the file raises SIGBUS. */
-#ifndef PAWL_RUNTIME_LMDB_INSPECT_H
-#define PAWL_RUNTIME_LMDB_INSPECT_H
+#ifndef PAWL_RUNTIME_DISK_LMDB_INSPECT_H
+#define PAWL_RUNTIME_DISK_LMDB_INSPECT_H
 
 enum lmdb_condition {
     LMDB_COMPLETE,   /* the file has every page that is in use, or is empty */

@@ -1,6 +1,6 @@
 /* Checks the place of each step that has `commit: true`. */
-#ifndef PAWL_WORKFLOW_DEFINITION_ANALYSIS_COMMITTING_STEP_H
-#define PAWL_WORKFLOW_DEFINITION_ANALYSIS_COMMITTING_STEP_H
+#ifndef PAWL_WORKFLOW_DEFINITION_CALLS_COMMITTING_STEP_H
+#define PAWL_WORKFLOW_DEFINITION_CALLS_COMMITTING_STEP_H
 
 #include "workflow/definition/read/compile.h"
 

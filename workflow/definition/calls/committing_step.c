@@ -1,4 +1,4 @@
-#include "workflow/definition/analysis/committing_step.h"
+#include "workflow/definition/calls/committing_step.h"
 
 #include "proto/reasons/reasons.h"
 

@@ -3,8 +3,8 @@
  * The node creates and deletes the file on request, and is drained while it exists. The supervisor
  * runs no connectors meanwhile. The file outlasts a reboot, and nothing is stored in the cluster,
  * so maintenance needs neither a quorum nor a cluster version. */
-#ifndef PAWL_RUNTIME_MAINTENANCE_H
-#define PAWL_RUNTIME_MAINTENANCE_H
+#ifndef PAWL_RUNTIME_DISK_MAINTENANCE_H
+#define PAWL_RUNTIME_DISK_MAINTENANCE_H
 
 #include <stdbool.h>
 
