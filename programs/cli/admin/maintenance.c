@@ -1,7 +1,7 @@
 /* pawl node maintain and pawl node resume.
  *
- * The machine keeps the state (runtime/disk/maintenance.h). A command only sets it and then watches, so
- * it can be interrupted and repeated at any point.
+ * The machine keeps the state (runtime/disk/maintenance.h). A command only sets it and then
+ * watches, so it can be interrupted and repeated at any point.
  *
  * Two operators must not both be told to stop a machine if the cluster can spare only one. There is
  * no lock. Instead, a command succeeds only if it finds a majority of undrained nodes after it has

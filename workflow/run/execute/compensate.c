@@ -11,8 +11,8 @@
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/decision/journal.h"
-#include "workflow/run/eval/fault_summary.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"

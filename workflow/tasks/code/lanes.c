@@ -4,7 +4,7 @@
 
 #include "proto/base/array.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/eval/fault_summary.h"
+#include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/recovery/freeze.h"

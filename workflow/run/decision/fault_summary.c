@@ -1,4 +1,4 @@
-#include "workflow/run/eval/fault_summary.h"
+#include "workflow/run/decision/fault_summary.h"
 
 #include <string.h>
 

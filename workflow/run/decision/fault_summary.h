@@ -1,9 +1,9 @@
 /* The text by which an incident or `why` names an error. */
-#ifndef PAWL_WORKFLOW_RUN_EVAL_FAULT_SUMMARY_H
-#define PAWL_WORKFLOW_RUN_EVAL_FAULT_SUMMARY_H
+#ifndef PAWL_WORKFLOW_RUN_DECISION_FAULT_SUMMARY_H
+#define PAWL_WORKFLOW_RUN_DECISION_FAULT_SUMMARY_H
 
 #include "proto/base/arena.h"
-#include "workflow/run/state/fault.h"
+#include "workflow/run/decision/decide.h"
 
 /* Like problem_reason, but a runtime error with a title of its own starts with that title. An SDK
  * reports the class of an exception there, without which a detail such as 'customer' says little.
