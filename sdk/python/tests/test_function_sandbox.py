@@ -106,6 +106,11 @@ def test_a_step_whose_effect_matters_cannot_be_harmless(options, message):
         pawl.step("book", **options)
 
 
+def test_harmless_must_be_a_boolean():
+    with pytest.raises(TypeError, match="must be True or False"):
+        pawl.step("book", harmless="false")
+
+
 def test_a_retry_policy_sets_the_delays():
     slow = pawl.step("slow", retry=pawl.Retry(retries=4, delay=10, factor=3, max_delay=100))
 

@@ -197,6 +197,10 @@ test('the definition declares a harmless call', () => {
   expect(flow.definition('default')).toContain('"metadata":{"pawl":{"harmless":true}}');
 });
 
+test('harmless must be a boolean', () => {
+  expect(() => step('book', { harmless: 'false' as never })).toThrow('must be true or false');
+});
+
 test('a step whose effect matters cannot be harmless', () => {
   const compensate = step('undo', { harmless: true });
   expect(() => step('book', { harmless: true, atMostOnce: true })).toThrow('is harmless');

@@ -128,6 +128,9 @@ export function checkOptions(name: string, options: InlineStepOptions): void {
   if (compensateUnknown && !compensate) {
     throw invalid(`the step ${name} has compensateUnknown, but no compensate`);
   }
+  if (!['boolean', 'undefined'].includes(typeof options.harmless)) {
+    throw invalid(`harmless of the step ${name} must be true or false`);
+  }
   if (options.harmless && (compensate || options.atMostOnce)) {
     throw invalid(`the step ${name} is harmless, so it cannot have compensate or atMostOnce`);
   }

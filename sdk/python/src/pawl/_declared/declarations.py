@@ -245,6 +245,8 @@ def step(
         raise TypeError(f"wait_for_stop of the step {name_of(type)!r} must be a duration")
     if compensate_unknown and not compensate:
         raise ValueError(f"the step {name_of(type)!r} has compensate_unknown, but no compensate")
+    if not isinstance(harmless, bool):
+        raise TypeError(f"harmless of the step {name_of(type)!r} must be True or False")
     if harmless and (compensate or at_most_once):
         raise ValueError(f"the step {name_of(type)!r} is harmless, so it cannot have compensate or "
                          "at_most_once")
