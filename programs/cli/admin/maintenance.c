@@ -7,8 +7,13 @@
  * no lock. Instead, a command succeeds only if it finds a majority of undrained nodes after it has
  * drained its own. Of two commands, at least one then sees the other's node, and backs out. */
 #include <assert.h>
+#include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
 
+#include "client/lib/access.h"
 #include "client/lib/receipts.h"
 #include "programs/cli/admin/cluster.h"
 #include "programs/cli/admin/commands.h"
@@ -160,8 +165,42 @@ static enum pawl_error call_resume(struct session *session)
     return watch_run(session, resume);
 }
 
+/* Returns whether the connection names a node's socket that does not exist. */
+static bool is_socket_missing(const struct arguments *arguments)
+{
+    char context[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    struct stat file;
+    if (session_options(arguments, context, &options, NULL) != PAWL_OK)
+        return false;
+
+    const char *path = options.connection != NULL ? options.connection : getenv("PAWL_CONNECTION");
+    if (path == NULL)
+        return false;
+
+    const char *slash = strrchr(path, '/');
+    return strcmp(slash != NULL ? slash + 1 : path, "pawl.sock") == 0 && stat(path, &file) != 0 &&
+           errno == ENOENT;
+}
+
+/* A node that has just restarted has no socket yet. The path may also be wrong, so this wait always
+ * has a limit, after which opening the session reports the error. */
+static void socket_await(const struct arguments *arguments)
+{
+    const uint32_t timeout_ms = option_number(arguments, OPTION_TIMEOUT);
+    const uint64_t deadline_ms =
+        clock_monotonic_ms() + (timeout_ms != 0 ? timeout_ms : TIMEOUT_MS_DEFAULT);
+
+    if (is_socket_missing(arguments) && !wants_json(arguments))
+        fputs("waiting: the node's socket does not exist yet\n", stderr);
+    while (is_socket_missing(arguments) && clock_monotonic_ms() < deadline_ms)
+        pause_ms(POLL_MS);
+}
+
 enum exit_code node_resume(const struct arguments *arguments)
 {
+    if (arguments->values[OPTION_WAIT] != NULL)
+        socket_await(arguments);
     return cluster_command_run(arguments, call_resume);
 }
 

@@ -201,3 +201,17 @@ def test_statistics_need_no_key_through_the_socket(test: Any) -> None:
     n1.reload()
     assert "enable 'stats'" in attempt(n1, *words).err
     bank.release()
+
+
+def test_resume_waits_for_the_socket_of_a_restarting_node(test: Any) -> None:
+    _, (machine,) = open_site(test, 1)
+    socket = machine.data / 'pawl.sock'
+    words = ('--connection', socket, 'node', 'resume', machine.name, '--wait')
+    machine.program.kill()
+    socket.unlink(missing_ok=True)
+    assert 'cannot open' in test.pawl(*words, '--timeout', '300ms').err
+
+    command = test.spawn('resume', test.words(*words, '--timeout', '5m'))
+    wait_until('the command to wait', lambda: 'socket does not exist' in command.log())
+    machine.start()
+    assert command.wait() == 0, command.log()
