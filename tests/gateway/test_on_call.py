@@ -479,7 +479,9 @@ def test_an_incident_has_one_line_for_each_fact_and_repair(shop):
   if it did not:                 pawl wf settle RUN --effect none --incident 1
   to compensate and end the run: pawl wf cancel RUN
 """
-    for output in (shop.run('incident ls'), shop.run('wf result o1', 8)):
+    _, row = shop.run('incident ls').splitlines()
+    assert row.endswith('no answer')
+    for output in (shop.run(f'incident show {row.split()[1]}'), shop.run('wf result o1', 8)):
         assert 'no answer\n  |     at Bank.send' in output
 
 

@@ -16,6 +16,26 @@
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
 
+/* Packs a row with the first line of its detail. `pawl incident show` prints the other lines. */
+static void line_pack(struct bytes row, struct buffer *out)
+{
+    struct node_pairs pairs = node_pairs_of(row);
+    pack_map(out, pairs.left);
+    for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
+        struct bytes text;
+        pack_string(out, pair.key);
+        if (!bytes_equal(pair.key, BYTES_LITERAL("detail")) || !value_string(pair.value, &text)) {
+            pack_value(out, pair.value);
+            continue;
+        }
+
+        size_t size = 0;
+        while (size < text.size && text.data[size] != '\n')
+            size++;
+        pack_string(out, bytes_of(text.data, size));
+    }
+}
+
 /* Packs the lines of a cause, and returns their number. A cause with several errors has no example
  * of its own, which would seem to stand for all of them. */
 static uint32_t cause_lines_pack(struct bytes cause, struct buffer *out)
@@ -26,7 +46,7 @@ static uint32_t cause_lines_pack(struct bytes cause, struct buffer *out)
     struct node_elements errors = node_elements_of(value_map_part(cause, BYTES_LITERAL("errors")));
     const uint32_t error_count = errors.left;
     if (error_count <= 1) {
-        pack_value(out, cause);
+        line_pack(cause, out);
         return 1;
     }
 
@@ -39,7 +59,7 @@ static uint32_t cause_lines_pack(struct bytes cause, struct buffer *out)
     pack_pair_string(out, "detail", BYTES_LITERAL("several errors, the most frequent first:"));
 
     for (struct bytes error; node_element_next(&errors, &error);)
-        pack_value(out, error);
+        line_pack(error, out);
     return 1 + error_count;
 }
 
