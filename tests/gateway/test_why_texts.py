@@ -11,6 +11,8 @@ from http_worker import Worker, serve
 pytestmark = pytest.mark.shared
 
 CHARGE = 'charge: {call: charge, metadata: {pawl: {compensate: {call: refund}}}}'
+CHARGE_COMMAND = {'command': 'step', 'id': 1, 'name': 'charge', 'type': 'charge',
+                  'compensate': 'refund'}
 PAUSING_TRY = ('pay: {try: [charge: {call: charge}], metadata: {pawl: {onFault: pause}},'
                ' catch: {retry: {limit: {attempt: {count: 0}}}}}')
 EXCEPTION = {'type': 'runtime', 'status': 500, 'title': 'KeyError', 'detail': "'customer'",
@@ -40,7 +42,10 @@ class Order:
 
     def start_function(self, *commands: dict[str, Any]) -> None:
         turn = {'number': 1, 'rules': 2, 'events': [{'input': 'start'}, *commands]}
-        serve(self.api, 'order:1.0.0', turn=turn)
+        self.fence = serve(self.api, 'order:1.0.0', turn=turn)['fence']
+
+    def take_turn(self, **turn: Any) -> None:
+        self.fence = serve(self.api, 'order:1.0.0', turn=turn | {'previous': self.fence})['fence']
 
 
 @pytest.mark.parametrize(('tasks', 'options', 'failing'), [
@@ -124,3 +129,54 @@ def test_an_unfinished_clean_up_is_not_said_to_have_taken_effect(test: Any, answ
 
     order.run(order.command(answer).replace('KEY', order.listed()[0]['key']))
     assert order.listed() == []
+
+
+def cancel_during_ticket(test: Any) -> Order:
+    """Cancel a function that has charged, and that spares its next step as a shield does."""
+    order = Order(test, 'function: {call: pawl.code}')
+    order.start_function(CHARGE_COMMAND, {'command': 'step', 'id': 2, 'name': 'ticket',
+                                          'type': 'ticket', 'atMostOnce': True})
+    serve(order.api, 'charge', output={})
+    assert 'the cancel is accepted: it cleans up, and then' in order.run('wf cancel o')
+
+    events = [{'input': 'result', 'id': 1}, {'input': 'cancel'}]
+    order.take_turn(number=2, events=events)
+    return order
+
+
+@pytest.mark.parametrize('effect', ['unknown', 'none'])
+def test_an_incident_in_a_clean_up_has_a_deadline_and_offers_no_cancel(
+    test: Any, effect: str
+) -> None:
+    order = cancel_during_ticket(test)
+    serve(order.api, 'ticket', error=EXCEPTION | {'effect': effect})
+    if 'incident' not in order.why():  # the function receives the error first
+        order.take_turn(number=3, events=[], uncaught=2)
+
+    [wait] = order.api.explainWorkflow(workflowId='o')['waits']
+    for text in (order.why(), wait['message']):
+        assert f'was cancelled, and its clean-up time ends at {wait["dueAt"]}' in text
+        assert ('even if this step has happened' in text) == (effect == 'unknown')
+        assert 'cancel ' not in text and 'give-up' not in text, text
+    assert 'already cancelled' in test.pawl('wf', 'cancel', 'o', namespace=test.shop).err
+
+
+def test_a_cancelled_function_names_the_step_that_is_in_doubt(test: Any) -> None:
+    order = Order(test, 'function: {call: pawl.code}')
+    order.start_function(CHARGE_COMMAND)
+    serve(order.api, 'charge', error=EXCEPTION)
+    assert 'the cancel is accepted' in order.run('wf cancel o')
+
+    events = [{'input': 'error', 'id': 1}, {'input': 'cancel'}, {'command': 'return'}]
+    order.take_turn(number=2, events=events)
+    result = test.pawl('wf', 'result', 'o', namespace=test.shop)
+    assert "'charge' may have taken effect" in result.err
+
+
+def test_a_cancel_that_came_too_late_is_explained(test: Any) -> None:
+    order = Order(test, CHARGE + ', ship: {call: ship, metadata: {pawl: {commit: true}}},'
+                                 ' mail: {call: mail}')
+    serve(order.api, 'charge', output={})
+    serve(order.api, 'ship', output={})
+    order.run('wf cancel o')
+    assert 'too late for the work that it has committed' in order.why()

@@ -203,6 +203,12 @@ static void exits_add(struct choices *choices, bool may_have_effect)
             (struct repair){.operation = "skip", .task = wait->place, .incident = wait->incident});
     if ((choices->accepted & ACCEPTS_MOVE) != 0)
         add(choices, (struct repair){.operation = "move", .needs = "task"});
+
+    /* A second cancel does not end a clean-up, and giving up would stop the timer that does. */
+    const struct code_row *code = run_code(&choices->plan->adviser->run->row);
+    if (code != NULL && code->phase == CODE_CLEANING_UP)
+        return;
+
     if ((choices->accepted & ACCEPTS_CANCEL) != 0)
         add(choices, (struct repair){.operation = "cancel"});
     if (branch_state_of(choices->plan->token).tag == BRANCH_FAILED && !may_have_effect)

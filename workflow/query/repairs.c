@@ -125,7 +125,8 @@ static enum pawl_error step_plan(struct repair_plan *plan, bool can_retry)
                                          .needs = "output",
                                          .effect = EFFECT_DONE,
                                          .key = plan->keys[0]});
-        repair_add(plan, (struct repair){.operation = "cancel", .when = "always"});
+        if (!run_is_cleaning_up(&plan->adviser->run->row))
+            repair_add(plan, (struct repair){.operation = "cancel", .when = "always"});
         return PAWL_OK;
     }
     if (rule->effect == EFFECT_UNKNOWN || needs_consent) {

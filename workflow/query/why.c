@@ -114,6 +114,18 @@ static struct wait *wait_add(struct search *search, enum wait_cause cause)
 
 /* ---- from the header ---- */
 
+/* Returns when the clean-up of a cancelled function times out, or 0 if no such timer runs. */
+static uint64_t clean_up_due_us(const struct run_row *row)
+{
+    const struct token_row *first = row->tokens.elements;
+    if (!run_is_cleaning_up(row) || row->is_quarantined || row->tokens.count == 0 ||
+        first->frames.count < 2)
+        return 0;
+
+    const struct task_frame *frames = first->frames.elements;
+    return frames[1].timeout_timer != 0 ? frames[1].timeout_us : 0;
+}
+
 static enum pawl_error incident_tell(struct search *search, uint32_t number, struct wait *wait)
 {
     struct incident_row incident;
@@ -125,6 +137,7 @@ static enum pawl_error incident_tell(struct search *search, uint32_t number, str
     wait->detail = incident.detail;
     wait->incident_kind = incident.kind;
     wait->since_us = incident.raised_us;
+    wait->due_us = clean_up_due_us(&search->run->row);
     if (bytes_equal(incident.kind, BYTES_LITERAL("compensation-exhausted")))
         wait->help = HELP_UNDO;
     return PAWL_OK;

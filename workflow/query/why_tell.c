@@ -351,6 +351,23 @@ static void undo_tell(struct teller *teller, const struct wait *wait)
     say(teller, "it is compensating in reverse order: %u remaining", wait->count);
 }
 
+/* Only the clean-up of a cancelled function gives an incident a deadline. */
+static bool is_in_clean_up(const struct wait *wait)
+{
+    return wait->cause == WAIT_FOR_PERSON && wait->due_us != 0;
+}
+
+static void clean_up_tell(struct teller *teller, const struct wait *wait)
+{
+    char due[25];
+    time_format(wait->due_us, due);
+    say(teller, "the run was cancelled, and its clean-up time ends at %s, in ", due);
+    say_time(teller, until(teller, wait->due_us));
+    say(teller, "; it then closes this incident and compensates its uncommitted work");
+    if (wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE)
+        say(teller, ", even if this step has happened");
+}
+
 static void accepted_tell(struct teller *teller, const struct wait *wait)
 {
     const bool is_turn =
@@ -369,7 +386,7 @@ static void accepted_tell(struct teller *teller, const struct wait *wait)
         say_place(teller, wait);
         say(teller, " continues without that task");
     }
-    if ((wait->accepted & ACCEPTS_CANCEL) != 0)
+    if ((wait->accepted & ACCEPTS_CANCEL) != 0 && !is_in_clean_up(wait))
         say(teller, "; cancel runs its compensations");
 }
 
@@ -406,7 +423,8 @@ static void try_tell(struct teller *teller, const struct wait *wait)
     else
         say(teller, "check the history for the work that remains, then move to its first task, or "
                     "do it by hand and skip the try with its result");
-    say(teller, "; cancel runs its compensations");
+    if (!is_in_clean_up(wait))
+        say(teller, "; cancel runs its compensations");
 }
 
 /* Only what is not refused there. */
@@ -465,7 +483,8 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
             can_move ? "a move with a new input continues at another task, and " : "");
         return;
     }
-    say(teller, ", and cancel runs its compensations");
+    if (!is_in_clean_up(wait))
+        say(teller, ", and cancel runs its compensations");
 }
 
 static void effect_tell(struct teller *teller, const struct wait *wait)
@@ -496,8 +515,12 @@ static void person_tell(struct teller *teller, const struct wait *wait)
     if (say_incident(teller, wait))
         return;
     repairs_tell(teller, wait);
-    if (wait->accepted != 0 && wait->help != HELP_TRY)
+    if (is_in_clean_up(wait)) {
+        say(teller, "; ");
+        clean_up_tell(teller, wait);
+    } else if (wait->accepted != 0 && wait->help != HELP_TRY) {
         say(teller, "; resolving the incident with give-up fails the run");
+    }
 }
 
 static void drain_tell(struct teller *teller, const struct wait *wait)
@@ -634,6 +657,12 @@ static void parts_pack(struct teller *teller, struct buffer *out, const struct w
 
     pack_text(out, "notes");
     const struct counted notes = counted_array(out);
+    if (is_in_clean_up(wait)) {
+        buffer_reset(teller->says);
+        clean_up_tell(teller, wait);
+        pack_string(out, buffer_bytes(teller->says));
+    }
+
     const bool is_explained = wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE;
     if (wait->help == HELP_OTHER && (wait->accepted & ACCEPTS_RETRY) == 0 && !is_explained) {
         buffer_reset(teller->says);

@@ -248,14 +248,35 @@ static void why_print(struct bytes answer)
     buffer_done(&shown_keys);
 }
 
+/* The answer of `why` does not say whether a cancelled run has committed. */
+static void commit_print(const struct session *session)
+{
+    const struct bytes status = value_map_string(session_value(session), BYTES_LITERAL("status"));
+    const struct pawl_target run = {.size = sizeof run,
+                                    .run = pawl_answer_text(session->answer, "run"),
+                                    .timeout_ms = session->timeout_ms};
+    struct pawl_answer *shown;
+    struct bytes value;
+    if (!bytes_equal(status, BYTES_LITERAL("cancelled")) ||
+        pawl_show(session->pawl, &run, &shown, NULL) != PAWL_OK)
+        return;
+
+    value.data = pawl_answer_msgpack(shown, &value.size);
+    if (value_map_is_true(value, BYTES_LITERAL("committed")))
+        puts("the cancel was too late for the work that it has committed, which stays in place");
+    pawl_answer_free(shown);
+}
+
 static enum exit_code why(struct session *session, const struct pawl_target *target)
 {
     const enum pawl_error error = pawl_why(session->pawl, target, &session->answer, &session->diag);
     if (error == PAWL_E_NOT_FOUND)
         return session_missed(session);
     const enum exit_code code = code_answered(session, error, code_why_pack, why_print);
-    if (code == EXIT_OK && !wants_json(session->arguments))
+    if (code == EXIT_OK && !wants_json(session->arguments)) {
+        commit_print(session);
         pending_events_print(session, target, stderr);
+    }
     return code;
 }
 

@@ -96,6 +96,9 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
                !is_cancel      ? (draining == 1 ? "step" : "steps")
                : draining == 1 ? "step and its compensation or commit"
                                : "steps and their compensations or commits");
+    else if (limit.size > 0 && (is_cancel || to_undo > 0)) /* a clean-up has a time limit */
+        printf("; %sit cleans up, and then compensates any work that it has not committed",
+               is_cancel ? "the cancel is accepted: " : "");
     else if (to_undo > 0)
         printf(", and finishes after compensation: %lld %s remaining", (long long)to_undo,
                to_undo == 1 ? "step" : "steps");

@@ -45,6 +45,11 @@ enum pawl_error wf_unpause(struct decide *decide, struct run *run)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
                          "the run has an open incident about an unknown outcome; find out whether "
                          "the step happened, and settle it");
+    if (!run->row.is_held && run->row.status == RUN_PAUSED && run_is_cleaning_up(&run->row))
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),
+                         "the run is already cancelled, and its clean-up has an open incident; it "
+                         "compensates when the clean-up finishes or times out; terminate ends it "
+                         "without compensation");
     if (!run->row.is_held && run->row.status == RUN_PAUSED)
         return wf_reject(
             decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),

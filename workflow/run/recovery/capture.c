@@ -233,6 +233,18 @@ static enum pawl_error function_describe(struct decide *decide, struct run *run,
     return wf_text_join(decide, parts, sizeof parts / sizeof parts[0], text_out);
 }
 
+/* The steps of a function share one task, so only the end of the pointer has a step's name. */
+static struct bytes work_name(const struct run *run, const struct task *task, struct bytes pointer)
+{
+    if (!run->definition->is_code)
+        return task->name;
+
+    size_t begin = pointer.size;
+    while (begin > 0 && pointer.data[begin - 1] != '/')
+        begin--;
+    return begin > 0 ? bytes_of(pointer.data + begin, pointer.size - begin) : task->name;
+}
+
 enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct token *token,
                                const struct undo_row *undo)
 {
@@ -262,8 +274,8 @@ enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct to
         TRY(function_describe(decide, run, key, &key));
     }
 
-    const struct bytes parts[] = {BYTES_LITERAL("'"), task->name, bytes_string(state), key,
-                                  bytes_string(remedy)};
+    const struct bytes parts[] = {BYTES_LITERAL("'"), work_name(run, task, undo->pointer),
+                                  bytes_string(state), key, bytes_string(remedy)};
     struct bytes detail;
     TRY(wf_text_join(decide, parts, sizeof parts / sizeof parts[0], &detail));
     return incident_raise(decide, run, token, "outcome-unknown", undo->pointer, detail);
