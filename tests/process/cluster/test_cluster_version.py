@@ -67,4 +67,4 @@ def test_setting_does_not_lower_the_version_of_a_backup(test):
     _wait_for_log(node, 'max-cluster-version cannot lower the cluster version')
     _wait_for_log(node, 'a member cannot be renamed')
     test.pawl_ok(*NEW_FEATURE)
-    assert any('is already 14' in problem for problem in _report(test)['problems'])
+    assert any('is already 15' in problem for problem in _report(test)['problems'])

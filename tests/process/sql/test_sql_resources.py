@@ -156,7 +156,7 @@ def case_lint_warns_and_rejects_nothing(test):
         used = {name: body for name, body in functions.items() if f'"{name}"' in json.dumps(task)}
         path = test.write('d.json', json.dumps({
             'document': {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'd', 'version': '1.0.0',
-                         'metadata': {'pawl': {'defaults': 'safe'}}},
+                         'metadata': {'pawl': {'defaults': 'safe', 'onFault': 'compensate'}}},
             **({'use': {'functions': used}} if used else {}), 'do': only(task),
             'timeout': {'after': 'PT1H'}}))
         strict = test.pawl_ok('def', 'lint', '--strict', path)
