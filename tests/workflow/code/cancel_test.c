@@ -265,6 +265,21 @@ static void an_incident_that_outlasts_the_clean_up_is_listed(void **state)
     assert_unfinished();
 }
 
+static void a_cancel_of_a_failed_clean_up_repeats_no_step(void **state)
+{
+    (void)state;
+    saga_cancel();
+    turn("w", CANCELLED WORK(2, ", 'atMostOnce': true"), "");
+    fail_step("w", 2, defect);
+    turn("w", "", ", 'uncaught': 2");
+    control("w", CONTROL_GIVE_UP);
+    control("w", CONTROL_CANCEL);
+
+    assert_string_equal(running("w"), "undo");
+    driver_complete();
+    assert_json(ending(), "['cancelled']");
+}
+
 /* ---- stop ---- */
 
 static void a_stop_waits_for_the_report_of_the_revoked_step(void **state)
@@ -365,6 +380,7 @@ int main(void)
         FUNCTION_TEST(a_clean_up_with_a_defect_is_listed),
         FUNCTION_TEST(a_clean_up_that_fails_is_listed),
         FUNCTION_TEST(an_incident_that_outlasts_the_clean_up_is_listed),
+        FUNCTION_TEST(a_cancel_of_a_failed_clean_up_repeats_no_step),
         FUNCTION_TEST(a_stop_waits_for_the_report_of_the_revoked_step),
         FUNCTION_TEST(a_stopped_step_that_has_succeeded_stays_listed),
         FUNCTION_TEST(a_step_that_does_not_stop_stays_listed),

@@ -61,7 +61,9 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(INCIDENT_OPEN),
                          "the run is compensating and has an open incident; use retry to try "
                          "again, skip to continue without that compensation, or terminate");
-    if (ending != NULL || run_is_cleaning_up(&run->row))
+
+    /* Resuming a clean-up that has failed would send its step again, even an at-most-once step. */
+    if (ending != NULL || (run_is_cleaning_up(&run->row) && !run->is_reopened))
         return wf_unpause(decide, run); /* it ends already */
     run->row.is_held = false;
     if (run->row.is_cancelling)
