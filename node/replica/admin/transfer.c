@@ -222,7 +222,7 @@ static enum pawl_error drain(struct partition *partition, const struct msg_reque
                          "a different node responded at that address; nothing was changed");
     if (wanted.is_maintenance && options->maintenance_set == NULL)
         return diag_fail(diag, PAWL_E_UNSUPPORTED,
-                         "%.*s does not run under a pawl serve that supports maintenance; nothing "
+                         "%.*s does not run under a supervisor that supports maintenance; nothing "
                          "was changed; drain the node and its workers separately",
                          (int)options->name.size, (const char *)options->name.data);
     if (partition->transfer.asked_count == TRANSFERS_ASKED_MAX)

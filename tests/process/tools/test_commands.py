@@ -71,7 +71,7 @@ def _nodes(story, cluster):
     story('node drain n1', 'drained: true')
     story('node resume n1', 'drained: false')
     unsupervised = story.test.pawl('node', 'maintain', 'n1', '--yes')
-    assert 'does not run under a pawl serve' in unsupervised.err
+    assert 'does not run under a supervisor' in unsupervised.err
     story.tell(['node', 'maintain'])  # tests/process/serve runs it
     story('node status n1', 'drained: false')
     story('node compact n3', 'storeBytes')
