@@ -739,7 +739,7 @@ static void test_why_offers_no_settle_before_the_upgrade(void **state)
 {
     static const char *const sources[] = {PLAIN DO(ONCE("a")), SAFE DO(ONCE("a")),
                                           SAFE DO(ONCE("a"))};
-    static const char mentions_settle[] = ".waits | tostring | contains(\"settle\")";
+    static const char mentions_settle[] = ".waits | tostring | test(\"(?<!un)settle\")";
     driven.level = 12;
     steps_start(sources[steps_position(state)]);
     step_lose("/a/");

@@ -31,7 +31,7 @@ static void test_a_cancel_names_the_steps_of_all_descendants(void **state)
     steps_start(PLAIN DO(CHILD("m", "middle")));
     ACCEPTED(CONTROL_CANCEL);
     STATUS("cancelled");
-    SAYS("2 steps may have taken effect");
+    SAYS("2 steps are unsettled");
     SHOWS("[.unknownSteps[].items] | sort", "[[0],[1]]");
     assert_non_null(
         strstr(driver_why("w", ".unknownSteps"),
