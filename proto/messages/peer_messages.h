@@ -111,6 +111,13 @@ enum {
     LEVEL_MAINTENANCE = 15,      /* of a machine, with its connectors and its gateway */
     LEVEL_NOTES = 15,            /* listed work that needs no operator; `harmless` */
     LEVEL_COMMITTING_STEPS = 15, /* `commit: true` on a step */
+    LEVEL_ATTEMPT_TIMEOUTS = 15, /* a timeout that counts from each dispatch */
+    LEVEL_BAGGAGE = 15,          /* a caller's context travels with the run */
+    LEVEL_FRESH_READS = 15,      /* a read of a function's state waits for its pending turn */
+    LEVEL_ERROR_DATA = 15,       /* an error carries data, or a call's response */
+    LEVEL_ACCEPTED_ARGUMENTS = 15, /* an operator accepts a function's recorded arguments */
+    LEVEL_RENEWED_DEADLINES = 15,  /* a migration renews deadlines on request */
+    LEVEL_FOLLOWED_RECORDS = 15,   /* a request's derived values follow its record */
     RELEASE_LEVEL = 15,
 };
 
