@@ -27,8 +27,7 @@ const PRESETS = {
   Waiting: 'status = waiting',
   Failed: 'status = faulted',
   'With an incident': 'incident = true',
-  Unsettled:
-    '@unsettled = true or (@unknownOutcomes = true and status in (running, waiting, paused))',
+  Unsettled: '@unsettled = true or (@unknownOutcomes = true and incident = true)',
   'Last hour': '@startedAt > 1h ago',
 };
 
