@@ -180,3 +180,11 @@ def test_a_cancel_that_came_too_late_is_explained(test: Any) -> None:
     serve(order.api, 'ship', output={})
     order.run('wf cancel o')
     assert 'too late for the work that it has committed' in order.why()
+
+
+def test_the_printed_command_gives_up(test: Any) -> None:
+    order = Order(test, 'charge: {call: charge}')
+    serve(order.api, 'charge', error=EXCEPTION | {'effect': 'none'})
+
+    order.run(order.command('to let the run fail'))
+    assert order.api.getWorkflow(workflowId='o')['status'] == 'faulted'

@@ -1,6 +1,8 @@
 #include "workflow/query/choices.h"
 
 #include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
 
 #include "proto/value/code_step.h"
 #include "proto/value/counted.h"
@@ -16,6 +18,7 @@ struct choices {
     uint32_t count;
     uint8_t accepted; /* ACCEPTS_... */
     bool is_turn;     /* the function of a workflow written as code has failed */
+    char cause[17];   /* of the incident, as the list of incidents has it */
 };
 
 static void repair_pack(struct buffer *out, const struct repair *repair)
@@ -24,6 +27,7 @@ static void repair_pack(struct buffer *out, const struct repair *repair)
     pack_pair_string(out, "operation", bytes_string(repair->operation));
     pack_pair_string(out, "when", bytes_string(repair->when));
     pack_optional_string(out, "needs", bytes_string(repair->needs));
+    pack_optional_string(out, "cause", bytes_string(repair->cause));
 
     pack_text(out, "request");
     const struct counted request = counted_map(out);
@@ -212,7 +216,25 @@ static void exits_add(struct choices *choices, bool may_have_effect)
     if ((choices->accepted & ACCEPTS_CANCEL) != 0)
         add(choices, (struct repair){.operation = "cancel"});
     if (branch_state_of(choices->plan->token).tag == BRANCH_FAILED && !may_have_effect)
-        add(choices, (struct repair){.operation = "give-up", .incident = wait->incident});
+        add(choices, (struct repair){.operation = "give-up",
+                                     .incident = wait->incident,
+                                     .cause = choices->cause});
+}
+
+static enum pawl_error cause_find(struct choices *choices)
+{
+    struct query *query = choices->plan->adviser->query;
+    const struct query_run *run = choices->plan->adviser->run;
+    if (choices->wait->incident == 0)
+        return PAWL_OK;
+
+    struct incident_row incident;
+    TRY(changes_get_row(&query->rows, TABLE_INCIDENT,
+                        key_run_number(query->arena, run->id, choices->wait->incident),
+                        &schema_incident_row, &incident));
+    snprintf(choices->cause, sizeof choices->cause, "%016" PRIx64,
+             incident_cause(run->row.definition, &incident));
+    return PAWL_OK;
 }
 
 /* Returns whether the way forward depends on the history, or on another run. */
@@ -237,6 +259,7 @@ enum pawl_error choices_find(const struct repair_plan *plan)
     const bool may_have_effect =
         !choices.is_turn && (wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE);
     TRY(accepted_find(&choices));
+    TRY(cause_find(&choices));
 
     if (choices.is_turn) {
         retry_add(&choices, "corrected-code", false);

@@ -12,6 +12,7 @@ enum { PROBED_BRANCHES_MAX = 8 }; /* each dry run loads the whole run */
 struct repair {
     const char *operation, *when;
     const char *needs; /* the member of the request that only the operator knows; may be NULL */
+    const char *cause; /* of the incident, for an operation that selects by it; may be NULL */
     enum step_effect effect;
     struct bytes key, task;
     uint32_t incident;

@@ -637,3 +637,4 @@ components:
             compensation or the next task, or a `key` from `unknownSteps`. Only in `choices`: the
             target `version` or `task`.
         request: {description: The body of the request.}
+        cause: {type: string, description: 'For `give-up`, the cause of the incident.'}

@@ -655,6 +655,8 @@ type RemainingChild struct {
 
 // Repair is a schema of the HTTP API. A request that repairs a run.
 type Repair struct {
+	// For "give-up", the cause of the incident.
+	Cause string `json:"cause,omitempty"`
 	// A member that you must add to the request: the step's "output", the "input" of the
 	// compensation or the next task, or a "key" from "unknownSteps". Only in "choices": the target
 	// "version" or "task".

@@ -134,6 +134,7 @@ class Repair(TypedDict):
     when: str
     needs: NotRequired[str]
     request: Any
+    cause: NotRequired[str]
 
 
 class Wait(TypedDict):

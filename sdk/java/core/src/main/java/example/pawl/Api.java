@@ -346,7 +346,12 @@ public final class Api {
 
   /** The schema Repair. */
   public record Repair(String operation, String when, @Nullable String needs,
-      @Nullable Object request) {}
+      @Nullable Object request, @Nullable String cause) {
+    /** Sets the components of later releases to null or false. */
+    public Repair(String operation, String when, @Nullable String needs, @Nullable Object request) {
+      this(operation, when, needs, request, null);
+    }
+  }
 
   /** The schema RequestDecision. */
   public record RequestDecision(String title, String actor, Instant decidedAt, long round,
