@@ -49,6 +49,10 @@ type call struct {
 	key, traceparent string
 	wait             time.Duration
 	persistent       bool // retry without a deadline
+	isOptional       bool // do not retry
+	// waitsAgain is asked after the first answer. If it returns true, the call repeats its request
+	// with a full wait, under the same key and credential.
+	waitsAgain func() bool
 }
 
 // queryOf builds a query from names and values, omitting empty values.
@@ -176,7 +180,12 @@ func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Heade
 		a.headers = r.headers(extra, token, a.wait)
 		sent := time.Now()
 		if failure = c.gateways.send(ctx, a, out); failure == nil {
-			return nil
+			if r.waitsAgain == nil || !r.waitsAgain() {
+				return nil
+			}
+			r.waitsAgain, r.wait, outcome = nil, longPoll, OutcomeUnknown
+			deadline, freeWait = time.Now().Add(c.timeout), r.wait
+			continue
 		}
 		// The timeout does not count one wait, so that a call can follow up on a wait that broke.
 		waited := shorter(time.Since(sent), freeWait)
@@ -194,7 +203,7 @@ func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Heade
 			}
 		}
 		hasTime := time.Until(deadline)-pause > shorter(c.timeout/4, attemptTimeoutMin)
-		if !isTransient || (!hasTime && !r.persistent) {
+		if !isTransient || r.isOptional || (!hasTime && !r.persistent) {
 			break
 		}
 		if !hasWarned && time.Now().After(deadline) && ctx.Err() == nil {

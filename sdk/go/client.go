@@ -84,9 +84,17 @@ func Execute[Output any](
 		operation: "execute", method: http.MethodPost, path: "workflows", members: startMembers,
 		body: &r, wait: longPoll,
 	}
-	started, err := do[executeResponse](ctx, c, request, opts...)
-	if err != nil {
-		return output, err
+	started, run := new(executeResponse), c.Workflow(r.WorkflowID)
+	if wait := waitBeforeDeadline(ctx); run.ID == "" && wait > 0 {
+		// The generated ID must arrive before the deadline, or the error could not explain the run.
+		// The rest of the wait is no call of Result, which would need the permission to read.
+		request.wait, request.waitsAgain = wait, func() bool {
+			run.ID = started.WorkflowID
+			return started.Status != api.WorkflowStatusCompleted
+		}
+	}
+	if err := c.do(ctx, request, started, opts); err != nil {
+		return output, run.explained(ctx, err)
 	}
 	if started.Status == api.WorkflowStatusCompleted {
 		return outputOf[Output](started.Output, "")

@@ -51,7 +51,8 @@ func (w *Workflow) post(action string, body any) call {
 
 // Result waits until the workflow completes or ctx is done, through an outage of any length, and
 // returns the output. If the workflow fails, the [*Error] has the code "WORKFLOW_FAILED" and the
-// workflow's Problem.
+// workflow's Problem. After the deadline of ctx, it takes up to another second to add what the run
+// is waiting for to the error's message.
 func Result[Output any](ctx context.Context, w *Workflow) (output Output, err error) {
 	request := (&Workflow{ID: w.ID, Run: w.Run}).call("result", http.MethodGet, "/result")
 	request.wait, request.persistent = longPoll, true
@@ -62,7 +63,7 @@ func Result[Output any](ctx context.Context, w *Workflow) (output Output, err er
 	for {
 		result, err := do[api.WorkflowResult](ctx, w.client, request)
 		if err != nil {
-			return output, err
+			return output, w.explained(ctx, err)
 		}
 		if result.Status == api.WorkflowStatusCompleted {
 			return outputOf[Output](result.Output, "")

@@ -1,0 +1,70 @@
+package pawl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"pawl.example/pawl/api"
+)
+
+// A wait for a result that reaches its deadline explains what the run is waiting for.
+
+const (
+	// explainTimeout is the longest time by which the explanation exceeds the caller's deadline.
+	explainTimeout    = time.Second
+	explainedWaitsMax = 3
+	waitTextBytesMax  = 512
+	// startMargin is the time for the answer to a start, beyond its wait.
+	startMargin = time.Second / 2
+)
+
+// expiryOf returns the error of a call if the deadline of ctx has ended that call, or else nil.
+func expiryOf(ctx context.Context, err error) *Error {
+	var failure *Error
+	if ctx.Err() != nil && errors.Is(err, context.DeadlineExceeded) && errors.As(err, &failure) {
+		return failure
+	}
+	return nil
+}
+
+// explained returns err. After a deadline, it tries once to add the run's waits to the message.
+func (w *Workflow) explained(ctx context.Context, err error) error {
+	failure := expiryOf(ctx, err)
+	if failure == nil || (w.ID == "" && w.Run == "") {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(valuesOnly{ctx}, explainTimeout)
+	defer cancel()
+	request := w.call("why", http.MethodGet, "/why")
+	request.isOptional = true
+	why, unexplained := do[api.Explanation](ctx, w.client, request)
+	if unexplained != nil || len(why.Waits) == 0 {
+		return err
+	}
+
+	var texts []string
+	for i, wait := range why.Waits {
+		if i == explainedWaitsMax {
+			texts = append(texts, fmt.Sprintf("and %d more", len(why.Waits)-i))
+			break
+		}
+		texts = append(texts, errorText(wait.Message, waitTextBytesMax))
+	}
+	failure.Message += fmt.Sprintf("; workflow %q: %s", why.WorkflowID, strings.Join(texts, "; "))
+	return err
+}
+
+// waitBeforeDeadline returns a wait that ends before the deadline of ctx. It returns zero if a full
+// wait does so, or if not even the shortest wait does.
+func waitBeforeDeadline(ctx context.Context) time.Duration {
+	deadline, hasDeadline := ctx.Deadline()
+	if !hasDeadline || time.Until(deadline) > longPoll+startMargin {
+		return 0
+	}
+	return longer(0, time.Until(deadline)-startMargin).Truncate(time.Second)
+}
