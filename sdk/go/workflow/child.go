@@ -31,7 +31,9 @@ func (c Child[Input, Output]) WithID(workflowID string) Child[Input, Output] {
 // Start starts the child. Cancelling the future cancels the child, which then compensates.
 func (c Child[Input, Output]) Start(ctx *Context, input Input) *Future[Output] {
 	return start[Output](ctx, func(e *function.Execution) *function.Future {
-		return e.Start(c.command(e, input), function.Handling{IsReversible: true})
+		return e.Start(c.command(e, input), function.Handling{
+			IsReversible: true, SeesSpelling: function.ResultTraits[Output](e).SeesSpelling,
+		})
 	})
 }
 
@@ -60,10 +62,9 @@ func (c Child[Input, Output]) command(e *function.Execution, input Input) *funct
 		e.Abort("the child %s has a negative Timeout", c.Name)
 	}
 
-	return &function.Event{
+	return e.WithArguments(&function.Event{
 		Command:  "child",
 		Identity: function.Identity{Name: c.Name, Workflow: c.Definition, WorkflowID: c.WorkflowID},
 		Version:  c.Version, TimeoutMs: milliseconds(c.Timeout),
-		Arguments: e.Encode("the input", &input),
-	}
+	}, "the input", &input)
 }

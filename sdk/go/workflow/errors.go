@@ -1,6 +1,7 @@
 package workflow
 
 import (
+	"errors"
 	"regexp"
 
 	"pawl.example/pawl/api"
@@ -11,7 +12,8 @@ import (
 var (
 	// ErrCancelled means that the run or the future was cancelled. [Context.Err] tells them apart.
 	ErrCancelled = function.ErrCancelled
-	// ErrTimeout means that the time of [Future.WithTimeout] has passed.
+	// ErrTimeout means that the time of [Future.WithTimeout] has passed. [IsTimeout] also accepts
+	// the timeouts in the declaration of a step or a child.
 	ErrTimeout = function.ErrTimeout
 	// ErrContinued is the result of [Context.ContinueWith].
 	ErrContinued = function.ErrContinued
@@ -38,6 +40,20 @@ func (e *StepFailedError) Error() string {
 
 // Unwrap returns an error by which the worker finds the failed operation.
 func (e *StepFailedError) Unwrap() error { return e.cause }
+
+// Is matches no other error. It lets the worker warn of a timeout that [ErrTimeout] misses.
+func (e *StepFailedError) Is(target error) bool {
+	if failure, ok := e.cause.(*function.Failure); ok && target == ErrTimeout && e.Type == "timeout" {
+		failure.WarnOfErrTimeout()
+	}
+	return false
+}
+
+// IsTimeout reports whether err is [ErrTimeout], or a [*StepFailedError] of the type "timeout".
+func IsTimeout(err error) bool {
+	var failed *StepFailedError
+	return (errors.As(err, &failed) && failed.Type == "timeout") || errors.Is(err, ErrTimeout)
+}
 
 var standardType = regexp.MustCompile(`^https://(?:serverlessworkflow\.io/spec/1\.0\.0/errors/(.+)` +
 	`|pawl\.dev/errors/(outcome-unknown|breaker-open|quota-exceeded))$`)

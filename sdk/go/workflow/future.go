@@ -74,7 +74,8 @@ func (f *Future[Value]) Wait() error {
 	return publicError(f.future.Err)
 }
 
-// Done reports whether the outcome has arrived. Outcomes arrive only while the function waits.
+// Done reports whether the outcome has arrived. Outcomes arrive only while the function waits. To
+// check for a signal without keeping its future, use [Signal.Poll].
 func (f *Future[Value]) Done() bool {
 	return f.execution.Enter() != nil || f.execution.Done(f.future)
 }

@@ -3,6 +3,7 @@ package workflow
 import (
 	"time"
 
+	"pawl.example/pawl/internal/exact"
 	"pawl.example/pawl/internal/function"
 )
 
@@ -56,6 +57,7 @@ func (h Human[Value]) Start(ctx *Context, task Task) *Future[Decision[Value]] {
 		return e.Start(&function.Event{
 			Command: "human", Identity: function.Identity{Name: h.Name},
 			Arguments: e.Encode("the task", compact(arguments)),
+			Origin:    exact.OriginOf(object{"show": task.Show}),
 		}, function.Handling{})
 	})
 }

@@ -42,6 +42,31 @@ func (s Signal[Data]) Next(ctx *Context) *Future[Data] {
 	})
 }
 
+// Poll takes the oldest signal that has arrived, and reports whether there was one. It asks the
+// cluster, which takes a turn, but waits for no further signal. The error is [ErrCancelled].
+func (s Signal[Data]) Poll(ctx *Context) (data Data, ok bool, err error) {
+	return poll(ctx, s.Type, s.Next)
+}
+
+// Poll is [Signal.Poll] for an update.
+func (u Update[Data, Reply]) Poll(ctx *Context) (request *Request[Data, Reply], ok bool, err error) {
+	return poll(ctx, u.Type, u.Next)
+}
+
+func poll[Value any](
+	ctx *Context, messageType string, next func(*Context) *Future[Value],
+) (value Value, ok bool, err error) {
+	if err := ctx.execution.Enter(); err != nil {
+		return value, false, err
+	}
+
+	ctx.execution.SuspendPolled(messageType)
+	if value, err = next(ctx).WithTimeout(0).Get(); err == ErrTimeout {
+		return value, false, nil
+	}
+	return value, err == nil, err
+}
+
 // SendTo sends the signal from a function to another workflow of the namespace.
 func (s Signal[Data]) SendTo(ctx *Context, workflowID string, data Data) *Future[None] {
 	return start[None](ctx, func(e *function.Execution) *function.Future {
@@ -50,10 +75,10 @@ func (s Signal[Data]) SendTo(ctx *Context, workflowID string, data Data) *Future
 			e.Abort("the signal %s needs the ID of a workflow", s.Type)
 		}
 
-		return e.Start(&function.Event{
+		command := &function.Event{
 			Command: "signal", Identity: function.Identity{Type: s.Type, WorkflowID: workflowID},
-			Arguments: e.Encode("the data", &data),
-		}, function.Handling{})
+		}
+		return e.Start(e.WithArguments(command, "the data", &data), function.Handling{})
 	})
 }
 

@@ -118,11 +118,11 @@ func (s Step[Input, Output]) Start(ctx *Context, input Input) *Future[Output] {
 		require(e, checkDeclaration[Input, Output]("step", d.name))
 		require(e, d.check())
 
-		command := d.command(ctx)
-		command.Arguments = e.Encode("the input", &input)
+		command := e.WithArguments(d.command(ctx), "the input", &input)
 		return e.Start(command, function.Handling{
 			WaitForStopMs: milliseconds(s.WaitForStop), PauseOnError: s.PauseOnError,
 			IsReversible: d.compensation != nil,
+			SeesSpelling: function.ResultTraits[Output](e).SeesSpelling,
 		})
 	})
 }

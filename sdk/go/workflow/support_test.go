@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"pawl.example/pawl"
+	"pawl.example/pawl/api"
+	"pawl.example/pawl/pawltest"
 	"pawl.example/pawl/workflow"
 	"pawl.example/pawl/workflow/workflowtest"
 )
@@ -23,6 +25,7 @@ var (
 	subject = workflow.Function[workflow.None, any]{Name: "subject", Version: "1.0.0"}
 	work    = workflow.Step[string, string]{Type: "work"}
 	undo    = workflow.Step[completed, string]{Type: "undo"}
+	echo    = workflow.Step[any, any]{Type: "echo"}
 	hold    = workflow.Step[string, string]{Type: "work", Compensate: undo}
 
 	left, right = workflow.Signal[int]{Type: "left"}, workflow.Signal[int]{Type: "right"}
@@ -68,6 +71,32 @@ func newWorker(options pawl.WorkerOptions, f workflow.Function[workflow.None, an
 	work.Handle(worker, doWork)
 	undo.Handle(worker, func(context.Context, pawl.Step[completed]) (string, error) { return "", nil })
 	return worker
+}
+
+// serve runs a function on a real node, and replays it for every turn.
+func serve(t testing.TB, body code) *pawltest.TestNamespace {
+	namespace := pawltest.Namespace(t)
+	options := pawl.WorkerOptions{Connection: namespace.Connection, CacheSize: -1, Logf: new(lines).Logf}
+	worker := newWorker(options, subject, body)
+	echo.Handle(worker, func(_ context.Context, step pawl.Step[any]) (any, error) { return step.Input, nil })
+	workflowtest.Serve(t, worker)
+	return namespace
+}
+
+func launch(t testing.TB, namespace *pawltest.TestNamespace) *pawl.Workflow {
+	t.Helper()
+	run, err := subject.Start(background, namespace.Client, workflow.None{}, api.StartRequest{})
+	equal(t, "<nil>", err)
+	return run
+}
+
+// awaitState waits until a function exposes true.
+func awaitState(t testing.TB, run *pawl.Workflow) {
+	t.Helper()
+	eventually(t, "the state", func() bool {
+		isSet, _ := workflow.State[bool](background, run)
+		return isSet
+	})
 }
 
 // trial is one run in a sandbox, whose function is evicted after every turn.

@@ -1,6 +1,7 @@
 package exact
 
 import (
+	"encoding"
 	"encoding/json"
 	"net/url"
 	"reflect"
@@ -13,6 +14,7 @@ import (
 type field struct {
 	name       string
 	kind       reflect.Type
+	index      []int  // for reflect.Value.FieldByIndex
 	shape      string // empty for a handwritten field
 	isRequired bool
 }
@@ -28,6 +30,8 @@ type layout struct {
 	isGenerated bool
 	isOpaque    bool // the type has a handwritten UnmarshalJSON
 	hasOddNames bool // the type has a generated one, which matches names exactly
+
+	encodesItself bool // the type has a handwritten MarshalJSON or MarshalText
 }
 
 var (
@@ -41,27 +45,31 @@ func layoutOf(kind reflect.Type) *layout {
 	}
 	l := &layout{}
 	seen := map[reflect.Type]bool{}
-	for queue := []reflect.Type{kind}; len(queue) > 0; queue = queue[1:] {
-		if next := queue[0]; next.Kind() == reflect.Struct && !seen[next] {
-			seen[next] = true
-			queue = append(queue, l.addFields(next)...)
+	for queue := []field{{kind: kind}}; len(queue) > 0; queue = queue[1:] {
+		if next := queue[0]; next.kind.Kind() == reflect.Struct && !seen[next.kind] {
+			seen[next.kind] = true
+			queue = append(queue, l.addFields(next.kind, next.index)...)
 		}
 	}
 	l.isOpaque = reflect.PointerTo(kind).Implements(unmarshaler) && !l.hasOddNames
+	switch reflect.Zero(reflect.PointerTo(kind)).Interface().(type) {
+	case json.Marshaler, encoding.TextMarshaler:
+		l.encodesItself = !l.hasOddNames
+	}
 	layouts.Store(kind, l)
 	return l
 }
 
 // addFields adds the fields of a struct, and returns the structs that it embeds.
-func (l *layout) addFields(kind reflect.Type) (embedded []reflect.Type) {
+func (l *layout) addFields(kind reflect.Type, outer []int) (embedded []field) {
 	for i := 0; i < kind.NumField(); i++ {
 		member := kind.Field(i)
 		tag := member.Tag.Get("json")
-		f := field{kind: member.Type}
+		f := field{kind: member.Type, index: append(outer[:len(outer):len(outer)], i)}
 		f.name, _, _ = strings.Cut(tag, ",")
 		inner, _ := indirect(member.Type)
 		if f.name == "" && member.Anonymous && inner.Kind() == reflect.Struct {
-			embedded = append(embedded, inner)
+			embedded = append(embedded, field{kind: inner, index: f.index})
 			continue
 		}
 		if f.name == "" {

@@ -3,6 +3,7 @@ package exact
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 )
@@ -27,18 +28,31 @@ func CheckNumbers(text []byte) error {
 // 9.9 for 9.90. A json.Number or a decimal type can tell the two apart.
 func MayBeRespelled(text []byte) bool {
 	for w := (walker{text: text}); w.at < len(text); {
-		number := bytes.TrimPrefix(w.token(), []byte("-"))
+		token := w.token()
+		number := bytes.TrimPrefix(token, []byte("-"))
 		if len(number) == 0 || number[0] < '0' || number[0] > '9' {
 			continue
 		}
 
 		isPadded := bytes.IndexByte(number, '.') >= 0 && number[len(number)-1] == '0'
 		isTiny := bytes.HasPrefix(number, []byte("0.0000"))
-		if isPadded || isTiny || bytes.ContainsAny(number, "eE") {
+		if isPadded || isTiny || bytes.ContainsAny(number, "eE") || string(token) == "-0" {
+			return true
+		}
+		if len(number) > safeDigits && !keepsDigits(string(token)) {
 			return true
 		}
 	}
 	return false
+}
+
+// keepsDigits reports whether pawl prints a long number with the same digits, and no exponent.
+func keepsDigits(number string) bool {
+	if _, err := strconv.ParseInt(number, 10, 64); err == nil {
+		return true
+	}
+	real, _ := strconv.ParseFloat(number, 64)
+	return math.Abs(real) < 1e15 && digits(number) == digits(printed(real))
 }
 
 func survives(number string) bool {

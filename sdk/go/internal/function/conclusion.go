@@ -170,7 +170,10 @@ func (e *Execution) accountForWaits(last *Event) {
 	}
 	if len(signals) > 0 && last.Command == "continue" && !e.isReplaying.Load() {
 		e.abortAt(signals[0].source, "this wait has received the signal %s, which the continuation "+
-			"would lose; read the future if it is Done, and retry", signals[0].Name)
+			"would lose; read the future if it is Done, or use Poll, and retry", signals[0].Name)
+	}
+	if !e.isReplaying.Load() {
+		e.forbidMissed(signals)
 	}
 
 	e.warnOf(dropped, "the end of the function drops %s; wait for each future, or cancel it")

@@ -286,3 +286,14 @@ func (e *Execution) warn(text string) {
 		e.options.Logf("pawl: workflowId=%q run=%s: %s", e.WorkflowID, e.Run, text)
 	}
 }
+
+// WarnOnce logs a warning about the code, unless the worker has logged it for any run. Any goroutine
+// can call it.
+func (e *Execution) WarnOnce(text string) {
+	if e.IsSilent() {
+		return
+	}
+	if _, isKnown := e.options.warnings.LoadOrStore(text, true); !isKnown {
+		e.warn(text)
+	}
+}

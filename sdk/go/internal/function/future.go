@@ -11,6 +11,7 @@ type Handling struct {
 	WaitForStopMs int64
 	PauseOnError  bool
 	IsReversible  bool // a compensation reverses its work
+	SeesSpelling  bool // the type of its result does; see exact.Traits
 }
 
 // Future is the outcome of an operation, or of a wait for a message.
@@ -32,6 +33,7 @@ type Future struct {
 
 	receiver *Receiver     // only in a wait for a message
 	listener *list.Element // while that wait listens
+	polling  polling
 
 	isShielded  bool
 	isRead      bool
@@ -103,7 +105,10 @@ func (e *Execution) finish(f *Future, input *Event) {
 	case f.kind == "stop":
 		e.resolve(f, f.Err)
 	case input.Error != nil:
-		failure := &Failure{Name: f.Name, Problem: *input.Error, id: f.id}
+		failure := &Failure{
+			Name: f.Name, Problem: *input.Error,
+			id: f.id, source: f.source, hasDeadline: f.deadlineMs != 0, execution: e,
+		}
 		e.resolve(f, failure)
 		failure.order, e.unread[f.id] = f.order, f
 	default:
@@ -185,6 +190,9 @@ func (e *Execution) stopTimer(f *Future) {
 // Done reports whether a future has its outcome.
 func (e *Execution) Done(f *Future) bool {
 	e.listen(f)
+	if f.receiver != nil && !f.isDone() {
+		e.notePoll(f)
+	}
 	return f.isDone()
 }
 

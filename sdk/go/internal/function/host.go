@@ -30,6 +30,8 @@ type Options struct {
 	Logf         func(format string, args ...any)
 	// IsStrict means that the code cannot have changed, so a replay must repeat every value.
 	IsStrict bool
+
+	warnings *sync.Map // the texts of WarnOnce
 }
 
 // Host implements [bridge.Host].
@@ -55,6 +57,7 @@ type entry struct {
 
 // NewHost returns a host with an empty cache.
 func NewHost(registry *Registry, options Options) *Host {
+	options.warnings = new(sync.Map)
 	return &Host{
 		registry: registry, options: options, capacity: options.CacheSize,
 		runs: map[string]*entry{}, inFlight: map[string]*entry{},
@@ -163,7 +166,7 @@ func (h *Host) Carry(step bridge.Assignment, output []byte, atMs int64) []byte {
 
 	var turn []byte
 	var err error // A turn step meets the same defect, and reports it.
-	if len(en.journal.unsent) == 0 {
+	if en.journal.canCarry(step.Operation) {
 		result := Event{Input: "result", Identity: Identity{ID: step.Operation}, Value: output, At: atMs}
 		turn, err = en.journal.next([]*Event{&result}, true)
 	}

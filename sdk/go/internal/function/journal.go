@@ -52,6 +52,12 @@ func (j *journal) isReusable() bool {
 	return !j.isAhead && (j.execution.phase != finished || len(j.unsent) > 0)
 }
 
+// canCarry reports whether the function can take a result before the cluster has recorded it.
+func (j *journal) canCarry(operation int) bool {
+	f := j.execution.open[operation]
+	return len(j.unsent) == 0 && f != nil && !f.SeesSpelling
+}
+
 // next delivers inputs, and returns the next turn, or nil if the function wants none of them. isOwn
 // means that the input is the result in the same report.
 func (j *journal) next(inputs []*Event, isOwn bool) ([]byte, error) {

@@ -21,6 +21,8 @@ type Message struct {
 	data   json.RawMessage
 	order  int
 	wait   *Future // the last one that has held it
+	// isMissed means that Done has returned false while a superseded wait held the message.
+	isMissed bool
 }
 
 // mailbox has the waits for messages. The cluster keeps a message until a wait listens for it.
@@ -32,14 +34,18 @@ type mailbox struct {
 	backlog   map[string][]*Message // by type, oldest first; only for types without listeners
 	// unhandled has the unread signals and the unanswered updates, by order.
 	unhandled map[int]*Message
+	polls     map[string]*polls // by type
 }
 
 // Next starts a wait for a message.
 func (e *Execution) Next(messageType string, receiver *Receiver) *Future {
 	e.forbidInExpose()
 	if e.listeners == nil {
-		e.mailbox = mailbox{map[string]*list.List{}, map[string][]*Message{}, map[int]*Message{}}
+		e.mailbox = mailbox{
+			map[string]*list.List{}, map[string][]*Message{}, map[int]*Message{}, map[string]*polls{},
+		}
 	}
+	e.supersede(messageType)
 
 	f := &Future{Name: messageType, source: e.source, receiver: receiver}
 	e.listen(f)
@@ -49,6 +55,7 @@ func (e *Execution) Next(messageType string, receiver *Receiver) *Future {
 // listen starts or resumes the waits for messages among the futures.
 func (e *Execution) listen(futures ...*Future) {
 	for _, f := range futures {
+		f.polling = inUse
 		if f.receiver == nil || f.isDone() || f.listener != nil || !e.admit(f) {
 			continue
 		}
@@ -78,6 +85,7 @@ func (e *Execution) stopListening(f *Future) {
 func (e *Execution) suspend(futures ...*Future) {
 	var returned []string
 	for _, f := range futures {
+		f.polling = inUse
 		if e.stopListening(f); f.Message != nil && !f.isRead {
 			e.enqueue(f.Name, f.Message)
 			f.Message, f.Value, f.order = nil, nil, 0
@@ -124,6 +132,7 @@ func (e *Execution) distribute(messageType string) {
 		e.stopListening(f)
 		e.stopTimer(f)
 		f.Message, f.Value, f.order, message.wait = message, message.data, message.order, f
+		e.warnIfHidden(f)
 	}
 }
 

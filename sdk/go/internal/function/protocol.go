@@ -12,6 +12,7 @@ import (
 	"fmt"
 
 	"pawl.example/pawl/api"
+	"pawl.example/pawl/internal/exact"
 )
 
 // The errors that package workflow exports.
@@ -51,6 +52,9 @@ type Event struct {
 	Run       string             `json:"run,omitempty"`
 	StartedBy string             `json:"startedBy,omitempty"`
 
+	// Origin has the types of Arguments in a command that the function has issued.
+	Origin exact.Origin `json:"-"`
+
 	isWithdrawn bool // the input that caused this command has also cancelled it
 }
 
@@ -80,7 +84,19 @@ type Failure struct {
 	Name    string
 	Problem api.WorkflowError
 
-	id, order int
+	id, order   int
+	source      string
+	hasDeadline bool
+	execution   *Execution
+}
+
+// WarnOfErrTimeout notes that the function compares the operation's own timeout with ErrTimeout.
+// That is no mistake if the future has a timeout too. Any goroutine can call it.
+func (f *Failure) WarnOfErrTimeout() {
+	if !f.hasDeadline {
+		f.execution.WarnOnce(fmt.Sprintf("%s: this operation has timed out, but ErrTimeout "+
+			"matches only WithTimeout; use workflow.IsTimeout in a new version", f.source))
+	}
 }
 
 func (f *Failure) Error() string {

@@ -1,14 +1,13 @@
 package function
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"strings"
 
 	"pawl.example/pawl/internal/bridge"
+	"pawl.example/pawl/internal/exact"
 )
 
 const shownBytesMax = 200
@@ -68,7 +67,10 @@ func (j *journal) replayCommand(recorded *Event) error {
 
 	now := j.unsent[0]
 	j.unsent = j.unsent[1:]
-	if !isRepeated(now, recorded) || (j.execution.options.IsStrict && !isExact(now, recorded)) {
+	if !isSameOperation(now, recorded) {
+		return j.mismatch(now, recorded)
+	}
+	if j.changes(now, recorded) != nil || (j.execution.options.IsStrict && !isExact(now, recorded)) {
 		return j.mismatch(now, recorded)
 	}
 	if now.Until == recorded.Until {
@@ -93,10 +95,18 @@ func (j *journal) replayCommand(recorded *Event) error {
 
 func isAnswer(event *Event) bool { return event.Command == "reply" || event.Command == "reject" }
 
-func isRepeated(now, recorded *Event) bool {
+func isSameOperation(now, recorded *Event) bool {
 	isSameKind := now.Command == recorded.Command || (isAnswer(now) && isAnswer(recorded))
-	return isSameKind && now.Identity == recorded.Identity &&
-		isSameData(comparedData(now), comparedData(recorded))
+	return isSameKind && now.Identity == recorded.Identity
+}
+
+// changes compares the arguments of one operation.
+func (j *journal) changes(now, recorded *Event) []*change {
+	origin := now.Origin
+	if j.execution.options.IsStrict {
+		origin = exact.Origin{} // No struct can have changed.
+	}
+	return changesOf(comparedData(now), comparedData(recorded), origin)
 }
 
 // isExact compares what only a change of the code may alter.
@@ -117,46 +127,6 @@ func comparedData(command *Event) json.RawMessage {
 		return marshal(members)
 	default:
 		return command.Arguments
-	}
-}
-
-// isSameData ignores the order of members, the spelling of numbers, and members that are null.
-func isSameData(first, second json.RawMessage) bool {
-	if bytes.Equal(first, second) {
-		return true
-	}
-	one, _ := Decode[any](first)
-	other, _ := Decode[any](second)
-	return isSameValue(one, other)
-}
-
-func isSameValue(first, second any) bool {
-	switch one := first.(type) {
-	case []any:
-		other, isSame := second.([]any)
-		isSame = isSame && len(one) == len(other)
-		for i := range one {
-			isSame = isSame && isSameValue(one[i], other[i])
-		}
-		return isSame
-	case map[string]any:
-		other, isSame := second.(map[string]any)
-		for key, value := range one {
-			isSame = isSame && isSameValue(value, other[key])
-		}
-		for key, value := range other {
-			isSame = isSame && (value == nil || one[key] != nil)
-		}
-		return isSame
-	case json.Number:
-		other, isNumber := second.(json.Number)
-		a, _ := one.Float64()
-		b, _ := other.Float64()
-		// Large integers can differ although they round to the same float64.
-		mayRound := math.Abs(a) >= 1<<53 && !strings.ContainsAny(string(one+other), ".eE")
-		return isNumber && (one == other || (a == b && !mayRound))
-	default:
-		return first == second
 	}
 }
 
@@ -182,10 +152,14 @@ func shown(command, other *Event) string {
 	if common > shownBytesMax/2 {
 		text = "..." + text[common-shownBytesMax/2:]
 	}
+	return firstOf(command.Name, command.Command) + "(" + abridged(text) + ")"
+}
+
+func abridged(text string) string {
 	if len(text) > shownBytesMax {
-		text = text[:shownBytesMax] + "..."
+		return text[:shownBytesMax] + "..."
 	}
-	return firstOf(command.Name, command.Command) + "(" + text + ")"
+	return text
 }
 
 func (j *journal) mismatch(now, recorded *Event) error {
@@ -193,6 +167,9 @@ func (j *journal) mismatch(now, recorded *Event) error {
 		shown(now, recorded), shown(recorded, now))
 	if recorded.Source != "" {
 		text += " from " + recorded.Source
+	}
+	if found := j.changes(now, recorded); isSameOperation(now, recorded) && found != nil && found[0].path != "" {
+		text += "; " + found[0].String()
 	}
 	return j.difference(now.Source, text)
 }

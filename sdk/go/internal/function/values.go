@@ -9,6 +9,7 @@ import (
 
 	"pawl.example/pawl"
 	"pawl.example/pawl/internal/bridge"
+	"pawl.example/pawl/internal/exact"
 )
 
 // Encode returns a value as JSON, unless it could not arrive.
@@ -29,6 +30,25 @@ func (e *Execution) Encode(subject string, value any) json.RawMessage {
 		e.Abort("%s cannot be serialised: %v", subject, err)
 	}
 	return text
+}
+
+// WithArguments sets the arguments of a command, or opens an incident.
+func (e *Execution) WithArguments(command *Event, subject string, value any) *Event {
+	command.Arguments = e.Encode(subject, value)
+	command.Origin = exact.OriginOf(value)
+	return command
+}
+
+// ResultTraits returns the traits of a result. It only warns of an undecodable part, which does no
+// harm while it is nil.
+func ResultTraits[Result any](e *Execution) *exact.Traits {
+	traits := exact.TraitsOf(reflect.TypeOf((*Result)(nil)))
+	if traits.Undecodable != "" {
+		e.WarnOnce(fmt.Sprintf("%s: encoding/json cannot read %s, so a result that sets it pauses "+
+			"the run; wrap the type in one with MarshalJSON and UnmarshalJSON, which call protojson "+
+			"for a Protobuf message", e.source, traits.Undecodable))
+	}
+	return traits
 }
 
 // Decode decodes a value, which is null if it is absent.

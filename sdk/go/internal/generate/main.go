@@ -102,8 +102,8 @@ func (g *generator) fields(name string, s *schema) string {
 	if strings.HasSuffix(name, "Request") || name == "CloudEvent" {
 		payload = "any"
 	}
-	if name == "EventReceipt" {
-		payload = "*json.RawMessage" // with a slice, programs could not compare receipts
+	if name == "EventReceipt" || name == "WorkflowError" {
+		payload = "*json.RawMessage" // with a slice, programs could not compare these structs
 	}
 	for _, key := range keys(s.Properties) {
 		tag := key + ",omitempty"

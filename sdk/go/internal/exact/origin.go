@@ -1,0 +1,116 @@
+package exact
+
+import (
+	"encoding"
+	"reflect"
+	"strconv"
+)
+
+// Origin has the types from which a JSON text was written, because the text does not show whether
+// an object was a struct or a map. The zero value stands for untyped data.
+//
+// It keeps no value, which the program could change later. For a []Item, the type says everything.
+// For a []any{1, Item{}}, it also notes that the part "1" was an Item.
+type Origin struct {
+	kind  reflect.Type
+	parts map[string]Origin // by name or index; only those that an interface hides
+}
+
+// OriginOf returns the origin of a value that encoding/json has encoded, which rules out a cycle.
+func OriginOf(value any) Origin { return originOfValue(reflect.ValueOf(value)) }
+
+func originOfType(kind reflect.Type) Origin {
+	kind, _ = indirect(kind)
+	if (kind.Kind() != reflect.Struct && !hasElements(kind)) || layoutOf(kind).encodesItself {
+		return Origin{}
+	}
+	return Origin{kind: kind}
+}
+
+func originOfValue(value reflect.Value) Origin {
+	switch kind := value.Kind(); {
+	case kind == reflect.Invalid:
+		return Origin{}
+	case kind == reflect.Pointer || kind == reflect.Interface:
+		return originOfValue(value.Elem())
+	case kind == reflect.Map && value.Type().Key().Kind() == reflect.Bool: // a pawl.Nullable
+		return originOfValue(value.MapIndex(reflect.ValueOf(true).Convert(value.Type().Key())))
+	}
+
+	o := originOfType(value.Type())
+	if o.kind == nil || !TraitsOf(o.kind).hasInterface {
+		return o
+	}
+
+	switch value.Kind() {
+	case reflect.Struct:
+		for _, f := range layoutOf(o.kind).fields {
+			if part, err := value.FieldByIndexErr(f.index); err == nil {
+				o.add(f.name, part)
+			}
+		}
+	case reflect.Map:
+		for entry := value.MapRange(); entry.Next(); {
+			o.add(keyText(entry.Key()), entry.Value())
+		}
+	default:
+		for i := 0; i < value.Len(); i++ {
+			o.add(strconv.Itoa(i), value.Index(i))
+		}
+	}
+	return o
+}
+
+func (o *Origin) add(name string, value reflect.Value) {
+	if part := originOfValue(value); part.kind != nil {
+		if o.parts == nil {
+			o.parts = map[string]Origin{}
+		}
+		o.parts[name] = part
+	}
+}
+
+// keyText returns the name that encoding/json writes for the key of a map.
+func keyText(key reflect.Value) string {
+	switch own, hasText := key.Interface().(encoding.TextMarshaler); {
+	case key.Kind() == reflect.String:
+		return key.String()
+	case hasText && !(key.Kind() == reflect.Pointer && key.IsNil()):
+		text, _ := own.MarshalText() // It has succeeded before.
+		return string(text)
+	case key.CanInt():
+		return strconv.FormatInt(key.Int(), 10)
+	case key.CanUint():
+		return strconv.FormatUint(key.Uint(), 10)
+	default:
+		return ""
+	}
+}
+
+// IsStruct reports whether the text was written field by field from a struct.
+func (o Origin) IsStruct() bool { return o.kind != nil && o.kind.Kind() == reflect.Struct }
+
+// Field returns the type of the field with this name in JSON, or nil.
+func (o Origin) Field(name string) reflect.Type {
+	if o.IsStruct() {
+		l := layoutOf(o.kind)
+		if i, isExact := l.find([]byte(name)); isExact {
+			return l.fields[i].kind
+		}
+	}
+	return nil
+}
+
+// Part returns the origin of a member, or of the item with a decimal index.
+func (o Origin) Part(name string) Origin {
+	if part, ok := o.parts[name]; ok || o.kind == nil {
+		return part
+	}
+	if hasElements(o.kind) {
+		return originOfType(o.kind.Elem())
+	}
+	if kind := o.Field(name); kind != nil {
+		return originOfType(kind)
+	}
+	return Origin{}
+}

@@ -1,0 +1,97 @@
+package workflow_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"pawl.example/pawl/workflow"
+	"pawl.example/pawl/workflow/workflowtest"
+)
+
+func drain(ctx *workflow.Context) (values []int, _ error) {
+	for {
+		value, ok, err := left.Poll(ctx)
+		if !ok {
+			return values, err
+		}
+		values = append(values, value)
+	}
+}
+
+func TestPollTakesEverySignalInOrder(t *testing.T) {
+	namespace := serve(t, func(ctx *workflow.Context) (any, error) {
+		_ = right.Next(ctx).Wait()
+		first, _ := drain(ctx)
+		second, err := drain(ctx)
+		return [][]int{first, second}, err
+	})
+
+	run := launch(t, namespace)
+	for value, signal := range []workflow.Signal[int]{left, left, left, right} {
+		equal(t, "<nil>", signal.Send(background, run, value))
+	}
+	output, err := subject.Result(background, run)
+	equal(t, "[[0 1 2] <nil>] <nil>", output, err)
+}
+
+func TestPollTakesAnUpdateAndReportsACancel(t *testing.T) {
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		for {
+			if request, ok, err := add.Poll(ctx); err != nil {
+				return nil, err
+			} else if ok {
+				request.Reply(request.Data + 1)
+			}
+			_ = ctx.Sleep(time.Hour)
+		}
+	})
+	reply, err := workflowtest.Update(run.Run, add, 1)
+	equal(t, "2 <nil>", reply, err)
+	run.Cancel()
+	run.fails("is cancelled")
+	equal(t, "", run.log)
+}
+
+func TestASignalThatDoneHasMissedPausesTheRunUntilPollTakesIt(t *testing.T) {
+	isRepaired, line := false, below(2)
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		for i := 0; i < 4 && !left.Next(ctx).Done(); i++ {
+			_ = ctx.Sleep(time.Hour)
+		}
+		if isRepaired {
+			return drain(ctx)
+		}
+		return nil, nil
+	})
+
+	workflowtest.Signal(run.Run, left, 1)
+	run.box.Skip(time.Hour)
+	contains(t, run.log, line, "use Poll")
+	workflowtest.Signal(run.Run, left, 2)
+	run.fails(incident, line, "later checks with Done have missed")
+	equal(t, "1", strings.Count(run.log.String(), "use Poll"))
+
+	isRepaired = true
+	run.Retry()
+	run.returns("[1 2]")
+}
+
+func TestKeptWaitsCanBeCheckedInAnyOrder(t *testing.T) {
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		first := left.Next(ctx)
+		first.Done()
+		second := left.Next(ctx)
+		for !first.Done() || !second.Done() {
+			second.Done()
+			_ = ctx.Sleep(time.Hour)
+		}
+		return workflow.All(ctx, []*workflow.Future[int]{first, second})
+	})
+	for value := 1; value <= 2; value++ {
+		workflowtest.Signal(run.Run, left, value)
+		run.box.Skip(time.Hour)
+	}
+	run.returns("[1 2]")
+	equal(t, "", run.log)
+}

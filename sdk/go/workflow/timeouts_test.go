@@ -1,0 +1,133 @@
+package workflow_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"pawl.example/pawl"
+	"pawl.example/pawl/api"
+	"pawl.example/pawl/workflow"
+)
+
+func TestIsTimeoutAcceptsTheTimeoutThatErrTimeoutMisses(t *testing.T) {
+	limited := work
+	limited.Timeout = time.Second
+
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		return []bool{
+			workflow.IsTimeout(fmt.Errorf("wrapped: %w", limited.Start(ctx, "1m").Wait())),
+			workflow.IsTimeout(work.Start(ctx, "1m").WithTimeout(time.Second).Wait()),
+			workflow.IsTimeout(work.Start(ctx, "bad").Wait()),
+			errors.Is(limited.Start(ctx, "1m").WithTimeout(time.Hour).Wait(), workflow.ErrTimeout),
+		}, nil
+	})
+	run.returns("[true true false false]")
+	equal(t, "", run.log)
+
+	line := below(2)
+	run = begin(t, func(ctx *workflow.Context) (any, error) {
+		return errors.Is(limited.Start(ctx, "1m").Wait(), workflow.ErrTimeout), nil
+	})
+	run.returns("false")
+	contains(t, run.log, line, "use workflow.IsTimeout")
+}
+
+// expire returns the error of a call that reaches its deadline.
+func expire(t *testing.T, limit time.Duration, call func(context.Context) (any, error)) (failure *pawl.Error) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(background, limit)
+	defer cancel()
+
+	_, err := call(ctx)
+	if !errors.Is(err, context.DeadlineExceeded) || !errors.As(err, &failure) {
+		t.Fatal(err)
+	}
+	return failure
+}
+
+func TestADeadlineExplainsWhatTheRunWaitsFor(t *testing.T) {
+	namespace := serve(t, func(ctx *workflow.Context) (any, error) {
+		return workflow.Step[int, int]{Type: "unserved"}.Start(ctx, 0).Get()
+	})
+	run := launch(t, namespace)
+	execute := func(id string) func(context.Context) (any, error) {
+		return func(ctx context.Context) (any, error) {
+			request := api.StartRequest{WorkflowID: id, OnConflict: "use-existing"}
+			return subject.Execute(ctx, namespace.Client, workflow.None{}, request)
+		}
+	}
+
+	for _, each := range []struct {
+		call  func(context.Context) (any, error)
+		limit time.Duration
+		want  string
+	}{
+		{func(ctx context.Context) (any, error) { return subject.Result(ctx, run) }, time.Second / 4, "none false"},
+		{execute(run.ID), time.Second / 4, "unknown true"},
+		{execute(""), 2 * time.Second, "unknown true"},
+	} {
+		var failure *pawl.Error
+		eventually(t, "the run to reach its step", func() bool {
+			failure = expire(t, each.limit, each.call)
+			return strings.Contains(failure.Message, "unserved")
+		})
+		equal(t, "CANCELLED "+each.want, failure.Code, failure.Outcome, failure.IdempotencyKey != "")
+	}
+}
+
+func TestAStartThatWaitsAgainHasOneKey(t *testing.T) {
+	keys := make(chan string, 8)
+	gateway := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		keys <- r.Header.Get("Idempotency-Key")
+		w.Header().Set("Pawl-Api", "1")
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprintf(w, `{"workflowId":"w","run":"r","existing":false,"status":%s}`,
+			[]string{`"running"`, `"completed","output":7`}[len(keys)-1])
+	}))
+	defer gateway.Close()
+
+	client, _ := pawl.NewClient(pawl.ClientOptions{Connection: pawl.Connection{URL: gateway.URL, Token: "t"}})
+	ctx, cancel := context.WithTimeout(background, 20*time.Second)
+	defer cancel()
+	output, err := subject.Execute(ctx, client, workflow.None{}, api.StartRequest{})
+	equal(t, "7 <nil>", output, err)
+	equal(t, <-keys, <-keys)
+}
+
+// silence answers no request.
+type silence struct{}
+
+func (silence) RoundTrip(request *http.Request) (*http.Response, error) {
+	<-request.Context().Done()
+	return nil, request.Context().Err()
+}
+
+func TestADeadlineNeedsNoExplanation(t *testing.T) {
+	client, err := pawl.NewClient(pawl.ClientOptions{Connection: pawl.Connection{
+		URL: "http://gateway.invalid", Token: "t", HTTPClient: &http.Client{Transport: silence{}},
+	}})
+	equal(t, "<nil>", err)
+
+	var limits []bool
+	client.Use(func(next pawl.Invoker) pawl.Invoker {
+		return func(ctx context.Context, call *pawl.Call) error {
+			if deadline, ok := ctx.Deadline(); call.Operation == "why" {
+				limits = append(limits, ok && time.Until(deadline) <= time.Second)
+			}
+			return next(ctx, call)
+		}
+	})
+	result := func(ctx context.Context) (any, error) { return subject.Result(ctx, client.Workflow("w")) }
+	equal(t, "CANCELLED", expire(t, time.Millisecond, result).Code)
+
+	cancelled, cancel := context.WithCancel(background)
+	cancel()
+	_, err = result(cancelled)
+	equal(t, "true [true]", errors.Is(err, context.Canceled), limits)
+}
