@@ -257,6 +257,8 @@ struct pawl_start {
     const char *attributes_json;
     uint32_t priority;       /* from 1 (first) to 5; 0: its definition's, or 3 */
     const char *traceparent; /* W3C trace context of the caller; NULL or invalid: none */
+    /* W3C baggage of at most 2,048 bytes, for the run's steps and children; NULL: none. */
+    const char *baggage;
 };
 
 /* Starts a workflow. Returns PAWL_E_NOT_FOUND for an unknown definition, PAWL_E_INVALID if the
@@ -303,6 +305,14 @@ PAWL_MUST_USE enum pawl_error pawl_result_async(struct pawl *pawl, const struct 
 enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *target, uint32_t wait_ms,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 
+/* Reads the state that a function exposes. Waits up to wait_ms until the function has consumed the
+ * messages and results that it can take now, but never for a step. Answer: run; state, or
+ * oversizedState; fresh, and if that is false, reason and detail. Returns PAWL_E_UNSUPPORTED if the
+ * leader's release is older than 0.7.0. */
+enum pawl_error pawl_fresh_state(struct pawl *pawl, const struct pawl_target *target,
+                                 uint32_t wait_ms, struct pawl_answer **answer_out,
+                                 struct pawl_diag *diag);
+
 /* ---- Signals and events ---- */
 
 /* An event in the terms of CloudEvents 1.0. */
@@ -329,6 +339,7 @@ struct pawl_publish {
     bool reply;                       /* the signal asks for a reply, which pawl_reply reads */
     /* Of a signal with start: an enum pawl_on_reuse. Its width keeps it out of the padding. */
     uint64_t on_reuse;
+    const char *baggage; /* of a signal with start: as in struct pawl_start */
 };
 
 /* Publishes an event or sends a signal. Every workflow receives events once, in the order of
@@ -483,6 +494,8 @@ const char *pawl_task_fence_text(const struct pawl_task *task); /* "partition-te
 const char *pawl_task_idempotency_key(const struct pawl_task *task);
 /* Returns the W3C trace context of this attempt. The trace id is the run id. */
 const char *pawl_task_traceparent(const struct pawl_task *task);
+/* Returns the W3C baggage with which the run was started, or NULL if there is none. */
+const char *pawl_task_baggage(const struct pawl_task *task);
 /* Returns the deadline in milliseconds since 1970, by the cluster's clock, or 0 if there is
  * none. */
 uint64_t pawl_task_deadline_ms(const struct pawl_task *task);
@@ -652,6 +665,14 @@ struct pawl_problem {
     /* Clusters below version 13 ignore these two. */
     enum pawl_effect effect;
     bool is_retryable; /* another attempt can help, whatever the status; is_final overrides it */
+    /* Clusters below version 15 ignore the rest. */
+    const char *message; /* the detail without a stack trace, cut at 2,048 bytes; NULL: the same */
+    /* Any value, for a `catch`, a function or a client. If it is invalid, or exceeds 16 KiB or 32
+     * levels, the error has `dataOmitted` instead. */
+    const char *data_json;    /* NULL: see data_msgpack */
+    const void *data_msgpack; /* NULL, with data_json NULL: no data */
+    size_t data_msgpack_bytes;
+    bool is_data_omitted; /* the caller has left the data out */
 };
 enum pawl_error pawl_task_fail_as(struct pawl_task *task, const struct pawl_problem *problem,
                                   struct pawl_diag *diag);

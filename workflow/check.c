@@ -352,6 +352,11 @@ static void check_token(struct check *check, const struct token_row *token)
         return;
     case TOKEN_STEP:
         assert(token->step >= 1 && token->step <= check->row.step_last);
+        if (token->awaited.attempt_timer != 0) {
+            assert(step_is_running(&token->awaited));
+            check_timer(check, token->awaited.attempt_due_us, token->awaited.attempt_timer,
+                        TIMER_ATTEMPT);
+        }
         return;
     case TOKEN_STOPPED:
         return;

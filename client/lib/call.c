@@ -48,6 +48,7 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
             .priority = (uint8_t)start.priority,
             .attributes = buffer_bytes(&attributes),
             .traceparent = traceparent_valid(bytes_string(start.traceparent)),
+            .baggage = bytes_string(start.baggage),
         };
         const struct question question = {.kind = REQUEST_START,
                                           .message = &message,
@@ -196,17 +197,31 @@ static enum pawl_error await_ask(struct pawl *pawl, struct question question, ui
     return question_wait(pawl, &question, answer_out, diag);
 }
 
-enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *given, uint32_t wait_ms,
-                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+static enum pawl_error target_await(struct pawl *pawl, enum request_kind kind,
+                                    const struct pawl_target *given, uint32_t wait_ms,
+                                    struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
     struct msg_target message;
     struct pawl_target target;
     if (answer_out != NULL)
         *answer_out = NULL;
-    TRY(target_read(pawl, REQUEST_AWAIT, given, &target, &message, diag));
+    TRY(target_read(pawl, kind, given, &target, &message, diag));
     const struct question question = {
-        .kind = REQUEST_AWAIT, .message = &message, .timeout_ms = target.timeout_ms};
+        .kind = kind, .message = &message, .timeout_ms = target.timeout_ms};
     return await_ask(pawl, question, wait_ms, answer_out, diag);
+}
+
+enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *target, uint32_t wait_ms,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return target_await(pawl, REQUEST_AWAIT, target, wait_ms, answer_out, diag);
+}
+
+enum pawl_error pawl_fresh_state(struct pawl *pawl, const struct pawl_target *target,
+                                 uint32_t wait_ms, struct pawl_answer **answer_out,
+                                 struct pawl_diag *diag)
+{
+    return target_await(pawl, REQUEST_STATE, target, wait_ms, answer_out, diag);
 }
 
 enum pawl_error pawl_reply(struct pawl *pawl, const struct pawl_reply *given,
@@ -357,6 +372,7 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
         .version = bytes_string(publish->version),
         .input = input,
         .on_reuse = (uint8_t)publish->on_reuse,
+        .baggage = bytes_string(publish->baggage),
     };
     if (publish->on_reuse > PAWL_REUSE_REJECT)
         return diag_fail(diag, PAWL_E_INVALID, "unknown reuse policy");

@@ -4,6 +4,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 #include "proto/text/callback_token.h"
+#include "proto/text/json.h"
 
 enum { TYPE_BYTES_MAX = 512, TITLE_BYTES_MAX = 1024 };
 
@@ -22,6 +23,27 @@ static struct bytes text_repair(const char *text, size_t bytes_max, struct arena
     return copy;
 }
 
+static struct error_data data_read(const struct pawl_problem *problem, struct arena *arena)
+{
+    struct buffer value = {0};
+    bool is_read = true;
+    if (problem->data_json != NULL)
+        is_read = json_read(bytes_string(problem->data_json), NULL, &value, NULL) == PAWL_OK;
+    else if (problem->data_msgpack != NULL)
+        buffer_append(&value, problem->data_msgpack, problem->data_msgpack_bytes);
+
+    struct error_data data = {.is_omitted = true};
+    if (is_read && !value.is_failed)
+        data = error_data_of(buffer_bytes(&value), problem->is_data_omitted);
+    if (data.value.size > 0) {
+        data.value = arena_copy(arena, data.value);
+        data.is_omitted = data.value.data == NULL;
+    }
+
+    buffer_done(&value);
+    return data;
+}
+
 enum pawl_error report_fault_read(const struct pawl_problem *given, struct arena *arena,
                                   struct msg_fault *fault_out, struct pawl_diag *diag)
 {
@@ -36,6 +58,8 @@ enum pawl_error report_fault_read(const struct pawl_problem *given, struct arena
         .status = problem.status,
         .title = text_repair(problem.title, TITLE_BYTES_MAX, arena),
         .detail = text_repair(problem.detail, FAULT_TEXT_BYTES_MAX, arena),
+        .message = text_repair(problem.message, ERROR_MESSAGE_BYTES_MAX, arena),
+        .data = data_read(&problem, arena),
         .is_final = problem.is_final,
         .retry_after_ms = problem.retry_after_ms,
         .effect = (uint8_t)problem.effect,

@@ -30,12 +30,14 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
     task->idempotency_key = text_copy(&at, handout->idempotency_key);
     const char *callback_token = text_copy(&at, handout->callback_token);
     const char *output_filter = text_copy(&at, handout->output_filter);
+    const char *baggage = text_copy(&at, handout->baggage);
     if (handout->input.size > 0)
         memcpy(at, handout->input.data, handout->input.size);
     task->handout = *handout;
     task->handout.checkpoint = bytes_of(NULL, 0);
     task->handout.callback_token = bytes_of(callback_token, handout->callback_token.size);
     task->handout.output_filter = bytes_of(output_filter, handout->output_filter.size);
+    task->handout.baggage = bytes_of(baggage, handout->baggage.size);
     task->handout.input = bytes_of(at, handout->input.size);
     task->handout.type = bytes_string(task->type);
     task->handout.namespace_name = bytes_string(task->namespace_name);
@@ -46,11 +48,12 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
 struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *handler,
                            const struct msg_handout *handout)
 {
-    enum { STRINGS = 6 };
+    enum { STRINGS = 7 };
     const struct msg_fence *fence = &handout->fence;
     size_t bytes = handout->type.size + handout->namespace_name.size + handout->workflow_id.size +
                    handout->idempotency_key.size + handout->callback_token.size +
-                   handout->output_filter.size + STRINGS + handout->input.size;
+                   handout->output_filter.size + handout->baggage.size + STRINGS +
+                   handout->input.size;
     struct pawl_task *task = calloc(1, sizeof *task + bytes);
     if (task == NULL)
         return NULL;
@@ -419,6 +422,11 @@ const char *pawl_task_idempotency_key(const struct pawl_task *task)
 const char *pawl_task_traceparent(const struct pawl_task *task)
 {
     return task->traceparent;
+}
+
+const char *pawl_task_baggage(const struct pawl_task *task)
+{
+    return task->handout.baggage.size > 0 ? (const char *)task->handout.baggage.data : NULL;
 }
 
 uint64_t pawl_task_deadline_ms(const struct pawl_task *task)

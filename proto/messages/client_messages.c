@@ -3,6 +3,7 @@
 #include "proto/base/limits.h"
 #include "proto/codec/codec_loops.h"
 #include "proto/messages/join_token.h"
+#include "proto/messages/traceparent.h"
 
 static const struct field fence_fields[] = {
     FIELD(struct msg_fence, partition, 1, FIELD_U32, .meaning = "partition of the run"),
@@ -189,6 +190,8 @@ static const struct field start_fields[] = {
           .meaning = "1 (first) to 5; 0: as its definition says"),
     FIELD(struct msg_start, traceparent, 10, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "W3C trace context of the caller"),
+    FIELD(struct msg_start, baggage, 11, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
+          .meaning = "W3C baggage of the caller"),
 };
 SCHEMA_LOOPS(start)
 const struct schema schema_start = SCHEMA_LOOPED("start", struct msg_start, start);
@@ -223,6 +226,11 @@ static const struct field fault_fields[] = {
           .meaning = "0 unstated, 1 none, 2 unknown, 3 done"),
     FIELD(struct msg_fault, is_retryable, 8, FIELD_BOOL,
           .meaning = "a retry can help, whatever the status"),
+    FIELD(struct msg_fault, message, 9, FIELD_STRING, .max = ERROR_MESSAGE_BYTES_MAX,
+          .meaning = "the detail without a stack trace"),
+    FIELD(struct msg_fault, data.value, 10, FIELD_VALUE, .max = ERROR_DATA_BYTES_MAX,
+          .meaning = "for programs"),
+    FIELD(struct msg_fault, data.is_omitted, 11, FIELD_BOOL, .meaning = "the data did not fit"),
 };
 const struct schema schema_fault = SCHEMA("fault", struct msg_fault, fault_fields);
 
@@ -273,6 +281,8 @@ static const struct field target_fields[] = {
           .meaning = "reply: of the signal"),
     FIELD(struct msg_target, event_source, 8, FIELD_STRING, .max = PUBLISH_BYTES_MAX,
           .meaning = "reply: of the signal"),
+    /* It stays the last field of STATE, for node/replica/base/suspect.c. */
+    FIELD(struct msg_target, asked_us, 9, FIELD_U64, .meaning = "state: set by the leader"),
 };
 SCHEMA_LOOPS(target)
 const struct schema schema_target = SCHEMA_LOOPED("target", struct msg_target, target);
@@ -324,6 +334,8 @@ static const struct field publish_fields[] = {
     FIELD(struct msg_publish, input, 12, FIELD_VALUE, .max = VALUE_BYTES_MAX,
           .meaning = "to start"),
     FIELD(struct msg_publish, on_reuse, 13, FIELD_U8, .meaning = "to start"),
+    FIELD(struct msg_publish, baggage, 14, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
+          .meaning = "to start"),
 };
 const struct schema schema_publish = SCHEMA("publish", struct msg_publish, publish_fields);
 
@@ -580,6 +592,8 @@ static const struct field handout_fields[] = {
           .meaning = "without a key, in an earlier attempt of a try"),
     FIELD(struct msg_handout, empty_segment, 26, FIELD_U8,
           .meaning = "of its path: 1 an inner one, 2 the last, 3 possibly the last"),
+    FIELD(struct msg_handout, baggage, 30, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
+          .meaning = "of the run"),
 };
 SCHEMA_LOOPS(handout)
 const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);

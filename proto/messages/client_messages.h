@@ -11,6 +11,7 @@
 #include "proto/codec/codec.h"
 #include "proto/messages/credential.h"
 #include "proto/messages/requests.h"
+#include "proto/value/error_data.h"
 
 #define PROTOCOL_VERSION 1
 
@@ -182,6 +183,7 @@ struct msg_start {
     struct bytes
         attributes; /* value: what the run is found by, beside its definition's; or empty */
     struct bytes traceparent; /* of the caller; empty: none */
+    struct bytes baggage;     /* likewise */
 };
 
 enum report_outcome {
@@ -214,6 +216,8 @@ struct msg_fault {
     uint64_t retry_after_ms; /* at least this long before the next attempt; 0: the policy's delay */
     uint8_t effect;          /* enum step_effect, for the whole attempt */
     bool is_retryable;       /* a retry can help, whatever the status; is_final overrides it */
+    struct bytes message;    /* `detail` without a stack trace; empty: the same */
+    struct error_data data;
 };
 
 enum { WARNING_BYTES_MAX = 2048 };
@@ -298,6 +302,7 @@ struct msg_target {
     bool is_told;        /* result: also when it waits for a person */
     struct bytes after;  /* history: what came after the page with this `next` */
     struct bytes event_id, event_source; /* reply: of the signal */
+    uint64_t asked_us;                   /* state: when the leader got the request; 0: now */
 };
 
 /* What a person, or a program for one, asks of a run. */
@@ -348,8 +353,9 @@ struct msg_publish {
     struct bytes visit; /* as in struct msg_control */
     bool wants_reply;   /* the run keeps what `pawl.reply` answers, for REPLY */
     struct bytes definition, version,
-        input;        /* to start if no run is open, as in struct msg_start */
-    uint8_t on_reuse; /* likewise */
+        input;            /* to start if no run is open, as in struct msg_start */
+    uint8_t on_reuse;     /* likewise */
+    struct bytes baggage; /* likewise */
 };
 
 /* How long runs are kept that have ended. */
@@ -583,6 +589,7 @@ struct msg_handout {
     struct bytes checkpoint; /* value that an earlier attempt saved; empty: none */
     struct bytes callback_token;
     struct bytes output_filter; /* see workflow/run/eval/output_filter.h; empty: none */
+    struct bytes baggage;       /* of the run; empty: none */
 };
 
 struct msg_handouts {

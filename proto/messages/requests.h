@@ -69,6 +69,7 @@
     X(READ, RESULT, 7, &schema_target, NONE, READ)        /* when the instance has ended */        \
     X(READ, AWAIT, 27, &schema_target, NONE, READ)        /* {run, status, output, ..} */          \
     X(READ, REPLY, 141, &schema_target, NONE, SIGNAL)     /* {run, replied, reply} */              \
+    X(READ, STATE, 143, &schema_target, NONE, READ)       /* {run, fresh, state, ..} */            \
     X(READ, DEFINITION_LIST, 8, &schema_list, NONE, READ) /* {definitions[]} */                    \
     X(READ, DEFINITION_SHOW, 9, &schema_definition, NONE, READ) /* the definition */               \
     X(READ, BACKUP, 16, &schema_backup, NONE, ADMIN)            /* {data, place, isOver, index} */ \
@@ -144,7 +145,7 @@ struct request_rule {
 /* Returns whether the request waits on a run for `wait_ms`, and without one answers immediately. */
 static inline bool request_awaits(enum request_kind kind)
 {
-    return kind == REQUEST_AWAIT || kind == REQUEST_REPLY;
+    return kind == REQUEST_AWAIT || kind == REQUEST_REPLY || kind == REQUEST_STATE;
 }
 
 /* Returns whether a node may keep such a request until something happens. These requests count

@@ -69,3 +69,46 @@ bool traceparent_parse(struct bytes header, struct id128 *trace_out, uint64_t *s
         *span_out = *span_out << 4 | (uint64_t)(*at <= '9' ? *at - '0' : *at - 'a' + 10);
     return true;
 }
+
+/* ---- baggage ---- */
+
+/* Passes one word of visible ASCII without the `excluded` characters, and the white space around
+ * it. Returns the size of the word. */
+static size_t word_skip(struct bytes text, size_t *at, const char *excluded)
+{
+    size_t size = 0;
+    for (bool has_ended = false; *at < text.size; ++*at) {
+        const uint8_t c = text.data[*at];
+        if (c == ' ' || c == '\t')
+            has_ended = size > 0;
+        else if (!has_ended && c > ' ' && c <= '~' && strchr(excluded, c) == NULL)
+            size++;
+        else
+            break;
+    }
+    return size;
+}
+
+/* Members `key=value` are joined by commas. Each can have properties `;key` or `;key=value`. */
+bool baggage_is_valid(struct bytes text)
+{
+    if (text.size == 0 || text.size > BAGGAGE_BYTES_MAX)
+        return text.size == 0;
+
+    size_t at = 0;
+    for (uint8_t separator = ','; separator == ',' || separator == ';';
+         separator = text.data[at++]) {
+        if (word_skip(text, &at, "\"(),/:;<=>?@[\\]{}") == 0)
+            return false;
+
+        if (at < text.size && text.data[at] == '=') {
+            at++;
+            (void)word_skip(text, &at, "\",;\\");
+        } else if (separator == ',') {
+            return false;
+        }
+        if (at == text.size)
+            return true;
+    }
+    return false;
+}

@@ -20,4 +20,8 @@ struct bytes traceparent_valid(struct bytes header);
 /* Returns false if the header is invalid. */
 bool traceparent_parse(struct bytes header, struct id128 *trace_out, uint64_t *span_out);
 
+enum { BAGGAGE_BYTES_MAX = 2048 };
+/* Returns whether the text is empty, or W3C baggage within that size. */
+bool baggage_is_valid(struct bytes text);
+
 #endif

@@ -310,6 +310,7 @@ $defs:
       title: { type: string }
       detail: { type: string }
       instance: { description: 'The task, as /do/0/pay.', type: string, pattern: '^($|/|\s*\$\{)' }
+      data: { description: 'Any value of up to 16 KiB, which a catch reads as $error.data.' }
   retry:
     anyOf: [{ type: string }, { $ref: '#/$defs/retryPolicy' }]
   retryPolicy:
@@ -668,6 +669,9 @@ $defs:
       commit:
         description: A cancel waits for the step, and its success makes the earlier work final.
         type: boolean
+      attemptTimeout:
+        description: The limit for each attempt, counted from its dispatch to a worker.
+        $ref: '#/$defs/duration'
       harmless:
         description: No operator is needed if the outcome of the step stays unknown.
         type: boolean

@@ -1,3 +1,3 @@
 pawl_room(query
-  FOLDERS index scan people usage .
+  FOLDERS index scan code people usage .
   ROOMS run filter definition rows gate proto)

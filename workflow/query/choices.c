@@ -36,6 +36,7 @@ static void repair_pack(struct buffer *out, const struct repair *repair)
     pack_optional_string(out, "task", repair->task);
     pack_optional_unsigned(out, "incident", repair->incident);
     pack_optional_flag(out, "newKey", repair->renews_key);
+    pack_optional_flag(out, "acceptArguments", repair->accepts_arguments);
     pack_optional_flag(out, "lateReport", repair->uses_late_report);
     counted_close(request);
     counted_close(whole);
@@ -55,7 +56,8 @@ static void add(struct choices *choices, struct repair repair)
 {
     for (uint32_t i = 0; i < choices->count && repair.effect == EFFECT_UNSTATED; i++)
         if (strcmp(choices->list[i].operation, repair.operation) == 0 &&
-            choices->list[i].renews_key == repair.renews_key)
+            choices->list[i].renews_key == repair.renews_key &&
+            choices->list[i].accepts_arguments == repair.accepts_arguments)
             return;
 
     assert(choices->count < CHOICES_MAX);
@@ -81,7 +83,8 @@ static enum pawl_error probe(const struct choices *choices, struct msg_control c
     control.run = adviser->run->id;
     control.incident = control.key.size == 0 ? choices->wait->incident : 0;
 
-    if (adviser->run->row.tokens.count <= PROBED_BRANCHES_MAX)
+    /* However many operations a function has, only one branch takes its turns. */
+    if (choices->is_turn || adviser->run->row.tokens.count <= PROBED_BRANCHES_MAX)
         TRY(wf_control_probe(query->engine, &query->rows, query->level, query->scratch, &control,
                              &result));
     *is_accepted_out = !result.is_rejected;
@@ -195,6 +198,20 @@ static enum pawl_error corrections_add(struct choices *choices)
     return PAWL_OK;
 }
 
+static enum pawl_error acceptance_add(struct choices *choices)
+{
+    bool can_accept = false;
+    if (choices->plan->adviser->definition->is_code)
+        TRY(probe(choices, (struct msg_control){.act = CONTROL_RETRY, .accepts_arguments = true},
+                  &can_accept));
+    if (can_accept)
+        add(choices, (struct repair){.operation = "retry",
+                                     .when = "intended-change",
+                                     .incident = choices->wait->incident,
+                                     .accepts_arguments = true});
+    return PAWL_OK;
+}
+
 /* A skip would drop the compensation of a step that may have happened, so `settle` comes first. */
 static void exits_add(struct choices *choices, bool may_have_effect)
 {
@@ -271,6 +288,7 @@ enum pawl_error choices_find(const struct repair_plan *plan)
         if (!may_have_effect)
             TRY(corrections_add(&choices));
     }
+    TRY(acceptance_add(&choices));
     exits_add(&choices, may_have_effect);
     if (choices.count == 0)
         return PAWL_OK;

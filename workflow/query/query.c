@@ -5,6 +5,7 @@
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/problem.h"
+#include "workflow/query/code/fresh_state.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
 #include "workflow/query/scan/recovery.h"
@@ -237,7 +238,7 @@ static enum pawl_error chain_follow(struct query *query, struct query_run *run)
 static enum pawl_error outcome_find(struct query *query, enum request_kind kind,
                                     struct query_run *run, struct ending *ending)
 {
-    if (kind == REQUEST_AWAIT)
+    if (kind == REQUEST_AWAIT || kind == REQUEST_STATE)
         return chain_follow(query, run);
     if (kind != REQUEST_RESULT || ending->status != RUN_COMPLETED || ending->result != 0)
         return PAWL_OK;
@@ -272,6 +273,8 @@ static enum pawl_error target_query(struct query *query, enum request_kind kind,
             *run_out = run.id;
         return error;
     }
+    if (kind == REQUEST_STATE)
+        return query_fresh_state(query, &run, target.asked_us, answer_out);
     if (kind == REQUEST_SHOW)
         return query_show(query, &run, answer_out);
     if (kind == REQUEST_WHY)
@@ -418,6 +421,7 @@ static enum pawl_error query_answer(struct query *query, enum request_kind kind,
     case REQUEST_RESULT:
     case REQUEST_AWAIT:
     case REQUEST_REPLY:
+    case REQUEST_STATE:
     case REQUEST_WHY:
         return target_query(query, kind, body, answer_out, run_out);
     case REQUEST_LIST:

@@ -446,7 +446,7 @@ static enum pawl_error plan_make(struct repair_plan *plan)
     const bool is_turn = step_is_turn(&plan->adviser->run->row, &token->awaited);
     if (wf_step_has_outcome(&token->awaited) && !is_turn)
         return step_plan(plan, is_confirmed || wait->help == HELP_NONE);
-    if (is_confirmed)
+    if (is_confirmed || (is_turn && state.tag == BRANCH_FAILED && wait->help == HELP_NONE))
         retry_add(plan, "always");
     else if (wait->help == HELP_SET || wait->help == HELP_DATA || state.tag == BRANCH_STOPPED)
         retry_add(plan, "corrected");

@@ -44,6 +44,16 @@ static enum pawl_error holder_find(struct query *query, struct query_run *run,
     return PAWL_OK;
 }
 
+static enum pawl_error rejection_answer(struct query *query, struct bytes rejection)
+{
+    const struct bytes message = value_map_string(rejection, BYTES_LITERAL("message"));
+    const struct error_data data = error_data_unpack(rejection);
+    const struct reason_value value =
+        data.is_omitted ? named_flag("dataOmitted", true) : named_packed("data", data.value);
+    return query_fail(query, PAWL_E_CONFLICT, REASON_WITH(query->arena, SIGNAL_REJECTED, value),
+                      "%.*s", (int)message.size, (const char *)message.data);
+}
+
 enum pawl_error query_reply(struct query *query, struct query_run *run,
                             const struct msg_target *target, struct bytes *answer_out)
 {
@@ -54,6 +64,8 @@ enum pawl_error query_reply(struct query *query, struct query_run *run,
     if (row.size == 0)
         return query_fail(query, PAWL_E_CONFLICT, REASON(REPLY_NOT_REQUESTED),
                           "the signal with that ID was first sent without asking for a reply");
+    if (row.data[0] == REPLY_REFUSED_WITH_DATA)
+        return rejection_answer(query, bytes_of(row.data + 1, row.size - 1));
     if (row.data[0] == REPLY_REFUSED)
         return query_fail(query, PAWL_E_CONFLICT, REASON(SIGNAL_REJECTED), "%.*s",
                           (int)row.size - 1, (const char *)row.data + 1);

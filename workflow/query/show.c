@@ -6,12 +6,14 @@
 #include "proto/value/counted.h"
 #include "proto/value/value_merge.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/query/code/fresh_state.h"
 #include "workflow/query/scan/loops.h"
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/repair/arguments.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/token.h"
 #include "workflow/time/time.h"
@@ -403,24 +405,17 @@ static uint32_t function_pair_count(const struct run_row *row)
     const struct code_row *code = run_code(row);
     if (code == NULL)
         return 0;
-    return (uint32_t)run_has_continued(row) + (code->state != 0) + (code->oversized_state != 0);
+    return (uint32_t)run_has_continued(row) + (code->state != 0) + (code->oversized_state != 0) +
+           (code->accepted.size > 0);
 }
 
 static enum pawl_error function_pack(struct query *query, const struct query_run *run)
 {
-    const struct code_row *code = run_code(&run->row);
-    struct bytes state;
     if (run_has_continued(&run->row))
-        pack_pair_id(query->scratch, "continuedAs", code->next);
-    if (code != NULL && code->oversized_state != 0)
-        pack_pair_unsigned(query->scratch, "oversizedState", code->oversized_state);
-    if (code == NULL || code->state == 0)
-        return PAWL_OK;
-
-    TRY(query_value(query, run->id, &run->row.values, code->state, &state));
-    pack_text(query->scratch, "state");
-    pack_value(query->scratch, state);
-    return PAWL_OK;
+        pack_pair_id(query->scratch, "continuedAs", run_code(&run->row)->next);
+    if (run_code(&run->row) != NULL)
+        wf_accepted_arguments_pack(run_code(&run->row), "acceptedArguments", query->scratch);
+    return query_state_pack(query, run);
 }
 
 static enum pawl_error show_pack(struct query *query, const struct query_run *run)
@@ -446,7 +441,8 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
                       !id128_is_none(run->row.parent.run) + (run->row.context != 0) +
                       (run->row.arrivals.count > 0) + (loops.size > 0) + run_is_queued(&run->row) +
                       !id128_is_none(run->row.behind) + (request.size > 0) +
-                      run->row.has_committed + function_pair_count(&run->row));
+                      (run->row.baggage.size > 0) + run->row.has_committed +
+                      function_pair_count(&run->row));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
     queue_pack(out, &run->row);
@@ -462,6 +458,7 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     }
     pack_text(out, "input");
     pack_value(out, input);
+    pack_optional_string(out, "baggage", run->row.baggage);
     pack_text(out, run->row.status == RUN_COMPLETED ? "output" : "fault");
     pack_value(out, result);
     TRY(variables_pack(query, run));

@@ -235,7 +235,7 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
         return human_tell(search, step, wait);
     if (step_state_of(step) == STEP_DETACHED) {
         wait->cause = WAIT_FOR_OUTCOME;
-        wait->due_us = step->deadline_us;
+        wait->due_us = step_deadline_us(step);
         if (step->has_callback)
             return PAWL_OK;
         return wf_idempotency_key(search->query->arena, search->run->id, step, &wait->detail);

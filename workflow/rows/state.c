@@ -103,6 +103,9 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, lost_index, 90, FIELD_U64),
     FIELD(struct step_row, lost_session, 91, FIELD_ID),
     FIELD(struct step_row, doubtful_count, 92, FIELD_U32),
+    FIELD(struct step_row, attempt_timeout_us, 100, FIELD_U64),
+    FIELD(struct step_row, attempt_due_us, 101, FIELD_U64),
+    FIELD(struct step_row, attempt_timer, 102, FIELD_U32),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);
@@ -241,6 +244,7 @@ static const struct field operation_fields[] = {
     FIELD(struct code_operation, stopping_step, 25, FIELD_U32),
     FIELD(struct code_operation, has_stopped, 26, FIELD_BOOL),
     FIELD(struct code_operation, is_harmless, 27, FIELD_BOOL),
+    FIELD(struct code_operation, attempt_timeout_us, 28, FIELD_U64),
 };
 static const struct schema schema_operation =
     SCHEMA("operation", struct code_operation, operation_fields);
@@ -287,6 +291,7 @@ static const struct field code_row_fields[] = {
     FIELD(struct code_row, is_holding, 27, FIELD_BOOL),
     FIELD(struct code_row, is_cancel_first, 28, FIELD_BOOL),
     FIELD(struct code_row, oversized_state, 29, FIELD_U32),
+    FIELD(struct code_row, accepted, 30, FIELD_STRING),
 };
 const struct schema schema_code_row = SCHEMA("code-row", struct code_row, code_row_fields);
 
@@ -354,6 +359,8 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, has_committed, 78, FIELD_BOOL),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
+    FIELD(struct run_row, baggage, 110, FIELD_STRING),
+    FIELD(struct run_row, parent_workflow_id, 111, FIELD_STRING),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);
@@ -500,6 +507,8 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, notes_before, 25, FIELD_U32),
     FIELD(struct errand, note_count, 26, FIELD_U32),
     FIELD(struct errand, has_committed, 30, FIELD_BOOL),
+    FIELD(struct errand, baggage, 35, FIELD_STRING),
+    FIELD(struct errand, workflow_id, 36, FIELD_STRING),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 

@@ -194,11 +194,23 @@ struct step_row {
     uint64_t lost_index;       /* of that attempt's fence; 0: nothing is counted */
     struct id128 lost_session; /* none once that attempt is ruled out */
     uint32_t doubtful_count;
+
+    uint32_t attempt_timer; /* only while it is out or detached, like the next; else 0 */
+    uint64_t attempt_due_us;
+    uint64_t attempt_timeout_us; /* counts from each dispatch; 0: none */
 };
 
 static inline bool step_was_out(const struct step_row *step)
 {
     return step->fence.index != 0;
+}
+
+/* Returns when the step's current attempt times out, or 0. */
+static inline uint64_t step_deadline_us(const struct step_row *step)
+{
+    const bool is_attempt_first =
+        step->attempt_due_us != 0 && step->attempt_due_us < step->deadline_us;
+    return is_attempt_first || step->deadline_us == 0 ? step->attempt_due_us : step->deadline_us;
 }
 
 enum halt_kind {
@@ -384,9 +396,11 @@ struct run_row {
     bool has_attributes;      /* in a row of their own */
     struct id128 request;     /* that started it */
     struct bytes started_by;  /* name of a credential; empty: none, or an earlier release */
-    struct bytes starter_subject; /* of that credential, if it was issued; see starter.h */
-    struct bytes submission;      /* empty unless it is a request; see run/forms/submission.h */
-    struct bytes request_outcome; /* of a completed request, as a text; may be empty */
+    struct bytes starter_subject;    /* of that credential, if it was issued; see starter.h */
+    struct bytes submission;         /* empty unless it is a request; see run/forms/submission.h */
+    struct bytes request_outcome;    /* of a completed request, as a text; may be empty */
+    struct bytes baggage;            /* W3C baggage of its start; it is payload */
+    struct bytes parent_workflow_id; /* only of a function, from LEVEL_BAGGAGE on */
     uint64_t started_us, ended_us;
     uint64_t last_index; /* its newest journal record */
     uint32_t last_ordinal;
@@ -464,7 +478,7 @@ enum timer_kind {
     TIMER_WAIT = 1,
     TIMER_RETRY = 2,
     TIMER_TIMEOUT = 3, /* of the frame whose timer it is */
-    TIMER_ATTEMPT = 4, /* of a try: this attempt took too long */
+    TIMER_ATTEMPT = 4, /* of a try or a step: this attempt took too long */
     TIMER_CONTINUE = 5,
     TIMER_REQUEST_EXPIRY = 6, /* the key names a request in place of a run */
     TIMER_ERRAND = 7,         /* due at once; the key names the run that sends it, or a child */
@@ -501,6 +515,8 @@ struct errand {
     struct bytes value;           /* START: the input; REPORT: the output, the error, or why */
     struct bytes started_by;      /* START: as in the run that sends it */
     struct bytes starter_subject; /* likewise */
+    struct bytes baggage;         /* likewise */
+    struct bytes workflow_id;     /* likewise */
     struct bytes child_id;        /* START: the workflow ID that its parent has chosen, if any */
     uint8_t status;               /* REPORT: enum run_status, how it has ended */
     bool has_committed;           /* REPORT: as in its header */
@@ -741,8 +757,9 @@ struct code_operation {
         uint64_t until_us;   /* of a sleep */
     };
     struct operation_retry retry;
-    struct bytes child_id; /* the workflow ID of a child; empty: it is generated */
-    bool has_argument_row; /* which the end of its lane deletes */
+    uint64_t attempt_timeout_us; /* of a step; 0: none */
+    struct bytes child_id;       /* the workflow ID of a child; empty: it is generated */
+    bool has_argument_row;       /* which the end of its lane deletes */
     /* A `stop` is a sleep that ends early when the worker of a cancelled step reports. */
     uint32_t stopping_step; /* the number of that step; 0: it is no `stop` */
     bool has_stopped;
@@ -799,6 +816,7 @@ struct code_row {
     uint64_t cancelled_us;    /* while the cancellation is a pending input; else 0 */
     struct id128 first;       /* the run with which the continuations began; none: this one */
     struct id128 next;        /* the run that has its unconsumed signals; none: no run has */
+    struct bytes accepted;    /* digests of changed arguments (run/repair/arguments.h) */
 };
 
 extern const struct schema schema_run_row, schema_ending, schema_step_row, schema_undo_row,

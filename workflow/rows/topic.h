@@ -115,9 +115,10 @@ struct pending_event {
 
 /* The first byte of a SIGNAL_REQUEST's row in TABLE_TAKEN. The row of another event is empty. */
 enum reply_state {
-    REPLY_AWAITED = 1, /* the event's ID follows */
-    REPLY_SENT = 2,    /* the reply follows */
-    REPLY_REFUSED = 3, /* the text of the refusal follows */
+    REPLY_AWAITED = 1,           /* the event's ID follows */
+    REPLY_SENT = 2,              /* the reply follows */
+    REPLY_REFUSED = 3,           /* the text of the refusal follows */
+    REPLY_REFUSED_WITH_DATA = 4, /* a map follows: `message`, and `data` or `dataOmitted` */
 };
 
 extern const struct schema schema_event_row, schema_events_row, schema_pending_event,

@@ -30,12 +30,13 @@
 static const char schemas[] =
     "workflow: " CLOSED("id, workflowId, definition, input, startedAt",
         "id: " STRING ", workflowId: " STRING ", definition: {}, input: {}, startedAt: " TIME ","
-        " startedBy: " STRING) "\n"
+        " startedBy: " STRING ", baggage: " STRING) "\n"
     "task: " OPEN("name, reference", "name: " STRING ", reference: " STRING) "\n"
     "runtime: " CLOSED("name, version, metadata", "name: " STRING ", version: " STRING) "\n"
     "error: " OBJECT("type, status",
         "type: " STRING ", status: " INTEGER ", title: " STRING ", detail: " STRING ","
-        " instance: " STRING ", effect: " STRING) "\n"
+        " instance: " STRING ", effect: " STRING ", message: " STRING ", data: {},"
+        " dataOmitted: {type: boolean}") "\n"
     "emitted: " CLOSED(ATTRIBUTES, ATTRIBUTE_SCHEMAS) "\n"
     "envelope: " OPEN(ATTRIBUTES, ATTRIBUTE_SCHEMAS ", data: {}") "\n"
     "human: " CLOSED("value, by, at", "value: {}, by: {type: [string, 'null']}, at: " STRING) "\n"

@@ -39,8 +39,8 @@ static struct state switch_visit(const struct data_flow *flow, struct scope scop
 static struct state raise_visit(const struct data_flow *flow, struct scope scope)
 {
     const struct error_spec *spec = scope.task->spec;
-    const struct template *parts[] = {spec->type, spec->status, spec->title, spec->detail,
-                                      spec->instance};
+    const struct template *parts[] = {spec->type,   spec->status,   spec->title,
+                                      spec->detail, spec->instance, spec->data};
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
         (void)scope_render(flow, scope, parts[i]);
     return unreached;

@@ -114,11 +114,10 @@ static enum pawl_error compensation_read(struct compile *compile, struct bytes n
 
 static enum pawl_error options_read(struct compile *compile, struct bytes node, struct task *task)
 {
-    static const struct key_rule rules[] = {{"compensate", NULL}, {"compensateOn", NULL},
-                                            {"atMostOnce", NULL}, {"failFast", NULL},
-                                            {"priority", NULL},   {"record", NULL},
-                                            {"callback", NULL},   {"harmless", NULL},
-                                            {"commit", NULL},     {NULL, NULL}};
+    static const struct key_rule rules[] = {
+        {"compensate", NULL}, {"compensateOn", NULL},   {"atMostOnce", NULL}, {"failFast", NULL},
+        {"priority", NULL},   {"record", NULL},         {"callback", NULL},   {"harmless", NULL},
+        {"commit", NULL},     {"attemptTimeout", NULL}, {NULL, NULL}};
     struct bytes part;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a task", rules));
     CHECK(compile, compile_record(compile, node, &task->records_arguments));
@@ -175,12 +174,34 @@ static enum pawl_error harmless_read(struct compile *compile, struct bytes node,
                         other);
 }
 
+static enum pawl_error attempt_timeout_read(struct compile *compile, struct bytes node,
+                                            struct task *task)
+{
+    struct duration limit = {.us = 0};
+    compile_need_level(compile, LEVEL_ATTEMPT_TIMEOUTS);
+    if (task->kind == &task_function || task->is_human)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, MISPLACED_KEY, named_string("key", "attemptTimeout")),
+                            "'attemptTimeout' applies to the step of a worker or a connector; %s",
+                            task->is_human ? "use 'timeout'" : "set it inside the function");
+
+    TRY(compile_duration(compile, node, "'attemptTimeout'", &limit));
+    if (limit.text != NULL || limit.us == 0)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, INVALID_VALUE, named_string("key", "attemptTimeout")),
+                            "'attemptTimeout' must be a fixed duration above zero, such as PT30S");
+    task->attempt_timeout_us = limit.us;
+    return PAWL_OK;
+}
+
 static enum pawl_error metadata_read(struct compile *compile, struct bytes node, struct task *task)
 {
-    struct bytes callback, harmless;
+    struct bytes callback, harmless, limit;
     TRY(options_read(compile, node, task));
     if (node_get(node, "harmless", &harmless))
         CHECK(compile, harmless_read(compile, harmless, task));
+    if (node_get(node, "attemptTimeout", &limit))
+        CHECK(compile, attempt_timeout_read(compile, limit, task));
 
     const bool is_step = task->kind == &task_call && !task->is_human;
     CHECK(compile, commit_option_read(compile, node, is_step, task));
@@ -223,6 +244,7 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(wf_empty_segment_find(decide, task->spec, arguments, &step));
         TRY(wf_keyless_recall(decide, run, token, &step));
     }
+    step.attempt_timeout_us = task->attempt_timeout_us;
     step.has_callback = task->callback_secret.size > 0;
     if (task->is_harmless)
         step.nature = NATURE_HARMLESS;

@@ -51,6 +51,10 @@ static enum pawl_error raise_run(struct decide *decide, struct run *run, struct 
     TRY(wf_render(decide, run, &place, spec->status, &value));
     if (!value_integer(value, &problem.status))
         return wf_fault(decide, PROBLEM_EXPRESSION, "the status of the raised error is no integer");
+    if (spec->data != NULL) {
+        TRY(wf_render(decide, run, &place, spec->data, &value));
+        problem.data = error_data_of(value, false);
+    }
     problem.type = problem_type_canonical(problem.type);
     decide->fault = (struct fault){.problem = problem, .is_deliberate = true};
     return PAWL_E_EXPRESSION;

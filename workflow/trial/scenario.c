@@ -29,9 +29,9 @@ static enum pawl_error fault_read(struct compile *compile, struct bytes node,
                                   struct msg_fault *fault)
 {
     static const struct key_rule rules[] = {
-        {"type", NULL},   {"status", NULL},    {"title", NULL},
-        {"detail", NULL}, {"final", NULL},     {"retryAfter", NULL},
-        {"effect", NULL}, {"retryable", NULL}, {NULL, NULL}};
+        {"type", NULL},    {"status", NULL},     {"title", NULL},  {"detail", NULL},
+        {"final", NULL},   {"retryAfter", NULL}, {"effect", NULL}, {"retryable", NULL},
+        {"message", NULL}, {"data", NULL},       {NULL, NULL}};
     struct bytes part;
     struct duration after = {.us = 0};
     int64_t status = 0;
@@ -44,6 +44,10 @@ static enum pawl_error fault_read(struct compile *compile, struct bytes node,
         CHECK(compile, node_want_string(compile, part, "the title of an error", &fault->title));
     if (node_get(node, "detail", &part))
         CHECK(compile, node_want_string(compile, part, "the detail of an error", &fault->detail));
+    if (node_get(node, "message", &part))
+        CHECK(compile, node_want_string(compile, part, "the message of an error", &fault->message));
+    if (node_get(node, "data", &part))
+        fault->data.value = part;
     if (node_get(node, "final", &part))
         CHECK(compile, node_want_bool(compile, part, "'final'", &fault->is_final));
     if (node_get(node, "effect", &part))

@@ -88,6 +88,8 @@ static struct msg_fault fault_of(struct bytes error)
                               .status = (uint32_t)number_of(error, "status"),
                               .title = utf8_cut(text_of(error, "title"), FAULT_TEXT_BYTES_MAX),
                               .detail = utf8_cut(text_of(error, "detail"), FAULT_TEXT_BYTES_MAX),
+                              .message = text_of(error, "message"),
+                              .data = error_data_unpack(error),
                               .is_final = !is_retryable,
                               .retry_after_ms = number_of(error, "retryAfterMs"),
                               .effect = (uint8_t)effect,
@@ -137,6 +139,7 @@ static enum pawl_error start(struct simulation *simulation)
                                       .definition = text_of(request, "definition"),
                                       .version = text_of(request, "version"),
                                       .workflow_id = text_of(request, "workflowId"),
+                                      .baggage = text_of(request, "baggage"),
                                       .input = part_of(request, "input")};
     return decide(simulation, (struct command){.kind = CMD_START, .start = message});
 }
@@ -209,6 +212,7 @@ static enum pawl_error event_send(struct simulation *simulation)
         .wants_reply = value_map_is_true(request, BYTES_LITERAL("reply")),
         .definition = text_of(request, "definition"),
         .version = text_of(request, "version"),
+        .baggage = text_of(request, "baggage"),
         .input = part_of(request, "input")};
     if (message.event.size == 0)
         return member_reject(simulation, "event");
@@ -218,11 +222,13 @@ static enum pawl_error event_send(struct simulation *simulation)
 static enum pawl_error control(struct simulation *simulation)
 {
     const struct bytes request = simulation->request;
-    const struct msg_control message = {.namespace_name = simulation->namespace_name,
-                                        .workflow_id = text_of(request, "workflowId"),
-                                        .act = wf_control_named(text_of(request, "action")),
-                                        .task = text_of(request, "task"),
-                                        .output = part_of(request, "output")};
+    const struct msg_control message = {
+        .namespace_name = simulation->namespace_name,
+        .workflow_id = text_of(request, "workflowId"),
+        .act = wf_control_named(text_of(request, "action")),
+        .task = text_of(request, "task"),
+        .accepts_arguments = value_map_is_true(request, BYTES_LITERAL("acceptArguments")),
+        .output = part_of(request, "output")};
     return decide(simulation, (struct command){.kind = CMD_CONTROL, .control = message});
 }
 

@@ -55,7 +55,7 @@ static uint64_t hash_message(uint64_t hash, const struct schema *schema, const v
 /* A retry may have another trace context. */
 static uint64_t hash_start(uint64_t hash, struct msg_start start)
 {
-    start.traceparent = bytes_of(NULL, 0);
+    start.traceparent = start.baggage = bytes_of(NULL, 0);
     return hash_message(hash, &schema_start, &start);
 }
 
@@ -129,12 +129,19 @@ static uint64_t command_fingerprint(const struct command *command)
     return hash;
 }
 
+/* The body of STATE ends with the time of its arrival, which differs in every retry. */
+static struct bytes repeated_part(const struct engine_work *work)
+{
+    const bool is_stamped = work->request == REQUEST_STATE && work->body.size > sizeof(uint64_t);
+    return bytes_of(work->body.data, work->body.size - (is_stamped ? sizeof(uint64_t) : 0));
+}
+
 uint64_t engine_work_fingerprint(const struct engine_work *work)
 {
     if (work->command != NULL)
         return command_fingerprint(work->command);
     if (work->request != 0)
-        return hash_bytes(hash_number(~HASH_BEGIN, work->request), work->body);
+        return hash_bytes(hash_number(~HASH_BEGIN, work->request), repeated_part(work));
     return work->fingerprint;
 }
 

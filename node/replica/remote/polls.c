@@ -234,7 +234,7 @@ static bool steps_find(struct partition *partition, struct remote_worker *worker
             continue;
         const enum pawl_error error = wf_handout(&view, worker->session->id, fence, arena, step);
         if (error == PAWL_OK) {
-            input_bytes += step->input.size + step->checkpoint.size;
+            input_bytes += step->input.size + step->checkpoint.size + step->baggage.size;
             answer->step_count++;
         } else if (error != PAWL_E_NOT_LOADED && error != PAWL_E_NOT_FOUND) {
             session_delivery_failed(partition, worker->session,

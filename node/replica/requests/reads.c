@@ -80,11 +80,25 @@ static void refuse(struct partition *partition, struct reading *reading, enum pa
     respond(partition, reading, error, NO_REASON, none, none, 0);
 }
 
+/* A waiting read is evaluated repeatedly, so its body keeps the time of its arrival. */
+static struct bytes arrival_stamp(struct partition *partition, struct bytes body)
+{
+    struct arena *arena = &partition->replica->turn_arena;
+    struct msg_target target;
+    if (codec_decode(&schema_target, body, arena, &target, NULL) != PAWL_OK)
+        return body; /* the query reports that */
+
+    target.asked_us = timekeeper_now_us(partition);
+    const struct bytes stamped = codec_encode_in(arena, &schema_target, &target);
+    return stamped.data != NULL ? stamped : body;
+}
+
 void reads_take(struct partition *partition, const struct msg_request *request,
                 struct origin origin)
 {
     const enum request_kind kind = (enum request_kind)request->kind;
-    const struct bytes body = request->body;
+    const struct bytes body =
+        kind == REQUEST_STATE ? arrival_stamp(partition, request->body) : request->body;
     const struct reads *reads = &partition->reads;
     struct share_holder *holder = connection_holder(partition->replica, origin.connection);
     const enum pool pool = kind == REQUEST_EVENTS ? POOL_FEEDS : POOL_READS;

@@ -19,6 +19,7 @@ static const struct phrase conditions[] = {
     {"wrong-definition", "if the definition is wrong"},
     {"corrected", "after a correction"},
     {"corrected-code", "after correcting the code"},
+    {"intended-change", "if the change is intended"},
     {NULL, NULL},
 };
 
@@ -149,7 +150,9 @@ static void flags_print(struct bytes why, struct bytes wait, struct bytes repair
         const struct repair_option *option = repair_option_named(pair.key);
         if (option == NULL || option->flag == NULL)
             continue;
-        if (strcmp(option->name, "incident") == 0 && list_of(why, "waits").left == 1)
+        /* A later incident could list changes that the operator has not seen. */
+        if (strcmp(option->name, "incident") == 0 && list_of(why, "waits").left == 1 &&
+            !has_member(repair, "when", "intended-change"))
             continue;
 
         struct bytes text;

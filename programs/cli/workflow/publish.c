@@ -163,6 +163,7 @@ static enum exit_code signal_with_start(const struct arguments *arguments)
                                  .version = arguments->values[OPTION_VERSION],
                                  .input_json = (const char *)input.data,
                                  .on_reuse = option_choice(arguments, OPTION_ON_REUSE),
+                                 .baggage = arguments->values[OPTION_BAGGAGE],
                                  .reply = arguments->values[OPTION_REPLY] != NULL};
     code = error == PAWL_OK ? event_send(&session, arguments->words[1], &event)
                             : session_fail(&session, error, NULL);

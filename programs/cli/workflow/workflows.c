@@ -113,6 +113,7 @@ static enum exit_code start_given(const struct arguments *arguments, struct byte
         .input_msgpack_bytes = input.size,
         .priority = option_number(arguments, OPTION_PRIORITY),
         .attributes_json = attributes,
+        .baggage = arguments->values[OPTION_BAGGAGE],
         .on_conflict = (enum pawl_on_conflict)option_choice(arguments, OPTION_ON_CONFLICT),
         .on_reuse = (enum pawl_on_reuse)option_choice(arguments, OPTION_ON_REUSE)};
     if (arguments->values[OPTION_FROM] != NULL)

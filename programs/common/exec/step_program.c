@@ -15,9 +15,9 @@ static char *pair_make(struct arena *arena, const char *name, const char *value)
 static bool is_ours(const char *pair)
 {
     static const char *const ours[] = {
-        "PAWL_TYPE=",    "PAWL_NAMESPACE=", "PAWL_WORKFLOW_ID=",     "PAWL_RUN=",
-        "PAWL_ATTEMPT=", "PAWL_FENCE=",     "PAWL_IDEMPOTENCY_KEY=", "PAWL_TRACEPARENT=",
-        "TRACEPARENT=",  "PAWL_CHECKPOINT="};
+        "PAWL_TYPE=",    "PAWL_NAMESPACE=",  "PAWL_WORKFLOW_ID=",     "PAWL_RUN=",
+        "PAWL_ATTEMPT=", "PAWL_FENCE=",      "PAWL_IDEMPOTENCY_KEY=", "PAWL_TRACEPARENT=",
+        "TRACEPARENT=",  "PAWL_CHECKPOINT=", "PAWL_BAGGAGE="};
     for (size_t i = 0; i < sizeof ours / sizeof ours[0]; i++)
         if (strncmp(pair, ours[i], strlen(ours[i])) == 0)
             return true;
@@ -26,7 +26,7 @@ static bool is_ours(const char *pair)
 
 char **step_environment(const struct pawl_task *task, char *const *inherited, struct arena *arena)
 {
-    enum { OURS = 10 };
+    enum { OURS = 11 };
     size_t inherited_count = 0, count = 0;
     char attempt[16];
     while (inherited[inherited_count] != NULL)
@@ -49,6 +49,7 @@ char **step_environment(const struct pawl_task *task, char *const *inherited, st
         {"PAWL_TRACEPARENT", pawl_task_traceparent(task)},
         {"TRACEPARENT", pawl_task_traceparent(task)}, /* read by OpenTelemetry */
         {"PAWL_CHECKPOINT", pawl_task_checkpoint_json(task)},
+        {"PAWL_BAGGAGE", pawl_task_baggage(task)},
     };
     for (size_t i = 0; i < OURS; i++) {
         if (pairs[i][1] == NULL)

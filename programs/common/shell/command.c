@@ -60,6 +60,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_VARIABLES] = {"variables", 0, KIND_TEXT, 0, "JSON|@FILE|-"},
     [OPTION_TO] = {"to", 0, KIND_TEXT, 0, "TARGET"},
     [OPTION_ATTRIBUTES] = {"attributes", 0, KIND_TEXT, 0, "JSON|@FILE|-"},
+    [OPTION_BAGGAGE] = {"baggage", 0, KIND_TEXT, 0, "KEY=VALUE,..."},
     [OPTION_PRIORITY] = {"priority", 0, KIND_NUMBER, PRIORITY_LAST, "N"},
     [OPTION_EVERY] = {"every", 0, KIND_DURATION, 0, "DURATION"},
     [OPTION_ONCE] = {"once", 0, KIND_FLAG, 0, NULL},

@@ -130,6 +130,9 @@ components:
         newKey:
           type: boolean
           description: With `retry`, give each step, which must have had no effect, a new key.
+        acceptArguments:
+          type: boolean
+          description: With `retry`, keep the recorded arguments where a function's now differ.
         outputs:
           type: object
           additionalProperties: true

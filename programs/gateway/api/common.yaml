@@ -172,6 +172,9 @@ components:
         effect:
           type: string
           description: '`done` or `unknown`, if the failed step has or may have taken effect.'
+        message: {type: string, description: 'The detail without a stack trace, if that differs.'}
+        data: {description: The value that the worker or the workflow has attached.}
+        dataOmitted: {type: boolean, description: 'There was data, but it exceeded the limits.'}
     ExceededQuota:
       type: object
       description: The quota that rejected a request.

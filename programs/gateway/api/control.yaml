@@ -208,6 +208,11 @@ components:
         newKey:
           type: boolean
           description: Give the step a new idempotency key. It must not have taken effect.
+        acceptArguments:
+          type: boolean
+          description: >-
+            Keep the recorded arguments where the incident says that a function now computes others.
+            Pass `incident` too, so that this accepts only what you have seen.
       example: {reason: the bank is back}
     SkipRequest:
       type: object

@@ -165,6 +165,7 @@ components:
           type: string
           enum: [allow, allow-if-failed, reject]
           description: 'The policy if a workflow with this ID has finished (default: `allow`).'
+        baggage: {type: string, maxLength: 2048, description: The W3C baggage of a new run.}
       example: {definition: account, event: {type: deposited, data: {amount: 10}}}
     EventReceipt:
       type: object

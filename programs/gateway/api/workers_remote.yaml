@@ -269,6 +269,7 @@ components:
           description: The time that was left until the deadline when the response was sent.
         atMostOnce: {type: boolean, description: The step is never started a second time.}
         traceparent: {type: string, description: The W3C trace context of the attempt.}
+        baggage: {type: string, description: The W3C baggage of the run. Absent if none.}
     ReportsRequest:
       type: object
       additionalProperties: false
@@ -330,6 +331,14 @@ components:
           enum: [none, unknown, done]
           description: >-
             Whether this attempt did its work (default: inferred from the type and the status).
+        message:
+          type: string
+          description: The detail without a stack trace, if that differs. It is cut at 2,048 bytes.
+        data:
+          description: >-
+            Any value, for a `catch`, a function or a client. Above 16 KiB or 32 levels, it is
+            replaced by `dataOmitted`.
+        dataOmitted: {type: boolean, description: The worker has left the data out.}
     ReportsResponse:
       type: object
       required: [results]
@@ -375,6 +384,10 @@ components:
       properties:
         count: {type: integer, description: The number of turns in the run.}
         turns: {type: array, items: {description: A `Turn` with its fence and its complete inputs.}}
+        accepted:
+          type: array
+          items: {type: string}
+          description: The digests of the changed arguments that an operator has accepted.
       example:
         count: 1
         turns: [{number: 1, fence: 0-2-19-0, events: [{input: cancel, at: 1767150000000}]}]
@@ -456,6 +469,14 @@ components:
         unread:
           {type: string, nullable: true,
            description: 'The name of the work whose error the function has not read.'}
+        attemptTimeoutMs:
+          {type: integer, format: int64, nullable: true,
+           description: 'The limit for each attempt of a step, from its dispatch.'}
+        baggage: {type: string, nullable: true, description: 'The W3C baggage of the start.'}
+        parentWorkflowId: {type: string, nullable: true, description: 'In the start of a child.'}
+        parentRun: {type: string, nullable: true, description: 'In the start of a child.'}
+        data: {description: 'What the sender of a rejected signal gets.'}
+        dataOmitted: {type: boolean, nullable: true, description: 'That data was left out.'}
     CheckpointRequest:
       type: object
       additionalProperties: false

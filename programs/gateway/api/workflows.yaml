@@ -175,6 +175,25 @@ paths:
           content: *problemContent
         '424': *failed
         default: *problem
+  /v1/namespaces/{namespace}/workflows/{workflowId}/state:
+    parameters: *workflow
+    get: &state
+      operationId: getWorkflowState
+      tags: [workflows]
+      summary: Read a function's state after its pending messages
+      description: >-
+        With `Prefer: wait`, the request waits until the function has consumed the messages and
+        results that it can take now. It never waits for a step, and it follows continuations.
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200':
+          description: The state is fresh.
+          content: &stateContent
+            application/json: {schema: {$ref: '#/components/schemas/FunctionState'}}
+        '202': {description: The function has yet to take its turn., content: *stateContent}
+        default: *problem
   /v1/namespaces/{namespace}/workflows/{workflowId}/history:
     parameters: *workflow
     get: &history
@@ -232,6 +251,9 @@ paths:
   /v1/namespaces/{namespace}/runs/{run}/result:
     parameters: *run
     get: {<<: *result, operationId: getRunResult}
+  /v1/namespaces/{namespace}/runs/{run}/state:
+    parameters: *run
+    get: {<<: *state, operationId: getRunState}
   /v1/namespaces/{namespace}/runs/{run}/history:
     parameters: *run
     get: {<<: *history, operationId: getRunHistory}
@@ -265,6 +287,12 @@ components:
           type: string
           enum: [allow, allow-if-failed, reject]
           description: 'The policy if a workflow with this ID has finished (default: `allow`).'
+        baggage:
+          type: string
+          maxLength: 2048
+          description: >-
+            W3C baggage, such as `tenant=acme`, for the run's steps, function and children. The
+            HTTP header of that name is ignored.
       example: {definition: order, workflowId: order-17, input: {total: 20}}
     WorkflowResult:
       type: object
@@ -279,6 +307,23 @@ components:
         <<: &ids {namespace: shop, workflowId: order-17, run: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42}
         status: completed
         output: {paid: true}
+    FunctionState:
+      type: object
+      required: [run, fresh]
+      properties:
+        run: {type: string}
+        fresh: {type: boolean, description: The function has consumed what it could take.}
+        state: {description: What the function exposes.}
+        oversizedState:
+          type: integer
+          description: Replaces `state` while that exceeds 16 KiB, and gives its size in bytes.
+        reason:
+          type: string
+          description: >-
+            Why the state is not fresh: `no-worker`, `turn-running`, `run-paused`, `incident-open`
+            or `run-queued`.
+        detail: {type: string, description: The same as a sentence.}
+      example: {run: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42, fresh: true, state: {balance: 30}}
     StartedWorkflow:
       type: object
       description: If the run failed immediately, its status is `faulted` and it has an `error`.
@@ -390,6 +435,11 @@ components:
           description: >-
             A commit has made work of the run or of a finished child final, so a cancel does not
             reverse that work.
+        baggage: {type: string, description: The W3C baggage with which the run was started.}
+        acceptedArguments:
+          type: array
+          items: {type: string}
+          description: The digests of the changed arguments that an operator has accepted.
         state: {description: What a function exposes.}
         oversizedState:
           type: integer
@@ -628,8 +678,8 @@ components:
           type: string
           description: >-
             `always`, `happened`, `not-happened`, or `corrected` if you have changed the data.
-            Only in `choices`: `reported`, `repeatable`, `wrong-data`, `wrong-definition` and
-            `corrected-code`.
+            Only in `choices`: `reported`, `repeatable`, `wrong-data`, `wrong-definition`,
+            `corrected-code` and `intended-change`.
         needs:
           type: string
           description: >-

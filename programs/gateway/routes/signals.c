@@ -14,6 +14,7 @@ void route_signal_with_start(struct request *request)
                                         .definition = body_text(request, "definition"),
                                         .version = body_text(request, "version"),
                                         .input_json = body_json(request, "input"),
+                                        .baggage = body_text(request, "baggage"),
                                         .on_reuse = text_is(reuse, "allow-if-failed")
                                                         ? PAWL_REUSE_ALLOW_IF_FAILED
                                                     : text_is(reuse, "reject") ? PAWL_REUSE_REJECT

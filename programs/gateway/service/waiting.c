@@ -1,4 +1,4 @@
-/* Starting a workflow and getting its result, both with `Prefer: wait`. */
+/* Starting a workflow and getting its result or its state, all with `Prefer: wait`. */
 #include <stdio.h>
 
 #include "programs/gateway/base/fields.h"
@@ -6,6 +6,7 @@
 #include "programs/gateway/http/request_id.h"
 
 #include "programs/gateway/service/handlers.def"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 
 enum { OK = 200, CREATED = 201, ACCEPTED = 202 };
@@ -117,6 +118,46 @@ void service_result(struct request *request)
     if (wait_ms > 0)
         request_next_call(request, &(struct call_options){.on_drain = result_ask_now});
     result_ask(request, wait_ms);
+}
+
+static void state_answered(struct request *request, struct pawl_answer *answer)
+{
+    if (pawl_answer_error(answer) == PAWL_E_UNSUPPORTED) { /* an older leader */
+        request_fail(request, PAWL_E_VERSION,
+                     "a fresh read needs cluster version %d; upgrade pawld on all nodes",
+                     LEVEL_FRESH_READS);
+    } else if (!request_relay_error(request, answer)) {
+        const bool is_fresh = value_map_is_true(answer_value(answer), BYTES_LITERAL("fresh"));
+        request_reply(request, is_fresh ? OK : ACCEPTED, answer_value(answer));
+    }
+}
+
+static void state_waited(struct request *request, struct pawl_answer *answer)
+{
+    wait_acknowledge(request);
+    state_answered(request, answer);
+}
+
+static void state_ask(struct request *request, uint32_t wait_ms)
+{
+    const struct pawl_target target = {.size = sizeof target,
+                                       .workflow_id = request_text(request, "workflowId"),
+                                       .run = request_text(request, "run")};
+    REQUEST_CALL(request, wait_ms > 0 ? state_waited : state_answered, pawl_fresh_state, &target,
+                 wait_ms);
+}
+
+static void state_ask_now(struct request *request)
+{
+    state_ask(request, 0);
+}
+
+void service_state(struct request *request)
+{
+    const uint32_t wait_ms = request_wait_ms(request);
+    if (wait_ms > 0)
+        request_next_call(request, &(struct call_options){.on_drain = state_ask_now});
+    state_ask(request, wait_ms);
 }
 
 /* Packs the answer to the start with a status, and with the output or fault of `result`. */
@@ -265,6 +306,7 @@ void service_start(struct request *request)
                                                       : PAWL_REUSE_ALLOW,
         .attributes_json = request_member_json(request, body, "attributes"),
         .priority = (uint32_t)request_member_integer(body, "priority", 0),
+        .baggage = request_member_text(request, body, "baggage"),
         .traceparent = request_text(request, "traceparent")};
     request->state = ARENA_NEW(&request->arena, struct bytes);
     /* An older gateway derives another request ID from a timed key, but rejects the parameter. */

@@ -52,7 +52,7 @@ static bool is_surrogate(int32_t unit, int32_t first)
     return unit >= first && unit < first + 0x400;
 }
 
-static void error_repair(struct bytes error, struct buffer *out)
+static void texts_repair(struct bytes error, struct buffer *out)
 {
     const size_t begin = out->size;
     utf8_repair(error, out);
@@ -65,6 +65,38 @@ static void error_repair(struct bytes error, struct buffer *out)
             memcpy(out->data + at, replacement.data, replacement.size);
         at += text.data[at] == '\\';
     }
+}
+
+/* Replaces `data` that cannot be read by `dataOmitted`, and repairs the other members. */
+static void error_repair(struct bytes error, struct buffer *out)
+{
+    size_t copied = 0, key = 0, key_end = 0;
+    for (size_t at = 0, next; at < error.size; at = next) {
+        next = at + 1;
+        if (error.data[at] == '"') {
+            key = at;
+            next = key_end = string_end(error, at);
+        }
+        if (error.data[at] != ':')
+            continue;
+
+        next = value_end(error, at + 1);
+        if (key < copied ||
+            !bytes_equal(bytes_of(error.data + key, key_end - key), BYTES_LITERAL("\"data\"")))
+            continue;
+
+        struct buffer value = {0};
+        const bool is_valid =
+            json_read(bytes_of(error.data + at + 1, next - at - 1), NULL, &value, NULL) == PAWL_OK;
+        buffer_done(&value);
+
+        const struct bytes member = is_valid ? bytes_of(error.data + key, next - key)
+                                             : BYTES_LITERAL("\"dataOmitted\":true");
+        texts_repair(bytes_of(error.data + copied, key - copied), out);
+        buffer_append(out, member.data, member.size);
+        copied = next;
+    }
+    texts_repair(bytes_of(error.data + copied, error.size - copied), out);
 }
 
 static void output_repair(struct bytes output, size_t report, struct arena *arena,

@@ -159,12 +159,17 @@ static enum pawl_error error_read(struct request *request, struct bytes error,
         value_boolean(value_map_part(error, BYTES_LITERAL("retryable")), &is_retryable);
     const enum step_effect effect =
         step_effect_parse(value_map_string(error, BYTES_LITERAL("effect")));
+    const struct error_data data = error_data_unpack(error);
 
     const struct pawl_problem problem = {
         .size = sizeof problem,
         .type = request_member_text(request, error, "type"),
         .title = request_member_text(request, error, "title"),
         .detail = request_member_text(request, error, "detail"),
+        .message = request_member_text(request, error, "message"),
+        .data_msgpack = data.value.data,
+        .data_msgpack_bytes = data.value.size,
+        .is_data_omitted = data.is_omitted,
         .status = (uint32_t)request_member_integer(error, "status", 0),
         .retry_after_ms = after_ms < UINT32_MAX ? (uint32_t)after_ms : UINT32_MAX,
         .is_final = !is_retryable,

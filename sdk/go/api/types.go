@@ -666,7 +666,8 @@ type Repair struct {
 	// The body of the request.
 	Request json.RawMessage `json:"request"`
 	// "always", "happened", "not-happened", or "corrected" if you have changed the data. Only in
-	// "choices": "reported", "repeatable", "wrong-data", "wrong-definition" and "corrected-code".
+	// "choices": "reported", "repeatable", "wrong-data", "wrong-definition", "corrected-code" and
+	// "intended-change".
 	When string `json:"when"`
 }
 
@@ -725,6 +726,9 @@ type RequestFieldChange struct {
 
 // RetryRequest is a schema of the HTTP API.
 type RetryRequest struct {
+	// Keep the recorded arguments where the incident says that a function now computes others.
+	// Pass "incident" too, so that this accepts only what you have seen.
+	AcceptArguments bool `json:"acceptArguments,omitempty"`
 	// The user on whose behalf you act, recorded after your credential's name.
 	Actor string `json:"actor,omitempty"`
 	// Return the result without changing anything.
@@ -862,6 +866,8 @@ type SettleRequest struct {
 
 // SignalWithStartRequest is a schema of the HTTP API.
 type SignalWithStartRequest struct {
+	// The W3C baggage of a new run.
+	Baggage    string      `json:"baggage,omitempty"`
 	Definition string      `json:"definition"`
 	Event      *CloudEvent `json:"event"`
 	// The input of a new run.
@@ -896,6 +902,9 @@ type SkipRequest struct {
 // StartRequest is a schema of the HTTP API.
 type StartRequest struct {
 	Attributes Attributes `json:"attributes,omitempty"`
+	// W3C baggage, such as "tenant=acme", for the run's steps, function and children. The HTTP
+	// header of that name is ignored.
+	Baggage string `json:"baggage,omitempty"`
 	// The name of the definition.
 	Definition string `json:"definition"`
 	// Any JSON value (default: null).
@@ -1052,7 +1061,11 @@ type Worker struct {
 // Workflow is a schema of the HTTP API. One run. Tasks are named by their path in the
 // definition, such as "/do/0/charge". Each list has at most 200 items.
 type Workflow struct {
-	Attributes Attributes `json:"attributes,omitempty"`
+	// The digests of the changed arguments that an operator has accepted.
+	AcceptedArguments []string   `json:"acceptedArguments,omitempty"`
+	Attributes        Attributes `json:"attributes,omitempty"`
+	// The W3C baggage with which the run was started.
+	Baggage string `json:"baggage,omitempty"`
 	// A commit has made work of the run or of a finished child final, so a cancel does not reverse
 	// that work.
 	Committed bool `json:"committed,omitempty"`
@@ -1115,11 +1128,17 @@ type Workflow struct {
 // WorkflowError is a schema of the HTTP API. The error that ended a workflow. It can have
 // additional fields.
 type WorkflowError struct {
-	Detail string `json:"detail,omitempty"`
+	// The value that the worker or the workflow has attached.
+	Data json.RawMessage `json:"data,omitempty"`
+	// There was data, but it exceeded the limits.
+	DataOmitted bool   `json:"dataOmitted,omitempty"`
+	Detail      string `json:"detail,omitempty"`
 	// "done" or "unknown", if the failed step has or may have taken effect.
 	Effect string `json:"effect,omitempty"`
 	// The path of the task that failed.
 	Instance string `json:"instance,omitempty"`
+	// The detail without a stack trace, if that differs.
+	Message string `json:"message,omitempty"`
 	// An HTTP-like status code.
 	Status int64  `json:"status,omitempty"`
 	Title  string `json:"title,omitempty"`

@@ -88,6 +88,7 @@ do:
           atMostOnce: true
           failFast: false
           harmless: false
+          attemptTimeout: PT30S
           commit: false
           priority: 2
           compensateOn: [completed, unknown]

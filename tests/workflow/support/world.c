@@ -141,6 +141,8 @@ static void handout_keep(struct world *world, const struct decision_handout *fro
     message->workflow_id = text_keep(world, message->workflow_id);
     message->idempotency_key = text_keep(world, message->idempotency_key);
     message->input = text_keep(world, message->input);
+    if (message->baggage.size > 0)
+        message->baggage = text_keep(world, message->baggage);
     if (message->output_filter.size > 0)
         message->output_filter = text_keep(world, message->output_filter);
     if (message->checkpoint.size > 0)

@@ -371,7 +371,8 @@ enum pawl_error compile_error(struct compile *compile, struct bytes node,
                               const struct error_spec **error_out)
 {
     static const struct key_rule rules[] = {{"type", NULL},   {"status", NULL},   {"title", NULL},
-                                            {"detail", NULL}, {"instance", NULL}, {NULL, NULL}};
+                                            {"detail", NULL}, {"instance", NULL}, {"data", NULL},
+                                            {NULL, NULL}};
     struct bytes spec = node, part;
     if (value_kind_of(node) == VALUE_STRING)
         TRY(compile_use(compile, compile->errors, "errors", node, &spec));
@@ -388,6 +389,9 @@ enum pawl_error compile_error(struct compile *compile, struct bytes node,
     CHECK(compile, error_words(compile, spec, "title", &error->title));
     CHECK(compile, error_words(compile, spec, "detail", &error->detail));
     CHECK(compile, error_words(compile, spec, "instance", &error->instance));
+    CHECK(compile, error_field(compile, spec, "data", &error->data));
+    if (error->data != NULL)
+        compile_need_level(compile, LEVEL_ERROR_DATA);
     *error_out = error;
     int64_t status;
     if (error->status != NULL && error->status->kind == TEMPLATE_VALUE)

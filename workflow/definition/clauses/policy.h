@@ -27,7 +27,7 @@ struct retry_policy {
 
 /* raise.error, inline or of use.errors. */
 struct error_spec {
-    const struct template *type, *status, *title, *detail, *instance; /* NULL: not given */
+    const struct template *type, *status, *title, *detail, *instance, *data; /* NULL: not given */
 };
 
 /* catch.errors.with; empty or absent: any. */

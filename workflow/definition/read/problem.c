@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "proto/value/counted.h"
+
 #define STANDARD "https://serverlessworkflow.io/spec/1.0.0/errors/"
 
 struct standard {
@@ -147,13 +149,6 @@ struct bytes problem_reason(const struct problem *problem)
     return problem->title.size > 0 ? problem->title : problem->type;
 }
 
-static void field_pack(struct buffer *out, const char *name, struct bytes text)
-{
-    if (text.size == 0)
-        return;
-    pack_pair_string(out, name, text);
-}
-
 void problem_unpack(struct bytes value, struct problem *problem_out)
 {
     struct bytes status;
@@ -163,6 +158,8 @@ void problem_unpack(struct bytes value, struct problem *problem_out)
         .title = value_map_string(value, BYTES_LITERAL("title")),
         .detail = value_map_string(value, BYTES_LITERAL("detail")),
         .effect = value_map_string(value, BYTES_LITERAL("effect")),
+        .message = value_map_string(value, BYTES_LITERAL("message")),
+        .data = error_data_unpack(value),
     };
     if (value_map_get(value, BYTES_LITERAL("status"), &status))
         (void)value_integer(status, &problem_out->status);
@@ -170,13 +167,15 @@ void problem_unpack(struct bytes value, struct problem *problem_out)
 
 void problem_pack(const struct problem *problem, struct buffer *out)
 {
-    pack_map(out, 2u + (problem->instance.size > 0) + (problem->title.size > 0) +
-                      (problem->detail.size > 0) + (problem->effect.size > 0));
+    const struct counted members = counted_map(out);
     pack_pair_string(out, "type", problem->type);
     pack_text(out, "status");
     pack_integer(out, problem->status);
-    field_pack(out, "instance", problem->instance);
-    field_pack(out, "title", problem->title);
-    field_pack(out, "detail", problem->detail);
-    field_pack(out, "effect", problem->effect);
+    pack_optional_string(out, "instance", problem->instance);
+    pack_optional_string(out, "title", problem->title);
+    pack_optional_string(out, "detail", problem->detail);
+    pack_optional_string(out, "effect", problem->effect);
+    pack_optional_string(out, "message", problem->message);
+    error_data_pack(out, problem->data);
+    counted_close(members);
 }

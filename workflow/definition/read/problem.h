@@ -10,7 +10,7 @@
 
 #include "proto/base/arena.h"
 #include "proto/base/suggestion.h"
-#include "proto/value/value.h"
+#include "proto/value/error_data.h"
 
 /* Of a cancelled workflow. It has no short form, because definitions may use that word. */
 #define PROBLEM_TYPE_CANCELLED "https://pawl.dev/errors/cancelled"
@@ -34,7 +34,9 @@ struct problem {
     int64_t status;
     struct bytes instance; /* pointer of the task */
     struct bytes title, detail;
-    struct bytes effect; /* "unknown" or "done", if its step must not be sent again */
+    struct bytes effect;  /* "unknown" or "done", if its step must not be sent again */
+    struct bytes message; /* `detail` without a stack trace; empty: the same */
+    struct error_data data;
 };
 
 /* A standard problem without instance and detail. */

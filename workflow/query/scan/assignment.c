@@ -2,6 +2,7 @@
 
 #include "proto/messages/fence_text.h"
 #include "proto/messages/traceparent.h"
+#include "proto/value/counted.h"
 #include "workflow/time/time.h"
 
 static void deadline_pack(uint64_t deadline_ms, uint64_t clock_ms, struct buffer *out)
@@ -24,7 +25,7 @@ void wf_assignment_pack(const struct msg_handout *step, uint64_t clock_ms, struc
     traceparent_of_step(step->run, step->step, step->attempt, traceparent);
 
     pack_map(out, 13u + (step->checkpoint.size > 0) + step->is_of_function +
-                      (step->operation != 0) + (step->rules != 0));
+                      (step->operation != 0) + (step->rules != 0) + (step->baggage.size > 0));
     if (step->rules != 0)
         pack_pair_unsigned(out, "rules", step->rules);
     if (step->is_of_function)
@@ -50,4 +51,5 @@ void wf_assignment_pack(const struct msg_handout *step, uint64_t clock_ms, struc
     pack_text(out, "atMostOnce");
     pack_bool(out, step->is_at_most_once);
     pack_pair_string(out, "traceparent", bytes_string(traceparent));
+    pack_optional_string(out, "baggage", step->baggage);
 }

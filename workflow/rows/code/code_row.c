@@ -35,6 +35,19 @@ bool code_holds_step(const struct run_row *row, const struct step_row *step)
            (operation != NULL && operation->state == OPERATION_CANCELLED);
 }
 
+bool code_awaits_signal(const struct code_row *code, struct bytes event)
+{
+    if (code == NULL || code->phase != CODE_RUNNING || code->signals.size == 0)
+        return false;
+
+    const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
+    struct value_cursor cursor = value_cursor_of(code->signals);
+    for (struct value_head head; value_next(&cursor, &head) == PAWL_OK;)
+        if (head.kind == VALUE_STRING && bytes_equal(head.bytes, type))
+            return true;
+    return false;
+}
+
 struct bytes key_code_turn(struct arena *arena, struct id128 run, uint32_t number)
 {
     const uint64_t sum[2] = {0x7475726e /* "turn" */, number};

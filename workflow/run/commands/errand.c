@@ -42,6 +42,8 @@ static struct msg_fault fault_of(const struct errand *errand)
                                   .status = (uint32_t)problem.status,
                                   .title = problem.title,
                                   .detail = problem.detail,
+                                  .message = problem.message,
+                                  .data = problem.data,
                                   .effect = (uint8_t)step_effect_parse(problem.effect),
                                   .is_final = is_final_above(&problem)};
     }
@@ -209,17 +211,22 @@ static enum pawl_error start_take(struct decide *decide, const struct errand *er
     TRY(consent_check(decide, errand, &refusal));
     if (refusal != PAWL_OK)
         return start_refused(decide, errand, refusal);
-    if (!bytes_equal(child.namespace_name, errand->namespace_name))
-        parent.priority = 0; /* who goes first there is not for others to say */
+    struct bytes baggage = errand->baggage;
+    if (!bytes_equal(child.namespace_name, errand->namespace_name)) {
+        parent.priority = 0;         /* who goes first there is not for others to say */
+        baggage = bytes_of(NULL, 0); /* that namespace has other readers */
+    }
     const struct command start = {
         .kind = CMD_START,
         .request = errand->child,
         .parent = parent,
-        .started_by = &(struct run_starter){errand->started_by, errand->starter_subject},
+        .started_by =
+            &(struct run_starter){errand->started_by, errand->starter_subject, errand->workflow_id},
         .start = {.namespace_name = child.namespace_name,
                   .definition = child.name,
                   .version = child.version,
                   .workflow_id = errand->child_id,
+                  .baggage = baggage,
                   .input = errand->value}};
     TRY(wf_decide_if_allowed(decide, &start, wf_start, &refusal));
     return refusal != PAWL_OK ? start_refused(decide, errand, refusal) : PAWL_OK;

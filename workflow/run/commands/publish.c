@@ -13,6 +13,7 @@
 #include "workflow/run/events/reply.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/look.h"
+#include "workflow/run/execute/start.h"
 #include "workflow/run/repair/precondition.h"
 
 static enum pawl_error options_check(const struct msg_publish *publish, struct pawl_diag *diag)
@@ -25,6 +26,8 @@ static enum pawl_error options_check(const struct msg_publish *publish, struct p
                          "a signal with start needs a workflow id, and takes no run id or visit");
     if (!starts && (publish->version.size > 0 || publish->input.size > 0))
         return diag_fail(diag, PAWL_E_INVALID, "a version or an input needs a definition to start");
+    if (!starts && publish->baggage.size > 0)
+        return diag_fail(diag, PAWL_E_INVALID, "baggage needs a definition to start");
     if (!starts && publish->on_reuse != ON_REUSE_ALLOW)
         return diag_fail(diag, PAWL_E_INVALID, "a reuse policy needs a definition to start");
     return PAWL_OK;
@@ -38,6 +41,7 @@ static enum pawl_error publish_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID, "missing run id or workflow id");
     if (!publish->is_for_run && publish->visit.size > 0)
         return diag_fail(diag, PAWL_E_INVALID, "a visit needs a run id or workflow id");
+    TRY(wf_baggage_check(decide, publish->baggage));
     if (publish->keep_ms > EVENT_KEPT_MS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "an event can be kept for %d days at most",
                          (int)(EVENT_KEPT_MS_MAX / (24 * 3600 * 1000)));

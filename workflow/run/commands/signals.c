@@ -95,6 +95,17 @@ enum pawl_error wf_signal_settle(struct decide *decide, struct run *run, struct 
         TRY(error);
     if (run->row.arrivals.count <= ARRIVALS_MAX)
         return PAWL_OK;
+    if (run->definition->is_code)
+        return wf_reject(
+            decide, PAWL_E_QUOTA,
+            REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX),
+                        named_flag("canSkip", true)),
+            "the run already has %d unconsumed signals, and its function %s; nothing was "
+            "changed; send it again later; to absorb bursts, let the function receive "
+            "signals while its steps run, or put several items into one signal",
+            ARRIVALS_MAX,
+            code_awaits_signal(run_code(&run->row), event) ? "has yet to take its turn"
+                                                           : "is not waiting for this type now");
     return wf_reject(decide, PAWL_E_QUOTA,
                      REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX),
                                  named_flag("canSkip", true)),
@@ -116,6 +127,7 @@ static struct command start_of(const struct decide *decide, struct bytes namespa
                                       .definition = signal->publish.definition,
                                       .version = signal->publish.version,
                                       .input = signal->publish.input,
+                                      .baggage = signal->publish.baggage,
                                       .on_reuse = signal->publish.on_reuse}};
 }
 

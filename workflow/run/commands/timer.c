@@ -10,6 +10,7 @@
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
+#include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/repair/parked.h"
@@ -59,6 +60,10 @@ static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_
     for (struct token *token = run->tokens; token != NULL && !is_found; token = token->next) {
         if (token->row.timer == number)
             return token_timer(decide, run, token);
+        if (token->row.awaited.attempt_timer == number) {
+            token->row.awaited.attempt_timer = 0;
+            return wf_attempt_expire(decide, run, token);
+        }
         TRY(wf_verdict_slow(decide, run, &token->row.awaited, number, &is_found));
         if (!is_found)
             TRY(frame_timer(decide, run, token, number, &is_found));

@@ -353,6 +353,7 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     pack_optional_value(out, "recovered", wf_recovered(decide));
     pack_optional_flag(out, "renewCompensations", control->renews_compensations);
     pack_optional_flag(out, "newKey", control->renews_key);
+    pack_optional_flag(out, "acceptArguments", control->accepts_arguments);
     pack_optional_flag(out, "sparesUnknown", wf_retry_spares_unknown(decide, run));
     pack_optional_flag(out, "repeat", control->repeats);
 

@@ -273,6 +273,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
                                             .version = version_first(old),
                                             .workflow_id = id_choose(decide, old),
                                             .priority = old->priority,
+                                            .baggage = old->baggage,
                                             .attributes = past->attributes}};
     struct branch branch = {
         .from = {past->run, old->workflow_id},
@@ -293,6 +294,8 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     run->row.starter_subject = old->starter_subject;
     TRY(wf_submission_add(decide, run, old->submission));
     TRY(wf_replay(decide, run, past, old, &start));
+    if (run_code(old) != NULL && run_code(&run->row) != NULL)
+        run_code(&run->row)->accepted = run_code(old)->accepted;
     if (bytes_equal(branch.version, run->row.version))
         branch.version = bytes_of(NULL, 0);
     TRY(undos_settle(decide, run, past, old, &branch));

@@ -20,6 +20,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/repair/arguments.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/item.h"
@@ -359,6 +360,25 @@ static enum pawl_error key_renew(struct decide *decide, struct run *run)
     return found != NULL ? wf_key_renew(decide, run, found) : PAWL_OK;
 }
 
+/* Retries only the incidents about arguments, because the operator has judged no other. */
+static enum pawl_error accepted_retry(struct decide *decide, struct run *run)
+{
+    bool is_found = false;
+    for (struct token *token = run->tokens; token != NULL; token = token->next) {
+        uint32_t count = 0;
+        if (is_meant(decide, run, token))
+            TRY(wf_arguments_accept(decide, run, token, &count));
+        if (count > 0)
+            TRY(wf_token_retry(decide, run, token));
+        is_found |= count > 0;
+    }
+    if (is_found)
+        return PAWL_OK;
+    return wf_reject(decide, PAWL_E_CONFLICT, REASON(NO_CHANGED_ARGUMENTS),
+                     "no open incident there lists changed arguments of a function; nothing was "
+                     "changed; look at the run's current incident");
+}
+
 enum pawl_error wf_retry(struct decide *decide, struct run *run)
 {
     size_t count = 0;
@@ -366,6 +386,8 @@ enum pawl_error wf_retry(struct decide *decide, struct run *run)
     TRY(repetition_check(decide, run));
     if (decide->command->control.renews_key)
         TRY(key_renew(decide, run));
+    if (decide->command->control.accepts_arguments)
+        return accepted_retry(decide, run);
     if (run->is_reopened)
         return failed_retry(decide, run);
     for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;

@@ -589,6 +589,8 @@ static void step_carry(const struct migration *migration, struct step_row *step)
     step->task = to->index;
     step->pointer = to->pointer;
     step->is_at_most_once |= to->is_at_most_once; /* from now on */
+    if (!step->is_undo)                           /* from its next dispatch on */
+        step->attempt_timeout_us = to->attempt_timeout_us;
     if (step->nature == NATURE_HARMLESS && !to->is_harmless)
         step->nature = NATURE_WRITE;
     step->has_compensation |= to->is_committing_step && step_state_of(step) != STEP_OUT;

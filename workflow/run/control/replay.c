@@ -155,6 +155,8 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
                                           .status = (uint32_t)problem.status,
                                           .title = problem.title,
                                           .detail = problem.detail,
+                                          .message = problem.message,
+                                          .data = problem.data,
                                           .effect = (uint8_t)step_effect_parse(problem.effect),
                                           .is_final = retried_by(lived).size == 0};
     } else {
@@ -272,6 +274,8 @@ static enum pawl_error timer_again(struct replay *replay, const struct journal_e
     struct token *token = event->step != 0 ? waiting_for(replay, event) : waiting_in(run, event);
     if (token == NULL)
         return otherwise(replay, event);
+    if (bytes_equal(event->detail, BYTES_LITERAL(ATTEMPT_EXPIRED)))
+        return wf_attempt_expire(decide, run, token);
     if (event->step != 0)
         return wf_drain_fire(decide, run, token);
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
@@ -391,6 +395,7 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     control.effect =
         (uint8_t)step_effect_parse(value_map_string(event->value, BYTES_LITERAL("effect")));
     control.renews_key = value_map_is_true(event->value, BYTES_LITERAL("newKey"));
+    control.accepts_arguments = value_map_is_true(event->value, BYTES_LITERAL("acceptArguments"));
     if (value_map_get(event->value, BYTES_LITERAL("incident"), &named) &&
         value_integer(named, &incident))
         control.incident = (uint32_t)incident;

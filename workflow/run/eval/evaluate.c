@@ -11,6 +11,7 @@
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
+#include "proto/value/counted.h"
 
 /* What $task tells of: in what an extension says, the extended task. */
 static const struct task_frame *frame_described(const struct run *run, const struct place *place)
@@ -121,7 +122,8 @@ static enum pawl_error workflow_variable(struct decide *decide, struct run *run,
     TRY(wf_value_get(decide, run, run->row.input, &input));
     struct buffer *buffer = decide->scratch;
     size_t begin = buffer->size;
-    pack_map(buffer, 5u + (run->row.started_by.size > 0));
+    pack_map(buffer, 5u + (run->row.started_by.size > 0) + (run->row.baggage.size > 0));
+    pack_optional_string(buffer, "baggage", run->row.baggage);
     if (run->row.started_by.size > 0)
         pack_pair_string(buffer, "startedBy", run->row.started_by);
     pack_text(buffer, "id");

@@ -23,6 +23,8 @@ enum pawl_error wf_starter_record(struct decide *decide, struct run *run)
     if (decide->context->level < LEVEL_STARTERS)
         return PAWL_OK;
     starter_set(decide, &run->row);
+    if (run->definition->is_code && decide->command->started_by != NULL)
+        run->row.parent_workflow_id = decide->command->started_by->parent_workflow_id;
     return run->row.parent.depth > 0 ? wf_starter_require(decide, &run->row, run->definition)
                                      : PAWL_OK;
 }

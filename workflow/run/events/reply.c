@@ -1,5 +1,6 @@
 #include "workflow/run/events/reply.h"
 
+#include "proto/value/counted.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
@@ -94,15 +95,26 @@ enum pawl_error wf_reply_answer(struct decide *decide, struct run *run, const st
 }
 
 enum pawl_error wf_reply_refuse(struct decide *decide, struct run *run, struct bytes pointer,
-                                const uint64_t sum[2], struct bytes message)
+                                const uint64_t sum[2], struct bytes message, struct error_data data)
 {
     const struct bytes key = key_taken(decide->arena, run->id, sum);
     const struct journal_event refused = {
-        .kind = EV_SIGNAL_REJECTED, .task = pointer, .detail = message};
+        .kind = EV_SIGNAL_REJECTED, .task = pointer, .detail = message, .value = data.value};
     struct bytes id;
     TRY(awaited_find(decide, key, &id));
     TRY(wf_journal(decide, run, &refused));
-    return id.data != NULL ? answer_put(decide, run, key, REPLY_REFUSED, message) : PAWL_OK;
+    if (id.data == NULL)
+        return PAWL_OK;
+    if (data.value.size == 0 && !data.is_omitted)
+        return answer_put(decide, run, key, REPLY_REFUSED, message);
+
+    struct bytes rejection;
+    const struct counted members = counted_map(decide->scratch);
+    pack_pair_string(decide->scratch, "message", message);
+    error_data_pack(decide->scratch, data);
+    counted_close(members);
+    TRY(wf_scratch_take(decide, members.head, &rejection));
+    return answer_put(decide, run, key, REPLY_REFUSED_WITH_DATA, rejection);
 }
 
 enum pawl_error wf_reply_send(struct decide *decide, struct run *run, struct token *token,

@@ -26,6 +26,6 @@ MUST_USE enum pawl_error wf_reply_answer(struct decide *decide, struct run *run,
 /* Records that the task has refused the signal, and tells its sender if that waits. */
 MUST_USE enum pawl_error wf_reply_refuse(struct decide *decide, struct run *run,
                                          struct bytes pointer, const uint64_t sum[2],
-                                         struct bytes message);
+                                         struct bytes message, struct error_data data);
 
 #endif

@@ -48,6 +48,7 @@ static enum pawl_error succession_add(struct decide *decide, struct run *run,
                                                 .workflow_id = run->row.workflow_id,
                                                 .definition = run->row.definition,
                                                 .version = run->row.version,
+                                                .baggage = run->row.baggage,
                                                 .priority = run->row.priority}};
     decide->successions = succession;
 

@@ -53,13 +53,17 @@ static enum pawl_error errand_send(struct decide *decide, struct run *run, struc
     return errand_send_at(decide, run, decide->context->now_us, owner, errand);
 }
 
-static struct errand errand_of(const struct run *run, enum errand_kind kind, struct id128 child)
+static struct errand errand_of(const struct decide *decide, const struct run *run,
+                               enum errand_kind kind, struct id128 child)
 {
     struct errand errand = {
         .kind = (uint8_t)kind, .namespace_name = run->row.namespace_name, .child = child};
     if (kind == ERRAND_START || kind == ERRAND_RETRY) {
         errand.started_by = run->row.started_by;
         errand.starter_subject = run->row.starter_subject;
+        errand.baggage = run->row.baggage;
+        if (decide->context->level >= LEVEL_BAGGAGE)
+            errand.workflow_id = run->row.workflow_id;
     }
     return errand;
 }
@@ -278,7 +282,7 @@ enum pawl_error wf_child_start(struct decide *decide, struct run *run, const str
     TRY(chosen_id_check(decide, run, token));
     *child_out = wf_id_make(decide);
     wf_work_lasts(run);
-    struct errand errand = errand_of(run, ERRAND_START, *child_out);
+    struct errand errand = errand_of(decide, run, ERRAND_START, *child_out);
     errand.parent = (struct parent){.run = run->id, .links = links, .priority = run->row.priority};
     errand.type = type;
     errand.value = input;
@@ -489,7 +493,7 @@ static enum errand_kind kind_of(const struct token *token, const struct step_row
 enum pawl_error wf_child_send(struct decide *decide, struct run *run, const struct token *token,
                               const struct step_row *step)
 {
-    struct errand errand = errand_of(run, kind_of(token, step), step->session);
+    struct errand errand = errand_of(decide, run, kind_of(token, step), step->session);
     errand.parent = (struct parent){.run = run->id,
                                     .step = token->row.step,
                                     .fence = step->fence,
@@ -516,8 +520,8 @@ enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
         return PAWL_OK; /* it has ended */
     if (step->is_undo && !run->is_terminated)
         return PAWL_OK; /* it goes on undoing */
-    struct errand errand =
-        errand_of(run, run->is_terminated ? ERRAND_TERMINATE : ERRAND_CANCEL, step->session);
+    struct errand errand = errand_of(
+        decide, run, run->is_terminated ? ERRAND_TERMINATE : ERRAND_CANCEL, step->session);
     errand.type = step->type;
     run->told_count++;
     if (WF_MUTANT(CHILD_ORPHANED))
@@ -566,7 +570,7 @@ enum pawl_error wf_child_incident_check(struct decide *decide, const struct run 
 
 enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const struct step_row *step)
 {
-    struct errand errand = errand_of(run, ERRAND_TERMINATE, step->session);
+    struct errand errand = errand_of(decide, run, ERRAND_TERMINATE, step->session);
     struct run_row child;
     struct id128 id;
     wf_work_lasts(run);
@@ -589,7 +593,7 @@ enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const stru
 enum pawl_error wf_child_report(struct decide *decide, struct run *run, enum run_status status,
                                 struct bytes value)
 {
-    struct errand errand = errand_of(run, ERRAND_REPORT, run->row.request);
+    struct errand errand = errand_of(decide, run, ERRAND_REPORT, run->row.request);
     errand.parent = run->row.parent;
     errand.status = (uint8_t)status;
     errand.value = value;

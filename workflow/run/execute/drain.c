@@ -153,7 +153,7 @@ static enum pawl_error frozen_settle(struct decide *decide, struct run *run, str
 {
     if (!wf_drain_awaits_step(decide, run, token))
         return wf_step_revoke(decide, run, token);
-    if (token->row.timer != 0 || has_timeout(token))
+    if (token->row.timer != 0 || token->row.awaited.attempt_timer != 0 || has_timeout(token))
         return PAWL_OK;
     token->row.due_us = decide->context->now_us + DRAIN_US;
     return wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer);

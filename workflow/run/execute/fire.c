@@ -1,5 +1,7 @@
 #include "workflow/run/execute/fire.h"
 
+#include "proto/messages/peer_messages.h"
+#include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/ending.h"
@@ -61,6 +63,44 @@ static bool is_worker_step(const struct token *token, uint32_t depth)
            !step->is_human && !step->is_undo;
 }
 
+/* Returns whether the limit at `depth` covers only one step, which has spent most of that time
+ * waiting for busy workers. Time behind a rate limit or between retries is another matter. */
+static bool has_expired_in_queue(const struct decide *decide, const struct run *run,
+                                 const struct token *token, uint32_t depth, bool is_attempt)
+{
+    const struct step_row *step = &token->row.awaited;
+    const struct task *task = wf_run_task(run, &token->frames[depth]);
+    const struct task_frame *frame = wf_token_top(token);
+    if (!is_worker_step(token, depth + is_attempt) || task->is_part ||
+        (is_attempt && run->definition->tasks[task->first]->next != 0))
+        return false;
+    if (step->attempt_timeout_us != 0 || step->queued.size > 0 || step->losses > 0 ||
+        step->was_handed_over || frame->retries != frame->forgiven)
+        return false;
+
+    const uint64_t middle_us = (frame->started_us + decide->context->now_us) / 2;
+    if (step_state_of(step) == STEP_OUT)
+        return step->assigned_s > step_assigned_s(&run->row, middle_us);
+
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    return step_state_of(step) == STEP_READY && step->ready_us < middle_us &&
+           dispatch_serves(decide->context->dispatch,
+                           step_type_name(run->row.namespace_name, step->type, room));
+}
+
+/* A replay has no queues, so the history records this advice. */
+static struct bytes queue_advice(const struct decide *decide, const struct run *run,
+                                 const struct token *token, uint32_t depth, bool is_attempt)
+{
+    if (run->reliving != NULL)
+        return run->reliving->event->warning;
+    if (decide->context->level < LEVEL_ATTEMPT_TIMEOUTS ||
+        !has_expired_in_queue(decide, run, token, depth, is_attempt))
+        return bytes_of(NULL, 0);
+    return BYTES_LITERAL("the step spent most of that time waiting to be dispatched; to count "
+                         "only from its dispatch, use the option attemptTimeout instead");
+}
+
 enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct token *token,
                               uint32_t depth, bool is_attempt)
 {
@@ -77,9 +117,13 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
         wf_drain_expire(run, token, depth + 1);
         return wf_steps_revoke(decide, run, token, depth + 1);
     }
-    (void)wf_fault(decide, PROBLEM_TIMEOUT,
-                   is_attempt ? "an attempt of '%.*s' took too long" : "'%.*s' took too long",
-                   (int)task->name.size, (const char *)task->name.data);
+
+    const struct bytes advice = queue_advice(decide, run, token, depth, is_attempt);
+    run->events[run->event_count - 1].warning = advice;
+    (void)wf_fault(decide, PROBLEM_TIMEOUT, "%s'%.*s' took too long%s%.*s",
+                   is_attempt ? "an attempt of " : "", (int)task->name.size,
+                   (const char *)task->name.data, advice.size > 0 ? "; " : "", (int)advice.size,
+                   advice.size > 0 ? (const char *)advice.data : "");
     decide->fault.is_deliberate = !is_worker_step(token, depth);
     return wf_fault_interrupt(decide, run, token, is_attempt ? ERROR_OF_ATTEMPT : ERROR_OF_TIMEOUT,
                               depth);

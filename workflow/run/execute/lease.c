@@ -1,4 +1,5 @@
-/* Steps that come back without an outcome: their session is gone, or it gives them back.
+/* Steps that come back without an outcome: their session is gone, it gives them back, or their
+ * attempt times out.
  *
  * 1. When a session is lost nobody knows how far it got, and the attempt is spent. It counts as a
  * retry of the nearest try that limits them, and as a loss of the step.
@@ -10,6 +11,8 @@
  */
 #include "workflow/run/execute/lease.h"
 
+#include <assert.h>
+
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -17,6 +20,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/effects.h"
@@ -24,6 +28,7 @@
 #include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/queue.h"
 #include "workflow/run/throttle/verdict.h"
@@ -44,8 +49,9 @@ static struct task_frame *retrying_frame(const struct run *run, const struct tok
     return NULL;
 }
 
-static enum pawl_error lease_fault(struct decide *decide, struct run *run, struct token *token,
-                                   struct step_row *step)
+/* Ends the attempt with decide->fault, and with an unknown outcome. */
+static enum pawl_error attempt_abandon(struct decide *decide, struct run *run, struct token *token,
+                                       struct step_row *step)
 {
     wf_step_become(step, STEP_ABANDONED);
     TRY(wf_step_put(decide, run, token, step));
@@ -53,7 +59,13 @@ static enum pawl_error lease_fault(struct decide *decide, struct run *run, struc
     token->row.step = 0;
     wf_token_release(token);
     TRY(wf_effect_unknown(decide, run, token, step));
-    TRY(wf_undo_capture_unknown(decide, run, token));
+    return wf_undo_capture_unknown(decide, run, token);
+}
+
+static enum pawl_error lease_fault(struct decide *decide, struct run *run, struct token *token,
+                                   struct step_row *step)
+{
+    TRY(attempt_abandon(decide, run, token, step));
     TRY(wf_fault_raise(decide, run, token));
     return wf_advance(decide, run);
 }
@@ -188,6 +200,38 @@ enum pawl_error wf_step_lost(struct decide *decide, struct run *run, struct toke
 {
     TRY(return_record(decide, run, token, step, EV_LEASE_LOST));
     return step_lost(decide, run, token, step);
+}
+
+enum pawl_error wf_attempt_expire(struct decide *decide, struct run *run, struct token *token)
+{
+    struct step_row step = token->row.awaited;
+    assert(!step.is_undo && !step.is_child && !step.is_human);
+
+    struct journal_event event = {.kind = EV_TIMER_FIRED,
+                                  .task = step.pointer,
+                                  .items = step.items,
+                                  .type = step.type,
+                                  .step = token->row.step,
+                                  .attempt = step.attempt,
+                                  .detail = BYTES_LITERAL(ATTEMPT_EXPIRED)};
+    TRY(wf_journal(decide, run, &event));
+    if (branch_is_in_drain(&token->row)) /* its task ends anyway */
+        return wf_step_revoke(decide, run, token);
+
+    event.kind = EV_STEP_ABANDONED;
+    event.detail = BYTES_LITERAL("outcome unknown");
+    TRY(wf_step_withdraw(decide, run, token, &step));
+    TRY(wf_journal(decide, run, &event));
+
+    const struct bytes name = wf_run_task(run, wf_token_top(token))->name;
+    (void)wf_fault(decide, PROBLEM_TIMEOUT, "'%.*s' exceeded its attempt timeout", (int)name.size,
+                   (const char *)name.data);
+    decide->fault.is_final = wf_step_is_unrepeatable(&step);
+    TRY(attempt_abandon(decide, run, token, &step));
+
+    bool is_retried;
+    TRY(wf_halt_for_retry(decide, run, token, &is_retried));
+    return is_retried ? PAWL_OK : wf_fault_raise(decide, run, token);
 }
 
 static enum pawl_error run_lost(struct decide *decide, struct run *run, uint32_t number)

@@ -3,6 +3,7 @@
  * known by its fence and outcome: the last one by the step's row, the failures before it by rows of
  * their own. */
 #include "workflow/run/execute/report.h"
+#include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -55,7 +56,7 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run,
                                   .fence = report->fence,
                                   .session = decide->command->session,
                                   .detail = bytes_string(has_stopped ? "stopped" : "stale")};
-    const struct problem error = wf_reported_problem(&report->fault);
+    const struct problem error = wf_reported_problem(decide, &report->fault);
     if (step != NULL && report->outcome <= REPORT_FAILED)
         TRY(wf_evidence_keep(decide, run, wf_step_token(run, report->step), step, &error, &event));
     TRY(wf_journal(decide, run, &event));
@@ -97,7 +98,7 @@ static bool is_current(const struct decide *decide, const struct step_row *step)
            id128_equal(step->session, decide->command->session);
 }
 
-struct problem wf_reported_problem(const struct msg_fault *reported)
+struct problem wf_reported_problem(const struct decide *decide, const struct msg_fault *reported)
 {
     struct problem problem = {
         .type = problem_type_canonical(reported->type),
@@ -114,12 +115,17 @@ struct problem wf_reported_problem(const struct msg_fault *reported)
         problem.status = status;
     if (problem.title.size == 0)
         problem.title = title;
+
+    if (decide->context->level >= LEVEL_ERROR_DATA) {
+        problem.message = utf8_cut(reported->message, ERROR_MESSAGE_BYTES_MAX);
+        problem.data = error_data_of(reported->data.value, reported->data.is_omitted);
+    }
     return problem;
 }
 
 static void fault_take(struct decide *decide, const struct msg_fault *reported)
 {
-    decide->fault = (struct fault){.problem = wf_reported_problem(reported),
+    decide->fault = (struct fault){.problem = wf_reported_problem(decide, reported),
                                    .is_final = reported->is_final,
                                    .retry_after_us = reported->retry_after_ms > UINT32_MAX
                                                          ? (uint64_t)UINT32_MAX * 1000

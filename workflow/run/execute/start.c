@@ -62,6 +62,21 @@ static enum pawl_error queue_policy_check(struct decide *decide)
     return PAWL_OK;
 }
 
+enum pawl_error wf_baggage_check(struct decide *decide, struct bytes baggage)
+{
+    struct pawl_diag *diag = &decide->decision->diag;
+    if (!baggage_is_valid(baggage)) /* it is payload, so the message does not quote it */
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "the baggage is malformed; nothing was changed; send at most %d bytes "
+                         "like 'tenant=acme,user=Ada%%20L', with percent-encoded values",
+                         BAGGAGE_BYTES_MAX);
+    if (baggage.size > 0 && decide->context->level < LEVEL_BAGGAGE)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "baggage needs cluster version %d; upgrade all nodes first",
+                         LEVEL_BAGGAGE);
+    return PAWL_OK;
+}
+
 static enum pawl_error start_check(struct decide *decide)
 {
     const struct msg_start *start = start_of(decide);
@@ -81,7 +96,7 @@ static enum pawl_error start_check(struct decide *decide)
             decide, PAWL_E_LIMIT,
             REASON_WITH(decide->arena, VALUE_TOO_LARGE, named_number("limit", VALUE_BYTES_MAX)),
             "an input can have at most %zu bytes", VALUE_BYTES_MAX);
-    return PAWL_OK;
+    return wf_baggage_check(decide, start->baggage);
 }
 
 /* Without a workflow id the request's serves as one. */
@@ -348,6 +363,7 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
         .definition = start_of(decide)->definition,
         .version = target->version,
         .request = decide->command->request,
+        .baggage = start_of(decide)->baggage,
         .started_us = decide->begun_us,
         .is_unnamed = target->is_unnamed,
         .is_named_child =
@@ -464,6 +480,7 @@ static enum pawl_error continuation_inherit(struct decide *decide,
 {
     const struct run_row *continued = succession->continued;
     run->row.parent = continued->parent;
+    run->row.parent_workflow_id = continued->parent_workflow_id;
     run->row.work = continued->work;
     run->row.is_scheduled = continued->is_scheduled;
     run->row.started_by = continued->started_by;

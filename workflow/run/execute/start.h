@@ -26,4 +26,7 @@ MUST_USE enum pawl_error wf_initial_signal_give(struct decide *decide, struct ru
 MUST_USE enum pawl_error wf_initial_signals_inherit(struct decide *decide, struct id128 failed_id,
                                                     struct run *run);
 
+/* Returns PAWL_E_INVALID or PAWL_E_VERSION unless a run can start with this baggage. */
+MUST_USE enum pawl_error wf_baggage_check(struct decide *decide, struct bytes baggage);
+
 #endif

@@ -76,6 +76,10 @@ static enum pawl_error over_keep(struct decide *decide, const struct run *run, s
 enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct token *token,
                             const struct step_row *step)
 {
+    struct step_row *before = &token->row.awaited;
+    if (before->attempt_timer != step->attempt_timer)
+        TRY(wf_timer_clear(decide, run, &before->attempt_due_us, &before->attempt_timer));
+
     if (step_is_awaited(step)) {
         token->row.awaited = *step;
         return PAWL_OK;
@@ -148,7 +152,7 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
         .run = run,
         .step = number,
         .attempt = step->attempt,
-        .deadline_ms = step->deadline_us / 1000,
+        .deadline_ms = step_deadline_us(step) / 1000,
         .is_at_most_once = step->is_at_most_once,
         .has_completed_before = step->has_completed_before,
         .empty_segment = step->empty_segment,
@@ -167,6 +171,8 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
     TRY(wf_idempotency_key(arena, run, step, &handout.idempotency_key));
     if (step->output_filter.size > 0 &&
         !text_copy(arena, step->output_filter, &handout.output_filter))
+        return PAWL_E_NO_MEMORY;
+    if (row->baggage.size > 0 && !text_copy(arena, row->baggage, &handout.baggage))
         return PAWL_E_NO_MEMORY;
     if (!text_copy(arena, step->type, &handout.type) ||
         !text_copy(arena, step->arguments, &handout.input) ||
@@ -233,6 +239,10 @@ enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct 
         .index = decide->context->index,
         .ordinal = decide->fence_count++,
     };
+    if (step->attempt_timeout_us != 0) {
+        step->attempt_due_us = decide->context->now_us + step->attempt_timeout_us;
+        TRY(wf_timer_set(decide, run, TIMER_ATTEMPT, step->attempt_due_us, &step->attempt_timer));
+    }
     TRY(step->is_child ? wf_child_send(decide, run, token, step)
                        : handout_put(decide, run, number, step));
     struct journal_event event = {.kind = EV_STEP_HANDED_OUT,

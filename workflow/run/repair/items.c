@@ -5,6 +5,7 @@
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/execute/lease.h"
 #include "workflow/run/state/item.h"
 
 enum pawl_error wf_items_move_check(struct decide *decide, const struct run *run,
@@ -192,7 +193,8 @@ enum pawl_error wf_items_event_check(struct decide *decide, const struct run *ru
         return PAWL_OK;
     if (event->kind == EV_CONTROLLED && has_lanes(run))
         return replay_reject(decide, "which items an operator's command affected");
-    if (event->kind == EV_TIMER_FIRED && timer_candidates(run, event) > 1)
+    const bool names_step = bytes_equal(event->detail, BYTES_LITERAL(ATTEMPT_EXPIRED));
+    if (event->kind == EV_TIMER_FIRED && !names_step && timer_candidates(run, event) > 1)
         return replay_reject(decide, "which item a timer belonged to");
     return PAWL_OK;
 }

@@ -125,6 +125,10 @@ void wf_step_become(struct step_row *step, enum step_state state)
         *step = (struct step_row){.state = STEP_NONE};
     step->is_shelved = state == STEP_SHELVED;
     step->state = (uint8_t)(step->is_shelved ? STEP_HELD : state);
+
+    /* Only a detached step continues its attempt. wf_step_put deletes the timer's row. */
+    if (state != STEP_DETACHED)
+        step->attempt_due_us = step->attempt_timer = 0;
 }
 
 /* ---- places ---- */

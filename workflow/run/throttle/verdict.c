@@ -42,7 +42,8 @@ static enum gate_verdict verdict_of(const struct decide *decide, const struct st
     }
     if (command->kind == CMD_LEASE_LOST && fence_equal(&command->lease.fence, &step->fence))
         return command->lease.is_unbegun || command->lease.is_injected ? GATE_UNKNOWN : GATE_BAD;
-    const bool is_late = step->deadline_us != 0 && step->deadline_us <= decide->context->now_us;
+    const bool is_late =
+        step_deadline_us(step) != 0 && step_deadline_us(step) <= decide->context->now_us;
     return command->kind == CMD_TIMER_FIRE && is_late ? GATE_BAD : GATE_UNKNOWN;
 }
 

@@ -103,7 +103,7 @@ static enum pawl_error code_resume(struct decide *decide, struct run *run, struc
         if (code->ending == ENDING_FAIL)
             return failure_raise(decide, run);
         wf_token_wait(token, BRANCH_LISTENING);
-        return PAWL_OK;
+        return wf_decision_closed(decide, run->id); /* wakes the reads of a fresh state */
     }
 
     const struct code_operation *operation = operation_find(code, token->frames[1].round);
@@ -142,7 +142,7 @@ static enum pawl_error code_catch(struct decide *decide, struct run *run, struct
     if (is_turn_lane(token)) {
         run_code(&run->row)->ending = wf_unfinished_ending(decide);
         wf_token_wait(token, BRANCH_LISTENING);
-        return PAWL_OK;
+        return wf_decision_closed(decide, run->id); /* as in code_resume */
     }
     TRY(wf_value_add(decide, run, decide->fault.value, &error));
     return code_lane_finish(decide, run, token, OPERATION_FAILED, error);

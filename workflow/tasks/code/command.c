@@ -58,6 +58,9 @@ enum member {
     MEMBER_LOSERS,
     MEMBER_UNREAD,
     MEMBER_OPERATION,
+    MEMBER_ATTEMPT_TIMEOUT,
+    MEMBER_DATA,
+    MEMBER_DATA_OMITTED,
     MEMBER_COUNT,
 };
 
@@ -92,6 +95,9 @@ static const struct {
     [MEMBER_LOSERS] = {BYTES_INITIAL("losers"), VALUE_ARRAY},
     [MEMBER_UNREAD] = {BYTES_INITIAL("unread"), VALUE_STRING},
     [MEMBER_OPERATION] = {BYTES_INITIAL("operation"), VALUE_INTEGER},
+    [MEMBER_ATTEMPT_TIMEOUT] = {BYTES_INITIAL("attemptTimeoutMs"), VALUE_INTEGER},
+    [MEMBER_DATA] = {BYTES_INITIAL("data"), VALUE_NULL},
+    [MEMBER_DATA_OMITTED] = {BYTES_INITIAL("dataOmitted"), VALUE_BOOL},
 };
 
 #define HAS(name) (1u << MEMBER_##name)
@@ -106,7 +112,7 @@ static const struct command_rule {
 } command_rules[] = {
     [COMMAND_STEP] = {"step", CODE_STEP, HAS(ID),
                       LABELS | STEP_OPTIONS | HAS(ARGUMENTS) | HAS(CALL) | HAS(TIMEOUT) |
-                          HAS(RETRY)},
+                          HAS(ATTEMPT_TIMEOUT) | HAS(RETRY)},
     [COMMAND_SLEEP] = {"sleep", CODE_SLEEP, HAS(ID) | HAS(UNTIL), LABELS},
     [COMMAND_LISTEN] = {"listen", CODE_LISTEN, HAS(ID) | HAS(TYPE), LABELS | HAS(CORRELATE)},
     [COMMAND_HUMAN] = {"human", CODE_HUMAN, HAS(ID) | HAS(ARGUMENTS), LABELS},
@@ -121,7 +127,8 @@ static const struct command_rule {
     [COMMAND_COMMIT] = {"commit", 0, 0, HAS(SOURCE)},
     [COMMAND_ATTRIBUTES] = {"attributes", 0, HAS(VALUES), HAS(SOURCE)},
     [COMMAND_REPLY] = {"reply", 0, HAS(SIGNAL), HAS(SOURCE) | HAS(VALUE)},
-    [COMMAND_REJECT] = {"reject", 0, HAS(SIGNAL) | HAS(MESSAGE), HAS(SOURCE)},
+    [COMMAND_REJECT] = {"reject", 0, HAS(SIGNAL) | HAS(MESSAGE),
+                        HAS(SOURCE) | HAS(DATA) | HAS(DATA_OMITTED)},
     [COMMAND_RETURN] = {"return", 0, 0, HAS(SOURCE) | HAS(VALUE) | HAS(LOSERS) | HAS(UNREAD)},
     [COMMAND_FAIL] = {"fail", 0, 0, HAS(SOURCE) | HAS(ERROR)},
     [COMMAND_CONTINUE] = {"continue", 0, 0, HAS(SOURCE) | HAS(VALUE) | HAS(UNREAD)},
@@ -206,6 +213,16 @@ static enum pawl_error milliseconds_read(struct decide *decide, struct bytes val
                                 what, (int)ms_min);
     *us = (uint64_t)ms * 1000;
     return PAWL_OK;
+}
+
+/* Rejects a member that an older leader could not read in the stored command. */
+static enum pawl_error level_check(struct decide *decide, const struct members *members,
+                                   enum member member, uint32_t level)
+{
+    if ((members->given & 1u << member) == 0 || decide->context->level >= level)
+        return PAWL_OK;
+    return code_turn_reject(decide, "'%.*s' needs cluster version %u",
+                            TEXT_OF(member_rules[member].key), level);
 }
 
 /* ---- steps ---- */
@@ -297,6 +314,9 @@ static enum pawl_error step_read(struct decide *decide, const struct run *run,
                                  const struct members *members, struct code_command *command)
 {
     struct code_operation *operation = &command->operation;
+    TRY(level_check(decide, members, MEMBER_ATTEMPT_TIMEOUT, LEVEL_ATTEMPT_TIMEOUTS));
+    TRY(milliseconds_read(decide, members->of[MEMBER_ATTEMPT_TIMEOUT], "attemptTimeoutMs", 1,
+                          &operation->attempt_timeout_us));
     if ((members->given & HAS(RETRY)) != 0)
         TRY(retry_read(decide, members->of[MEMBER_RETRY], &operation->retry));
     if ((members->given & HAS(CALL)) != 0)
@@ -310,9 +330,7 @@ static enum pawl_error step_read(struct decide *decide, const struct run *run,
     else if (operation->compensates_unknown)
         return code_turn_reject(decide, "'compensateUnknown' needs 'compensate'");
 
-    /* An older leader could not read the stored command. */
-    if ((members->given & HAS(HARMLESS)) != 0 && decide->context->level < LEVEL_NOTES)
-        return code_turn_reject(decide, "'harmless' needs cluster version %d", LEVEL_NOTES);
+    TRY(level_check(decide, members, MEMBER_HARMLESS, LEVEL_NOTES));
     operation->is_harmless = flag_of(members, MEMBER_HARMLESS);
     if (operation->is_harmless && (operation->is_at_most_once || operation->compensation.size > 0))
         return code_turn_reject(decide,
@@ -484,6 +502,10 @@ bool code_signal_parse(struct bytes text, uint64_t sum_out[2])
 static enum pawl_error answer_read(struct decide *decide, const struct members *members,
                                    struct code_command *command)
 {
+    TRY(level_check(decide, members, MEMBER_DATA, LEVEL_ERROR_DATA));
+    TRY(level_check(decide, members, MEMBER_DATA_OMITTED, LEVEL_ERROR_DATA));
+    command->data = error_data_of(members->of[MEMBER_DATA], flag_of(members, MEMBER_DATA_OMITTED));
+
     if (command->kind == COMMAND_REJECT)
         command->value = utf8_cut(text_of(members, MEMBER_MESSAGE), CONTROL_TEXT_BYTES_MAX);
     if (!code_signal_parse(text_of(members, MEMBER_SIGNAL), command->signal))

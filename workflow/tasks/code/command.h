@@ -33,11 +33,12 @@ struct code_command {
     enum code_command_kind kind;
     struct code_operation operation; /* of a cancel, only the ID */
     bool is_inline;
-    uint32_t stopped_id; /* of a stop: the operation that it cancels */
-    struct bytes value;  /* its arguments, attributes, reply, message, output, error or input */
-    uint64_t signal[2];  /* that it answers */
-    struct bytes losers; /* of a return: an array of IDs, or empty */
-    struct bytes unread; /* of a return or continue: the name of work that failed unnoticed */
+    uint32_t stopped_id;    /* of a stop: the operation that it cancels */
+    struct bytes value;     /* its arguments, attributes, reply, message, output, error or input */
+    uint64_t signal[2];     /* that it answers */
+    struct bytes losers;    /* of a return: an array of IDs, or empty */
+    struct bytes unread;    /* of a return or continue: the name of work that failed unnoticed */
+    struct error_data data; /* of a reject */
 };
 
 /* Rejects the turn as invalid: the report is decided again without it. Returns PAWL_E_INVALID. */

@@ -1,6 +1,7 @@
 #include "workflow/tasks/code/inputs.h"
 
 #include "proto/messages/fence_text.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
@@ -63,34 +64,37 @@ static void signal_pack(struct bytes event, struct buffer *out)
     pack_value(out, data.size > 0 ? data : value_null);
 }
 
+static void start_pack(const struct run *run, struct bytes value, struct buffer *out)
+{
+    pack_pair_id(out, "run", run->id);
+    pack_pair_string(out, "workflowId", run->row.workflow_id);
+    pack_pair_string(out, "startedBy", run->row.started_by);
+    pack_optional_string(out, "baggage", run->row.baggage);
+    if (run->row.parent_workflow_id.size > 0) {
+        pack_pair_string(out, "parentWorkflowId", run->row.parent_workflow_id);
+        pack_pair_id(out, "parentRun", run->row.parent.run);
+    }
+    pack_text(out, "value");
+    pack_value(out, value);
+}
+
 static void input_pack(const struct run *run, const struct input *input, struct bytes value,
                        struct buffer *out)
 {
-    static const uint8_t pair_counts[INPUT_KINDS] = {[INPUT_START] = 6,
-                                                     [INPUT_CANCEL] = 2,
-                                                     [INPUT_RESULT] = 4,
-                                                     [INPUT_ERROR] = 4,
-                                                     [INPUT_SIGNAL] = 5};
-    pack_map(out, pair_counts[input->kind]);
+    const struct counted members = counted_map(out);
     pack_pair_string(out, "input", bytes_string(kind_names[input->kind]));
     pack_pair_unsigned(out, "at", input->at_us / 1000);
 
-    if (input->kind == INPUT_CANCEL)
-        return;
-    if (input->kind == INPUT_SIGNAL) {
-        signal_pack(value, out);
-        return;
-    }
-
     if (input->kind == INPUT_START) {
-        pack_pair_id(out, "run", run->id);
-        pack_pair_string(out, "workflowId", run->row.workflow_id);
-        pack_pair_string(out, "startedBy", run->row.started_by);
-    } else {
+        start_pack(run, value, out);
+    } else if (input->kind == INPUT_SIGNAL) {
+        signal_pack(value, out);
+    } else if (input->kind != INPUT_CANCEL) {
         pack_pair_unsigned(out, "id", input->id);
+        pack_text(out, input->kind == INPUT_ERROR ? "error" : "value");
+        pack_value(out, value);
     }
-    pack_text(out, input->kind == INPUT_ERROR ? "error" : "value");
-    pack_value(out, value);
+    counted_close(members);
 }
 
 /* ---- offering ---- */
@@ -106,16 +110,6 @@ static void input_add(struct inputs *inputs, struct input input)
     for (; at > 0 && inputs->all[at - 1].at_us > input.at_us; at--)
         inputs->all[at] = inputs->all[at - 1];
     inputs->all[at] = input;
-}
-
-static bool is_awaited(const struct code_row *code, struct bytes event)
-{
-    const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
-    struct node_elements types = node_elements_of(code->signals);
-    for (struct bytes each, text; node_element_next(&types, &each);)
-        if (value_string(each, &text) && bytes_equal(text, type))
-            return true;
-    return false;
 }
 
 /* Asks for all events before it reports one as missing, so that they are loaded together. */
@@ -140,7 +134,7 @@ static enum pawl_error signals_find(struct decide *decide, struct run *run, stru
 
         /* Signals keep their order, whatever the clock has done. */
         latest_us = input.at_us = input.at_us > latest_us ? input.at_us : latest_us;
-        if (is_awaited(code, event))
+        if (code_awaits_signal(code, event))
             input_add(inputs, input);
     }
     return result;

@@ -366,6 +366,8 @@ enum pawl_error code_describe(const struct definition *definition, struct code_o
         return PAWL_E_NO_MEMORY;
     if (operation->task != CODE_SLEEP && operation->timeout_us != 0)
         own->timeout = duration_of(operation->timeout_us);
+    if (operation->attempt_timeout_us != 0)
+        own->attempt_timeout_us = operation->attempt_timeout_us;
 
     if (operation->task == CODE_STEP)
         TRY(step_describe(operation, arena, own));

@@ -2,6 +2,7 @@
 
 #include "proto/messages/fence_text.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/commands.h"
@@ -14,6 +15,7 @@
 #include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/report.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/repair/arguments.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/admission.h"
 #include "workflow/tasks/code/code.h"
@@ -140,8 +142,10 @@ static enum pawl_error error_make(struct decide *decide, struct bytes given,
         .type = utf8_cut(problem.type, FAULT_TEXT_BYTES_MAX),
         .status = problem.status > 0 && problem.status <= INT32_MAX ? (uint32_t)problem.status : 0,
         .title = utf8_cut(problem.title, FAULT_TEXT_BYTES_MAX),
-        .detail = utf8_cut(problem.detail, FAULT_TEXT_BYTES_MAX)};
-    problem = wf_reported_problem(&fault);
+        .detail = utf8_cut(problem.detail, FAULT_TEXT_BYTES_MAX),
+        .message = problem.message,
+        .data = problem.data};
+    problem = wf_reported_problem(decide, &fault);
     problem_pack(&problem, decide->scratch);
     return wf_scratch_take(decide, begin, error_out);
 }
@@ -217,7 +221,8 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
     case COMMAND_REPLY:
         return wf_reply_answer(decide, run, run->tokens, command.signal, command.value);
     case COMMAND_REJECT:
-        return wf_reply_refuse(decide, run, function->pointer, command.signal, command.value);
+        return wf_reply_refuse(decide, run, function->pointer, command.signal, command.value,
+                               command.data);
     case COMMAND_RETURN:
         TRY(code_losers_list(decide, run, command.losers));
         TRY(code_unread_list(decide, run, command.unread));
@@ -559,12 +564,13 @@ enum pawl_error code_turns_read(struct decide *decide)
         return reader_decline(decide, &run);
     TRY(page_find(decide, &run, asked->sequence, rows, &count));
 
-    const size_t begin = out->size;
-    pack_map(out, 2);
+    const struct counted page = counted_map(out);
     pack_pair_unsigned(out, "count", run_code(&run.row)->turn_count);
+    wf_accepted_arguments_pack(run_code(&run.row), "accepted", out);
     pack_text(out, "turns");
     pack_array(out, count);
     for (uint32_t i = 0; i < count; i++)
         pack_value(out, rows[i]);
-    return wf_scratch_take(decide, begin, &decide->decision->answer);
+    counted_close(page);
+    return wf_scratch_take(decide, page.head, &decide->decision->answer);
 }

@@ -423,6 +423,9 @@ class WorkflowError(TypedDict):
     detail: NotRequired[str]
     instance: NotRequired[str]
     effect: NotRequired[str]
+    message: NotRequired[str]
+    data: NotRequired[Any]
+    dataOmitted: NotRequired[bool]
 
 
 class PendingEvent(TypedDict):
@@ -483,6 +486,8 @@ class Workflow(TypedDict):
     nextRun: NotRequired[str]
     continuedAs: NotRequired[str]
     committed: NotRequired[bool]
+    baggage: NotRequired[str]
+    acceptedArguments: NotRequired[list[str]]
     state: NotRequired[Any]
     oversizedState: NotRequired[int]
     priority: NotRequired[int]

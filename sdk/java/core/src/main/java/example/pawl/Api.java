@@ -493,7 +493,8 @@ public final class Api {
       @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
       @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
       @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request,
-      @Nullable Long oversizedState, boolean committed, @Nullable Long noteCount) {
+      @Nullable Long oversizedState, boolean committed, @Nullable String baggage,
+      @Nullable List<String> acceptedArguments, @Nullable Long noteCount) {
     /** Sets the components of later releases to null or false. */
     public Workflow(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
@@ -508,7 +509,7 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, null, null, null, null, null, null, null, false, null);
+          incidents, omitted, null, null, null, null, null, null, null, false, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -527,7 +528,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null, null, false,
-          null);
+          null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -547,7 +548,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
-          null, false, null);
+          null, false, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -568,7 +569,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
-          oversizedState, false, null);
+          oversizedState, false, null, null, null);
     }
   }
 
@@ -578,11 +579,18 @@ public final class Api {
 
   /** The schema WorkflowError. */
   public record WorkflowError(@Nullable String type, @Nullable Long status, @Nullable String title,
-      @Nullable String detail, @Nullable String instance, @Nullable String effect) {
+      @Nullable String detail, @Nullable String instance, @Nullable String effect,
+      @Nullable String message, @Nullable Object data, boolean dataOmitted) {
     /** Sets the components of later releases to null or false. */
     public WorkflowError(@Nullable String type, @Nullable Long status, @Nullable String title,
         @Nullable String detail, @Nullable String instance) {
-      this(type, status, title, detail, instance, null);
+      this(type, status, title, detail, instance, null, null, null, false);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public WorkflowError(@Nullable String type, @Nullable Long status, @Nullable String title,
+        @Nullable String detail, @Nullable String instance, @Nullable String effect) {
+      this(type, status, title, detail, instance, effect, null, null, false);
     }
   }
 
