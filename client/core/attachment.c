@@ -350,7 +350,6 @@ static void confirmation_schedule(struct client_core *core)
         return;
 
     attachment->confirm_at_ms = core->now_ms + attachment->confirm_ms;
-    core->settled_until_ms = earlier(core->settled_until_ms, attachment->confirm_at_ms);
 }
 
 static void confirm(struct client_core *core, struct link *link)
@@ -472,7 +471,7 @@ uint64_t attachment_deadline(const struct client_core *core)
     case ATTACHMENT_HELD:
         break;
     }
-    return earlier(core->attachment.heartbeat_at_ms, core->attachment.confirm_at_ms);
+    return core->attachment.heartbeat_at_ms;
 }
 
 /* The offer */

@@ -72,6 +72,12 @@ void attachment_renew(struct client_core *core);
  * heartbeat, give a silent leader up. */
 void attachment_tick(struct client_core *core);
 uint64_t attachment_deadline(const struct client_core *core);
+
+/* Returns when attachment_tick confirms an assignment. attachment_deadline does not include it. */
+static inline uint64_t attachment_confirmation_ms(const struct attachment *attachment)
+{
+    return attachment->state == ATTACHMENT_HELD ? attachment->confirm_at_ms : UINT64_MAX;
+}
 void goodbye_send(struct client_core *core);
 MUST_USE enum pawl_error offer_set(struct client_core *core, const struct client_input *input);
 

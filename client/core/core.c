@@ -158,9 +158,18 @@ static bool is_unsettling(const struct client_input *input)
     return true;
 }
 
+/* The confirmation's time is not remembered with the others, because a report usually cancels it,
+ * and the thread of every quick worker would then wake up for nothing. */
+static uint64_t settle_deadline(const struct client_core *core)
+{
+    return core->is_settled
+               ? earlier(core->settled_until_ms, attachment_confirmation_ms(&core->attachment))
+               : 0;
+}
+
 static void settle(struct client_core *core)
 {
-    if (core->is_settled && core->now_ms < core->settled_until_ms &&
+    if (core->now_ms < settle_deadline(core) &&
         core->attachment.refusal == PAWL_OK) /* else a request makes a difference */
         return;
     links_tick(core);
@@ -196,7 +205,7 @@ enum pawl_error client_step(struct client_core *core, const struct client_input 
 
 uint64_t client_deadline(const struct client_core *core)
 {
-    return earlier(core->requests.deadline_ms, core->is_settled ? core->settled_until_ms : 0);
+    return earlier(core->requests.deadline_ms, settle_deadline(core));
 }
 
 bool client_is_attached(const struct client_core *core)

@@ -271,6 +271,7 @@ static void test_assignments_are_confirmed_unless_a_request_follows(void **state
     hear_handout(&rig, 1, 5, 2, 12);
     report(&rig, 1, 5, 10);
     rig.now_ms += 50;
+    assert_true(client_deadline(rig.core) > rig.now_ms);
     tick(&rig);
     expect(&rig, "handout 12.1\n1> request 1 kind 2 attachment 2\n");
     rig_close(&rig);
