@@ -22,6 +22,7 @@ var (
 	deploymentMembers = []string{"name", "version", "existing"}
 	startMembers      = []string{"workflowId", "run", "status", "existing"}
 	workflowMembers   = []string{"workflowId", "run", "status"}
+	stateMembers      = []string{"run", "fresh"}
 	receiptMembers    = []string{"id", "source", "duplicate"}
 	finishedMembers   = []string{"run", "workflowId", "repeated"}
 	humanTaskMembers  = []string{"id", "title", "openedAt"}
@@ -131,11 +132,10 @@ func problemError(body []byte) *Error {
 		form.Code == nil || form.Outcome == nil || form.Retryable == nil {
 		return nil
 	}
-	var problem api.Problem
-	_ = json.Unmarshal(body, &problem) // a member of an unexpected type does not hide the others
+	problem := decodeProblem(body)
 	failure := &Error{
 		Code: problem.Code, Message: problem.Detail, Outcome: OutcomeUnknown,
-		Retryable: problem.Retryable, Problem: problem.Error, Response: &problem,
+		Retryable: problem.Retryable, Problem: problem.Error, Response: problem,
 	}
 	if problem.Code == "WORKFLOW_FAILED" && failure.Problem == nil {
 		failure.Problem = &api.WorkflowError{}

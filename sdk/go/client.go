@@ -85,7 +85,7 @@ func Execute[Output any](
 		body: &r, wait: longPoll,
 	}
 	started, run := new(executeResponse), c.Workflow(r.WorkflowID)
-	if wait := waitBeforeDeadline(ctx); run.ID == "" && wait > 0 {
+	if wait := waitBeforeDeadline(ctx); run.ID == "" && wait > 0 && wait < longPoll {
 		// The generated ID must arrive before the deadline, or the error could not explain the run.
 		// The rest of the wait is no call of Result, which would need the permission to read.
 		request.wait, request.waitsAgain = wait, func() bool {
@@ -156,14 +156,15 @@ func (c *Client) FailStep(
 		}, opts...)
 	}
 
-	problem := problemOf(AsStepError(cause))
-	finished, err := send(problem)
-	if failure := (*Error)(nil); errors.As(err, &failure) && failure.Code == "INVALID" {
-		if older := withoutEffect(problem); older != nil {
-			return send(older)
+	for problem := problemOf(AsStepError(cause)); ; {
+		finished, err := send(problem)
+		if failure := (*Error)(nil); !errors.As(err, &failure) || failure.Code != "INVALID" {
+			return finished, err
+		}
+		if problem = forOlderGateway(problem); problem == nil {
+			return nil, err
 		}
 	}
-	return finished, err
 }
 
 // SearchOptions selects workflows.

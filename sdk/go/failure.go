@@ -116,6 +116,7 @@ func AsStepError(err error) (failure *StepError) {
 	if raised := (*StepError)(nil); errors.As(err, &raised) && raised != nil {
 		return raised
 	}
+	message := failure.Detail
 	for _, cause := range causesOf(err) {
 		if failure.Title == "error" {
 			failure.Title = typeName(cause)
@@ -126,6 +127,9 @@ func AsStepError(err error) (failure *StepError) {
 	if panicked := (*panicError)(nil); errors.As(err, &panicked) {
 		failure.Title = "panic"
 		failure.Detail += "\n" + panicked.stack
+	}
+	if failure.Detail != message {
+		failure.message = message
 	}
 	return failure
 }
@@ -149,21 +153,38 @@ func retryableOf(failure *StepError) *bool {
 	return &isRetryable
 }
 
-// withoutEffect returns a problem for gateways before 0.5.0, which reject its effect. It returns
-// nil if the problem has none.
-func withoutEffect(problem []byte) []byte {
+// forOlderGateway returns a problem without its newest members, which an older gateway rejects:
+// first those of release 0.7.0, and then that of 0.5.0. It returns nil if the problem has none.
+func forOlderGateway(problem []byte) []byte {
 	var members map[string]json.RawMessage
-	if json.Unmarshal(problem, &members) != nil || members["effect"] == nil {
-		return nil
+	_ = json.Unmarshal(problem, &members) // It is the output of problemOf.
+
+	count := len(members)
+	for _, names := range [][]string{{"data", "dataOmitted", "message"}, {"effect"}} {
+		for _, name := range names {
+			delete(members, name)
+		}
+		if len(members) < count {
+			text, _ := json.Marshal(members)
+			return text
+		}
 	}
-	delete(members, "effect")
-	text, _ := json.Marshal(members)
-	return text
+	return nil
+}
+
+// messageOf returns "" unless the detail continues the message. A middleware may have changed the
+// detail, for example to hide a secret.
+func messageOf(failure *StepError) string {
+	if !strings.HasPrefix(failure.Detail, failure.message+"\n") {
+		return ""
+	}
+	return failure.message
 }
 
 // problemOf returns the JSON text of the problem that reports a failure.
 func problemOf(failure *StepError) []byte {
 	cut := func(text string) string { return errorText(text, errorTextBytesMax) }
+	data, isOmitted := encodeErrorData(failure.Data)
 	text, _ := json.Marshal(struct {
 		Type         string `json:"type"`
 		Status       int    `json:"status,omitempty"`
@@ -172,10 +193,14 @@ func problemOf(failure *StepError) []byte {
 		Retryable    *bool  `json:"retryable,omitempty"`
 		RetryAfterMs int64  `json:"retryAfterMs,omitempty"`
 		Effect       Effect `json:"effect,omitempty"`
+
+		Message     string           `json:"message,omitempty"`
+		Data        *json.RawMessage `json:"data,omitempty"`
+		DataOmitted bool             `json:"dataOmitted,omitempty"`
 	}{
 		cut(firstOf(failure.Type, "runtime")), failure.Status, cut(failure.Title),
 		cut(failure.Detail), retryableOf(failure), failure.RetryAfter.Milliseconds(),
-		effectOf(failure),
+		effectOf(failure), messageOf(failure), data, isOmitted,
 	})
 	return text
 }

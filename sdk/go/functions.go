@@ -18,6 +18,10 @@ func init() {
 	bridge.Encode, bridge.Decode = encode, decodePayload
 	bridge.Problem = func(err error) []byte { return problemOf(AsStepError(err)) }
 	bridge.FollowContinuations = func(workflow any) { workflow.(*Workflow).canContinue = true }
+	bridge.ErrorData, bridge.DecodeProblem = encodeErrorData, decodeProblem
+	bridge.FreshState = func(ctx context.Context, workflow any) ([]byte, int64, error) {
+		return workflow.(*Workflow).freshState(ctx)
+	}
 
 	bridge.Worker = func(worker any) (*bridge.Functions, any) {
 		return &worker.(*Worker).functions, worker.(*Worker).options

@@ -111,7 +111,7 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 	request.isValid = func() bool { return response.answers(batch) }
 	if failure := s.gateways.send(ctx, request, &response); failure != nil {
 		if isRejection(failure) && len(batch) == 1 &&
-			(s.dropTurn(batch[0], failure) || s.dropEffect(batch[0])) {
+			(s.dropTurn(batch[0], failure) || s.dropNewMembers(batch[0])) {
 			return s.sendReports(ctx, batch)
 		}
 		s.noteReportFailure(ctx, batch, failure)
@@ -134,14 +134,14 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 	return nil, nil
 }
 
-// dropEffect removes the effect from a task's report, and reports whether it had one.
-func (ts *tasks) dropEffect(t *task) bool {
+// dropNewMembers removes the newest members from a task's error, and reports whether it had any.
+func (ts *tasks) dropNewMembers(t *task) bool {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	if t.outcome != failed {
 		return false
 	}
-	problem := withoutEffect(t.value)
+	problem := forOlderGateway(t.value)
 	if problem != nil {
 		t.value = problem
 	}

@@ -76,6 +76,8 @@ func (a *assignment) scanMember(s *scanner, name []byte) {
 		}
 	case "traceparent":
 		a.Traceparent = s.string()
+	case "baggage":
+		a.Baggage = Baggage(s.string())
 	case "step":
 		a.Number = int(s.integer())
 	case "operation":

@@ -26,6 +26,8 @@ type StepInfo struct {
 	Deadline time.Time `json:"deadline"`
 	// Traceparent is the W3C trace context of this attempt.
 	Traceparent string `json:"traceparent"`
+	// Baggage is that of the run's start.
+	Baggage Baggage `json:"baggage,omitempty"`
 
 	detached *atomic.Bool
 	reporter *reporter

@@ -18,8 +18,8 @@ const (
 	explainTimeout    = time.Second
 	explainedWaitsMax = 3
 	waitTextBytesMax  = 512
-	// startMargin is the time for the answer to a start, beyond its wait.
-	startMargin = time.Second / 2
+	// answerMargin is the time for an answer, beyond its wait.
+	answerMargin = time.Second / 2
 )
 
 // expiryOf returns the error of a call if the deadline of ctx has ended that call, or else nil.
@@ -59,12 +59,12 @@ func (w *Workflow) explained(ctx context.Context, err error) error {
 	return err
 }
 
-// waitBeforeDeadline returns a wait that ends before the deadline of ctx. It returns zero if a full
-// wait does so, or if not even the shortest wait does.
+// waitBeforeDeadline returns the longest wait whose answer arrives before the deadline of ctx. A
+// gateway waits for whole seconds, so that can be zero.
 func waitBeforeDeadline(ctx context.Context) time.Duration {
 	deadline, hasDeadline := ctx.Deadline()
-	if !hasDeadline || time.Until(deadline) > longPoll+startMargin {
-		return 0
+	if !hasDeadline {
+		return longPoll
 	}
-	return longer(0, time.Until(deadline)-startMargin).Truncate(time.Second)
+	return shorter(longPoll, longer(0, time.Until(deadline)-answerMargin).Truncate(time.Second))
 }

@@ -58,6 +58,18 @@ func Tracing(options ...Option) pawl.Middleware {
 	}
 }
 
+// Baggage returns worker middleware that puts the run's baggage into the context of each handler.
+// Instrumented clients then send it to the services that the handler calls. To start a run with the
+// current baggage, set the request's Baggage to baggage.FromContext(ctx).String().
+func Baggage() pawl.Middleware {
+	return func(next pawl.Handler) pawl.Handler {
+		return func(ctx context.Context, step pawl.Step[json.RawMessage]) (json.RawMessage, error) {
+			carrier := propagation.MapCarrier{"baggage": string(step.Baggage)}
+			return next(propagation.Baggage{}.Extract(ctx, carrier), step)
+		}
+	}
+}
+
 // ClientTracing returns client middleware that runs each call in a span, and sends that span as the
 // traceparent unless the call has one.
 func ClientTracing(options ...Option) pawl.ClientMiddleware {

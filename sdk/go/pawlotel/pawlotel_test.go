@@ -2,11 +2,13 @@ package pawlotel_test
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"strings"
 	"testing"
 
 	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/baggage"
 	"go.opentelemetry.io/otel/codes"
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
@@ -90,5 +92,18 @@ func TestSpans(t *testing.T) {
 		if pair[0] != pair[1] {
 			t.Errorf("check %d: got %v, want %v", i, pair[0], pair[1])
 		}
+	}
+}
+
+func TestBaggage(t *testing.T) {
+	var got string
+	handler := pawlotel.Baggage()(func(ctx context.Context, _ pawl.Step[json.RawMessage]) (json.RawMessage, error) {
+		got = baggage.FromContext(ctx).Member("tenant").Value()
+		return nil, nil
+	})
+
+	step := pawl.Step[json.RawMessage]{StepInfo: pawl.StepInfo{Baggage: "tenant=acme"}}
+	if _, err := handler(context.Background(), step); err != nil || got != "acme" {
+		t.Fatal(got, err)
 	}
 }

@@ -85,6 +85,8 @@ func (u Update[Data, Reply]) SendWithStart(
 	return reply, asRejection(err)
 }
 
+func init() { bridge.AsRejection = asRejection }
+
 func asRejection(err error) error {
 	var failure *pawl.Error
 	if errors.As(err, &failure) && failure.Reason() == "signal-rejected" {
@@ -101,4 +103,15 @@ func State[Value any](ctx context.Context, w *pawl.Workflow) (value Value, err e
 		return value, err
 	}
 	return function.DecodeState[Value](shown.State, shown.OversizedState)
+}
+
+// FreshState is [State], but first waits until the function has taken the messages and results that
+// it can take now. It waits for no step. At the deadline of ctx, or else after the client's Timeout,
+// the [*pawl.Error] has the code "TIMEOUT" and a reason such as "no-worker".
+func FreshState[Value any](ctx context.Context, w *pawl.Workflow) (value Value, err error) {
+	state, oversizedBytes, err := bridge.FreshState(ctx, w)
+	if err != nil {
+		return value, err
+	}
+	return function.DecodeState[Value](state, oversizedBytes)
 }

@@ -8,6 +8,7 @@ import (
 	"math/rand"
 	"time"
 
+	"pawl.example/pawl"
 	"pawl.example/pawl/internal/function"
 )
 
@@ -25,6 +26,12 @@ func (ctx *Context) WorkflowID() string { return ctx.execution.WorkflowID }
 
 // Run returns the ID of the run.
 func (ctx *Context) Run() string { return ctx.execution.Run }
+
+// ParentID returns the ID of the workflow that has started this one as a child, or "".
+func (ctx *Context) ParentID() string { return ctx.execution.ParentID }
+
+// Baggage returns the baggage of the run's start, which its steps and children get too.
+func (ctx *Context) Baggage() pawl.Baggage { return pawl.Baggage(ctx.execution.Baggage) }
 
 // Version returns the version of the run, which can be one of [Function.Also].
 func (ctx *Context) Version() string { return ctx.execution.Version }

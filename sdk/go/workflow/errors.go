@@ -4,6 +4,7 @@ import (
 	"errors"
 	"regexp"
 
+	"pawl.example/pawl"
 	"pawl.example/pawl/api"
 	"pawl.example/pawl/internal/function"
 )
@@ -36,6 +37,17 @@ type StepFailedError struct {
 func (e *StepFailedError) Error() string {
 	problem := api.WorkflowError{Type: e.Type, Title: e.Title, Detail: e.Detail}
 	return (&function.Failure{Name: e.Step, Problem: problem}).Error()
+}
+
+// Message returns the text of the error without its causes and its stack trace.
+func (e *StepFailedError) Message() string {
+	return api.WorkflowError{Message: e.Problem.Message, Detail: e.Detail, Title: e.Title}.Summary()
+}
+
+// DecodeData decodes the Data of the [pawl.StepError] into out, and reports whether there was any.
+// Data that exceeded the limits gives an error.
+func (e *StepFailedError) DecodeData(out any) (found bool, err error) {
+	return (&pawl.Error{Problem: &e.Problem}).DecodeData(out)
 }
 
 // Unwrap returns an error by which the worker finds the failed operation.
@@ -80,6 +92,14 @@ type RejectedError struct {
 }
 
 func (e *RejectedError) Error() string { return "workflow: the update was rejected: " + e.Message }
+
+// DecodeData is [pawl.Error.DecodeData] for the data of [Request.RejectWith].
+func (e *RejectedError) DecodeData(out any) (found bool, err error) {
+	if failure := (*pawl.Error)(nil); errors.As(e.cause, &failure) {
+		return failure.DecodeData(out)
+	}
+	return false, nil
+}
 
 // Unwrap returns the [*pawl.Error] of the call.
 func (e *RejectedError) Unwrap() error { return e.cause }

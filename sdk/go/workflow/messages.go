@@ -103,8 +103,11 @@ func (r *Request[Data, Reply]) Reply(reply Reply) {
 }
 
 // Reject gives the sender a [*RejectedError]. It reverses nothing that the function has done.
-func (r *Request[Data, Reply]) Reject(message string) {
+func (r *Request[Data, Reply]) Reject(message string) { r.RejectWith(message, nil) }
+
+// RejectWith is [Request.Reject] with up to 16 KiB of data for [RejectedError.DecodeData].
+func (r *Request[Data, Reply]) RejectWith(message string, data any) {
 	if r.execution.Enter() == nil {
-		r.execution.Reject(r.message, message)
+		r.execution.Reject(r.message, message, data)
 	}
 }

@@ -43,6 +43,53 @@ func TestOldAndNewStructsTakeTurnsInOneRun(t *testing.T) {
 	equal(t, "done <nil> true", output, err, executions.Load() >= 4)
 }
 
+func TestAnOperatorAcceptsOneChangeOfArguments(t *testing.T) {
+	type mail struct{ Subject string }
+	var title atomic.Value
+	title.Store("Welcom")
+	body := func(ctx *workflow.Context) (any, error) {
+		var sent any
+		for i := 0; i < 3; i++ {
+			sent, _ = echo.Start(ctx, mail{title.Load().(string)}).Get()
+		}
+		if title.Load() == "another operation" {
+			_ = ctx.Sleep(0)
+		}
+		ctx.Expose(func() any { return true })
+		_, _ = left.Next(ctx).Wait(), left.Next(ctx).Wait()
+		return sent, nil
+	}
+	namespace := serve(t, body)
+	run := launch(t, namespace)
+	awaitState(t, run)
+
+	check := func() string {
+		worker := newWorker(pawl.WorkerOptions{}, subject, body)
+		return fmt.Sprint(workflowtest.ReplayOpenRuns(background, namespace.Client, worker))
+	}
+	retry := func(accepts bool) error {
+		_, err := run.Retry(background, api.RetryRequest{AcceptArguments: accepts})
+		return err
+	}
+	result := func() string { return fmt.Sprint(subject.Result(background, run)) }
+
+	title.Store("Welcome")
+	contains(t, check(), `the field Subject is now "Welcome", but was "Welcom"`)
+	equal(t, "<nil>", left.Send(background, run, 0))
+	contains(t, result(), incident, "the field Subject", "3 operations")
+	equal(t, "<nil> 1 <nil>", retry(true), check())
+
+	title.Store("another operation")
+	equal(t, "<nil>", left.Send(background, run, 0))
+	contains(t, result(), incident, "now does sleep")
+	contains(t, retry(true), "CONFLICT")
+
+	title.Store("Hello")
+	equal(t, "<nil>", retry(false))
+	contains(t, result(), incident, `is now "Hello"`)
+	equal(t, "<nil> map[Subject:Welcom] <nil>", retry(true), result())
+}
+
 // seen passes on what a type keeps of each JSON text.
 func seen[Result any](ctx *workflow.Context, texts string) {
 	for _, text := range strings.Fields(texts) {

@@ -19,7 +19,11 @@ type Step[Input, Output any] struct {
 	Name string
 	// Retry is the retry policy. The default is 10 attempts.
 	Retry *Retry
-	// Timeout limits each attempt if the step has a Retry, and otherwise all attempts together.
+	// AttemptTimeout limits each attempt from its dispatch to a worker. An attempt that exceeds it is
+	// revoked and retried.
+	AttemptTimeout time.Duration
+	// Timeout limits each attempt if the step has a Retry, and otherwise all attempts together. It
+	// includes the time for which the step waits for a worker.
 	Timeout time.Duration
 	// AtMostOnce never repeats a step that may have run.
 	AtMostOnce bool
@@ -80,7 +84,7 @@ type StepFor[Input any] interface {
 type stepDescription struct {
 	name, stepType                string
 	retry                         *Retry
-	timeout                       time.Duration
+	timeout, attemptTimeout       time.Duration
 	atMostOnce, compensateUnknown bool
 	harmless                      bool
 	compensation                  AnyStep
@@ -94,6 +98,7 @@ func (s Step[Input, Output]) describe() stepDescription {
 	d := stepDescription{
 		name: s.Name, stepType: s.Type, retry: s.Retry, timeout: s.Timeout, harmless: s.Harmless,
 		atMostOnce: s.AtMostOnce, compensateUnknown: s.CompensateUnknown, arguments: s.Arguments,
+		attemptTimeout: s.AttemptTimeout,
 	}
 	if d.name == "" {
 		d.name = nameOf(s.Type)
@@ -133,6 +138,8 @@ func (d stepDescription) check() error {
 		return fmt.Errorf("a step or its compensation has no Type")
 	case d.timeout < 0:
 		return fmt.Errorf("the step %s has a negative Timeout", d.name)
+	case d.attemptTimeout < 0:
+		return fmt.Errorf("the step %s has a negative AttemptTimeout", d.name)
 	case d.retry != nil && !d.retry.isValid():
 		return fmt.Errorf("the Retry of %s has a negative value, or a Factor below 1", d.name)
 	case d.harmless && (d.atMostOnce || d.compensation != nil):
@@ -144,14 +151,18 @@ func (d stepDescription) check() error {
 	}
 
 	other := d.compensation.describe()
-	if other.timeout != 0 || other.atMostOnce || other.harmless || other.compensation != nil {
+	hasTimeout := other.timeout != 0 || other.attemptTimeout != 0
+	if hasTimeout || other.atMostOnce || other.harmless || other.compensation != nil {
 		return fmt.Errorf("the compensation of %s can have only Retry and Arguments", d.name)
 	}
 	return other.check()
 }
 
 func (d stepDescription) command(ctx *Context) *function.Event {
-	command := &function.Event{Command: "step", TimeoutMs: milliseconds(d.timeout)}
+	command := &function.Event{
+		Command: "step", TimeoutMs: milliseconds(d.timeout),
+		AttemptTimeoutMs: milliseconds(d.attemptTimeout),
+	}
 	if command.Name = d.name; d.retry != nil {
 		command.Retry = d.retry.members()
 	}

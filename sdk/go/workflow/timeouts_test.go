@@ -13,6 +13,7 @@ import (
 	"pawl.example/pawl"
 	"pawl.example/pawl/api"
 	"pawl.example/pawl/workflow"
+	"pawl.example/pawl/workflow/workflowtest"
 )
 
 func TestIsTimeoutAcceptsTheTimeoutThatErrTimeoutMisses(t *testing.T) {
@@ -130,4 +131,39 @@ func TestADeadlineNeedsNoExplanation(t *testing.T) {
 	cancel()
 	_, err = result(cancelled)
 	equal(t, "true [true]", errors.Is(err, context.Canceled), limits)
+}
+
+func TestAnAttemptTimeoutStartsAtEachDispatch(t *testing.T) {
+	hang := workflow.Step[int, int]{
+		Type: "hang", AttemptTimeout: 200 * time.Millisecond,
+		Retry: &workflow.Retry{Attempts: 2, Delay: time.Millisecond},
+	}
+	namespace := serve(t, func(ctx *workflow.Context) (any, error) {
+		step := hang.Start(ctx, 0)
+		_ = ctx.Sleep(4 * hang.AttemptTimeout)
+		isQueued := !step.Done()
+		ctx.Expose(func() any { return true })
+		return []bool{isQueued, workflow.IsTimeout(step.Wait())}, nil
+	})
+	run := launch(t, namespace)
+	awaitState(t, run)
+
+	worker := pawl.NewWorker(pawl.WorkerOptions{Connection: namespace.Connection, Logf: new(lines).Logf})
+	hang.Handle(worker, func(ctx context.Context, _ pawl.Step[int]) (int, error) {
+		<-ctx.Done()
+		return 0, ctx.Err()
+	})
+	workflowtest.Serve(t, worker)
+	output, err := subject.Result(background, run)
+	equal(t, "[true true] <nil>", output, err)
+}
+
+func TestAnAttemptThatTimesOutIsRetried(t *testing.T) {
+	limited := work
+	limited.AttemptTimeout = time.Second
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		return workflow.IsTimeout(limited.Start(ctx, "1h").Wait()), nil
+	})
+	run.returns("true")
+	equal(t, "10", len(run.box.Calls))
 }

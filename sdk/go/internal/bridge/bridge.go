@@ -5,6 +5,8 @@ package bridge
 import (
 	"context"
 	"encoding/json"
+
+	"pawl.example/pawl/api"
 )
 
 // Rules is the only version of the protocol's rules that this SDK implements.
@@ -48,6 +50,12 @@ var (
 	Decode  func(data []byte, out any) error
 	Problem func(err error) []byte
 
+	// ErrorData encodes the data of an error.
+	ErrorData func(value any) (data *json.RawMessage, isOmitted bool)
+	// DecodeProblem decodes an error response.
+	DecodeProblem func(body []byte) *api.Problem
+	// FreshState waits for the state of a *pawl.Workflow.
+	FreshState func(ctx context.Context, workflow any) (state []byte, oversizedBytes int64, err error)
 	// Worker takes a *pawl.Worker, and returns its functions and its pawl.WorkerOptions.
 	Worker func(worker any) (functions *Functions, options any)
 	// Execute runs the handler of a *pawl.Worker for a pawl.Step[json.RawMessage].
@@ -57,3 +65,7 @@ var (
 	// FollowContinuations makes a *pawl.Workflow address its ID, except for the result.
 	FollowContinuations func(workflow any)
 )
+
+// AsRejection turns the error of a rejected update into a *workflow.RejectedError. Package workflow
+// sets it for the sandbox.
+var AsRejection func(err error) error

@@ -2,7 +2,9 @@ package function
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -114,4 +116,28 @@ func TestOnlyATypeThatKeepsItsTextSeesItsSpelling(t *testing.T) {
 	if !ResultTraits[map[string][]*struct{ Body json.RawMessage }](e).SeesSpelling {
 		t.Error("a nested raw message would be carried")
 	}
+}
+
+func TestManyChangedArgumentsFitIntoSuccessiveIncidents(t *testing.T) {
+	arguments := map[string]int{}
+	c := begin(t, 0, func(e *Execution) (any, error) {
+		for i := 0; i < 70; i++ {
+			e.Start(e.WithArguments(stepOf(strings.Repeat("n", 128)), "", arguments), Handling{})
+		}
+		return nil, nil
+	})
+	for i := 0; i < 40; i++ {
+		arguments[fmt.Sprint("field", i)] = i
+	}
+
+	var accepted []string
+	for _, count := range []int{64, 6} {
+		changed := stepErrorOf(c.hosts[0].Replay("f", c.turns, accepted...)).Data.(*changedArguments)
+		c.equal([]any{len(changed.Operations), len(marshal(changed)) <= 16<<10}, []any{count, true})
+		for _, each := range changed.Operations {
+			accepted = append(accepted, each.Digest)
+		}
+	}
+	c.equal(c.hosts[0].Replay("f", c.turns, accepted...), nil)
+	c.equal(digestOf(1, []*change{{path: ".a", now: 2}}), "0baa0ea11051db24")
 }

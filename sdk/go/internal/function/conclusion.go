@@ -8,6 +8,7 @@ import (
 
 	"pawl.example/pawl"
 	"pawl.example/pawl/api"
+	"pawl.example/pawl/internal/bridge"
 )
 
 const (
@@ -68,7 +69,7 @@ func (e *Execution) conclude(output any, err error) {
 
 	for _, message := range inOrder(e.unhandled) {
 		if message.wait.receiver.IsUpdate {
-			e.Reject(message, "the function has finished without a reply")
+			e.Reject(message, "the function has finished without a reply", nil)
 		}
 	}
 	e.expose()
@@ -98,9 +99,10 @@ func (e *Execution) judge(err error) *api.WorkflowError {
 
 	switch {
 	case errors.As(err, &deliberate):
+		data, isOmitted := bridge.ErrorData(deliberate.Data)
 		return problemOf(api.WorkflowError{
 			Type: deliberate.Type, Status: int64(deliberate.Status),
-			Title: deliberate.Title, Detail: deliberate.Detail,
+			Title: deliberate.Title, Detail: deliberate.Detail, Data: data, DataOmitted: isOmitted,
 		})
 	case !errors.As(err, &failure):
 		if !isListed {
@@ -200,6 +202,7 @@ func problemOf(given api.WorkflowError) *api.WorkflowError {
 	problem := &api.WorkflowError{
 		Type: firstOf(given.Type, "runtime"), Status: given.Status,
 		Title: shortened(given.Title), Detail: shortened(given.Detail),
+		Message: given.Message, Data: given.Data, DataOmitted: given.DataOmitted,
 	}
 	if problem.Status == 0 {
 		if problem.Status = statuses[problem.Type]; problem.Status == 0 {

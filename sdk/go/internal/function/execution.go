@@ -21,6 +21,7 @@ const (
 // The exported methods are for the function's goroutine, which must call Enter first.
 type Execution struct {
 	Version, WorkflowID, Run, StartedBy string
+	Baggage, ParentID                   string
 	NowMs                               int64
 	Exposed                             func() any
 
@@ -140,6 +141,7 @@ func (e *Execution) run(start *Event) {
 	defer tags.release(own)
 
 	e.WorkflowID, e.Run, e.StartedBy = start.WorkflowID, start.Run, start.StartedBy
+	e.Baggage, e.ParentID = start.Baggage, start.ParentWorkflowID
 	e.current, e.NowMs = start, start.At
 
 	defer func() {

@@ -92,6 +92,9 @@ func stepErrorOf(err error) *pawl.StepError {
 	if errors.As(err, new(*defect)) {
 		failure.Title, failure.NonRetryable = "Error in workflow code", true
 	}
+	if changed := (*changedArguments)(nil); errors.As(err, &changed) {
+		failure.Data = changed
+	}
 	return failure
 }
 
@@ -117,8 +120,9 @@ func (h *Host) resume(en *entry, step bridge.Assignment, read bridge.TurnReader)
 	j := en.journal
 	for count := request.Turn; j.turn < count; {
 		var page struct {
-			Turns []Turn
-			Count int
+			Turns    []Turn
+			Count    int
+			Accepted []string
 		}
 		if err := read(j.turn, &page); err != nil {
 			return nil, fmt.Errorf("cannot read turn %d: %w", j.turn+1, err)
@@ -126,6 +130,7 @@ func (h *Host) resume(en *entry, step bridge.Assignment, read bridge.TurnReader)
 		if len(page.Turns) == 0 {
 			return nil, fmt.Errorf("the history is missing turn %d", j.turn+1)
 		}
+		j.accepted = page.Accepted
 		if err := j.replay(page.Turns); err != nil {
 			return nil, err
 		}
@@ -134,6 +139,9 @@ func (h *Host) resume(en *entry, step bridge.Assignment, read bridge.TurnReader)
 		}
 	}
 
+	if j.changed != nil {
+		return nil, j.changed
+	}
 	if j.gainedAt > request.Turn {
 		return nil, nil // An older signal, which this offer does not have, may have to come first.
 	}
@@ -147,10 +155,15 @@ func (h *Host) newJournal(stepType string) *journal {
 }
 
 // Replay checks that the function of a step type repeats a run's turns. It runs no step.
-func (h *Host) Replay(stepType string, turns []Turn) error {
+func (h *Host) Replay(stepType string, turns []Turn, accepted ...string) error {
 	j := h.newJournal(stepType)
 	defer j.execution.discard()
-	return j.replay(turns)
+
+	j.accepted = accepted
+	if err := j.replay(turns); err != nil || j.changed == nil {
+		return err
+	}
+	return j.changed
 }
 
 // Carry implements [bridge.Host].

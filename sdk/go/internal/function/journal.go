@@ -33,6 +33,9 @@ type journal struct {
 
 	// timers counts, by deadline, the changed timers of the replayed input less the recorded ones.
 	timers map[int64]int
+
+	accepted []string          // the digests of the changed arguments that an operator has accepted
+	changed  *changedArguments // the others, or nil
 }
 
 // draft is a turn that is being written.

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"sort"
+
+	"pawl.example/pawl/internal/bridge"
 )
 
 const signalTypesMax = 64
@@ -124,7 +126,7 @@ func (e *Execution) distribute(messageType string) {
 
 		message := queue[0]
 		if err := f.receiver.Check(message.data); err != nil {
-			e.Reject(message, "the data does not match its type: "+err.Error())
+			e.Reject(message, "the data does not match its type: "+err.Error(), nil)
 			e.warn(fmt.Sprintf("a malformed %s was rejected; the history shows why", messageType))
 			continue
 		}
@@ -141,9 +143,11 @@ func (e *Execution) Reply(message *Message, value json.RawMessage) {
 	e.answer(message, &Event{Command: "reply", Value: value})
 }
 
-// Reject rejects a message.
-func (e *Execution) Reject(message *Message, reason string) {
-	e.answer(message, &Event{Command: "reject", Message: shortened(firstOf(reason, "rejected"))})
+// Reject rejects a message. The data may be nil.
+func (e *Execution) Reject(message *Message, reason string, data any) {
+	command := &Event{Command: "reject", Message: shortened(firstOf(reason, "rejected"))}
+	command.Data, command.DataOmitted = bridge.ErrorData(data)
+	e.answer(message, command)
 }
 
 func (e *Execution) answer(message *Message, command *Event) {

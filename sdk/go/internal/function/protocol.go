@@ -34,6 +34,7 @@ type Event struct {
 	Source            string          `json:"source,omitempty"`
 	Until             int64           `json:"until,omitempty"`
 	TimeoutMs         int64           `json:"timeoutMs,omitempty"`
+	AttemptTimeoutMs  int64           `json:"attemptTimeoutMs,omitempty"`
 	Retry             any             `json:"retry,omitempty"`
 	Compensate        string          `json:"compensate,omitempty"`
 	CompensateUnknown bool            `json:"compensateUnknown,omitempty"`
@@ -51,6 +52,11 @@ type Event struct {
 	At        int64              `json:"at,omitempty"`
 	Run       string             `json:"run,omitempty"`
 	StartedBy string             `json:"startedBy,omitempty"`
+
+	Data             *json.RawMessage `json:"data,omitempty"`
+	DataOmitted      bool             `json:"dataOmitted,omitempty"`
+	Baggage          string           `json:"baggage,omitempty"`
+	ParentWorkflowID string           `json:"parentWorkflowId,omitempty"`
 
 	// Origin has the types of Arguments in a command that the function has issued.
 	Origin exact.Origin `json:"-"`

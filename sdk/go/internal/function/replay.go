@@ -10,9 +10,13 @@ import (
 	"pawl.example/pawl/internal/exact"
 )
 
-const shownBytesMax = 200
+const (
+	shownBytesMax  = 200
+	shownFieldsMax = 3
+)
 
-// replay returns a defect unless the function repeats the recorded commands.
+// replay returns a defect unless the function repeats the recorded commands. After the last
+// page of turns, the caller must also check j.changed.
 func (j *journal) replay(turns []Turn) error {
 	j.execution.isReplaying.Store(true)
 	j.signals, j.state, j.execution.state = nil, nil, nil
@@ -67,11 +71,11 @@ func (j *journal) replayCommand(recorded *Event) error {
 
 	now := j.unsent[0]
 	j.unsent = j.unsent[1:]
-	if !isSameOperation(now, recorded) {
+	if !isSameOperation(now, recorded) || (j.execution.options.IsStrict && !isExact(now, recorded)) {
 		return j.mismatch(now, recorded)
 	}
-	if j.changes(now, recorded) != nil || (j.execution.options.IsStrict && !isExact(now, recorded)) {
-		return j.mismatch(now, recorded)
+	if err := j.checkArguments(now, recorded); err != nil {
+		return err
 	}
 	if now.Until == recorded.Until {
 		return nil
@@ -112,6 +116,7 @@ func (j *journal) changes(now, recorded *Event) []*change {
 // isExact compares what only a change of the code may alter.
 func isExact(now, recorded *Event) bool {
 	return now.Command == recorded.Command && now.Until == recorded.Until &&
+		isSameData(comparedData(now), comparedData(recorded)) &&
 		isSameData(now.Value, recorded.Value) && isSameData(now.Values, recorded.Values)
 }
 
@@ -168,8 +173,12 @@ func (j *journal) mismatch(now, recorded *Event) error {
 	if recorded.Source != "" {
 		text += " from " + recorded.Source
 	}
-	if found := j.changes(now, recorded); isSameOperation(now, recorded) && found != nil && found[0].path != "" {
-		text += "; " + found[0].String()
+	if isSameOperation(now, recorded) {
+		for i, each := range j.changes(now, recorded) {
+			if i < shownFieldsMax && each.path != "" {
+				text += "; " + each.String()
+			}
+		}
 	}
 	return j.difference(now.Source, text)
 }

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 
 	"pawl.example/pawl"
-	"pawl.example/pawl/api"
 )
 
 type object = map[string]any
@@ -23,7 +22,7 @@ type engine struct {
 
 type response struct {
 	Answer  json.RawMessage
-	Error   *api.Problem
+	Error   json.RawMessage
 	Now     int64
 	Steps   []*assignment
 	Revoked []string

@@ -56,7 +56,11 @@ func replay(
 
 	handle := client.Workflow(run.WorkflowID)
 	handle.Run = run.Run
+	var shown *api.Workflow
 	events, err := handle.History(ctx)
+	if err == nil {
+		shown, err = handle.Show(ctx)
+	}
 	if failure := (*pawl.Error)(nil); errors.As(err, &failure) && failure.Code == "NOT_FOUND" {
 		return nil // The run has been deleted since the search.
 	} else if err != nil {
@@ -72,5 +76,6 @@ func replay(
 			}
 		}
 	}
-	return function.NewHost(registry, registry.Options).Replay(stepType, turns)
+	host := function.NewHost(registry, registry.Options)
+	return host.Replay(stepType, turns, shown.AcceptedArguments...)
 }

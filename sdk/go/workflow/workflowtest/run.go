@@ -2,12 +2,12 @@ package workflowtest
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 
 	"pawl.example/pawl"
 	"pawl.example/pawl/api"
+	"pawl.example/pawl/internal/bridge"
 	"pawl.example/pawl/internal/function"
 	"pawl.example/pawl/workflow"
 )
@@ -83,16 +83,15 @@ func withStart[Input, Output any](
 ) object {
 	box.t.Helper()
 	request["definition"], request["version"], request["input"] = f.Name, f.Version, box.encode(&input)
+	if box.Baggage != "" {
+		request["baggage"] = box.Baggage
+	}
 	return request
 }
 
 func replyOf[Reply any](text json.RawMessage, err error) (reply Reply, _ error) {
-	var failure *pawl.Error
-	if errors.As(err, &failure) && failure.Reason() == "signal-rejected" {
-		err = &workflow.RejectedError{Message: failure.Message}
-	}
 	if err != nil {
-		return reply, err
+		return reply, bridge.AsRejection(err)
 	}
 	return function.Decode[Reply](text)
 }

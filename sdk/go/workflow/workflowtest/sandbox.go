@@ -9,6 +9,7 @@ import (
 
 	"pawl.example/pawl"
 	"pawl.example/pawl/api"
+	"pawl.example/pawl/internal/bridge"
 	"pawl.example/pawl/internal/function"
 	"pawl.example/pawl/workflow"
 )
@@ -21,6 +22,8 @@ type Sandbox struct {
 	Calls []Call
 	// Tasks has the human tasks that have opened, in order.
 	Tasks []OpenedTask
+	// Baggage is that of the runs that the test starts from now on; see [pawl.EncodeBaggage].
+	Baggage string
 
 	t        testing.TB
 	engine   *engine
@@ -163,7 +166,8 @@ func (box *Sandbox) ask(request object, answer any) error {
 		}})
 	}
 
-	if problem := news.Error; problem != nil {
+	if news.Error != nil {
+		problem := bridge.DecodeProblem(news.Error)
 		return &pawl.Error{
 			Code: problem.Code, Message: problem.Detail, Outcome: pawl.OutcomeNone, Response: problem,
 		}
