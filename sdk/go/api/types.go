@@ -1129,7 +1129,7 @@ type Workflow struct {
 // additional fields.
 type WorkflowError struct {
 	// The value that the worker or the workflow has attached.
-	Data json.RawMessage `json:"data,omitempty"`
+	Data *json.RawMessage `json:"data,omitempty"`
 	// There was data, but it exceeded the limits.
 	DataOmitted bool   `json:"dataOmitted,omitempty"`
 	Detail      string `json:"detail,omitempty"`
