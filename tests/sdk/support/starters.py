@@ -2,6 +2,7 @@
 import os
 import pathlib
 import re
+import shutil
 
 from cluster import ROOT
 
@@ -11,10 +12,28 @@ MAVEN_SETTINGS = '''<settings><localRepository>{}</localRepository><mirrors><mir
 </mirror></mirrors></settings>'''
 
 
+def provide_npm_tools(project: pathlib.Path) -> None:
+    """Copies the SDK's tools, so that `npm install` needs nothing from the user's cache of npm.
+
+    npm still removes a package that the project does not declare, and fails on another version.
+    """
+    source, target = pathlib.Path(ROOT, 'sdk/typescript/node_modules'), project / 'node_modules'
+    for package in ('typescript', '@types/node', 'undici-types'):
+        shutil.copytree(source / package, target / package)
+
+    (target / '.bin').mkdir()
+    for program in ('tsc', 'tsserver'):
+        (target / '.bin' / program).symlink_to(f'../typescript/bin/{program}')
+
+
 def create_project(test, words):
     """Returns the folder, and the blocks of commands in its README."""
     project = pathlib.Path(test.path('My Orders'))
     test.pawl_ok('init', project, '--lang', *words.split())
+    if (project / 'package.json').exists():
+        provide_npm_tools(project)
+        test.environment['npm_config_cache'] = test.path('npm')
+
     settings = test.write('settings.xml',
                           MAVEN_SETTINGS.format(test.path('m2'), os.environ['HOME']))
     (project / '.mvn').mkdir()
