@@ -1,6 +1,7 @@
 """How a worker serves `pawl.function`, on a real cluster."""
 import asyncio
 import collections
+import contextlib
 import decimal
 import queue
 import threading
@@ -9,7 +10,7 @@ import types
 import pytest
 
 import pawl
-from pawl._function.host import _Result
+from pawl._function.host import _LateTurn, _Result
 from pawl._function.replay import replay_open_runs, replay_turns, turns_of
 from pawl._held import HeldSteps, Job
 from pawl._session import Session
@@ -98,14 +99,40 @@ def test_an_unusual_number_replays(client, number):
     replay_turns(flow, flow.version, turns_of(handle.history()))
 
 
-def test_a_function_that_is_not_idle_does_not_delay_the_result(client, wait_until):
+def test_each_of_several_workers_executes_a_function_about_once(client):
+    executions, whole_page = [], threading.Barrier(6)  # A page needs the slots of all workers.
+
+    @pawl.function("pages", "1.0.0")
+    async def pages(ctx, count):
+        executions.append(None)
+        for _ in range(count):
+            await asyncio.gather(*(ctx.step("send", whole_page.wait, input=i) for i in range(6)))
+
+    with contextlib.ExitStack() as workers:
+        for _ in range(3):
+            workers.enter_context(pawl.Worker(workflows=[pages], concurrency=2))
+        client.execute(pages, 20)
+    assert 3 <= len(executions) <= 9
+
+
+def test_a_late_turn_answers_only_the_offer_of_its_own_result():
+    late = _LateTurn({"previous": "0-1-5-0"}, 2, b'{"output":1}')
+    own = {"input": "result", "id": 2, "value": 1}
+
+    assert late.answers({"fence": "0-1-5-0", "inputs": [own]})
+    assert not late.answers({"fence": "0-1-6-0", "inputs": [own]})
+    for inputs in ([], [{"input": "cancel"}, own], [own | {"id": 3}], [own | {"value": True}]):
+        assert not late.answers({"fence": "0-1-5-0", "inputs": inputs})
+
+
+def test_a_slow_turn_neither_delays_the_result_nor_causes_a_replay(client, reads, wait_until):
     proceed = threading.Event()
 
     @pawl.function("busy", "1.0.0")
     async def busy(ctx, _):
         result = await echo("kept")
         proceed.wait()
-        return result
+        return await echo(result)
 
     with pawl.Worker(workflows=[busy], steps=[echo]):
         handle = client.start(busy, None)
@@ -114,7 +141,8 @@ def test_a_function_that_is_not_idle_does_not_delay_the_result(client, wait_unti
                                    for each in handle.history()))
         finally:
             proceed.set()
-        assert handle.result() == "kept"
+        assert (handle.result(), reads) == ("kept", [])
+    replay_turns(busy, "1.0.0", turns_of(handle.history()))
 
 
 @pytest.mark.parametrize(("timeout_ms", "seconds"), [(None, 1), (60_000, 1), (400, 0.1), (0, 0)])

@@ -154,6 +154,9 @@ export class FunctionHost {
     const entry = this.#cache.get(run);
     const journal = entry?.journal;
     if (!entry || !journal?.execution.operations.has(id) || journal.hasUnsent) return report;
+    // Only one of several workers' turns is accepted, and the others must replay from the start.
+    if (!journal.tookLastTurn) return report;
+
     this.#take(run, entry);
     this.#watch(journal.execution, assigned, report.members);
     try {

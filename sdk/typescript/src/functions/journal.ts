@@ -75,6 +75,8 @@ export class Journal {
   lastId = 0;
   /** The last turn in which the function began to wait for another type of signal. */
   gainedAt = 0;
+  /** False if the last turn was replayed. */
+  tookLastTurn = false;
   /** Commands that no turn has yet, from the index `#sent` on. */
   #commands: Command[] = [];
   #sent = 0;
@@ -96,6 +98,7 @@ export class Journal {
     this.turn++;
     this.fence = fence;
     this.lastId = this.#sentId;
+    this.tookLastTurn = !this.execution.isReplaying;
   }
 
   /** Rejects with a `WorkflowCodeError` unless the function repeats the recorded commands. */

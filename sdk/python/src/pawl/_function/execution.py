@@ -47,6 +47,7 @@ class Execution:
         self._operations = self._program.operations
         self._recorded: Json = {}  # `signals` and `state`, as it has sent them
         self._gained_at = 0  # the last turn after which the function wanted another signal
+        self._took_last_turn = False
 
     @property
     def is_finished(self) -> bool:
@@ -60,8 +61,13 @@ class Execution:
         self._program.close()
 
     def can_carry(self, id: int) -> bool:
-        """Whether the report of this operation can carry a turn."""
-        return not self._operations.outbox and self._program.accepts({"input": "result", "id": id})
+        """Whether the report of this operation can carry a turn.
+
+        Only one of several workers' turns is accepted, and the others must replay from the start.
+        A worker that has replayed the last turn therefore leaves the next one to a turn step.
+        """
+        return (self._took_last_turn and not self._operations.outbox
+                and self._program.accepts({"input": "result", "id": id}))
 
     def inline(self, id: int) -> Inline | None:
         """Return an inline step, unless the function has cancelled it."""
@@ -125,6 +131,7 @@ class Execution:
             self._recorded[key] = current
 
         self.number, self.fence = turn.number, fence
+        self._took_last_turn = True
         return {"number": turn.number, "previous": turn.previous, "events": turn.events} | members
 
     def _deliver(self, input: Json, number: int) -> bool:
@@ -175,6 +182,7 @@ class Execution:
             if turn["number"] != self.number + 1:
                 raise WorkflowCodeError(f"{self._source}: the history lacks turn {self.number + 1}")
             self.number, self.fence = turn["number"], turn["fence"]
+            self._took_last_turn = False
             if self.number == 1:
                 self._follow_rules(turn.get("rules", Rules.FIRST))
             for event in turn["events"]:

@@ -8,7 +8,7 @@ import queue
 import threading
 import time
 from collections.abc import Awaitable, Callable
-from typing import Any
+from typing import Any, NamedTuple
 
 from pawl._declared.operations import Json, WorkflowCodeError
 from pawl._errors import PawlError, StepCancelled, StepError
@@ -30,10 +30,27 @@ _LONG_RUN_TURNS = 10_000
 TURN_TIMEOUT = 10.0
 
 
+class _LateTurn(NamedTuple):
+    """A turn whose result was sent alone meanwhile. The turn step for that result can send it."""
+
+    turn: Json
+    operation: int
+    report: bytes
+
+    def answers(self, offer: Json) -> bool:
+        follows = offer["fence"] == self.turn["previous"]
+        first: Json = next(iter(offer["inputs"]), {})
+        if not follows or (first.get("input"), first.get("id")) != ("result", self.operation):
+            return False
+
+        # The recorded result can be that of another attempt, or of an operator.
+        return encode(first.get("value")) == encode(_as_recorded(self.report)["output"])
+
+
 class _Run:
     """The work on one run happens one piece at a time. Only that piece may use `execution`."""
 
-    __slots__ = ("confirmed_id", "execution", "id", "is_busy", "waiting")
+    __slots__ = ("confirmed_id", "execution", "id", "is_busy", "late", "waiting")
 
     def __init__(self, id: str) -> None:
         self.id = id
@@ -41,6 +58,7 @@ class _Run:
         self.is_busy = False  # also while the report with a turn has no answer
         self.waiting: list[Callable[[], None]] = []
         self.confirmed_id = 0  # the last operation before the turn in flight
+        self.late: _LateTurn | None = None  # `execution` is ahead of the history by this turn
 
 
 class _Shared:
@@ -192,7 +210,8 @@ class Host:
     def _release(self, run: _Run, *, keep: bool) -> None:
         with self._lock:
             execution = run.execution and run.execution.execution
-            if execution and not (keep and execution.is_usable and not execution.is_finished):
+            is_spent = execution and (execution.is_finished or not execution.is_usable)
+            if not keep or (is_spent and not run.late):
                 self._discard(run)
             run.confirmed_id = execution.last_id if execution else 0
             if run.waiting:
@@ -217,7 +236,7 @@ class Host:
     def _discard(self, run: _Run) -> None:
         if run.execution:
             self._drop(run.execution)
-            run.execution = None
+            run.execution = run.late = None
 
     def _drop(self, shared: _Shared) -> None:
         shared.users -= 1
@@ -230,6 +249,10 @@ class Host:
 
     def _catch_up(self, run: _Run, job: Job, number: int, fence: str | None) -> _Shared:
         """Return the function after at least `number` turns. `fence` is that of the last one."""
+        if run.late:
+            with self._lock:
+                self._discard(run)
+
         if shared := run.execution:
             cached = shared.execution
             is_current = cached.number == number and fence in (None, cached.fence)
@@ -258,10 +281,7 @@ class Host:
             return self._release(run, keep=True)
         current_step.set(job.step)
         try:
-            offer = job.step.input
-            execution = self._catch_up(run, job, offer["turn"], offer["fence"]).execution
-            turn = execution.take_turn(offer["turn"], offer["inputs"], job.step.fence,
-                                       job.step._rules)
+            turn = self._take_turn(run, job)
             report = job.encode_report("completed", **({"turn": turn} if turn else {}))
             if len(report) > REPORT_BYTES_MAX:
                 raise WorkflowCodeError(f"the function has sent {len(report)} bytes at once; pass "
@@ -275,6 +295,17 @@ class Host:
         else:
             self._release(run, keep=True)
         job.held.finish(job, report)
+
+    def _take_turn(self, run: _Run, job: Job) -> Json | None:
+        offer = job.step.input
+        if run.late and run.late.answers(offer):
+            assert run.execution
+            turn, run.late = run.late.turn, None
+            run.execution.execution.fence = job.step.fence
+            return turn
+
+        execution = self._catch_up(run, job, offer["turn"], offer["fence"]).execution
+        return execution.take_turn(offer["turn"], offer["inputs"], job.step.fence, job.step._rules)
 
     def _prepare_inline(self, run: _Run, job: Job) -> None:
         current_step.set(job.step)
@@ -349,7 +380,7 @@ class Host:
         assert job.operation is not None
         current_step.set(job.step)
         members = _as_recorded(result.report)
-        if not (execution and execution.can_carry(job.operation)
+        if not (execution and not run.late and execution.can_carry(job.operation)
                 and members.get("outcome") == "completed" and not result.is_claimed):
             result.send_alone()
             return self._release(run, keep=True)
@@ -363,9 +394,13 @@ class Host:
         except BaseException:  # The turn step that follows reports the error.
             turn, report = None, b""
 
-        if not turn or len(report) > REPORT_BYTES_MAX or not result.claim():
+        if not turn or len(report) > REPORT_BYTES_MAX:
             result.send_alone()
             return self._release(run, keep=False)
+        if not result.claim():  # A replay would make this busy worker busier still.
+            run.late = _LateTurn(turn, job.operation, result.report)
+            return self._release(run, keep=True)
+
         job.report_alone = result.report
         self._await_answer(run, job, turn)
         job.held.finish(job, report)
