@@ -141,7 +141,9 @@ export class BaseClient {
     definition: string | Definition<unknown, Output>,
     options: StartOptions = {},
   ): Promise<Output> {
-    const { workflowId, run, status, output } = await this.#start(definition, options, WAIT_S);
+    // The error of a timeout can explain the run only once the start has been answered.
+    const waitS = options.signal ? 1 : WAIT_S;
+    const { workflowId, run, status, output } = await this.#start(definition, options, waitS);
     const check = checkOf(definition);
     if (status === 'completed') return checkedOutput(output, check, 'accepted') as Output;
     try {

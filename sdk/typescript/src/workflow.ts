@@ -36,6 +36,9 @@ type Control<Request extends keyof Schemas> = Schemas[Request] & WriteOptions;
 type Controlled = Promise<Schemas['ControlResult']>;
 
 const SIGNAL = { operation: 'signal', method: 'POST', isAnswer: isReceipt };
+const EXPLANATION_MS = 1000;
+const SHOWN_WAITS_MAX = 3;
+const WAIT_CHARACTERS_MAX = 300;
 
 function route(operation: string, method = 'GET'): Route {
   return { operation, method, isAnswer: isWorkflow };
@@ -55,6 +58,16 @@ function typeOf(message: string | Message<unknown, unknown>, data: unknown): str
 function throwRefusal(error: unknown): never {
   if (!(error instanceof PawlError && error.reason === 'signal-rejected')) throw error;
   throw new RejectedError(error.response?.detail, { cause: error });
+}
+
+function summaryOf({ workflowId, status, waits }: Schemas['Explanation']): string {
+  const lines = waits.map(({ message }) => message.slice(0, WAIT_CHARACTERS_MAX).split('\n')[0]);
+  const shown = [...new Set(lines)];
+  const omitted = shown.splice(SHOWN_WAITS_MAX).length;
+  if (omitted > 0) shown.push(`and ${omitted} more`);
+
+  const summary = `workflow ${JSON.stringify(workflowId)} is ${status}`;
+  return shown.length > 0 ? `${summary}: ${shown.join('; ')}` : summary;
 }
 
 /** One run of a workflow, or the newest run with an ID if `run` is undefined. */
@@ -98,18 +111,16 @@ export class WorkflowHandle<Output = unknown> {
 
   /**
    * Waits for the output, through an outage of any length. Rejects with a `WorkflowFailedError` if
-   * there is none.
+   * there is none. After an `AbortSignal.timeout`, the error states what the run is waiting for.
    */
   async result({ signal, waitThroughIncidents }: ResultOptions = {}): Promise<Output> {
     const call = { signal, query: { waitThroughIncidents }, waitS: WAIT_S, persistent: true };
     let pacer: Pacer | undefined;
     // Once the run is known, wait for that run.
     for (let path = this.#resultPath; ;) {
-      const answer: Schemas['WorkflowResult'] = await this.#caller.call(
-        route('result'),
-        `${path}/result`,
-        call,
-      );
+      const answer = await this.#caller
+        .call<Schemas['WorkflowResult']>(route('result'), `${path}/result`, call)
+        .catch((error: unknown) => this.#throwExplained(error, signal));
       if (answer.status === 'completed') {
         return checkedOutput(answer.output, this.#check, 'none') as Output;
       }
@@ -310,9 +321,27 @@ export class WorkflowHandle<Output = unknown> {
     const call = { signal, idempotencyKey, body, query: { reply: true }, waitS: WAIT_S };
     for (const pacer = new Pacer(); ; await pacer.pause(signal)) {
       const via = { ...SIGNAL, operation };
-      const answer: Schemas['EventReceipt'] = await this.#caller.call(via, path, call);
+      const answer = await this.#caller
+        .call<Schemas['EventReceipt']>(via, path, call)
+        .catch((error: unknown) => this.#throwExplained(error, signal));
       if (answer.replied) return answer.reply as Reply;
     }
+  }
+
+  /** If a wait has timed out, adds what the run is waiting for. Any other abort is not delayed. */
+  async #throwExplained(error: unknown, signal: AbortSignal | undefined): Promise<never> {
+    const isTimeout = (signal?.reason as Error | undefined)?.name === 'TimeoutError';
+    if (!(isTimeout && error instanceof PawlError && error.code === 'CANCELLED')) throw error;
+
+    const summary = await this.why({ signal: AbortSignal.timeout(EXPLANATION_MS) })
+      .then(summaryOf)
+      .catch(() => undefined);
+    if (summary) {
+      const { message, stack } = error;
+      error.message = `${message}; ${summary}`;
+      if (stack) error.stack = stack.replace(message, () => error.message);
+    }
+    throw error;
   }
 
   #post<Response>(

@@ -55,6 +55,25 @@ test('the report of a step carries the next turn, and middleware sees inline ste
   await expect(space.client.start(chain, { input: new Date() as never })).rejects.toThrow('a Date');
 });
 
+test('each of several workers executes a function about once', async () => {
+  const space = await testNamespace();
+  const page = [1, 2, 3, 4, 5, 6]; // It needs the slots of all workers.
+  const waiting: (() => void)[] = [];
+  const send = () =>
+    new Promise<void>((resolve) => {
+      if (waiting.push(resolve) === page.length) waiting.splice(0).forEach((wake) => wake());
+    });
+  let executions = 0;
+  const pages = workflow('pages', '1.0.0', async (ctx, count: number) => {
+    executions++;
+    while (count--) await Promise.all(page.map((input) => ctx.step('send', send, { input })));
+  });
+  for (let i = 0; i < 3; i++) await serve(space, { workflows: [pages], concurrency: 2 });
+
+  await space.client.execute(pages, { input: 20 });
+  expect(executions).toBeLessThanOrEqual(9);
+});
+
 test('an oversized state fails only its reader', async () => {
   const space = await testNamespace();
   const resize = update<number, void>('resize');
@@ -334,4 +353,27 @@ test('a worker warns about a handler that it was not given', async () => {
   await serve(space, { workflows: [flow], logger });
   await space.client.start(flow, {});
   await vi.waitFor(() => expect(logger.warn.mock.calls.join()).toContain('the step double'), LONG);
+});
+
+test('a timeout states what the run is waiting for, and another abort asks nothing', async () => {
+  const { client, namespace } = await testNamespace();
+  const unserved = workflow('unserved', '1.0.0', async () => null);
+  await client.deploy(unserved.definition(namespace));
+  const [timeout, explanation] = [new AbortController(), new AbortController()];
+  const spy = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(explanation.signal);
+  onTestFinished(() => spy.mockRestore());
+  client.use(({ operation }, next) => {
+    if (operation === 'result') timeout.abort(new DOMException('late', 'TimeoutError'));
+    return next();
+  });
+
+  const { signal } = timeout;
+  const message = expect.stringMatching(/"stuck" is running: .*unserved/);
+  const explained = { code: 'CANCELLED', outcome: 'accepted', message, stack: message };
+  await expect(client.execute(unserved, { id: 'stuck', signal })).rejects.toMatchObject(explained);
+
+  const handle = client.workflow('stuck');
+  await expect(handle.result({ signal: AbortSignal.abort() })).rejects.toThrow(/was aborted$/);
+  explanation.abort();
+  await expect(handle.result({ signal })).rejects.toThrow(/was aborted$/);
 });

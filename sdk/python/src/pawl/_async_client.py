@@ -54,6 +54,8 @@ else:
 _T = TypeVar("_T")
 _Middleware = TypeVar("_Middleware", bound=Middleware[Call])
 _WAIT = 20
+_SHOWN_WAITS_MAX = 3
+_WAIT_CHARACTERS_MAX = 300
 _RUN = having("workflowId", "run", "status")
 _STARTED = having("workflowId", "run", "status", "existing")
 _RECEIPT = having("id", "source", "duplicate")
@@ -573,12 +575,26 @@ class AsyncWorkflow(Generic[_Output]):
                 return answer.get("output")
             if remaining <= 0:
                 detail = f"workflow {self.id!r} is still {answer['status']} after {timeout} s"
+                detail += await self._waits(f"runs/{answer['run']}")
                 raise PawlError(detail, code="TIMEOUT", retryable=True)
             pacer = pacer or Pacer()
             # The gateway waits for whole seconds only.
             pause = 0.1 if remaining < 1 else pacer.pause()
             await asyncio.sleep(max(min(pause, deadline - time.monotonic()), 0))
             path = f"runs/{answer['run']}"
+
+    async def _waits(self, path: str) -> str:
+        """Return what the run waits for, as the end of a message. It is empty after an error."""
+        try:
+            answer = await self._client._request("why", "GET", f"{path}/why", until=_deadline(0))
+        except PawlError:
+            return ""
+
+        waits = list(dict.fromkeys(wait["message"].partition("\n")[0][:_WAIT_CHARACTERS_MAX]
+                                   for wait in answer.get("waits", ())))
+        if len(waits) > _SHOWN_WAITS_MAX:
+            waits[_SHOWN_WAITS_MAX:] = [f"and {len(waits) - _SHOWN_WAITS_MAX} more"]
+        return f": {'; '.join(waits)}" if waits else ""
 
     async def show(self) -> api.Workflow:
         """Return the current state."""
@@ -719,6 +735,7 @@ class AsyncWorkflow(Generic[_Output]):
                 return answer.get("reply")
             if remaining <= 0:
                 detail = f"workflow {self.id!r} has the signal, but no reply after {timeout} s"
+                detail += await self._waits(self._path)
                 error = PawlError(detail, code="TIMEOUT", retryable=True)
                 error.outcome, error.idempotency_key = "accepted", key
                 raise error
