@@ -219,19 +219,22 @@ def test_a_cancelled_call_does_not_answer_the_next_one(client, deploy):
     asyncio.run(main("another loop"))
 
 
-def test_a_timeout_states_what_the_run_is_waiting_for(client, deploy):
+def test_a_timeout_states_what_the_run_is_waiting_for(client, deploy, monkeypatch):
     branches = [{f"b{i}": {"call": f"unserved{i}"}} for i in range(5)]
-    deploy("stuck", all={"fork": {"branches": branches}})
-    with pytest.raises(pawl.PawlError, match=r"TIMEOUT: .* serves 'unserved0'.*; and 2 more$"):
+    deploy("stuck", all={"fork": {"branches": branches}},
+           ask={"listen": {"to": {"one": {"with": {"type": "ask"}}}}}, reply={"call": "pawl.reply"})
+    with pytest.raises(PawlError, match=r"TIMEOUT: .* serves 'unserved0'.*; and 2 more$"):
         client.execute("stuck", id="stuck", timeout=0)
-    with pytest.raises(pawl.PawlError, match=r"TIMEOUT: .* no reply .* serves 'unserved0'"):
+    with pytest.raises(PawlError, match=r"TIMEOUT: .* no reply .* serves 'unserved0'"):
         client.workflow("stuck").signal_and_wait("ask", timeout=0)
 
-    @client.use
-    def deny_why(call):
-        if call.operation == "why":
-            raise pawl.PawlError("denied", code="FORBIDDEN")
-        yield
+    send = client._open().send
 
-    with pytest.raises(pawl.PawlError, match=r"TIMEOUT: .* still running after 0 s$"):
+    def deny_why(request, attempt):
+        if request.path.endswith("/why"):
+            raise PawlError("denied", code="FORBIDDEN")
+        return send(request, attempt)
+
+    monkeypatch.setattr(client._open(), "send", deny_why)
+    with pytest.raises(PawlError, match=r"TIMEOUT: .* still running after 0 s$"):
         client.workflow("stuck").result(timeout=0)

@@ -19,7 +19,7 @@ from pawl._function.commands import Command
 from pawl._function.execution import Execution, read_turns
 from pawl._function.rules import LATEST, Rules
 from pawl._values import to_json
-from pawl._values.comparison import is_compatible
+from pawl._values.differences import Origin, differences
 
 work, stoppable = pawl.step("work"), pawl.step("work", wait_for_stop=5)
 SIGNALS = {type: pawl.signal(type, int) for type in "ab"}
@@ -71,7 +71,7 @@ class Run(contextlib.ExitStack):
         if self.random.random() < 0.1:
             self.workers[index] = self.new_worker()
         worker, count = self.workers[index], len(self.turns)
-        worker.replay(read_turns(self.page, worker.number))
+        worker.replay(*read_turns(self.page, worker.number))
         return worker.take_turn(count, copy.deepcopy(inputs), f"f{count + 1}", self.rules)
 
     def page(self, after):
@@ -403,11 +403,16 @@ def test_a_replay_compares_the_identity_and_the_arguments_of_a_command():
     command = dict.fromkeys(f"{compared} {free} value values".split(), "same")
     for rules, key in itertools.product(Rules, command):
         may_change = key in free.split() or (key.startswith("value") and rules > Rules.FIRST)
-        assert Command(command).repeats(command | {key: "other"}, rules) == may_change, key
+        assert (Command(command).compare(command | {key: "other"}, rules) == []) == may_change, key
 
     for now, recorded, signal in itertools.product(("reply", "reject"), ("reply", "reject"), "mn"):
         answer = Command({"command": now, "signal": "m"})
-        assert answer.repeats({"command": recorded, "signal": signal}, LATEST) == (signal == "m")
+        found = answer.compare({"command": recorded, "signal": signal}, LATEST)
+        assert found == ([] if signal == "m" else None)
+
+
+def is_compatible(now, recorded, source):
+    return not any(differences(now, recorded, Origin(source)))
 
 
 def without_nulls(value):
@@ -433,9 +438,9 @@ class Order:
     note: int = 0
 
 
-def test_a_record_can_lose_a_field_or_gain_an_optional_one():
+def test_a_record_can_lose_or_gain_a_field():
     wrappers = (lambda x: x), (lambda x: [0, x]), (lambda x: {"a": 0, "b": x}), (lambda x: {7: x})
     for wrap, id, note, lost in itertools.product(wrappers, *[(None, 1, 2)] * 3):
         recorded = to_json(wrap(without_nulls({"id": id, "note": note, "lost": lost})))
         now = wrap(Order(1, 1))
-        assert is_compatible(to_json(now), recorded, now) == (id == 1 and note != 2), recorded
+        assert is_compatible(to_json(now), recorded, now) == (id != 2 and note != 2), recorded

@@ -74,6 +74,31 @@ def test_a_lost_wait_that_takes_a_signal_is_reported(caplog, cancels):
     assert caplog.text.count("to an earlier wait") == (not cancels)
 
 
+def test_polling_takes_every_signal(caplog):
+    async def flow(ctx, _):
+        seen = [await go(timeout=0)]
+        await ctx.sleep(60)
+        return seen + [await go(timeout=0) for _ in range(4)]
+
+    with sandbox(flow) as box:
+        run = box.start("flow")
+        box.skip(1)
+        for number in range(3):
+            run.signal(go, number)
+        assert (run.result(), caplog.text) == ([None, 0, 1, 2, None], "")
+
+
+def test_polling_with_new_tasks_is_reported_without_any_signal(caplog):
+    async def flow(ctx, _):
+        for number in range(3):
+            if not asyncio.create_task(go()).done():
+                await note(number)
+
+    with sandbox(flow) as box:
+        box.start("flow").result()
+    assert "await the signal with timeout=0" in caplog.text
+
+
 @pytest.mark.parametrize("options", [{}, {"retries": 0}, {"at_most_once": True}])
 def test_a_timeout_of_all_attempts_is_explained(caplog, options):
     slow = pawl.step("slow", timeout=1, **options)

@@ -124,7 +124,7 @@ def test_all_pages_of_turns_are_read_from_any_position(count):
             assert min(at, count) == next(pages)
             return {"turns": stored[at:at + 256], "count": count}
 
-        assert read_turns(read, after) == stored[after:]
+        assert read_turns(read, after) == (stored[after:], [])
 
 
 def test_the_state_is_sent_whenever_it_differs_from_the_last_one(turns):
@@ -367,9 +367,10 @@ def test_every_older_version_and_every_listed_exception_counts():
 def test_a_replay_compares_each_member_that_identifies_a_command():
     for key in ("command", "id", "name", "type", "call", "workflow", "workflowId", "signal",
                 "arguments", "value", "values", "correlate"):
-        assert Command({key: 0}).repeats({key: 0, "timeoutMs": 1}, Rules.FIRST)
-        assert not Command({key: 0}).repeats({key: 1}, Rules.FIRST)
-        assert Command({key: 0}).repeats({key: 1}, Rules.SECOND) == (key in ("value", "values"))
+        assert Command({key: 0}).compare({key: 0, "timeoutMs": 1}, Rules.FIRST) == []
+        assert Command({key: 0}).compare({key: 1}, Rules.FIRST) != []
+        found = Command({key: 0}).compare({key: 1}, Rules.SECOND)
+        assert (found == []) == (key in ("value", "values"))
 
     now, before = ({"command": "step", "arguments": "x" * 5000 + word + "y" * 5000}
                    for word in ("NEW", "OLD"))

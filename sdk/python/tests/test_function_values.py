@@ -10,7 +10,7 @@ import pytest
 
 import pawl
 from pawl._values import to_json
-from pawl._values.comparison import is_compatible
+from pawl._values.differences import Origin, differences
 from pawl.testing import Sandbox
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
@@ -51,8 +51,8 @@ def test_declared_sets_and_those_derived_from_them_are_sorted():
 
 def test_the_set_of_a_model_replays_in_any_order():
     market = Market(sellers=NAMES)
-    assert is_compatible(to_json(market), {"sellers": NAMES}, market)
-    assert not is_compatible(to_json(market), {"sellers": ["x", *NAMES[1:]]}, market)
+    assert not any(differences(to_json(market), {"sellers": NAMES}, Origin(market)))
+    assert any(differences(to_json(market), {"sellers": ["x", *NAMES[1:]]}, Origin(market)))
 
 
 def test_each_attempt_gets_the_input_as_it_was_passed():

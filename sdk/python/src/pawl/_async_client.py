@@ -28,6 +28,7 @@ from typing import (
 import httpx
 
 from pawl import types as api
+from pawl._baggage import write_baggage
 from pawl._combiner import AsyncCombiner
 from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, signal_of
 from pawl._declared.operations import milliseconds
@@ -36,7 +37,7 @@ from pawl._files import FileReference, download_request, upload_request
 from pawl._gateways import Gateways, Request, Settings, segment
 from pawl._logs import log
 from pawl._middleware import Call, Middleware, around_async, check
-from pawl._problems import problem
+from pawl._problems import drop_newest_members, problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
 from pawl._typed import Definition, Input, name_of, types_of
@@ -66,6 +67,7 @@ _FORMS: dict[str, Form | None] = {  # by operation; the answers of all others de
     "signal": _RECEIPT,
     "signal-with-start": _RECEIPT,
     "signal-and-wait": having("id", "source", "replied"),
+    "fresh-state": having("run", "fresh"),
     "publish": _RECEIPT,
     "complete_step": having("run", "workflowId", "repeated"),
     "fail_step": having("run", "workflowId", "repeated"),
@@ -91,6 +93,7 @@ class _StartOptions(TypedDict, total=False):
     on_conflict: Literal["fail", "use-existing", "terminate", "queue"] | None
     on_reuse: Literal["allow", "allow-if-failed", "reject"] | None
     traceparent: str | None
+    baggage: Mapping[str, str] | None
     idempotency_key: str | None
 
 
@@ -107,11 +110,12 @@ def _given(**members: Any) -> dict[str, Any]:
 
 def _with_start(
     event: dict[str, Any], definition: str | Definition[Any, Any], version: str | None, input: Any,
-    on_reuse: str | None,
+    on_reuse: str | None, baggage: Mapping[str, str] | None,
 ) -> dict[str, Any]:
     input = to_json(input, types_of(definition)[0])
     return _given(
-        definition=name_of(definition), version=version, input=input, event=event, onReuse=on_reuse
+        definition=name_of(definition), version=version, input=input, event=event,
+        onReuse=on_reuse, baggage=write_baggage(baggage),
     )
 
 
@@ -203,6 +207,7 @@ class AsyncClient:
         on_conflict: Literal["fail", "use-existing", "terminate", "queue"] | None = None,
         on_reuse: Literal["allow", "allow-if-failed", "reject"] | None = None,
         traceparent: str | None = None,
+        baggage: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
     ) -> "AsyncWorkflow":
         """Start a workflow and return a handle for its run.
@@ -210,11 +215,13 @@ class AsyncClient:
         `on_conflict` applies if a workflow with this `id` is open (default: fail), and `on_reuse`
         if one has finished (default: allow). Check the handle's `status`: invalid input starts a
         run that has already failed. A workflow function starts its own version if that is deployed.
+
+        `baggage` reaches the run's function, steps and children. Encoded, it can have 2,048 bytes.
         """
         answer = await self._start(
             "start", 0, definition, input, id=id, version=version, attributes=attributes,
             priority=priority, on_conflict=on_conflict, on_reuse=on_reuse, traceparent=traceparent,
-            idempotency_key=idempotency_key,
+            baggage=baggage, idempotency_key=idempotency_key,
         )
         workflow = AsyncWorkflow(self, answer["workflowId"], answer["run"], answer["existing"])
         workflow.status, workflow.error = answer["status"], answer.get("error")
@@ -327,8 +334,7 @@ class AsyncClient:
                 )
                 return answer
             except PawlError as rejection:
-                # Gateways before 0.5.0 reject the effect.
-                if rejection.code != "INVALID" or not members.pop("effect", None):
+                if rejection.code != "INVALID" or not drop_newest_members(members):
                     raise
 
     async def human_tasks(
@@ -423,6 +429,7 @@ class AsyncClient:
         attributes: Mapping[str, Any] | None = None,
         priority: int | None = None, on_conflict: str | None = None, on_reuse: str | None = None,
         traceparent: str | None = None, idempotency_key: str | None = None,
+        baggage: Mapping[str, str] | None = None,
     ) -> Any:
         if (input_type := types_of(definition)[0]) is not Any:
             with contextlib.suppress(ValueError):  # `_request` reports it.
@@ -432,7 +439,7 @@ class AsyncClient:
             body = _given(
                 definition=name_of(definition), input=input, workflowId=id, version=version,
                 priority=priority, attributes=dict(attributes) if attributes else None,
-                onConflict=on_conflict, onReuse=on_reuse,
+                onConflict=on_conflict, onReuse=on_reuse, baggage=write_baggage(baggage),
             )
             return await self._request(
                 operation, "POST", "workflows", body, headers=_given(traceparent=traceparent),
@@ -483,7 +490,10 @@ class AsyncClient:
             path += "?" + urllib.parse.urlencode(pairs, quote_via=urllib.parse.quote)
         return path
 
-    async def _call(self, operation: str, request: Request, until: float | None = None) -> Any:
+    async def _call(
+        self, operation: str, request: Request, until: float | None = None, *,
+        is_internal: bool = False,
+    ) -> Any:
         transport, form = self._open(), _FORMS.get(operation, _RUN)
         gateways = transport.gateways
 
@@ -499,7 +509,7 @@ class AsyncClient:
                 await asyncio.sleep(delay)
 
         call = Call(operation, gateways.namespace, request.method, request.path, request.headers)
-        return await around_async(self._middleware, call, send)
+        return await around_async([] if is_internal else self._middleware, call, send)
 
     async def _pages(self, operation: str, path: str, **query: Any) -> AsyncIterator[Any]:
         while True:
@@ -585,8 +595,9 @@ class AsyncWorkflow(Generic[_Output]):
 
     async def _waits(self, path: str) -> str:
         """Return what the run waits for, as the end of a message. It is empty after an error."""
+        request = Request("GET", self._client._path(f"{path}/why"))
         try:
-            answer = await self._client._request("why", "GET", f"{path}/why", until=_deadline(0))
+            answer = await self._client._call("why", request, _deadline(0), is_internal=True)
         except PawlError:
             return ""
 
@@ -640,6 +651,7 @@ class AsyncWorkflow(Generic[_Output]):
         input: Any = None,
         version: str | None = None,
         on_reuse: Literal["allow", "allow-if-failed", "reject"] | None = None,
+        baggage: Mapping[str, str] | None = None,
         id: str | None = None,
         source: str | None = None,
         idempotency_key: str | None = None,
@@ -652,7 +664,7 @@ class AsyncWorkflow(Generic[_Output]):
         event = signal_of(type, data) | _given(id=id, source=source)
         answer: api.EventReceipt = await self._client._request(
             "signal-with-start", "POST", f"workflows/{segment(self.id)}/signal-with-start",
-            _with_start(event, definition, version, input, on_reuse),
+            _with_start(event, definition, version, input, on_reuse, baggage),
             idempotency_key=idempotency_key,
         )
         return answer
@@ -691,6 +703,7 @@ class AsyncWorkflow(Generic[_Output]):
         self, update: DeclaredUpdate[Input, _T], data: Input, *,
         definition: str | Definition[Any, Any], input: Any = None, version: str | None = None,
         on_reuse: Literal["allow", "allow-if-failed", "reject"] | None = None,
+        baggage: Mapping[str, str] | None = None,
         timeout: float | None = None, idempotency_key: str | None = None,
     ) -> _T:
         """Like `update`, but start `definition` first if this ID has no open run.
@@ -698,28 +711,59 @@ class AsyncWorkflow(Generic[_Output]):
         `on_reuse` applies if a run with this ID has finished, as in `start`.
         """
         path = f"workflows/{segment(self.id)}/signal-with-start"
-        body = _with_start(signal_of(update, data), definition, version, input, on_reuse)
+        body = _with_start(signal_of(update, data), definition, version, input, on_reuse, baggage)
         reply = await self._ask(path, body, timeout, idempotency_key)
         return cast(_T, convert(reply, update._reply_type, "reply"))
 
     @overload
-    async def state(self) -> Any: ...
+    async def state(self, *, fresh: bool = False, timeout: float | None = None) -> Any: ...
 
     @overload
-    async def state(self, type: type[_T]) -> _T | None: ...
+    async def state(
+        self, type: type[_T], *, fresh: bool = False, timeout: float | None = None
+    ) -> _T | None: ...
 
-    async def state(self, type: Any = Any) -> Any:
+    async def state(
+        self, type: Any = Any, *, fresh: bool = False, timeout: float | None = None
+    ) -> Any:
         """Return what the function exposes, or None before it has. This needs no worker.
 
         Raises PawlError with the code `LIMIT` while the state is too large to be stored.
+
+        A `fresh` read first waits until the function has taken the messages that it can take now,
+        but not for its steps. After about `timeout` seconds, by default those of the client, it
+        raises PawlError with the code `TIMEOUT` and a reason such as `no-worker`.
         """
-        shown = await self._client._request("state", "GET", self._path)
+        if fresh:
+            shown = await self._fresh_state(self._client._timeout if timeout is None else timeout)
+        elif timeout is None:
+            shown = await self._client._request("state", "GET", self._path)
+        else:
+            raise ValueError("state takes a timeout only with fresh=True")
+
         if size := shown.get("oversizedState"):
             detail = f"the state of {self.id!r} has {size} bytes; expose at most 16 KiB"
             raise PawlError(detail, code="LIMIT")
 
         state = shown.get("state")
         return None if state is None else convert(state, type, "state")
+
+    async def _fresh_state(self, timeout: float) -> Any:
+        deadline, pacer = _deadline(timeout), Pacer()
+        while True:
+            remaining = deadline - time.monotonic()
+            answer = await self._client._request(
+                "fresh-state", "GET", f"{self._path}/state", wait=_WAIT, until=deadline
+            )
+            if answer["fresh"]:
+                return answer
+            if remaining <= 0:
+                detail = f"no fresh state of {self.id!r} after {timeout} s: {answer['detail']}"
+                answer.pop("state", None)  # Errors end up in logs.
+                raise PawlError(detail, code="TIMEOUT", retryable=True, response=answer)
+
+            pause = 0.1 if remaining < 1 else pacer.pause()
+            await asyncio.sleep(max(min(pause, deadline - time.monotonic()), 0))
 
     async def _ask(
         self, path: str, body: Any, timeout: float | None, idempotency_key: str | None
@@ -760,14 +804,17 @@ class AsyncWorkflow(Generic[_Output]):
 
     async def retry(
         self, task: str | None = None, *, incident: int | None = None, repeat: bool | None = None,
-        new_key: bool | None = None, **options: Unpack[_ControlOptions],
+        new_key: bool | None = None, accept_arguments: bool | None = None,
+        **options: Unpack[_ControlOptions],
     ) -> api.ControlResult:
         """Retry a failed or blocked workflow now.
 
         `repeat` accepts that a step or a new child workflow repeats work that may have been done.
-        `new_key` gives a corrected step a new idempotency key.
+        `new_key` gives a corrected step a new idempotency key. `accept_arguments` lets a function
+        continue whose replay differs only in the arguments of its operations.
         """
-        members = _given(task=task, incident=incident, repeat=repeat, newKey=new_key)
+        members = _given(task=task, incident=incident, repeat=repeat, newKey=new_key,
+                         acceptArguments=accept_arguments)
         return await self._control("retry", members, **options)
 
     async def skip(

@@ -7,6 +7,17 @@ from typing import Any, Literal, get_args
 Effect = Literal["none", "unknown", "done"]
 
 
+def message_of(problem: dict[str, Any]) -> str:
+    return problem.get("message") or problem.get("detail") or problem.get("title") or ""
+
+
+def _attach(error: "StepError | Rejected", data: Any) -> None:
+    """A subclass may have an attribute `data` of its own, which is neither replaced nor sent."""
+    error._data = data
+    if not hasattr(type(error), "data"):
+        vars(error).setdefault("data", data)
+
+
 class PawlError(Exception):
     """A request failed.
 
@@ -60,9 +71,41 @@ class WorkflowFailed(PawlError):
         """The error that ended the workflow: `type`, `status`, `title`, `detail`, `instance`."""
         return self.response.get("error") or {}
 
+    @functools.cached_property
+    def message(self) -> str:
+        """The text of that error, without causes and a traceback."""
+        return message_of(self.problem) or self.detail
+
+    @functools.cached_property
+    def data(self) -> Any:
+        """The JSON data of that error, or None."""
+        return self.problem.get("data")
+
 
 class Rejected(PawlError):
-    """Raise this in the handler of an update to reject it. Its sender gets the same exception."""
+    """Raise this in the handler of an update to reject it. Its sender gets the same exception.
+
+    `data` reaches the sender as JSON data, if it has at most 16 KiB.
+    """
+
+    data: Any
+    _data: Any = None
+
+    def __init__(
+        self,
+        detail: str,
+        *,
+        code: str = "INTERNAL",
+        outcome: Literal["none", "unknown", "accepted"] = "none",
+        retryable: bool = False,
+        status: int | None = None,
+        response: dict[str, Any] | None = None,
+        retry_after: float | None = None,
+        data: Any = None,
+    ) -> None:
+        super().__init__(detail, code=code, outcome=outcome, retryable=retryable, status=status,
+                         response=response, retry_after=retry_after)
+        _attach(self, self.values.get("data") if data is None else data)
 
 
 class FeedGap(PawlError):
@@ -102,10 +145,15 @@ class StepError(Exception):
     `effect` states whether this attempt did its work; a step that is `"done"` is not retried. By
     default, the cluster infers it from the type and the status. `temporary` states that another
     attempt can help whatever the status, and makes `"unknown"` the default effect.
+
+    `data` reaches the function, the `catch` or the client as JSON data, if it has at most 16 KiB.
     """
 
     effect: Effect | None = None
     temporary: bool = False
+    data: Any
+    _data: Any = None
+    _message: str | None = None  # if `detail` has a traceback
 
     def __init__(
         self,
@@ -118,10 +166,12 @@ class StepError(Exception):
         retry_after: float | None = None,
         effect: Effect | None = None,
         temporary: bool = False,
+        data: Any = None,
     ) -> None:
         if effect not in (None, *get_args(Effect)):
             raise ValueError(f'effect must be "none", "unknown" or "done", but is {effect!r}')
         super().__init__(detail)
+        _attach(self, data)
         self.effect = effect
         self.temporary = temporary
         self.detail = detail

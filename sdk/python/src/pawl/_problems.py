@@ -8,7 +8,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from pawl._errors import Effect, StepError
+from pawl._logs import log
+from pawl._values import encode, to_json
 
+_DATA_BYTES_MAX = 16384
 _STRING_BYTES_MAX = 8192
 _MESSAGE_BYTES_MAX = 2048
 _CAUSE_BYTES_MAX = 256
@@ -32,8 +35,12 @@ def _causes(error: BaseException) -> Iterator[BaseException]:
                 yield cause
 
 
+def _message(error: BaseException) -> str:
+    return _printable(error, _MESSAGE_BYTES_MAX) or type(error).__name__
+
+
 def _detail(error: BaseException) -> str:
-    lines = [_printable(error, _MESSAGE_BYTES_MAX) or type(error).__name__]
+    lines = [_message(error)]
     for cause in itertools.islice(_causes(error), _CAUSES_MAX):
         lines.append(_printable(f"Caused by: {type(cause).__name__}: {cause}", _CAUSE_BYTES_MAX))
     # Innermost first, so that the size limit cuts the outer frames.
@@ -47,7 +54,36 @@ def _detail(error: BaseException) -> str:
 
 def unexpected(error: BaseException, effect: Effect) -> StepError:
     """Return the step error that describes any other exception."""
-    return StepError(_detail(error), status=500, title=type(error).__name__, effect=effect)
+    described = StepError(_detail(error), status=500, title=type(error).__name__, effect=effect)
+    described._message = _message(error)
+    return described
+
+
+def data_members(data: Any) -> dict[str, Any]:
+    """Return the members for an error's data. Data that cannot be sent must not hide the error."""
+    if data is None:
+        return {}
+
+    try:
+        written = to_json(data, object)
+        if (size := len(encode(written))) <= _DATA_BYTES_MAX:
+            return {"data": written}
+        reason = f"has {size} bytes, and the limit is 16 KiB"
+    except ValueError as error:
+        reason = str(error)
+
+    log.warning("the data of an error is omitted: it %s", reason)
+    return {"dataOmitted": True}
+
+
+def drop_newest_members(error: dict[str, Any]) -> bool:
+    """Remove the members that an older gateway may have rejected. Return whether there were any."""
+    for names in ({"data", "dataOmitted", "message"}, {"effect"}):
+        if found := names & error.keys():
+            for name in found:
+                del error[name]
+            return True
+    return False
 
 
 def problem(error: BaseException) -> dict[str, Any]:
@@ -68,8 +104,10 @@ def problem(error: BaseException) -> dict[str, Any]:
         members["title"] = _printable(error.title)
     if error.detail:
         members["detail"] = _printable(error.detail)
+    if error._message:
+        members["message"] = error._message
     if error.status is not None:
         members["status"] = error.status
     if error.retry_after is not None:
         members["retryAfterMs"] = max(math.ceil(error.retry_after * 1000), 0)
-    return members
+    return members | data_members(error._data)

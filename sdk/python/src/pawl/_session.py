@@ -20,6 +20,7 @@ from pawl._gateways import Attempt, Gateways, Request, segment
 from pawl._handlers import invalid_result
 from pawl._held import HeldSteps, Job
 from pawl._logs import log
+from pawl._problems import drop_newest_members
 from pawl._progress import SEND_INTERVAL, STEPS_MAX
 from pawl._responses import Form, having
 from pawl._retries import Backoff, Retries
@@ -279,7 +280,7 @@ class Session:
 
         if not job.has_succeeded or job.is_rejected:
             report = json.loads(job.report)
-            if report.get("error", {}).pop("effect", None):  # Gateways before 0.5.0 reject it.
+            if drop_newest_members(report.get("error", {})):
                 job.report = encode(report)
                 return self._send_reports(batch)
 

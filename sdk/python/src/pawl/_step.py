@@ -4,10 +4,11 @@ import asyncio
 import datetime
 import functools
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
+from pawl._baggage import read_baggage
 from pawl._errors import StepCancelled
 from pawl._progress import Progress
 
@@ -68,10 +69,16 @@ class Step(Generic[Input]):
         default=None, init=False, repr=False
     )
     _arguments: tuple[Any] | None = field(default=None, init=False, repr=False)  # unconverted
+    _baggage: str | None = field(default=None, init=False, repr=False)
     _number: int = field(default=0, init=False, repr=False)
     _rules: int = field(default=1, init=False, repr=False)  # of the function that has started it
     _cancellation: _Cancellation = field(default_factory=_Cancellation, init=False, repr=False)
     _is_detached: bool = field(default=False, init=False, repr=False)
+
+    @property
+    def baggage(self) -> Mapping[str, str]:
+        """The context that the caller has passed to the start of the run, or of its ancestor."""
+        return read_baggage(self._baggage)
 
     @property
     def detached(self) -> bool:

@@ -12,11 +12,12 @@ import subprocess
 import tempfile
 import threading
 import uuid
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from pawl import types as api
+from pawl._baggage import write_baggage
 from pawl._client import Client
 from pawl._code.testing import FinishedRun, replay, run
 from pawl._function.replay import replay_open_runs
@@ -78,12 +79,14 @@ def make_step(
     traceparent: str | None = None,
     cancelled: bool = False,
     checkpoint: Any = None,
+    baggage: Mapping[str, str] | None = None,
 ) -> Step[_Input]:
     """Return a step with which a test can call a handler. `input` is not converted."""
     step = Step(
         input, type, attempt, idempotency_key or str(uuid.uuid4()), fence, namespace, workflow_id,
         str(uuid.uuid4()), deadline, traceparent, checkpoint,
     )
+    step._baggage = write_baggage(baggage)
     if cancelled:
         step._cancellation.set()
     return step

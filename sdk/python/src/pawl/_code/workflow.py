@@ -22,7 +22,8 @@ else:
         """Only type checkers and editors report the deprecation."""
         return lambda function: function
 
-_FUNCTION_OPTIONS = {"retry", "waitForStopMs", "pauseOnError", "workflowId", "harmless"}
+_FUNCTION_OPTIONS = {"retry", "waitForStopMs", "pauseOnError", "workflowId", "harmless",
+                     "attemptTimeoutMs"}
 A = TypeVar("A")
 B = TypeVar("B")
 

@@ -198,6 +198,7 @@ class InlineOptions(typing.TypedDict, total=False):
     retries: int | None
     retry: Retry | None
     timeout: Duration | None
+    attempt_timeout: Duration | None
     compensate: str | DeclaredStep[Any, Any] | None
     compensate_unknown: bool
     at_most_once: bool
@@ -225,8 +226,12 @@ def step(
     at_most_once: bool = False, arguments: Mapping[str, Any] | None = None,
     compensate_unknown: bool = False, retry: Retry | None = None,
     wait_for_stop: Duration | None = None, pause_on_error: bool = False, harmless: bool = False,
+    attempt_timeout: Duration | None = None,
 ) -> DeclaredStep[Any, Any]:
     """Declare a step. Any worker can serve one that has no handler.
+
+    `attempt_timeout` limits each attempt from its dispatch to a worker. `timeout` also counts the
+    wait for a worker.
 
     The step `compensate` receives `{"input": ..., "output": ...}`. `arguments` is the `with` of the
     task, in whose expressions `.` is the value that the function passes. With
@@ -243,6 +248,9 @@ def step(
         raise ValueError(f"the step {name_of(type)!r} has both retry and retries; keep one")
     if isinstance(wait_for_stop, bool):
         raise TypeError(f"wait_for_stop of the step {name_of(type)!r} must be a duration")
+    attempt_ms = None if attempt_timeout is None else milliseconds(attempt_timeout)
+    if attempt_ms == 0:
+        raise ValueError(f"attempt_timeout of the step {name_of(type)!r} must be positive")
     if compensate_unknown and not compensate:
         raise ValueError(f"the step {name_of(type)!r} has compensate_unknown, but no compensate")
     if not isinstance(harmless, bool):
@@ -251,8 +259,8 @@ def step(
         raise ValueError(f"the step {name_of(type)!r} is harmless, so it cannot have compensate or "
                          "at_most_once")
     other = step(compensate) if isinstance(compensate, str) else compensate
-    if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate", "retry",
-                                      "waitForStopMs", "pauseOnError", "harmless"}:
+    if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate", "retry", "harmless",
+                                      "waitForStopMs", "pauseOnError", "attemptTimeoutMs"}:
         raise ValueError(f"the compensation {other.name!r} can have only retries and arguments")
     declared: DeclaredStep[Any, Any] = DeclaredStep(
         "step", name or name_of(type), types_of(type)[1], type=name_of(type), retries=retries,
@@ -260,7 +268,7 @@ def step(
         compensate=other and other._use, atMostOnce=at_most_once or None,
         compensateUnknown=compensate_unknown or None, retry=retry and retry._policy(),
         waitForStopMs=None if wait_for_stop is None else max(milliseconds(wait_for_stop), 1),
-        pauseOnError=pause_on_error or None, harmless=harmless or None,
+        pauseOnError=pause_on_error or None, harmless=harmless or None, attemptTimeoutMs=attempt_ms,
     )
     declared._type, declared._compensation = type, other
     return declared

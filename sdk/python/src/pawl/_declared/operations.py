@@ -2,6 +2,7 @@
 
 import contextvars
 import datetime
+import functools
 import math
 import re
 import sys
@@ -9,6 +10,7 @@ from collections.abc import Callable, Coroutine, Generator, Sequence
 from typing import Any, Generic, Protocol, TypeVar
 
 from pawl._declared.guards import source_line
+from pawl._errors import message_of
 from pawl._values import to_json
 
 Json = dict[str, Any]
@@ -45,9 +47,21 @@ class StepFailed(Exception):
         self.detail: str = problem.get("detail") or ""
         super().__init__(f"{step} failed: {self.detail or self.title or self.type}")
 
+    @functools.cached_property
+    def message(self) -> str:
+        """The text of the error, without the causes and the traceback that `detail` can have."""
+        return message_of(self.problem)
+
+    @functools.cached_property
+    def data(self) -> Any:
+        """The JSON data of the error, or None."""
+        return self.problem.get("data")
+
 
 class WorkflowCodeError(Exception):
     """A function has a defect, or does not match its history. A worker raises an incident."""
+
+    _data: Json | None = None  # for the incident's error
 
 
 def given(**members: Any) -> Json:

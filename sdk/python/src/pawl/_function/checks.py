@@ -1,5 +1,6 @@
 """Checks what a function is about to do. A replay skips these checks."""
 
+import asyncio
 import functools
 from collections.abc import Callable, Iterable
 from typing import Any
@@ -75,6 +76,16 @@ class Checks:
         self.warn(f"has given the signal {earlier.name} to an earlier wait ({earlier.source}) "
                   "while a later one is open; cancel a wait that has lost a race, or pass timeout=")
 
+    def check_repeated_wait(self, earlier: Operation[Any], later: Operation[Any]) -> None:
+        """Warn of a loop that polls with a new task each time, before it has lost a signal."""
+        task = asyncio.current_task()
+        is_poll = earlier.source == later.source and task and task.get_coro() is later
+        if is_poll and not self._has_warned_of_wait:
+            self._has_warned_of_wait = True
+            self.warn(f"waits for the signal {later.name} again ({later.source}), but that signal "
+                      "goes to an earlier wait, which is still open; keep one task, or await the "
+                      "signal with timeout=0")
+
     def warn_of_unshielded(self, source: str) -> None:
         if self._has_warned_of_clean_up:
             return
@@ -87,9 +98,9 @@ class Checks:
         """Explain why a step that has timed out got no further attempt."""
         use = operation.use or {}
         is_limited = use.get("kind") in ("step", "inline") and "timeoutMs" in use
-        if is_limited and not ("retry" in use or "retries" in use or use.get("atMostOnce")):
+        if is_limited and not use.keys() & {"retry", "retries", "atMostOnce", "attemptTimeoutMs"}:
             self.warn(f"has a timeout in {operation.name} ({operation.source}), whose timeout= "
-                      "covers all attempts together; add retries= to limit each attempt")
+                      "covers all attempts together; use attempt_timeout= to limit each attempt")
 
     def warn_of_dropped(self, operations: Iterable[Operation[Any]]) -> None:
         dropped = [f"{each.name} ({each.source})" for each in operations if _has_effect(each)]

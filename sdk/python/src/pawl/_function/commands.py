@@ -8,7 +8,7 @@ from typing import Any
 
 from pawl._declared.operations import Json, Operation, given
 from pawl._function.rules import Rules
-from pawl._values.comparison import is_compatible
+from pawl._values.differences import Difference, Origin, differences
 
 # Options, durations, messages and source lines can change while a run is open.
 _IDENTIFYING = ("command", "id", "name", "type", "call", "workflow", "workflowId", "signal",
@@ -23,18 +23,24 @@ class Command:
     members: Json
     passed: Any = None
     """Its data as the function passed it."""
+    target: Any = Any
+    """The type that the receiver declares for that data."""
 
-    def repeats(self, recorded: Json, rules: Rules) -> bool:
+    def compare(self, recorded: Json, rules: Rules) -> list[Difference] | None:
+        """Return the differences in the data, or None if `recorded` is another command."""
         now = self.members
         data: tuple[str, ...] = _DATA
         if rules >= Rules.SECOND:
             if now.get("command") in _ANSWERS and recorded.get("command") in _ANSWERS:
-                return bool(now["signal"] == recorded["signal"])
+                return [] if now["signal"] == recorded["signal"] else None
             data = () if now.get("command") == "human" else ("arguments", "correlate")
 
-        return all(now.get(key) == recorded.get(key) for key in _IDENTIFYING) and all(
-            is_compatible(now.get(key), recorded.get(key), self.passed) for key in data
-        )
+        if any(now.get(key) != recorded.get(key) for key in _IDENTIFYING):
+            return None
+
+        origin = Origin(self.passed, self.target)
+        return [each for key in data
+                for each in differences(now.get(key), recorded.get(key), origin)]
 
 
 def _data(command: Json) -> str:
@@ -52,7 +58,8 @@ def shown(command: Json, other: Json | None = None) -> str:
 
 def _step(operation: Operation[Any], use: Json, calls: Container[str], rules: Rules) -> Json:
     retry = {"retries": use["retries"]} if "retries" in use else use.get("retry")
-    command = given(command="step", timeoutMs=use.get("timeoutMs"), retry=retry)
+    command = given(command="step", timeoutMs=use.get("timeoutMs"), retry=retry,
+                    attemptTimeoutMs=use.get("attemptTimeoutMs"))
     is_declared = use["kind"] == "step"
     if is_declared and operation.name in calls:
         return command | {"call": operation.name, "arguments": operation.arguments}

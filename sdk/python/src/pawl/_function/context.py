@@ -2,6 +2,7 @@
 
 import asyncio
 import datetime
+import functools
 import hashlib
 import logging
 import typing
@@ -9,6 +10,7 @@ import uuid
 from collections.abc import Awaitable, Callable, Mapping
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, Unpack, overload
 
+from pawl._baggage import read_baggage
 from pawl._code.context import Combinators
 from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, InlineOptions, signal_of
 from pawl._declared.operations import USE_FUNCTION, Duration, Operation, milliseconds
@@ -34,6 +36,8 @@ class Context(Combinators):
     """
 
     _program: "Program | None" = None
+    _baggage: str | None = None
+    _parent_id: str | None = None
 
     def __init__(self, version: str, workflow_id: str, seed: str) -> None:
         self.version = version
@@ -110,6 +114,18 @@ class Context(Combinators):
         return Operation(name, input if inline.has_input else None, inline._read, inline._use,
                          target=object, declaration=inline)
 
+    @functools.cached_property
+    def baggage(self) -> Mapping[str, str]:
+        """The context that the caller has passed to the start of this run, or of its ancestor."""
+        self._own_program("baggage")
+        return read_baggage(self._baggage)
+
+    @functools.cached_property
+    def parent_id(self) -> str | None:
+        """The ID of the workflow that has started this one as its child."""
+        self._own_program("parent_id")
+        return self._parent_id
+
     @property
     def is_replaying(self) -> bool:
         """Whether this code has run before, or is leaving the cache. Use it only for telemetry."""
@@ -177,7 +193,10 @@ class Context(Combinators):
     ) -> Operation[None]:
         """Send a signal to another workflow. Raises StepFailed if that is missing or finished."""
         self._running("signal")
-        return Operation("signal", signal_of(signal, data) | {"workflowId": workflow_id}, _nothing)
+        sent = Operation("signal", signal_of(signal, data) | {"workflowId": workflow_id}, _nothing)
+        # A replay compares only the data, by the fields of its type.
+        sent.value, sent.target = data, getattr(signal, "_result_type", Any)
+        return sent
 
     def continue_with(self, input: Any) -> NoReturn:
         """Finish this run, and start the latest version with the same ID and the unread signals.

@@ -5,6 +5,7 @@ import traceback
 from pawl._declared.guards import is_library, source_line
 from pawl._declared.operations import Json, StepFailed, WorkflowCodeError, given
 from pawl._errors import StepError
+from pawl._problems import data_members
 
 CODE_ERROR_TYPE = "https://pawl.dev/errors/function-code"
 """Marks an inline step that failed because its function could not be replayed."""
@@ -62,14 +63,17 @@ def incident(error: WorkflowCodeError) -> StepError:
         lines += ["\n\nTraceback (most recent call last):\n", *traceback.format_list(frames)]
     return StepError(
         _text("".join(lines).rstrip(), _DETAIL_BYTES_MAX), type=CODE_ERROR_TYPE, status=500,
-        title="Error in workflow code", retryable=False, effect="none",
+        title="Error in workflow code", retryable=False, effect="none", data=error._data,
     )
 
 
 def problem_of(error: BaseException) -> Json:
     """Return the error with which a run fails."""
     if isinstance(error, StepError | StepFailed):
+        carried = data_members(error._data) if isinstance(error, StepError) else {
+            key: error.problem.get(key) for key in ("data", "dataOmitted", "message")
+        }
         return given(type=error.type, status=error.status, title=error.title or None,
-                     detail=_text(error.detail, _DETAIL_BYTES_MAX) or None)
+                     detail=_text(error.detail, _DETAIL_BYTES_MAX) or None, **carried)
     return {"type": "runtime", "status": 500, "title": type(error).__name__,
             "detail": _text(error, _DETAIL_BYTES_MAX)}

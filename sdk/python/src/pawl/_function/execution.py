@@ -2,11 +2,12 @@
 
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Container, Sequence
 from typing import Any, NamedTuple
 
 from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Json, WorkflowCodeError
+from pawl._function.changes import Changes
 from pawl._function.commands import shown
 from pawl._function.declaration import Function
 from pawl._function.errors import Uncaught, defect
@@ -172,8 +173,19 @@ class Execution:
             members["oversizedState"] = size
         return members
 
-    def replay(self, turns: Sequence[Json]) -> None:
-        """Repeat recorded turns. Raises WorkflowCodeError if the function does something else."""
+    def replay(self, turns: Sequence[Json], accepted: Container[str] = ()) -> None:
+        """Repeat recorded turns. Raises WorkflowCodeError if the function does something else.
+
+        `accepted` has the digests of the changed arguments that an operator has accepted.
+        """
+        changes = Changes(accepted)
+        try:
+            self._repeat_turns(turns, changes)
+        except WorkflowCodeError as error:
+            raise changes.followed_by(error) from error.__cause__
+        changes.check()
+
+    def _repeat_turns(self, turns: Sequence[Json], changes: Changes) -> None:
         for turn in turns:  # A turn can have the defaults of an earlier input.
             self._program.defaults.load((turn.get("memo") or {}).get("defaults", {}))
 
@@ -187,7 +199,7 @@ class Execution:
                 self._follow_rules(turn.get("rules", Rules.FIRST))
             for event in turn["events"]:
                 if "command" in event:
-                    self._repeat_command(event)
+                    self._repeat_command(event, changes)
                 else:
                     self._repeat_input(event)
             if not turn.get("more"):
@@ -213,15 +225,19 @@ class Execution:
             message = f"no longer catches the error of operation {uncaught.id}"
             raise self._mismatch(None, message) from None
 
-    def _repeat_command(self, recorded: Json) -> None:
+    def _repeat_command(self, recorded: Json, changes: Changes) -> None:
         issued = self._operations.outbox.popleft() if self._operations.outbox else None
-        if issued and issued.repeats(recorded, self._program.rules):
+        found = issued.compare(recorded, self._program.rules) if issued else None
+        if found == []:
             return
+
         now = issued.members if issued else None
         origin = f" from {recorded['source']}" if "source" in recorded else ""
         action = f"issues {shown(now, recorded)}" if now else "waits"
-        before = shown(recorded, now)
-        raise self._mismatch(now, f"now {action}, but the history has {before}{origin}")
+        message = f"now {action}, but the history has {shown(recorded, now)}{origin}"
+        if not (now and found and "id" in now):
+            raise self._mismatch(now, message)
+        changes.add(now, found, self._located(now, message))
 
     def _check_sent(self) -> None:
         if self._operations.outbox:
@@ -229,9 +245,11 @@ class Execution:
             raise self._mismatch(now, f"now issues {shown(now)}, which the history lacks")
 
     def _mismatch(self, command: Json | None, message: str) -> WorkflowCodeError:
+        return WorkflowCodeError(f"{self._located(command, message)}; {_REMEDY}")
+
+    def _located(self, command: Json | None, message: str) -> str:
         source = (command or {}).get("source", self._source)
-        return WorkflowCodeError(f"{source}: in turn {self.number}, the function {message}; "
-                                 f"{_REMEDY}")
+        return f"{source}: in turn {self.number}, the function {message}"
 
 
 class _Turn:
@@ -255,11 +273,11 @@ class _Turn:
         return not self.is_full
 
 
-def read_turns(read_page: Callable[[int], Any], after: int) -> list[Json]:
-    """Return all recorded turns after the given number."""
+def read_turns(read_page: Callable[[int], Any], after: int) -> tuple[list[Json], list[str]]:
+    """Return all recorded turns after the given number, and the digests of accepted changes."""
     turns: list[Json] = []
     while True:
         page = read_page(after + len(turns))
         turns += page["turns"]
         if not page["turns"] or after + len(turns) >= page["count"]:
-            return turns
+            return turns, page.get("accepted", [])

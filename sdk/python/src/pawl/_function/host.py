@@ -258,18 +258,19 @@ class Host:
             is_current = cached.number == number and fence in (None, cached.fence)
             if is_current or cached.number > number:
                 return shared
-            turns = self._read_turns(job, max(cached.number - 1, 0))
+            turns, accepted = self._read_turns(job, max(cached.number - 1, 0))
             if turns and (turns[0]["number"], turns[0]["fence"]) == (cached.number, cached.fence):
-                cached.replay(turns[1:])
+                cached.replay(turns[1:], accepted)
                 return shared
             with self._lock:
                 self._discard(run)
 
         run.execution = shared = _Shared(self._registry.execution(job.step.type))
-        shared.execution.replay(self._read_turns(job, 0) if number else [])
+        if number:
+            shared.execution.replay(*self._read_turns(job, 0))
         return shared
 
-    def _read_turns(self, job: Job, after: int) -> list[Json]:
+    def _read_turns(self, job: Job, after: int) -> tuple[list[Json], list[str]]:
         assert job.held.read_turns
         self._threads.hand_over()
         return read_turns(functools.partial(job.held.read_turns, job.step), after)

@@ -44,13 +44,14 @@ class Operations:
         """Whether a result or a timer is still to come."""
         return bool(self._timers) or any(entry.operation for entry in self.open.values())
 
-    def send(self, members: Json, passed: Any = None) -> None:
-        self.outbox.append(Command(members, passed))
+    def send(self, members: Json, passed: Any = None, target: Any = Any) -> None:
+        self.outbox.append(Command(members, passed, target))
 
     def start(self, members: Json, entry: Open) -> int:
         self.last_id += 1
         self.open[self.last_id] = entry
-        self.send(members | {"id": self.last_id}, entry.operation and entry.operation.value)
+        origin = (entry.operation.value, entry.operation.target) if entry.operation else ()
+        self.send(members | {"id": self.last_id}, *origin)
         return self.last_id
 
     def cancel(self, id: int) -> None:

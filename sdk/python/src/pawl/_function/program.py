@@ -42,6 +42,7 @@ from pawl._function.losers import Losers, Work
 from pawl._function.operations import Open, Operations
 from pawl._function.rules import Rules
 from pawl._function.tasks import Task, count_wait, current_lineage, outlast_cancels
+from pawl._problems import data_members
 from pawl._values import convert, to_json
 from pawl._values.defaults import Defaults
 from pawl._values.sets import has_sets, with_sorted_sets
@@ -173,6 +174,8 @@ class Program:
 
     def _start(self, input: Json) -> None:
         self._context._program = self
+        self._context._baggage = input.get("baggage")
+        self._context._parent_id = input.get("parentWorkflowId")
         self.checks.workflow_id = input["workflowId"]
         self._started_by = input.get("startedBy", "")
         self.loop.seed(int.from_bytes(hashlib.sha256(input["run"].encode()).digest()[:4]))
@@ -261,12 +264,13 @@ class Program:
             self._refuse(input, "the handler was cancelled")
         except Exception as error:
             if isinstance(rejection := leaves(error)[0], Rejected) and len(leaves(error)) == 1:
-                self._refuse(input, rejection.detail)
+                self._refuse(input, rejection.detail, rejection._data)
             else:
                 self._handler_error = self._handler_error or error
 
-    def _refuse(self, input: Json, message: str) -> None:
-        self.operations.send({"command": "reject", "signal": input["signal"],
+    def _refuse(self, input: Json, message: str, data: Any = None) -> None:
+        carried = {} if self.is_replaying else data_members(data)
+        self.operations.send({"command": "reject", "signal": input["signal"], **carried,
                               "message": str(message)[:_MESSAGE_CHARACTERS_MAX] or "rejected"})
 
     def _run_until_idle(self) -> None:
@@ -548,6 +552,8 @@ class Program:
         future = self.loop.create_future()
         waiter = future, operation, self._late_work.bind(future.set_result), self._place
         queue = self._waiters.setdefault(type, collections.deque())
+        if queue and queue[-1][3] != self._place and not self.is_replaying:
+            self.checks.check_repeated_wait(queue[-1][1], operation)
         queue.append(waiter)
         try:
             return await self._wait(future, operation.arguments.get("timeoutMs"), operation.source)

@@ -22,13 +22,16 @@ def turns_of(history: Iterable[Mapping[str, Any]]) -> list[Json]:
     return [event["value"] for event in history if event["event"] == "turn-accepted"]
 
 
-def replay_turns(function: Function[Any, Any], version: str, turns: Sequence[Json]) -> None:
+def replay_turns(
+    function: Function[Any, Any], version: str, turns: Sequence[Json], accepted: Sequence[str] = ()
+) -> None:
     with contextlib.closing(Execution(function, version, runtime_warnings())) as execution:
-        execution.replay(turns)
+        execution.replay(turns, accepted)
 
 
 def _replay_run(client: Client, function: _AnyFunction, found: Mapping[str, Any]) -> None:
-    history = client.workflow(found["workflowId"], run=found["run"]).history()
+    handle = client.workflow(found["workflowId"], run=found["run"])
+    history = handle.history()
     if not isinstance(function, Function):
         return replay_with_uses(function, history)
 
@@ -36,7 +39,10 @@ def _replay_run(client: Client, function: _AnyFunction, found: Mapping[str, Any]
     if any((event.get("task") or "").endswith("/pawl-code") for event in history):
         raise WorkflowCodeError(f"version {found['version']} is of the other kind; keep its "
                                 "pawl.workflow registered, and do not list it in also=")
-    return replay_turns(function, found["version"], turns_of(history))
+
+    turns = turns_of(history)
+    shown: Mapping[str, Any] = handle.show() if turns else {}
+    return replay_turns(function, found["version"], turns, shown.get("acceptedArguments", ()))
 
 
 def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:

@@ -13,6 +13,7 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Generic, Self, TypeVar
 
+from pawl._baggage import write_baggage
 from pawl._declared.declarations import (
     DeclaredEvent,
     DeclaredSignal,
@@ -126,6 +127,7 @@ class Sandbox:
     def start(
         self, workflow: Definition[Input, Output] | str, input: Input | None = None, *,
         id: str | None = None, version: str | None = None,
+        baggage: Mapping[str, str] | None = None,
     ) -> "SandboxWorkflow[Output]":
         """Start a workflow, and run it until it waits."""
         self._count += 1
@@ -133,7 +135,8 @@ class Sandbox:
         input_type, output_type = types_of(workflow)
         self._do("start", definition=name_of(workflow), workflowId=id,
                  input=to_json(input, input_type),
-                 **given(version=version or getattr(workflow, "version", None)))
+                 **given(version=version or getattr(workflow, "version", None),
+                         baggage=write_baggage(baggage)))
         return SandboxWorkflow(self, id, output_type)
 
     def skip(self, duration: Duration) -> None:
@@ -243,7 +246,7 @@ class Sandbox:
         if not execution:
             read = functools.partial(self._ask, "turns", fence=step.fence, run=step.run,
                                      step=job.number, **known_rules(step._rules))
-            replayed.replay(read_turns(lambda after: read(after=after), 0))
+            replayed.replay(*read_turns(lambda after: read(after=after), 0))
         return replayed
 
     def _take_turn(self, job: Job) -> bytes:
@@ -363,9 +366,10 @@ class SandboxWorkflow(Generic[Output]):
     def cancel(self) -> None:
         self._sandbox._do("control", workflowId=self.id, action="cancel")
 
-    def retry(self) -> None:
+    def retry(self, *, accept_arguments: bool | None = None) -> None:
         """Resolve an incident as `pawl wf retry` does."""
-        self._sandbox._do("control", workflowId=self.id, action="retry")
+        self._sandbox._do("control", workflowId=self.id, action="retry",
+                          **given(acceptArguments=accept_arguments))
 
     def skip(self, output: Any = None) -> None:
         """Resolve an incident as `pawl wf skip` does."""

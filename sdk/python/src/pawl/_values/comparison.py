@@ -100,6 +100,7 @@ def is_compatible(now: Any, recorded: Any, source: Any) -> bool:
     """Whether the JSON `now`, which was written from `source`, repeats the JSON `recorded`.
 
     A record may have gained an optional field or lost a field, and null equals a missing member.
+    This is the frozen rule of `pawl.workflow`; functions use `differences`.
     """
     if now == recorded:
         return True
