@@ -21,6 +21,7 @@ function pageOf(name: string): Recogniser {
 export const isDeployment = having('name', 'version', 'existing');
 export const isStart = having('workflowId', 'run', 'status', 'existing');
 export const isWorkflow = having('workflowId', 'run', 'status');
+export const isState = having('run', 'fresh');
 export const isReceipt = having('id', 'source', 'duplicate');
 export const isFinishedStep = having('run', 'workflowId', 'repeated');
 export const isHumanTask = having('id', 'title', 'openedAt');

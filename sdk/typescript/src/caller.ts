@@ -68,6 +68,8 @@ export interface CallOptions extends RequestOptions {
   waitS?: number;
   /** Retry without a deadline. */
   persistent?: boolean;
+  /** The program has not asked for this call, so its middleware does not see it. */
+  isInternal?: boolean;
 }
 
 /** A call that is ready for its attempts. */
@@ -127,7 +129,7 @@ export class Caller {
     const prepared = this.#prepare(route, path, options);
     const { traceparent } = options;
     const { namespace, headers: extra } = this.#connection;
-    if (this.middleware.length === 0 && !traceparent) {
+    if ((this.middleware.length === 0 || options.isInternal) && !traceparent) {
       return (await this.#retry(prepared, extra)) as Answer;
     }
     const headers = traceparent ? checkHeaders({ ...extra, traceparent }) : { ...extra };

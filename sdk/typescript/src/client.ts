@@ -9,6 +9,7 @@ import {
   isSearchPage,
   isStart,
 } from './answers.js';
+import { type BaggageOption, writeBaggage } from './baggage.js';
 import {
   Caller,
   type ClientMiddleware,
@@ -19,6 +20,7 @@ import {
   type WriteOptions,
 } from './caller.js';
 import { type BaseConnectionOptions, resolveConnection, segment } from './connection.js';
+import { dataMembers, forOlderGateway } from './error-data.js';
 import { invalid, PawlError, statedFacts, type StepError } from './errors.js';
 import { Feed, type FeedOptions } from './feed.js';
 import { download, type FileReference, upload, type UploadOptions } from './files.js';
@@ -50,7 +52,10 @@ export interface BaseClientOptions extends BaseConnectionOptions {
 }
 
 export interface StartOptions
-  extends Omit<Schemas['StartRequest'], 'definition' | 'workflowId'>, WriteOptions {
+  extends
+    Omit<Schemas['StartRequest'], 'definition' | 'workflowId' | 'baggage'>,
+    BaggageOption,
+    WriteOptions {
   /** The workflow ID. Default: generated. */
   id?: string | undefined;
   /** The caller's W3C trace context. */
@@ -216,13 +221,19 @@ export class BaseClient {
     const { type, status, title, message: detail } = thrown;
     const retryAfterMs = thrown.retryAfterMs && Math.ceil(thrown.retryAfterMs);
     const problem = { type, status, title, detail, retryAfterMs, ...statedFacts(thrown) };
-    const send = (error: typeof problem): Promise<Schemas['FinishedStep']> =>
-      this.#caller.call(FAIL_STEP, 'steps/fail', { ...options, body: { key, error } });
+    const send = (error: object): Promise<Schemas['FinishedStep']> =>
+      this.#caller
+        .call<Schemas['FinishedStep']>(FAIL_STEP, 'steps/fail', {
+          ...options,
+          body: { key, error },
+        })
+        .catch((cause: unknown) => {
+          const older = forOlderGateway(error);
+          if (!(older && cause instanceof PawlError && cause.code === 'INVALID')) throw cause;
+          return send(older);
+        });
 
-    return send(problem).catch((error: unknown) => {
-      if (!(problem.effect && error instanceof PawlError && error.code === 'INVALID')) throw error;
-      return send({ ...problem, effect: undefined }); // Gateways before 0.5.0 reject it.
-    });
+    return send({ ...problem, ...dataMembers(thrown) });
   }
 
   /** Yields the caller's open human tasks by due time, without `show` and `form`. */
@@ -310,9 +321,10 @@ export class BaseClient {
     waitS: number,
   ): Promise<Schemas['StartedWorkflow']> {
     const { signal, idempotencyKey, traceparent, id, ...members } = options;
+    const baggage = writeBaggage(options.baggage);
     const name = typeof definition === 'object' ? definition?.name : definition;
     const send = (version: string | undefined): Promise<Schemas['StartedWorkflow']> => {
-      const body = { definition: name, workflowId: id, ...members, version };
+      const body = { definition: name, workflowId: id, ...members, version, baggage };
       const call = { signal, idempotencyKey, traceparent, body, waitS };
       return this.#caller.call(waitS ? EXECUTE : START, 'workflows', call);
     };

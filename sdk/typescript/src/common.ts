@@ -1,4 +1,5 @@
 /** The exports that `pawl-sdk` and `pawl-sdk/fetch` share. */
+export type { Baggage } from './baggage.js';
 export type {
   Call,
   ClientMiddleware,
@@ -22,4 +23,4 @@ export type { ScheduleHandle, ScheduleSettings } from './schedule.js';
 export type { TokenFunction } from './token.js';
 export type { Definition, Message, StepType } from './typed.js';
 export type { Schemas } from './types.js';
-export type { EventOptions, ResultOptions, WorkflowHandle } from './workflow.js';
+export type { EventOptions, ResultOptions, StateOptions, WorkflowHandle } from './workflow.js';

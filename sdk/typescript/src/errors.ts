@@ -39,6 +39,20 @@ export function brand(base: abstract new (...parameters: never[]) => Error, name
   });
 }
 
+/** Returns the text of an error without its causes and its stack trace. */
+export function summaryOf({ message, detail, title }: Problem): string {
+  return (message as string | undefined) || detail || title || '';
+}
+
+/** A subclass may have a member `data` of its own, which is not sent. */
+function attach(error: Error, data: unknown): void {
+  if (data === undefined) return;
+  Object.defineProperties(error, {
+    '~data': { value: data },
+    data: { value: data, writable: true, configurable: true }, // Loggers do not list it.
+  });
+}
+
 /** A call that failed. */
 export class PawlError extends Error {
   override name = 'PawlError';
@@ -80,6 +94,16 @@ export class WorkflowFailedError extends PawlError {
     super(message, details);
     this.problem = (details.response?.error as Problem | null | undefined) ?? {};
   }
+
+  /** The text of that error, without causes and a stack trace. */
+  get summary(): string {
+    return summaryOf(this.problem) || this.message;
+  }
+
+  /** The JSON data of that error, if it has any. */
+  get data(): unknown {
+    return this.problem.data;
+  }
 }
 
 /** Whether a failed attempt did its work. */
@@ -99,6 +123,8 @@ export interface StepErrorOptions {
   effect?: Effect;
   /** Another attempt can help, whatever the status. This makes `unknown` the default effect. */
   temporary?: boolean;
+  /** Up to 16 KiB of JSON data for the function, the `catch` or the client. */
+  data?: unknown;
   cause?: unknown;
 }
 
@@ -133,6 +159,8 @@ export class StepError extends Error {
   readonly retryAfterMs: number | undefined;
   readonly effect?: Effect | undefined;
   readonly temporary?: boolean;
+  declare readonly data?: unknown;
+  declare readonly '~data'?: unknown;
 
   constructor(detail: string, options: StepErrorOptions = {}) {
     super(detail, options.cause ? { cause: options.cause } : {});
@@ -143,6 +171,7 @@ export class StepError extends Error {
     this.retryAfterMs = options.retryAfterMs;
     this.effect = options.effect;
     this.temporary = options.temporary ?? false;
+    attach(this, options.data);
     if (![undefined, 'none', 'unknown', 'done'].includes(this.effect)) {
       throw new TypeError(`effect must be "none", "unknown" or "done", but is "${this.effect}"`);
     }
@@ -166,6 +195,14 @@ export function statedFacts({ effect, retryable, temporary }: StepError): {
 /** Thrown by a function's handler to refuse an update, and by the client that has sent it. */
 export class RejectedError extends Error {
   override name = 'RejectedError';
+  /** Up to 16 KiB of JSON data for the sender. */
+  declare readonly data?: unknown;
+  declare readonly '~data'?: unknown;
+
+  constructor(message?: string, options?: { cause?: unknown; data?: unknown }) {
+    super(message, options);
+    attach(this, options?.data);
+  }
 }
 
 brand(RejectedError, 'RejectedError');

@@ -4,7 +4,7 @@ import { invalid } from './errors.js';
 const DEPTH_MAX = 64;
 const INTEGER_DIGITS_LIMIT = 1e20; // `parse` reads longer numbers as doubles
 
-function isRecord(value: unknown): value is Record<string, unknown> {
+export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 

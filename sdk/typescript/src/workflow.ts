@@ -1,7 +1,8 @@
-import { isReceipt, isWorkflow } from './answers.js';
+import { isReceipt, isState, isWorkflow } from './answers.js';
+import { type BaggageOption, writeBaggage } from './baggage.js';
 import { type Caller, type ReadOptions, type Route, WAIT_S, type WriteOptions } from './caller.js';
 import { segment } from './connection.js';
-import { PawlError, RejectedError } from './errors.js';
+import { invalid, PawlError, RejectedError } from './errors.js';
 import { Pacer } from './pacer.js';
 import { type Check, checkedOutput } from './shapes.js';
 import type { Definition, Fixed, Message } from './typed.js';
@@ -13,19 +14,33 @@ export interface ResultOptions extends ReadOptions {
   waitThroughIncidents?: boolean | undefined;
 }
 
+export interface StateOptions extends ReadOptions {
+  /** First wait until the function has taken the messages that it can take now. */
+  fresh?: boolean | undefined;
+  /** A fresh read then rejects with `TIMEOUT`, and a reason such as `no-worker`. Default: 30,000. */
+  timeoutMs?: number | undefined;
+}
+
+interface Exposed {
+  state?: unknown;
+  oversizedState?: number;
+}
+
 export type EventOptions = Omit<Schemas['CloudEvent'], 'type' | 'data'> & WriteOptions;
 
-export type SignalWithStartOptions = Omit<Schemas['SignalWithStartRequest'], 'event'> &
+export type SignalWithStartOptions = Omit<Schemas['SignalWithStartRequest'], 'event' | 'baggage'> &
+  BaggageOption &
   Pick<Schemas['CloudEvent'], 'id' | 'source'> &
   WriteOptions;
 
 /** The workflow to start if no run has the ID. It needs an input unless that can be undefined. */
-export type UpdateWithStartOptions<Input> = WriteOptions & {
-  definition: string | Definition<Input, unknown>;
-  version?: string;
-  /** The policy if a run with this ID has finished. Default: `allow`. */
-  onReuse?: Schemas['SignalWithStartRequest']['onReuse'];
-} & (undefined extends Input ? { input?: Fixed<Input> } : { input: Fixed<Input> });
+export type UpdateWithStartOptions<Input> = WriteOptions &
+  BaggageOption & {
+    definition: string | Definition<Input, unknown>;
+    version?: string;
+    /** The policy if a run with this ID has finished. Default: `allow`. */
+    onReuse?: Schemas['SignalWithStartRequest']['onReuse'];
+  } & (undefined extends Input ? { input?: Fixed<Input> } : { input: Fixed<Input> });
 
 /** The data of a message, which is optional if the message needs none, and the options. */
 type Sent<Data> = undefined extends Data
@@ -36,6 +51,7 @@ type Control<Request extends keyof Schemas> = Schemas[Request] & WriteOptions;
 type Controlled = Promise<Schemas['ControlResult']>;
 
 const SIGNAL = { operation: 'signal', method: 'POST', isAnswer: isReceipt };
+const FRESH_STATE = { operation: 'fresh-state', method: 'GET', isAnswer: isState };
 const EXPLANATION_MS = 1000;
 const SHOWN_WAITS_MAX = 3;
 const WAIT_CHARACTERS_MAX = 300;
@@ -57,10 +73,10 @@ function typeOf(message: string | Message<unknown, unknown>, data: unknown): str
 
 function throwRefusal(error: unknown): never {
   if (!(error instanceof PawlError && error.reason === 'signal-rejected')) throw error;
-  throw new RejectedError(error.response?.detail, { cause: error });
+  throw new RejectedError(error.response?.detail, { cause: error, data: error.values.data });
 }
 
-function summaryOf({ workflowId, status, waits }: Schemas['Explanation']): string {
+function describeWaits({ workflowId, status, waits }: Schemas['Explanation']): string {
   const lines = waits.map(({ message }) => message.slice(0, WAIT_CHARACTERS_MAX).split('\n')[0]);
   const shown = [...new Set(lines)];
   const omitted = shown.splice(SHOWN_WAITS_MAX).length;
@@ -152,9 +168,12 @@ export class WorkflowHandle<Output = unknown> {
     return pages.reverse().flat();
   }
 
-  /** Returns what a function has published with `ctx.expose`, or undefined. It needs no worker. */
-  async state<State = unknown>(options: ReadOptions = {}): Promise<State | undefined> {
-    const shown: { state?: unknown; oversizedState?: number } = await this.show(options);
+  /**
+   * Returns what a function has published with `ctx.expose`, or undefined. Only a fresh read can need
+   * a worker.
+   */
+  async state<State = unknown>(options: StateOptions = {}): Promise<State | undefined> {
+    const shown: Exposed = await (options.fresh ? this.#freshState(options) : this.show(options));
     if (!shown.oversizedState) return shown.state as State | undefined;
 
     const problem = `the state of ${this.id} has ${shown.oversizedState} bytes`;
@@ -192,7 +211,8 @@ export class WorkflowHandle<Output = unknown> {
     if (isFunction(definition)) requireUnchanged(`the input of ${name}`, input);
 
     const event = { type: typeOf(update, data), data };
-    const body = { definition: name, version, input, onReuse, event };
+    const baggage = writeBaggage(options.baggage);
+    const body = { definition: name, version, input, onReuse, event, baggage };
     const path = `workflows/${segment(this.id)}/signal-with-start`;
     const call = { signal, idempotencyKey };
     return this.#awaitReply<Reply>('update-with-start', path, body, call).catch(throwRefusal);
@@ -222,7 +242,8 @@ export class WorkflowHandle<Output = unknown> {
     const name = typeof definition === 'object' ? definition.name : definition;
     if (isFunction(definition)) requireUnchanged(`the input of ${name}`, rest.input);
 
-    const [type, start] = [typeOf(message, data), { definition: name, ...rest }];
+    const type = typeOf(message, data);
+    const start = { definition: name, ...rest, baggage: writeBaggage(rest.baggage) };
     return this.#caller.call(
       { ...SIGNAL, operation: 'signal-with-start' },
       `workflows/${segment(this.id)}/signal-with-start`,
@@ -312,6 +333,31 @@ export class WorkflowHandle<Output = unknown> {
     });
   }
 
+  async #freshState({ signal, timeoutMs = 30_000 }: StateOptions): Promise<Exposed> {
+    if (!(timeoutMs >= 0)) throw invalid('timeoutMs must not be negative');
+
+    const deadline = performance.now() + timeoutMs;
+    for (const pacer = new Pacer(); ; await pacer.pause(signal)) {
+      // The gateway waits for whole seconds only.
+      const waitS = Math.min(
+        Math.max(Math.round((deadline - performance.now()) / 1000), 0),
+        WAIT_S,
+      );
+      const answer = await this.#caller.call<Exposed & { fresh: boolean; detail: string }>(
+        FRESH_STATE,
+        `${this.#path}/state`,
+        { signal, waitS },
+      );
+      if (answer.fresh) return answer;
+
+      if (performance.now() >= deadline) {
+        const message = `no fresh state of ${this.id} after ${timeoutMs} ms: ${answer.detail}`;
+        const response = { ...answer, state: undefined }; // Errors end up in logs.
+        throw new PawlError(message, { code: 'TIMEOUT', retryable: true, response });
+      }
+    }
+  }
+
   async #awaitReply<Reply>(
     operation: string,
     path: string,
@@ -333,8 +379,9 @@ export class WorkflowHandle<Output = unknown> {
     const isTimeout = (signal?.reason as Error | undefined)?.name === 'TimeoutError';
     if (!(isTimeout && error instanceof PawlError && error.code === 'CANCELLED')) throw error;
 
-    const summary = await this.why({ signal: AbortSignal.timeout(EXPLANATION_MS) })
-      .then(summaryOf)
+    const call = { signal: AbortSignal.timeout(EXPLANATION_MS), isInternal: true };
+    const summary = await this.why(call)
+      .then(describeWaits)
       .catch(() => undefined);
     if (summary) {
       const { message, stack } = error;

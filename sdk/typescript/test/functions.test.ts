@@ -444,6 +444,18 @@ describe('messages', () => {
     expect(await run.result()).toEqual([[1], 2, 3]);
   });
 
+  test('polling takes every signal', async () => {
+    const { run, box } = await start(async (ctx) => {
+      const poll = async () => (await go({ timeoutMs: 0 })) ?? null;
+      const first = await poll();
+      await ctx.sleep(DAY);
+      return [first, await poll(), await poll(), await poll(), await poll()];
+    });
+    await box.skip(1000);
+    for (const data of [0, 1, 2]) await run.signal(go, data);
+    expect([await run.result(), warnings]).toEqual([[null, 0, 1, 2, null], []]);
+  });
+
   test('a wait that has lost a race is reported', async () => {
     await (
       await start(async (ctx) => {

@@ -1,10 +1,12 @@
 /** The first argument of a workflow function. */
 import { createHash } from 'node:crypto';
 
+import { type Baggage, readBaggage } from '../baggage.js';
 import type { DataOf, Message } from '../typed.js';
 import type { WorkerHandler, WorkerStep } from '../worker/step.js';
 import { type DeclaredSignal, type DeclaredUpdate, lineOf, timerOf } from './declarations.js';
 import type { Execution } from './execution.js';
+import { fieldsOfValidator } from './fields.js';
 import { storage } from './idle.js';
 import { type FunctionLogger, functionLogger } from './logger.js';
 import { Scope } from './scope.js';
@@ -123,7 +125,8 @@ function signal<Data>(
   const source = lineOf(current.execution, signal);
   const given = checked(`the data of ${type}`, data);
   const command = { command: 'signal', source, workflowId, type, arguments: given };
-  return current.execution.operate(current, command, { read: noResult }) as Promise<void>;
+  const fields = fieldsOfValidator((message as Partial<DeclaredSignal<Data>>)['~message']?.schema);
+  return current.execution.operate(current, command, { read: noResult, fields }) as Promise<void>;
 }
 
 function compensate(): Promise<void> {
@@ -163,6 +166,10 @@ export class Context {
   readonly run: string;
   /** The version of the run, which differs from the function's if that has `also`. */
   readonly version: string;
+  /** The context that the caller has passed to the start of this run, or of its ancestor. */
+  readonly baggage: Baggage;
+  /** The ID of the workflow that has started this one as its child. */
+  readonly parentId: string | undefined;
   /**
    * Runs a closure as a step. A replay skips it, so it must return whatever it changes. The option
    * `input` is recorded, compared in replays, and passed to the closure.
@@ -207,6 +214,8 @@ export class Context {
     this.workflowId = workflowId;
     this.run = run;
     this.version = execution.version;
+    this.baggage = readBaggage(execution.baggage);
+    this.parentId = execution.parentId;
     this.#execution = execution;
   }
 

@@ -4,6 +4,7 @@ import { checkedOutput } from '../shapes.js';
 import type { Definition, Message } from '../typed.js';
 import type { Schema } from '../worker/step.js';
 import type { Execution, Timer } from './execution.js';
+import { checkFields, type Fields } from './fields.js';
 import type { Json } from './protocol.js';
 import { Scope } from './scope.js';
 import { callerOf } from './source.js';
@@ -70,6 +71,8 @@ export interface ChildOptions {
   version?: string;
   /** The child's workflow ID. If an open run has it, the call fails with the status 409. */
   id?: string;
+  /** The schema of the input, whose properties can then be added and removed while runs are open. */
+  fields?: Fields;
   timeoutMs?: number;
 }
 
@@ -181,8 +184,9 @@ export function child(
   options: ChildOptions & { wait?: boolean } = {},
 ): (input: unknown) => Promise<unknown> {
   const handle = typeof target === 'string' ? { name: target } : target;
-  const { name = handle.name, version, id, wait = true } = options;
+  const { name = handle.name, version, id, fields, wait = true } = options;
   checkName('child', name);
+  checkFields(name, fields);
   if (id !== undefined && (typeof id !== 'string' || id === '')) {
     throw invalid(`the id of the child ${name} must be a string that is not empty`);
   }
@@ -210,7 +214,7 @@ export function child(
     const source = sourceOf(scope.execution, name, call);
     const given = checked(`the input of ${name}`, input);
     const command = { command: 'child', name, source, arguments: given, ...members };
-    return scope.execution.operate(scope, command, { read, isReversible: wait });
+    return scope.execution.operate(scope, command, { read, fields, isReversible: wait });
   };
   return call;
 }

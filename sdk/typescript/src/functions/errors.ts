@@ -1,5 +1,6 @@
 /** The errors that a workflow function can meet. */
-import { brand, type Problem, type StepError } from '../errors.js';
+import { dataMembers } from '../error-data.js';
+import { brand, messageOf, type Problem, RejectedError, StepError, summaryOf } from '../errors.js';
 
 const STANDARD_TYPE = /^https:\/\/serverlessworkflow\.io\/spec\/1\.0\.0\/errors\//;
 const OWN_TYPE = /^https:\/\/pawl\.dev\/errors\/(?=(outcome-unknown|breaker-open|quota-exceeded)$)/;
@@ -38,11 +39,23 @@ export class StepFailedError extends Error {
     // The frames are the SDK's. They differ in a replay, and a function may pass them to a step.
     this.stack = `${this.name}: ${this.message}`;
   }
+
+  /** The text of the error, without the causes and the stack trace that `detail` can have. */
+  get summary(): string {
+    return summaryOf(this.problem);
+  }
+
+  /** The JSON data of the error, if it has any. */
+  get data(): unknown {
+    return this.problem.data;
+  }
 }
 
 /** A function has a defect, or does not match its history. A worker raises an incident. */
 export class WorkflowCodeError extends Error {
   override name = 'WorkflowCodeError';
+  /** The data of the incident's error. */
+  declare '~data'?: unknown;
 }
 
 /** Thrown where a function waits, when its run or its scope is cancelled. */
@@ -84,9 +97,25 @@ export function isMistake(error: unknown): boolean {
   return [TypeError, ReferenceError].some((type) => error instanceof type);
 }
 
+function dataOf(error: unknown): Problem {
+  if (error instanceof StepError || error instanceof RejectedError) return dataMembers(error);
+  if (!(error instanceof StepFailedError)) return {};
+  return { data: error.data, dataOmitted: error.problem.dataOmitted };
+}
+
+/** Returns the members of the command that rejects a message. Its sender gets no stack trace. */
+export function rejectionOf(error: unknown): Problem {
+  const message =
+    error instanceof StepFailedError
+      ? `${error.step} failed: ${error.summary || error.type}`
+      : messageOf(error);
+  return { message, ...dataOf(error) };
+}
+
 export function problemOf(error: StepError | StepFailedError): Problem {
   const { type, title, status = STATUSES.get(type) ?? 500 } = error;
   const text = error instanceof StepFailedError ? error.detail : error.message;
   const detail = [...text].slice(0, DETAIL_CHARACTERS_MAX).join('');
-  return { type, status, ...(title && { title }), detail };
+  const message = error instanceof StepFailedError ? error.problem.message : undefined;
+  return { type, status, ...(title && { title }), detail, message, ...dataOf(error) };
 }

@@ -8,7 +8,8 @@ import type { Schema, WorkerHandler } from '../worker/step.js';
 import { Conclusion, FOREIGN } from './conclusion.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
-import { CancelledError, StepFailedError, WorkflowCodeError } from './errors.js';
+import { CancelledError, rejectionOf, StepFailedError, WorkflowCodeError } from './errors.js';
+import type { Fields } from './fields.js';
 import { runAlone, whenDrained } from './idle.js';
 import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
@@ -52,6 +53,8 @@ export interface OperationOptions {
   /** When it fires, the operation is cancelled and its result is undefined. */
   timer?: Timer | undefined;
   inline?: Inline;
+  /** Declares the fields of the arguments, for a replay. */
+  fields?: Fields | undefined;
   waitForStopMs?: number | undefined;
   pauseOnError?: boolean | undefined;
   /** Whether `ctx.compensate` reverses its work. */
@@ -77,6 +80,8 @@ export class Execution {
   rules = 1;
   now = 0;
   startedBy = '';
+  baggage: string | undefined;
+  parentId: string | undefined;
   isReplaying = false;
   /** The last command has been issued. */
   isFinished = false;
@@ -236,7 +241,7 @@ export class Execution {
         const value = hasReply ? checked(`the reply to ${type}`, result) : null;
         if (hasReply) this.issue({ command: 'reply', signal, value });
       } catch (error) {
-        this.issue({ command: 'reject', signal, message: messageOf(error) });
+        this.issue({ command: 'reject', signal, ...rejectionOf(error) });
         const isRefusal = error instanceof RejectedError || error instanceof CancelledError;
         if (!isRefusal) this.conclusion.endWith(error);
       }
@@ -418,6 +423,8 @@ export class Execution {
     switch (input.input) {
       case 'start':
         this.startedBy = input.startedBy ?? '';
+        this.baggage = input.baggage;
+        this.parentId = input.parentWorkflowId;
         return void this.#start(input.value ?? null, input.workflowId, input.run);
       case 'signal':
         return void this.#accept(input.type, input.signal, input.value ?? null);
@@ -479,7 +486,8 @@ export class Execution {
 
     const error = new StepFailedError(name, problem);
     if (options.hasTotalTimeout && error.type === 'timeout') {
-      const advice = 'its timeoutMs covers all attempts together; add retry to limit each attempt';
+      const advice =
+        'its timeoutMs covers all attempts together; use attemptTimeoutMs to limit each attempt';
       this.warnOnce(`the timeout of ${name}`, advice);
     }
     this.conclusion.noteError(error, wait.promise);

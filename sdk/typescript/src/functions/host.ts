@@ -36,7 +36,12 @@ interface Entry {
 function stepErrorOf(cause: unknown, type?: string): StepError {
   if (!(cause instanceof WorkflowCodeError)) return unexpected(cause, 'none');
   const details = { title: 'Error in workflow code', retryable: false, effect: 'none' } as const;
-  return new StepError(cause.message, { ...details, ...(type && { type }), cause });
+  return new StepError(cause.message, {
+    ...details,
+    ...(type && { type }),
+    cause,
+    data: cause['~data'],
+  });
 }
 
 export class FunctionHost {
@@ -120,7 +125,9 @@ export class FunctionHost {
 
     const known = this.#entryOf(run)?.journal;
     const cached = known && known.lastId >= inline && known.execution.operations.get(inline);
-    if (cached && cached.options.inline) return attemptOf(cached.options.inline);
+    // A replay in progress may have passed a changed input, which it reports only at its end.
+    if (cached && cached.options.inline && !known.hasChanges)
+      return attemptOf(cached.options.inline);
 
     const entry = await this.#acquire(run);
     let found;
@@ -278,7 +285,7 @@ export class FunctionHost {
     for (let count = turn; journal.turn < count;) {
       const page = await read(assigned, journal.turn);
       if (page.turns.length === 0) throw new Error(`turn ${journal.turn + 1} cannot be read`);
-      await journal.replay(page.turns);
+      await journal.replay(page.turns, page);
       count = Math.max(count, page.count);
     }
     return journal;

@@ -1,10 +1,20 @@
 /** Turns an execution's inputs and commands into turns, and replays recorded turns. */
 import { stringify } from '../json.js';
 import { isCompatible } from '../values.js';
+import { Changes, digestOf } from './changes.js';
 import { Uncaught } from './conclusion.js';
 import { WorkflowCodeError } from './errors.js';
 import type { Execution } from './execution.js';
-import { CODE_ERROR, type Command, type Input, isInput, RULES, type Turn } from './protocol.js';
+import { type Difference, differences, type Fields } from './fields.js';
+import {
+  CODE_ERROR,
+  type Command,
+  type Input,
+  isInput,
+  RULES,
+  type Turn,
+  type TurnPage,
+} from './protocol.js';
 
 const COMMANDS_MAX = 512;
 const SIGNAL_TYPES_MAX = 64;
@@ -12,29 +22,31 @@ const STATE_BYTES_MAX = 16_384;
 const TURN_BYTES_MAX = 900_000;
 const SHOWN_CHARACTERS_MAX = 200;
 
-/** What a replay must repeat. Durations, options, replies and outputs can change freely. */
-function essenceOf(given: Command): Command {
-  const { command, id, name, type, call, workflow, workflowId, correlate, signal, operation } =
-    given;
-  if (command === 'reply' || command === 'reject') return { command: 'answer', signal };
-  const input = command === 'human' ? undefined : given.arguments;
-  return {
-    command,
-    id,
-    name,
-    type,
-    call,
-    workflow,
-    workflowId,
-    correlate,
-    operation,
-    input,
-  } as Command;
+/** A replay must repeat these and the data. Durations, options, replies and outputs can change. */
+const IDENTIFYING = [
+  'command',
+  'id',
+  'name',
+  'type',
+  'call',
+  'workflow',
+  'workflowId',
+  'operation',
+];
+
+function isSameCommand(now: Command, recorded: Command): boolean {
+  const isAnswer = ({ command }: Command): boolean => command === 'reply' || command === 'reject';
+  if (isAnswer(now) && isAnswer(recorded)) return now.signal === recorded.signal;
+  return IDENTIFYING.every((key) => (now[key] ?? null) === (recorded[key] ?? null));
 }
 
-function isRepeated(now: Command, recorded: Command): boolean {
-  const [own, other] = [essenceOf(now), essenceOf(recorded)];
-  return Object.keys(own).every((key) => isCompatible(own[key] ?? null, other[key] ?? null));
+function changesOf(now: Command, recorded: Command, fields: Fields | undefined): Difference[] {
+  if (now.command === 'human') return [];
+
+  return ['arguments', 'correlate'].flatMap((key) => {
+    const [own, other] = [now[key] ?? null, recorded[key] ?? null];
+    return isCompatible(own, other) ? [] : differences(own, other, fields); // The first is faster.
+  });
 }
 
 /** Returns a command as a call, with the part of its arguments that differs from `other`. */
@@ -51,6 +63,14 @@ function shown(command: Command | undefined, other?: Command): string {
   const cut =
     text.length > SHOWN_CHARACTERS_MAX ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}...` : text;
   return `${command.name ?? command.command}(${cut})`;
+}
+
+function contrast(now: Command | undefined, recorded: Command | undefined): string {
+  const origin = recorded?.source ? ` from ${recorded.source}` : '';
+  return (
+    `the function now does ${shown(now, recorded)}, but the history has ` +
+    `${shown(recorded, now)}${origin}`
+  );
 }
 
 function referenceTo(input: Input, isOwn: boolean): string {
@@ -84,6 +104,7 @@ export class Journal {
   /** The JSON that the cluster has. After a replay, it is not known. */
   #signals: string | undefined = '[]';
   #state: string | undefined;
+  #changes: Changes | undefined;
 
   constructor(execution: Execution) {
     this.execution = execution;
@@ -91,6 +112,10 @@ export class Journal {
 
   get hasUnsent(): boolean {
     return this.#sent < this.#commands.length;
+  }
+
+  get hasChanges(): boolean {
+    return this.#changes !== undefined;
   }
 
   /** Notes that the cluster has accepted the turn that `next` returned. */
@@ -101,8 +126,25 @@ export class Journal {
     this.tookLastTurn = !this.execution.isReplaying;
   }
 
-  /** Rejects with a `WorkflowCodeError` unless the function repeats the recorded commands. */
-  async replay(turns: readonly Turn[]): Promise<void> {
+  /**
+   * Rejects with a `WorkflowCodeError` unless the function repeats the recorded commands. Changed
+   * arguments are collected up to turn `count`, so that one incident names them all.
+   */
+  async replay(
+    turns: readonly Turn[],
+    { count = 0, accepted = [] }: Partial<TurnPage> = {},
+  ): Promise<void> {
+    try {
+      await this.#repeat(turns, accepted);
+    } catch (error) {
+      throw this.#changes && error instanceof WorkflowCodeError
+        ? this.#changes.followedBy(error)
+        : error;
+    }
+    if (this.#changes && this.turn >= count) throw this.#changes.error();
+  }
+
+  async #repeat(turns: readonly Turn[], accepted: string[]): Promise<void> {
     this.execution.isReplaying = true;
     for (const { number, fence, events, more, rules = 1 } of turns) {
       if (number !== this.turn + 1) {
@@ -115,7 +157,7 @@ export class Journal {
 
       for (const event of events) {
         if (isInput(event)) await this.#replayInput(event);
-        else this.#match(event);
+        else this.#match(event, accepted);
       }
       if (!more && this.hasUnsent) throw this.#mismatch(this.#commands[this.#sent], undefined);
 
@@ -267,24 +309,32 @@ export class Journal {
     }
   }
 
-  #match(recorded: Command): void {
+  #match(recorded: Command, accepted: string[]): void {
     const now = this.#shift();
-    if (!now || !isRepeated(now, recorded)) throw this.#mismatch(now, recorded);
+    if (!now || !isSameCommand(now, recorded)) throw this.#mismatch(now, recorded);
+
+    const fields = this.execution.operations.get(now.id ?? 0)?.options.fields;
+    const found = changesOf(now, recorded, fields);
+    if (!found[0]) return;
+
+    const digest = digestOf(now, found);
+    if (accepted.includes(digest)) return;
+
+    const message = this.#located(now.source ?? recorded.source, contrast(now, recorded));
+    (this.#changes ??= new Changes(message, found[0])).add(now, found, digest);
   }
 
   #mismatch(now: Command | undefined, recorded: Command | undefined): WorkflowCodeError {
-    const origin = recorded?.source ? ` from ${recorded.source}` : '';
-    return this.#defect(
-      now?.source ?? recorded?.source,
-      `the function now does ${shown(now, recorded)}, but the history has ` +
-        `${shown(recorded, now)}${origin}`,
-    );
+    return this.#defect(now?.source ?? recorded?.source, contrast(now, recorded));
   }
 
   #defect(source: string | undefined, message: string): WorkflowCodeError {
-    return new WorkflowCodeError(
-      `${source ?? this.execution.workflow['~function'].source}: in turn ${this.turn + 1}, ` +
-        `${message}; restore the code or make it deterministic, and retry`,
-    );
+    const remedy = 'restore the code or make it deterministic, and retry';
+    return new WorkflowCodeError(`${this.#located(source, message)}; ${remedy}`);
+  }
+
+  #located(source: string | undefined, message: string): string {
+    const line = source ?? this.execution.workflow['~function'].source;
+    return `${line}: in turn ${this.turn + 1}, ${message}`;
   }
 }

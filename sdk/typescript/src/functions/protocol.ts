@@ -14,6 +14,8 @@ export type Input =
       run: string;
       workflowId: string;
       startedBy?: string;
+      baggage?: string;
+      parentWorkflowId?: string;
     }
   | { input: 'result'; at: number; id: number; value: unknown }
   | { input: 'error'; at: number; id: number; error: Problem }
@@ -41,6 +43,8 @@ export interface Turn {
 export interface TurnPage {
   turns: Turn[];
   count: number;
+  /** The digests of the changed arguments that an operator has accepted. */
+  accepted?: string[];
 }
 
 /** The input of a step that resumes a function. */

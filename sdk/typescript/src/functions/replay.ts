@@ -11,16 +11,22 @@ import { Journal } from './journal.js';
 import type { Turn } from './protocol.js';
 import { type AnyFunction, typeOf } from './workflow.js';
 
-type History = Schemas['HistoryEvent'][];
+interface Recording {
+  history: Schemas['HistoryEvent'][];
+  /** The digests of the changed arguments that an operator has accepted. */
+  accepted: string[];
+}
 
 /** Returns undefined if the run has been deleted since the search. */
-async function historyOf(
+async function recordingOf(
   client: BaseClient,
   workflowId: string,
   run: string,
-): Promise<History | undefined> {
+): Promise<Recording | undefined> {
   try {
-    return await client.workflow(workflowId, run).history();
+    const handle = client.workflow(workflowId, run);
+    const shown: { run: string; acceptedArguments?: string[] } = await handle.show();
+    return { history: await handle.history(), accepted: shown.acceptedArguments ?? [] };
   } catch (error) {
     if (error instanceof PawlError && error.code === 'NOT_FOUND') return undefined;
     throw error;
@@ -32,7 +38,7 @@ function serves(workflow: AnyFunction | AnyWorkflow, type: string): boolean {
   return versions.some((version) => typeOf(workflow.name, version) === type);
 }
 
-async function replayTurns(execution: Execution, history: History): Promise<void> {
+async function replayTurns(execution: Execution, { history, accepted }: Recording): Promise<void> {
   // Such a run has no turns, so it would pass without being checked.
   if (history.some(({ task }) => task?.endsWith('/pawl-code'))) {
     throw new WorkflowCodeError(
@@ -41,8 +47,11 @@ async function replayTurns(execution: Execution, history: History): Promise<void
     );
   }
 
-  const accepted = history.filter(({ event }) => event === 'turn-accepted');
-  await new Journal(execution).replay(accepted.map(({ value }) => value as Turn));
+  const turns = history.filter(({ event }) => event === 'turn-accepted');
+  await new Journal(execution).replay(
+    turns.map(({ value }) => value as Turn),
+    { accepted },
+  );
 }
 
 /**
@@ -67,13 +76,13 @@ export async function replayOpenRuns(
         );
       }
 
-      const history = await historyOf(client, workflowId, run);
-      if (!history) continue;
+      const recording = await recordingOf(client, workflowId, run);
+      if (!recording) continue;
 
       const replay =
         '~function' in workflow
-          ? replayTurns(new Execution(workflow, version, warnings), history)
-          : replayWithUses(workflow, history);
+          ? replayTurns(new Execution(workflow, version, warnings), recording)
+          : replayWithUses(workflow, recording.history);
       await replay.catch((cause: Error) => {
         throw new WorkflowCodeError(`workflow ${workflowId}: ${cause.message}`, { cause });
       });

@@ -1,4 +1,5 @@
 /** Runs functions on the real engine, without a cluster, and with a clock that skips. */
+import { type BaggageOption, readBaggage, writeBaggage } from '../baggage.js';
 import { invalid, PawlError, type Problem, RejectedError, WorkflowFailedError } from '../errors.js';
 import { parse, stringify } from '../json.js';
 import type { DataOf, Definition, Fixed, Message } from '../typed.js';
@@ -22,7 +23,7 @@ import type { AnyFunction } from './workflow.js';
 /** Ends the wait for a run that never finishes, such as an endless loop with a sleep. */
 const ADVANCES_MAX = 10_000;
 
-type Assigned = News['steps'][number];
+type Assigned = News['steps'][number] & { baggage?: string };
 
 /** Declared as a method, so that a mock can state the type of its input. */
 type Mock = { mock(input: unknown, step: WorkerStep): unknown }['mock'];
@@ -49,7 +50,7 @@ export interface SandboxRun<Output> {
   state<State = unknown>(): Promise<State | undefined>;
   cancel(): Promise<void>;
   /** Retries the step or the turn of an incident. */
-  retry(): Promise<void>;
+  retry(options?: { acceptArguments?: boolean }): Promise<void>;
   /** Gives the step of an incident this result. */
   skip(output?: unknown): Promise<void>;
   /**
@@ -111,23 +112,30 @@ export class Sandbox {
   /** Starts a workflow, and runs it until it waits. */
   async start<Input, Output>(
     definition: string | Definition<Input, Output>,
-    ...[input, { id = `test-${++this.#runCount}` } = {}]: undefined extends Input
-      ? [input?: Fixed<Input>, options?: { id?: string }]
-      : [input: Fixed<Input>, options?: { id?: string }]
+    ...[input, { id = `test-${++this.#runCount}`, baggage } = {}]: undefined extends Input
+      ? [input?: Fixed<Input>, options?: { id?: string } & BaggageOption]
+      : [input: Fixed<Input>, options?: { id?: string } & BaggageOption]
   ): Promise<SandboxRun<Output>> {
     const { name, version } =
       typeof definition === 'string'
         ? { name: definition, version: undefined }
         : (definition as AnyFunction);
     const given = checked(`the input of ${name}`, input);
-    await this.#act({ request: 'start', definition: name, version, workflowId: id, input: given });
+    await this.#act({
+      request: 'start',
+      definition: name,
+      version,
+      workflowId: id,
+      input: given,
+      baggage: writeBaggage(baggage),
+    });
     return this.workflow(id);
   }
 
   /** Returns the newest run with an ID. */
   workflow<Output = unknown>(id: string): SandboxRun<Output> {
-    const control = async (action: string, output?: unknown): Promise<void> => {
-      await this.#act({ request: 'control', workflowId: id, action, output });
+    const control = async (action: string, members?: Json): Promise<void> => {
+      await this.#act({ request: 'control', workflowId: id, action, ...members });
     };
     const send = (type: string, data: unknown, reply?: true): Promise<Json> => {
       const event = { type, data: checked(`the data of ${type}`, data) };
@@ -140,8 +148,8 @@ export class Sandbox {
         (await this.#reply(id, await send(typeOf(update), data, true))) as never,
       state: () => this.#state(id) as Promise<never>,
       cancel: () => control('cancel'),
-      retry: () => control('retry'),
-      skip: (output) => control('skip', output),
+      retry: (options) => control('retry', { acceptArguments: options?.acceptArguments }),
+      skip: (output) => control('skip', { output }),
       result: () => this.#result(id) as Promise<Output>,
     };
   }
@@ -284,7 +292,7 @@ export class Sandbox {
       return reply ?? null;
     } catch (cause) {
       if (!(cause instanceof PawlError && cause.reason === 'signal-rejected')) throw cause;
-      throw new RejectedError(cause.response?.detail, { cause });
+      throw new RejectedError(cause.response?.detail, { cause, data: cause.values.data });
     }
   }
 
@@ -345,8 +353,11 @@ export class Sandbox {
     let isDetached = false;
     const detach = (): void => void (isDetached = true);
     const members = { type, namespace, workflowId, run, attempt, idempotencyKey, fence };
+    const baggage = readBaggage(assigned.baggage);
     try {
-      const output: unknown = await handler(makeStep(input, { ...members, signal, detach }));
+      const output: unknown = await handler(
+        makeStep(input, { ...members, baggage, signal, detach }),
+      );
       if (isDetached) return { outcome: 'detached', members: '' };
       return await this.#host.carry(assigned, completed(output), output, this.#now);
     } catch (error) {

@@ -3,6 +3,7 @@ import { invalid, messageOf } from '../errors.js';
 import type { StepType } from '../typed.js';
 import { undeliverable, type WorkerHandler } from '../worker/step.js';
 import type { Execution, OperationOptions } from './execution.js';
+import { checkFields, type Fields, fieldsOfCheck } from './fields.js';
 import type { Json } from './protocol.js';
 import { Scope } from './scope.js';
 import { callerOf } from './source.js';
@@ -30,7 +31,9 @@ export interface RetryPolicy {
 export interface InlineStepOptions {
   /** Default: 10 attempts. */
   retry?: RetryPolicy;
-  /** Limits each attempt if there is a `retry`, and otherwise all attempts together. */
+  /** Limits each attempt from its dispatch to a worker. */
+  attemptTimeoutMs?: number;
+  /** Also counts the wait for a worker. Without `retry`, it limits all attempts together. */
   timeoutMs?: number;
   /** Never repeats a step that may have run. */
   atMostOnce?: boolean;
@@ -44,6 +47,11 @@ export interface InlineStepOptions {
   waitForStopMs?: number;
   /** Pauses the run at the step when it fails, before any `catch` or `finally` block runs. */
   pauseOnError?: boolean;
+  /**
+   * The schema of the input, whose properties can then be added and removed while runs are open.
+   * It validates nothing.
+   */
+  fields?: Fields;
 }
 
 export interface StepOptions extends InlineStepOptions {
@@ -80,8 +88,12 @@ function needsCall({ arguments: template, compensate }: StepOptions): boolean {
 }
 
 /** Returns the members of a command that apply to any step. */
-function limitsOf({ retry, timeoutMs }: InlineStepOptions): Json {
-  return { retry, timeoutMs: timeoutMs === undefined ? undefined : milliseconds(timeoutMs, 1) };
+function limitsOf({ retry, timeoutMs, attemptTimeoutMs }: InlineStepOptions): Json {
+  return {
+    retry,
+    timeoutMs: timeoutMs === undefined ? undefined : milliseconds(timeoutMs, 1),
+    attemptTimeoutMs: attemptTimeoutMs && milliseconds(attemptTimeoutMs),
+  };
 }
 
 /** Returns the members of the command of a step that is not in `calls`. */
@@ -93,10 +105,11 @@ export function membersOf(name: string, options: InlineStepOptions): Json {
     );
   }
 
-  const { retry, timeoutMs } = limitsOf(options);
+  const { retry, timeoutMs, attemptTimeoutMs } = limitsOf(options);
   return {
     retry,
     timeoutMs,
+    attemptTimeoutMs,
     atMostOnce: options.atMostOnce || undefined,
     harmless: options.harmless || undefined,
     compensate: options.compensate?.type,
@@ -108,7 +121,8 @@ export function membersOf(name: string, options: InlineStepOptions): Json {
 export function handlingOf(options: InlineStepOptions): OperationOptions {
   const { compensate, waitForStopMs, pauseOnError, timeoutMs, retry, atMostOnce } = options;
   return {
-    hasTotalTimeout: timeoutMs !== undefined && !retry && !atMostOnce,
+    hasTotalTimeout: timeoutMs !== undefined && !retry && !atMostOnce && !options.attemptTimeoutMs,
+    fields: options.fields,
     isReversible: compensate !== undefined,
     waitForStopMs: waitForStopMs === undefined ? undefined : milliseconds(waitForStopMs, 1),
     pauseOnError,
@@ -119,6 +133,10 @@ export function checkOptions(name: string, options: InlineStepOptions): void {
   checkName('step', name);
   const { compensate, compensateUnknown, retry = {} } = options;
   limitsOf(options);
+  checkFields(name, options.fields);
+  if (options.attemptTimeoutMs !== undefined && !(options.attemptTimeoutMs > 0)) {
+    throw invalid(`attemptTimeoutMs of the step ${name} must be positive`);
+  }
   if ('retries' in options) throw invalid(`the step ${name} has retries; pass retry: { retries }`);
   for (const [key, value] of Object.entries(retry)) {
     const isValid = key === 'factor' ? value >= 1 : Number.isSafeInteger(value) && value >= 0;
@@ -137,7 +155,12 @@ export function checkOptions(name: string, options: InlineStepOptions): void {
 
   if (!compensate) return;
   const other = compensate['~step']?.options;
-  if (!other || other.harmless || (other.timeoutMs ?? other.atMostOnce ?? other.compensate)) {
+  if (
+    !other ||
+    other.harmless ||
+    other.attemptTimeoutMs ||
+    (other.timeoutMs ?? other.atMostOnce ?? other.compensate)
+  ) {
     throw invalid(`the compensation of ${name} must be a step with only retry and arguments`);
   }
 }
@@ -208,6 +231,8 @@ export function step(
   const { name = type } = options;
   checkOptions(name, options);
   const handling = handlingOf(options);
+  // With a template, the step type describes the template's result instead of the input.
+  if (handle['~check'] && !options.arguments) handling.fields ??= fieldsOfCheck(handle['~check']);
 
   const call = (input: unknown): Promise<unknown> => {
     const scope = Scope.current(name);

@@ -42,6 +42,7 @@ export function makeStep<Input>(
     fence: '0-1-1-0',
     deadline: undefined,
     traceparent: undefined,
+    baggage: {},
     signal: new AbortController().signal,
     detach: () => undefined,
     ...members,

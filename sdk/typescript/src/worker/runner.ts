@@ -2,6 +2,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 
+import { readBaggage } from '../baggage.js';
 import type { Logger } from '../caller.js';
 import { messageOf, PawlError, StepError } from '../errors.js';
 import type { FunctionHost, TurnReader } from '../functions/host.js';
@@ -35,7 +36,7 @@ const CANCEL_GRACE_MS = 1000;
 /** The shortest time between two updates of one step that pass to the session thread. */
 const PROGRESS_MS = 250;
 
-type AssignedStep = Schemas['AssignedStep'];
+type AssignedStep = Schemas['AssignedStep'] & { baggage?: string };
 export type RunnerOptions = Omit<ServiceOptions, 'token' | 'canRotate'> & { token: Token };
 
 /** What a worker serves. */
@@ -88,6 +89,7 @@ function stepOf(assigned: AssignedStep, running: Running, reporting: Reporting):
     fence,
     deadline: assigned.deadline ? new Date(assigned.deadline) : undefined,
     traceparent: assigned.traceparent,
+    baggage: readBaggage(assigned.baggage),
     detach: () => {
       running.isDetached = true;
     },

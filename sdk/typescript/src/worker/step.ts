@@ -1,4 +1,6 @@
 /** What a handler receives, and how its result or exception becomes a report. */
+import type { Baggage } from '../baggage.js';
+import { dataMembers, forOlderGateway } from '../error-data.js';
 import { type Effect, isError, messageOf, nameOf, statedFacts, StepError } from '../errors.js';
 import { stringify } from '../json.js';
 
@@ -28,6 +30,8 @@ export interface Step<Input = unknown> {
   readonly deadline: Date | undefined;
   /** The W3C trace context of this attempt. */
   readonly traceparent: string | undefined;
+  /** The context from the start of the run, or of its ancestor. A worker always sets it. */
+  readonly baggage?: Baggage;
   /** Aborted when the step is revoked, or when the worker's drain times out. */
   readonly signal: AbortSignal;
 }
@@ -152,8 +156,8 @@ export function invalidInput(detail: string): StepError {
 export interface Ending {
   outcome: 'completed' | 'failed' | 'returned' | 'handed-over' | 'detached' | 'revoked';
   members: string;
-  /** For gateways before 0.5.0, which reject the effect of a failure. */
-  withoutEffect?: Ending | undefined;
+  /** For an older gateway, which rejects the newer members of a failure. */
+  fallback?: Ending | undefined;
   /** The JSON of a turn of a function, whose host waits for the cluster's verdict. */
   turn?: string;
 }
@@ -208,21 +212,31 @@ export function unexpected(thrown: unknown, effect: Effect): StepError {
   return new StepError(detailOf(thrown), { status: 500, title: nameOf(thrown), effect });
 }
 
+function failure(problem: { data?: unknown; [member: string]: unknown }): Ending {
+  // Only `stringify` writes the large integers of data, but it would throw on a status of NaN.
+  const data = problem.data === undefined ? '' : `,"data":${stringify(problem.data)}`;
+  const others = JSON.stringify({ ...problem, data: undefined }).slice(1, -1);
+  const older = forOlderGateway(problem);
+  return {
+    outcome: 'failed',
+    members: `,"error":{${others ? others + data : data.slice(1)}}`,
+    fallback: older && failure({ ...older }),
+  };
+}
+
 export function failed(thrown: unknown): Ending {
   const error = thrown instanceof StepError ? thrown : unexpected(thrown, 'unknown');
-  const problem = {
+  const message = error === thrown ? undefined : messageOf(thrown) || nameOf(thrown);
+  return failure({
     type: errorText(error.type),
     status: error.status,
     title: errorText(error.title),
     detail: errorText(error.message),
     ...statedFacts(error),
     retryAfterMs: error.retryAfterMs && Math.ceil(error.retryAfterMs),
-  };
-  const ending = (effect?: Effect): Ending => ({
-    outcome: 'failed',
-    members: `,"error":${JSON.stringify({ ...problem, effect })}`,
+    message: errorText(message, MESSAGE_BYTES_MAX),
+    ...dataMembers(error),
   });
-  return { ...ending(problem.effect), withoutEffect: problem.effect && ending() };
 }
 
 /** A failure that another attempt would repeat. */
