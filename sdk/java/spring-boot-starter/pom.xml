@@ -105,6 +105,7 @@
               <proc>only</proc>
               <includes>
                 <include>**/PawlProperties.java</include>
+                <include>**/ValueProperties.java</include>
               </includes>
               <compilerArgs combine.self="override"/>
               <annotationProcessorPaths>
@@ -129,4 +130,31 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>check</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>jackson-3</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>Jackson3Values</test>
+                  <classpathDependencyExcludes combine.self="override">
+                    <exclude>org.springframework.boot:spring-boot-health</exclude>
+                  </classpathDependencyExcludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

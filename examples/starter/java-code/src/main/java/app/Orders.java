@@ -1,9 +1,12 @@
 package app;
 
+import example.pawl.Connection;
+import example.pawl.JacksonCodec;
 import example.pawl.Step;
 import example.pawl.StepType;
 import example.pawl.Worker;
 import example.pawl.function.Completed;
+import example.pawl.function.FunctionOptions;
 import example.pawl.function.SignalType;
 import example.pawl.function.StepOptions;
 import example.pawl.function.WorkflowContext;
@@ -30,8 +33,11 @@ public final class Orders {
       new StepType<>("charge", new StepOptions().compensate(REFUND)) {};
   static final StepType<String, Shipment> SHIP = new StepType<>("ship") {};
   static final SignalType<Void> APPROVED = new SignalType<>("approved") {};
+
+  // Amounts and dates arrive unchanged, and no catch block can defeat a cancel.
+  static final FunctionOptions OPTIONS = new FunctionOptions().exactValues().lastingCancel();
   static final WorkflowFunction<Cart, Shipment> ORDER =
-      new WorkflowFunction<>("order", "1.0.0", Orders::order) {};
+      new WorkflowFunction<>("order", "1.0.0", Orders::order, OPTIONS) {};
 
   /** Stands in for the bank, which charges once for each key. */
   static final Map<String, BigDecimal> payments = new ConcurrentHashMap<>();
@@ -89,6 +95,9 @@ public final class Orders {
 
   public static void main(String[] args) {
     System.out.println("serving; press Ctrl-C to stop");
-    register(Worker.builder().build()).run(); // reads PAWL_URL and PAWL_TOKEN
+
+    // The connection reads PAWL_URL and PAWL_TOKEN. Pass it to your clients too.
+    Connection connection = Connection.builder().codec(JacksonCodec.exact()).build();
+    register(Worker.builder().connection(connection).build()).run();
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import example.pawl.internal.Json;
 import example.pawl.internal.RunningStep;
+import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.security.MessageDigest;
@@ -98,7 +99,7 @@ public final class Once {
         json = storedResult().getBytes(UTF_8);
       }
 
-      Object result = Json.decode(codec, json, type);
+      Object result = Json.decode(MappedCodec.tolerant(codec), json, type);
       connection.releaseSavepoint(savepoint);
       return result;
     } catch (Throwable error) {

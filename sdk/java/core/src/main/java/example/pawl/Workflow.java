@@ -5,6 +5,7 @@ import example.pawl.function.SignalType;
 import example.pawl.function.StateType;
 import example.pawl.function.UpdateType;
 import example.pawl.internal.Caller;
+import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
 import example.pawl.internal.Pacer;
 import example.pawl.internal.Request;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class Workflow<O extends @Nullable Object> {
   static final List<String> RECEIPT = List.of("id", "source", "duplicate");
   private static final List<String> MEMBERS = List.of("workflowId", "run", "status");
+  private static final int SHOWN_WAITS_MAX = 3;
+  private static final int SHOWN_WAIT_BYTES_MAX = 500;
 
   private final Caller caller;
   private final String id;
@@ -138,7 +142,10 @@ public final class Workflow<O extends @Nullable Object> {
       if (Pacer.now() >= limit) {
         throw new PawlException(
             "TIMEOUT",
-            "the workflow " + id + " has not finished in time; it continues",
+            "the workflow "
+                + id
+                + " has not finished in time; it continues"
+                + waitsOf(result.get("run").asText()),
             Outcome.NONE,
             true,
             null);
@@ -147,6 +154,26 @@ public final class Workflow<O extends @Nullable Object> {
       request.path("runs/" + Request.segment(result.get("run").asText()) + "/result");
       pacer.pause(limit);
     }
+  }
+
+  /** Returns a clause on what the run is waiting for, or nothing if that is not known soon. */
+  private String waitsOf(String awaited) {
+    JsonNode waits;
+    try {
+      waits =
+          caller.call(withRun(awaited).request("why", "GET", "/why", MEMBERS).once()).path("waits");
+    } catch (PawlException e) {
+      return "";
+    }
+
+    StringJoiner clause = new StringJoiner("; ", ": ", "").setEmptyValue("");
+    for (int i = 0; i < Math.min(waits.size(), SHOWN_WAITS_MAX); i++) {
+      clause.add(Failures.cut(waits.get(i).path("message").asText(), SHOWN_WAIT_BYTES_MAX));
+    }
+    if (waits.size() > SHOWN_WAITS_MAX) {
+      clause.add("and " + (waits.size() - SHOWN_WAITS_MAX) + " more");
+    }
+    return clause.toString();
   }
 
   /** Returns the state, data, steps and incidents. */

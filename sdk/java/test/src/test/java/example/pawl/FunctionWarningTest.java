@@ -1,17 +1,31 @@
 package example.pawl;
 
 import static example.pawl.FunctionTest.A;
+import static example.pawl.FunctionTest.ADD;
 import static example.pawl.FunctionTest.ECHO;
 import static example.pawl.FunctionTest.HOUR;
 import static example.pawl.FunctionTest.function;
+import static example.pawl.FunctionTest.inputs;
+import static example.pawl.FunctionTest.start;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import example.pawl.function.CancelledException;
 import example.pawl.function.EventType;
+import example.pawl.function.FunctionOptions;
+import example.pawl.function.WorkflowCodeException;
+import example.pawl.function.WorkflowContext;
 import example.pawl.test.PawlTest;
 import example.pawl.test.Sandbox;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -94,5 +108,152 @@ class FunctionWarningTest {
 
     IDS.forEach(id -> box.start(main, 0, id).result());
     assertEachRunWarns(1, "may not happen");
+  }
+
+  private long count(String text) {
+    return lines.stream().filter(line -> line.contains(text)).count();
+  }
+
+  static Object billAll(WorkflowContext ctx, int count) {
+    for (int i = 0; i < count; i++) {
+      try {
+        ctx.start(ECHO, i).get();
+        ctx.next(ADD).withTimeout(HOUR).get().reply(i);
+      } catch (Exception e) {
+        ctx.logger().log(Level.DEBUG, "skipped an item");
+      }
+    }
+    return ctx.shield(() -> ctx.start(ECHO, "clean-up").get());
+  }
+
+  @Test
+  void aLoopThatSwallowsItsCancelIsLogged(Sandbox box) {
+    var options = new FunctionOptions().cleanUp(Duration.ofDays(1));
+    start(box, function(options, (ctx, input) -> billAll(ctx, 9))).cancel();
+    box.skip(HOUR.multipliedBy(2));
+    assertNotEquals(0, count("lastingCancel"));
+  }
+
+  @Test
+  void aReturnAfterWorkThatFollowsACancelIsLogged(Sandbox box) {
+    start(
+            box,
+            (ctx, input) -> {
+              try {
+                return ctx.next(A).get();
+              } catch (Exception e) {
+                return ctx.start(ECHO, 1).get();
+              }
+            })
+        .cancel();
+    assertEquals(1, count("lastingCancel"));
+  }
+
+  @Test
+  void aCleanUpThatRethrowsIsNotLogged(Sandbox box) {
+    start(
+            box,
+            (ctx, input) -> {
+              try {
+                return ctx.next(A).get();
+              } catch (CancelledException e) {
+                Stream.of(1, 2).forEach(item -> ctx.start(ECHO, item).get());
+                throw e;
+              }
+            })
+        .cancel();
+    assertEquals(List.of(1, 2), inputs(box));
+    assertEquals(List.of(), lines);
+  }
+
+  @Test
+  void aLastingCancelStartsOnlyShieldedWork(Sandbox box) {
+    var run =
+        start(
+            box, function(new FunctionOptions().lastingCancel(), (ctx, input) -> billAll(ctx, 20)));
+    run.cancel();
+
+    assertEquals("cancelled", run.status());
+    assertEquals(List.of(0, "clean-up"), inputs(box));
+    assertEquals(1, count("echo was skipped"));
+  }
+
+  @Test
+  void anEndlessLoopAroundALastingCancelIsAnIncident(Sandbox box) {
+    var run =
+        start(
+            box,
+            function(
+                new FunctionOptions().lastingCancel(),
+                (ctx, input) -> billAll(ctx, Integer.MAX_VALUE)));
+    assertTrue(
+        assertThrows(WorkflowCodeException.class, run::cancel)
+            .getMessage()
+            .contains("endless loop"));
+  }
+
+  private static List<String> drain(WorkflowContext ctx) {
+    return Stream.generate(() -> ctx.poll(A))
+        .takeWhile(Optional::isPresent)
+        .map(signal -> signal.get().data())
+        .toList();
+  }
+
+  @Test
+  void aPollTakesTheWaitingSignalsAndLeavesNoListener(Sandbox box) {
+    var run =
+        start(
+            box,
+            (ctx, input) -> {
+              List<String> before = drain(ctx);
+              ctx.sleep(HOUR);
+              return List.of(before, drain(ctx));
+            });
+    box.skip(Duration.ofMinutes(1));
+    Stream.of("1", "2").map(A::with).forEach(run::signal);
+
+    assertEquals(List.of(List.of(), List.of("1", "2")), run.result());
+    assertEquals(List.of(), lines);
+  }
+
+  @Test
+  void aSignalThatChecksHaveMissedIsAnIncidentThatAPollRepairs(Sandbox box) {
+    AtomicInteger release = new AtomicInteger(1);
+    var run =
+        start(
+            box,
+            (ctx, input) -> {
+              for (int i = 0; i < 4 && !ctx.next(A).isDone(); i++) {
+                ctx.sleep(HOUR);
+              }
+              return release.get() == 1 ? null : drain(ctx);
+            });
+    Stream.of("1", "2").map(A::with).forEach(run::signal);
+    assertTrue(
+        assertThrows(WorkflowCodeException.class, run::result)
+            .getMessage()
+            .contains("have missed"));
+    assertNotEquals(0, count("only checked with isDone"));
+
+    release.set(2);
+    run.retry();
+    assertEquals(List.of("1", "2"), run.result());
+  }
+
+  @Test
+  void checkingOneFutureIsNotLogged(Sandbox box) {
+    var run =
+        start(
+            box,
+            (ctx, input) -> {
+              var stop = ctx.next(A);
+              while (!stop.isDone()) {
+                ctx.sleep(HOUR);
+              }
+              return stop.get();
+            });
+    run.signal(A.with("stop"));
+    assertEquals("stop", run.result());
+    assertEquals(List.of(), lines);
   }
 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import example.pawl.function.FunctionOptions;
 import example.pawl.function.Schedule;
@@ -300,5 +301,54 @@ class FunctionWorkerTest {
     schedule.delete();
     assertEquals("NOT_FOUND", assertThrows(PawlException.class, schedule::show).code());
     assertEquals(60, client.schedules(main).count());
+  }
+
+  @Test
+  void aTimeoutSaysWhatTheRunIsWaitingFor(Client client, Worker worker) {
+    var main =
+        function(
+            (ctx, input) -> {
+              var unserved = ctx.start(OTHER, 0);
+              ctx.next(ADD).get().reply(0);
+              return unserved.get();
+            });
+    worker.register(main).start();
+    var run = client.start(main, 0);
+    run.update(ADD, 0);
+
+    PawlException timeout = assertThrows(PawlException.class, () -> run.result(Duration.ZERO));
+    assertEquals("TIMEOUT", timeout.code());
+    assertTrue(
+        timeout.getMessage().matches(".*it continues: .*\\bother\\b.*"), timeout::getMessage);
+
+    client.use(
+        (call, next) -> {
+          if ("why".equals(call.operation())) {
+            throw new PawlException("UNAVAILABLE", "down", Outcome.NONE, true, null);
+          }
+          next.run();
+        });
+    assertEquals(
+        "TIMEOUT", assertThrows(PawlException.class, () -> run.result(Duration.ZERO)).code());
+  }
+
+  @Test
+  void aPollSeesASignalThatArrivedDuringAStep(Client client, Worker worker) {
+    var main =
+        function(
+            (ctx, count) -> {
+              while (ctx.poll(A).isEmpty()) {
+                ctx.start(ECHO, ++count).get();
+              }
+              return count;
+            });
+    worker
+        .register(main)
+        .handle(
+            ECHO,
+            (count, step) ->
+                count.equals(3) ? client.workflow(step.workflowId()).signal(A.with("stop")) : null)
+        .start();
+    assertEquals(3, client.execute(main, 0));
   }
 }

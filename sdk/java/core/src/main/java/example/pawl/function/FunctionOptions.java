@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.StepType;
+import example.pawl.internal.function.Behaviour;
 import example.pawl.internal.function.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -20,6 +22,7 @@ public final class FunctionOptions {
   private List<Class<? extends Exception>> failures = List.of();
   private Map<String, JsonNode> calls = Map.of();
   private List<String> secrets = List.of();
+  private List<Behaviour> behaviours = List.of();
   private @Nullable Schedule schedule;
   private @Nullable Long cleanUpMs;
 
@@ -31,6 +34,7 @@ public final class FunctionOptions {
     copy.failures = failures;
     copy.calls = calls;
     copy.secrets = secrets;
+    copy.behaviours = behaviours;
     copy.schedule = schedule;
     copy.cleanUpMs = cleanUpMs;
 
@@ -80,6 +84,27 @@ public final class FunctionOptions {
   /** Sets how long the function can run after a cancel. The default is five minutes. */
   public FunctionOptions cleanUp(Duration value) {
     return with(copy -> copy.cleanUpMs = Values.positiveMs("cleanUp", value));
+  }
+
+  /**
+   * Converts the function's values with the {@linkplain example.pawl.JacksonCodec#exact() exact}
+   * variant of the worker's codec. It needs a new version; those in {@link #also} are not affected.
+   */
+  public FunctionOptions exactValues() {
+    return with(copy -> copy.behaviours = joined(behaviours, List.of(Behaviour.EXACT_VALUES)));
+  }
+
+  /**
+   * Makes a cancel last, even if the function catches it: an operation then starts only inside
+   * {@link WorkflowContext#shield}. It needs a new version; those in {@link #also} are not
+   * affected.
+   */
+  public FunctionOptions lastingCancel() {
+    return with(copy -> copy.behaviours = joined(behaviours, List.of(Behaviour.LASTING_CANCEL)));
+  }
+
+  Set<Behaviour> behaviours() {
+    return Set.copyOf(behaviours);
   }
 
   List<String> versions(String own) {

@@ -2,11 +2,15 @@ package example.pawl.function;
 
 import example.pawl.Api;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A step has failed after its retries, or a child or another operation has failed. */
 public final class StepFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
+  private static final Pattern STANDARD_TYPE =
+      Pattern.compile(
+          "^https?://(serverlessworkflow\\.io|open-workflow-specification\\.org)/.*/errors/(types/)?");
 
   private final String step;
   private final transient Api.WorkflowError problem;
@@ -31,6 +35,11 @@ public final class StepFailedException extends RuntimeException {
   /** Returns the URI of the error's type. */
   public String type() {
     return Objects.requireNonNullElse(problem.type(), "");
+  }
+
+  /** Returns the last segment of a standard type, such as "timeout", and else the whole URI. */
+  public String shortType() {
+    return STANDARD_TYPE.matcher(type()).replaceFirst("");
   }
 
   public int status() {

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -142,7 +143,10 @@ public final class WorkflowContext {
     return future(
         program
             .mailbox()
-            .next(signal.name(), false, message -> data(message.get("value"), signal.dataType)));
+            .next(
+                signal.name(),
+                false,
+                message -> data(message, message.get("value"), signal.dataType)));
   }
 
   /** Takes the oldest update of this type, or else the next one that arrives. */
@@ -159,7 +163,7 @@ public final class WorkflowContext {
                     new Update<>(
                         program,
                         message.get("signal"),
-                        data(message.get("value"), update.dataType()))));
+                        data(message, message.get("value"), update.dataType()))));
   }
 
   /**
@@ -179,12 +183,25 @@ public final class WorkflowContext {
                 command,
                 correlation,
                 Operation.Policy.WAIT,
-                found -> data(found.get("data"), event.dataType)));
+                found -> data(program.currentInput(), found.get("data"), event.dataType)));
+  }
+
+  /**
+   * Takes the oldest signal of this type if the cluster has one, and does not wait for another. Use
+   * it to look for a signal between steps. Each call that asks the cluster adds to the history.
+   */
+  public <T extends @Nullable Object> Optional<ReceivedSignal<T>> poll(SignalType<T> signal) {
+    program.enter();
+    program.mailbox().suspendPolled(signal.name());
+
+    WorkflowFuture<T> next = next(signal).withTimeout(Duration.ZERO);
+    return next.await() ? Optional.of(new ReceivedSignal<>(next.read())) : Optional.empty();
   }
 
   /** A sender who omits the data must not cause a NullPointerException, which pauses the run. */
-  private @Nullable Object data(@Nullable JsonNode json, Type type) throws IOException {
-    Object data = Values.decode(program.codec(), json, type);
+  private @Nullable Object data(JsonNode input, @Nullable JsonNode json, Type type)
+      throws IOException {
+    Object data = Values.decode(program.codecOf(input), json, type);
     if (data == null && type != Void.class && type != Object.class) {
       throw new IOException("it has no data");
     }

@@ -52,12 +52,11 @@ public final class WorkflowFuture<T extends @Nullable Object> {
 
   /**
    * Returns whether {@link #get} would return or throw immediately. Outcomes arrive only while the
-   * function waits.
+   * function waits. To look for a signal between steps, use {@link WorkflowContext#poll}.
    */
   public boolean isDone() {
     program.enter();
-    operation.resume();
-    return operation.isDone();
+    return operation.check();
   }
 
   /** Ends the operation if it is open, and dismisses its error. It reverses no step. */

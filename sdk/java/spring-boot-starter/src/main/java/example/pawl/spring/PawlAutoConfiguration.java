@@ -8,6 +8,7 @@ import example.pawl.JacksonCodec;
 import example.pawl.Middleware;
 import example.pawl.Worker;
 import example.pawl.function.WorkflowFunction;
+import example.pawl.internal.codec.MappedCodec;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +31,11 @@ import org.springframework.util.StringUtils;
 /** Creates the client and the worker, and deploys the definitions. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "pawl.enabled", matchIfMissing = true)
-@EnableConfigurationProperties({PawlProperties.class, FunctionProperties.class})
+@EnableConfigurationProperties({
+  PawlProperties.class,
+  FunctionProperties.class,
+  ValueProperties.class
+})
 @Import({PawlHealth.Boot3.class, PawlHealth.Boot4.class})
 public class PawlAutoConfiguration {
   /** An outage delays the start of the application, or a health check, by this much. */
@@ -69,6 +74,9 @@ public class PawlAutoConfiguration {
         .getBeanProvider(ConnectionCustomizer.class)
         .orderedStream()
         .forEach(customizer -> customizer.customize(builder));
+    if (context.getBean(ValueProperties.class).exactValues()) {
+      builder.codec(MappedCodec.inMode(builder.build().codec(), MappedCodec.Mode.EXACT));
+    }
     return builder.build();
   }
 

@@ -1,15 +1,20 @@
 package example.pawl.test;
 
 import example.pawl.Client;
+import example.pawl.JacksonCodec;
+import example.pawl.JsonCodec;
 import example.pawl.Worker;
+import example.pawl.internal.Json;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Supplies the parameters of a {@link PawlTest}, and closes them. */
 final class PawlExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
@@ -30,7 +35,7 @@ final class PawlExtension implements ParameterResolver, AfterEachCallback, After
     Class<?> type = parameter.getParameter().getType();
     if (type == Sandbox.class) { // It needs no cluster.
       if (store.get(Sandbox.class) == null) {
-        store.put(Sandbox.class, new Sandbox());
+        store.put(Sandbox.class, new Sandbox(codecOf(context.getRequiredTestClass())));
       }
       return store.get(Sandbox.class);
     }
@@ -53,7 +58,17 @@ final class PawlExtension implements ParameterResolver, AfterEachCallback, After
         return OF_CLASS.get(type);
       }
     }
-    return new TestNamespace();
+    return new TestNamespace(codecOf(testClass));
+  }
+
+  static JsonCodec codecOf(Class<?> testClass) {
+    for (Class<?> type = testClass; type != null; type = type.getEnclosingClass()) {
+      Optional<PawlTest> annotation = AnnotationSupport.findAnnotation(type, PawlTest.class);
+      if (annotation.isPresent()) {
+        return annotation.get().exactValues() ? JacksonCodec.exact() : Json.CODEC;
+      }
+    }
+    return Json.CODEC;
   }
 
   /** A test also sees what the constructor or a BeforeAll method of its class has received. */

@@ -10,6 +10,7 @@ import example.pawl.PawlException;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.function.Deadline;
+import example.pawl.internal.function.Deployment;
 import example.pawl.internal.function.Execution;
 import example.pawl.internal.function.Registry;
 import example.pawl.internal.function.Values;
@@ -44,6 +45,7 @@ public final class Replay {
     int count = 0;
     List<String> problems = new ArrayList<>();
     try (Client client = new Client(connection)) {
+      Deployment.readOlderVersions(client, registry);
       for (String name : Stream.of(functions).map(WorkflowFunction::name).distinct().toList()) {
         for (Api.WorkflowSummary run :
             client.search(OPEN_RUNS.formatted(Values.tree(name))).toList()) {

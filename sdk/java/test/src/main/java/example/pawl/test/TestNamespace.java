@@ -3,6 +3,8 @@ package example.pawl.test;
 import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;
+import example.pawl.JsonCodec;
+import example.pawl.internal.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,9 +21,19 @@ public final class TestNamespace {
   private final Client client;
 
   public TestNamespace() {
+    this(Json.CODEC);
+  }
+
+  /** Converts values with the codec of your application. */
+  public TestNamespace(JsonCodec codec) {
     DevCluster cluster = DevCluster.shared();
     connection =
-        Connection.builder().url(cluster.url()).token(cluster.token()).namespace(name).build();
+        Connection.builder()
+            .url(cluster.url())
+            .token(cluster.token())
+            .namespace(name)
+            .codec(codec)
+            .build();
     client = new Client(connection);
   }
 

@@ -6,6 +6,7 @@ import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowFunction;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ public record Code(
     String source,
     Type inputType,
     List<Class<? extends Exception>> failures,
+    Set<Behaviour> behaviours,
     Function<JsonCodec, ObjectNode> document,
     Entry entry) {
   private static Function<WorkflowFunction<?, ?>, Code> provider;
@@ -39,7 +41,8 @@ public record Code(
   }
 
   public JsonNode definition(String namespace, String version, JsonCodec codec) {
-    ObjectNode root = document.apply(codec);
+    ObjectNode root = document.apply(Behaviour.codecOf(behaviours, codec));
+    behaviours.stream().sorted().forEach(each -> each.addTo(root));
     root.withObject("/document")
         .put("namespace", namespace)
         .put("name", name)

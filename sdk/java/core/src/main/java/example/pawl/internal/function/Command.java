@@ -2,6 +2,8 @@ package example.pawl.internal.function;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.internal.Failures;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,14 +19,34 @@ record Command(ObjectNode members, @Nullable Object passed) {
       List.of("arguments", "correlate", "until", "value", "values");
   private static final int SHOWN_CHARACTERS_MAX = 200;
 
-  boolean repeats(JsonNode recorded, Execution.Checks checks) {
-    List<String> data = checks == Execution.Checks.SAME_CODE ? ALL_DATA : DATA;
+  /** Returns whether the commands are the same apart from their data. */
+  boolean hasIdentityOf(JsonNode recorded) {
     return kindOf(members).equals(kindOf(recorded))
         && IDENTITY.stream()
-            .allMatch(key -> Comparison.isEqual(members.path(key), recorded.path(key)))
-        && data.stream()
-            .allMatch(
-                key -> Comparison.repeats(dataOf(members, key), dataOf(recorded, key), passed));
+            .allMatch(key -> Comparison.isEqual(members.path(key), recorded.path(key)));
+  }
+
+  List<Comparison.Difference> differences(JsonNode recorded, Comparison comparison) {
+    List<Comparison.Difference> found = new ArrayList<>();
+    for (String key : comparison.checks() == Execution.Checks.SAME_CODE ? ALL_DATA : DATA) {
+      found.addAll(comparison.differences(dataOf(members, key), dataOf(recorded, key), passed));
+    }
+    return found;
+  }
+
+  /** Returns a clause that names the field, or nothing if the whole value differs. */
+  static String shown(Comparison.Difference difference) {
+    return difference.path().isEmpty()
+        ? ""
+        : "; the field %s is now %s, but was %s"
+            .formatted(
+                Failures.cut(difference.path(), SHOWN_CHARACTERS_MAX),
+                shownValue(difference.now()),
+                shownValue(difference.recorded()));
+  }
+
+  private static String shownValue(JsonNode value) {
+    return value.isMissingNode() ? "absent" : Failures.cut(value.toString(), SHOWN_CHARACTERS_MAX);
   }
 
   private static String kindOf(JsonNode command) {

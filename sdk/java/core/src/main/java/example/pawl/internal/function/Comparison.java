@@ -1,21 +1,32 @@
 package example.pawl.internal.function;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.lang.reflect.Field;
+import example.pawl.JsonCodec;
+import example.pawl.internal.codec.Members;
+import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the data of a command with the data that a history has recorded. */
-final class Comparison {
-  private Comparison() {}
+/**
+ * Compares the data of a command with the data that a history has recorded.
+ *
+ * <p>Two releases of a class can have different fields, and either may have written the history.
+ * The comparison therefore walks the Java value beside its JSON, and skips a field that only one
+ * side declares. For a record Item(sku, gift), {"sku": "a", "gift": true} repeats {"sku": "a",
+ * "size": 1}. For a map it does not, because the keys of a map are data. A set can have any order.
+ */
+record Comparison(JsonCodec codec, Execution.Checks checks) {
+  /** A value that differs. A side that does not have it is a missing node. */
+  record Difference(String path, JsonNode now, JsonNode recorded, @Nullable Object source) {}
 
   /** Compares numbers by value, because the cluster stores 3.0 as 3. */
   static boolean isEqual(JsonNode first, JsonNode second) {
@@ -27,22 +38,28 @@ final class Comparison {
         second);
   }
 
-  /**
-   * Returns whether {@code now}, which was written from {@code source}, repeats the recorded data.
-   * A set can have another order, and a class can have lost a field or gained an empty one.
-   */
-  static boolean repeats(JsonNode now, JsonNode recorded, @Nullable Object source) {
+  /** Returns the differences of {@code now}, which was written from {@code source}, by name. */
+  List<Difference> differences(JsonNode now, JsonNode recorded, @Nullable Object source) {
+    return differences("", now, recorded, Members.contentOf(source));
+  }
+
+  private List<Difference> differences(
+      String path, JsonNode now, JsonNode recorded, @Nullable Object source) {
     if (isEqual(now, recorded) || isAbsent(now) && isAbsent(recorded)) {
-      return true;
+      return List.of();
+    } else if (now.isObject() && recorded.isObject()) {
+      return ofMembers(path, now, recorded, new Members(codec, source, now));
     }
-    Object value = source instanceof Optional<?> optional ? optional.orElse(null) : source;
-    if (now.isObject() && recorded.isObject()) {
-      return repeatsMembers(now, recorded, value);
+
+    if (now.isArray() && recorded.isArray() && now.size() == recorded.size()) {
+      List<@Nullable Object> items = Members.itemsOf(source, now);
+      if (!(source instanceof Set)) {
+        return ofItems(path, now, recorded, items);
+      } else if (isPermutation(now, recorded, items)) {
+        return List.of();
+      }
     }
-    return now.isArray()
-        && recorded.isArray()
-        && now.size() == recorded.size()
-        && repeatsItems(now, recorded, value);
+    return List.of(new Difference(path, now, recorded, source));
   }
 
   private static boolean isAbsent(JsonNode value) {
@@ -53,71 +70,82 @@ final class Comparison {
     return List.of("null", "false", "0", "0.0", "[]", "{}").contains(value.toString());
   }
 
-  private static boolean repeatsMembers(JsonNode now, JsonNode recorded, @Nullable Object source) {
-    boolean isClass = source != null && !(source instanceof Map || source instanceof Iterable);
-    Map<String, @Nullable Object> members = membersOf(source);
-    for (Map.Entry<String, JsonNode> member : now.properties()) {
-      String key = member.getKey();
-      boolean isGained = isClass && !recorded.has(key) && isEmpty(member.getValue());
-      if (!isGained && !repeats(member.getValue(), recorded.path(key), members.get(plain(key)))) {
-        return false;
+  private List<Difference> ofMembers(
+      String path, JsonNode now, JsonNode recorded, Members members) {
+    Set<String> names = new TreeSet<>();
+    now.fieldNames().forEachRemaining(names::add);
+    recorded.fieldNames().forEachRemaining(names::add);
+
+    List<Difference> found = new ArrayList<>();
+    for (String name : names) {
+      boolean isSkipped =
+          !recorded.has(name) && isAdded(members, name, now.get(name))
+              || !now.has(name) && isRemoved(members, name, recorded.get(name));
+      if (!isSkipped) {
+        String inner = path.isEmpty() ? name : path + "." + name;
+        found.addAll(differences(inner, now.path(name), recorded.path(name), members.get(name)));
       }
     }
-
-    // A codec can omit a null field, which the class has not lost.
-    return recorded.properties().stream()
-        .allMatch(
-            member ->
-                now.has(member.getKey())
-                    || member.getValue().isNull()
-                    || isClass && !members.containsKey(plain(member.getKey())));
+    return found;
   }
 
-  private static boolean repeatsItems(JsonNode now, JsonNode recorded, @Nullable Object source) {
-    Object[] items =
-        source instanceof Collection<?> all
-            ? all.toArray()
-            : source instanceof Object[] array ? array : new Object[0];
-    Deque<JsonNode> unmatched = new ArrayDeque<>();
-    recorded.forEach(unmatched::add);
+  private boolean isAdded(Members members, String name, JsonNode value) {
+    if (isEmpty(value)) {
+      return members.declares(name) || members.kind() == Members.Kind.GUESSED;
+    }
+    return members.declares(name) && checks == Execution.Checks.CHANGED_CODE;
+  }
 
+  /** A codec can also omit a field that the class still has. Its value must then be the same. */
+  private boolean isRemoved(Members members, String name, JsonNode recorded) {
+    if (members.kind() != Members.Kind.DECLARED || !members.declares(name)) {
+      return members.excludes(name);
+    }
+    try {
+      return isEqual(Values.parse(codec.write(members.get(name))), recorded);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private List<Difference> ofItems(
+      String path, JsonNode now, JsonNode recorded, List<@Nullable Object> items) {
+    List<Difference> found = new ArrayList<>();
     for (int i = 0; i < now.size(); i++) {
-      int candidates = source instanceof Set ? unmatched.size() : 1;
-      while (!repeats(now.get(i), unmatched.element(), i < items.length ? items[i] : null)) {
-        if (--candidates == 0) {
-          return false;
-        }
-        unmatched.add(unmatched.remove());
-      }
-      unmatched.remove();
+      found.addAll(differences(path + "[" + i + "]", now.get(i), recorded.get(i), items.get(i)));
     }
-    return true;
+    return found;
   }
 
-  private static Map<String, @Nullable Object> membersOf(@Nullable Object source) {
-    Map<String, @Nullable Object> members = new HashMap<>();
-    if (source instanceof Map<?, ?> map) {
-      map.forEach((key, value) -> members.put(plain(String.valueOf(key)), value));
-      return members;
-    }
+  private boolean isPermutation(JsonNode now, JsonNode recorded, List<@Nullable Object> items) {
+    // An item with fewer members matches more values, so it must not take the match of another.
+    Map<Integer, Deque<JsonNode>> bySize = new TreeMap<>(Collections.reverseOrder());
+    recorded.forEach(
+        item -> bySize.computeIfAbsent(sizeOf(item), size -> new ArrayDeque<>()).add(item));
 
-    for (Class<?> type = source == null ? null : source.getClass();
-        type != null;
-        type = type.getSuperclass()) {
-      for (Field field : type.getDeclaredFields()) {
-        try {
-          members.putIfAbsent(
-              plain(field.getName()), field.trySetAccessible() ? field.get(source) : null);
-        } catch (IllegalAccessException e) {
-          throw new AssertionError(e);
-        }
-      }
-    }
-    return members;
+    return IntStream.range(0, now.size())
+        .allMatch(
+            i ->
+                bySize.values().stream()
+                    .anyMatch(each -> removeMatch(each, now.get(i), items.get(i))));
   }
 
-  /** Removes the differences between naming strategies, such as orderId and order_id. */
-  private static String plain(String name) {
-    return name.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT);
+  private static int sizeOf(JsonNode value) {
+    int size = 1;
+    for (JsonNode child : value) {
+      size += sizeOf(child);
+    }
+    return size;
+  }
+
+  private boolean removeMatch(Deque<JsonNode> unmatched, JsonNode now, @Nullable Object source) {
+    for (int left = unmatched.size(); left > 0; left--) {
+      JsonNode candidate = unmatched.remove();
+      if (differences(now, candidate, source).isEmpty()) {
+        return true;
+      }
+      unmatched.add(candidate);
+    }
+    return false;
   }
 }

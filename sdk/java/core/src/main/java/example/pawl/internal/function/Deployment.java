@@ -41,6 +41,20 @@ public final class Deployment {
         }
       }
       registry.functions().forEach(code -> checkLatest(client, code, registry));
+      readOlderVersions(client, registry);
+    }
+  }
+
+  /** Gives the versions in FunctionOptions.also the behaviour with which they were deployed. */
+  public static void readOlderVersions(Client client, Registry registry) {
+    for (Registry.Served served : registry.versions()) {
+      if (!served.version.equals(served.code.version())) {
+        JsonNode deployed =
+            fetch(client, served.code, "/versions/" + Request.segment(served.version));
+        if (deployed != null) {
+          served.behaviours = Behaviour.of(deployed.path("definition"));
+        }
+      }
     }
   }
 

@@ -61,8 +61,12 @@ final class Ending {
         error == null
             || continues
             || error instanceof CancelledException && program.waits().isCancelled();
-    JsonNode problem = isOrderly ? null : problemOf(error);
+    Throwable failure = isOrderly ? program.waits().skipped : error;
+    JsonNode problem = failure == null ? null : problemOf(failure);
 
+    if (error == null || continues) {
+      program.waits().checkSwallowedCancel();
+    }
     program.mailbox().stopListening();
     program.waits().awaitStops();
     if (isOrderly && !program.isSilent()) {
@@ -170,10 +174,20 @@ final class Ending {
       return;
     }
     for (Mailbox.Message message : program.mailbox().unread.values()) {
+      if (!continues && program.mailbox().missed.contains(message.order())) {
+        throw program.abort(
+            Defects.at(
+                message.source(),
+                "this wait has taken the signal "
+                    + message.input().path("type").asText()
+                    + ", which later checks with isDone have missed; take it with ctx.poll before"
+                    + " the function returns, and retry"));
+      }
+
       String text =
           "the function has received a message "
               + message.input().path("type").asText()
-              + ", but ends without reading it; take it while ctx.next(...).isDone()";
+              + ", but ends without reading it; read its future, or use ctx.poll";
       if (continues) {
         throw program.abort(Defects.at(message.source(), text + ", and retry"));
       }

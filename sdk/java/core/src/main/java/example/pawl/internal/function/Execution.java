@@ -19,6 +19,9 @@ public final class Execution implements AutoCloseable {
   /** The only version of the protocol's rules that this SDK follows. */
   public static final int RULES = 2;
 
+  /** Marks a recorded input whose data did fit its type when the function first received it. */
+  static final String WAS_VALID = "wasValid";
+
   private static final int COMMANDS_MAX = 512;
   private static final int TURN_BYTES_MAX = 900_000;
   private static final int STATE_BYTES_MAX = 16_384;
@@ -33,7 +36,7 @@ public final class Execution implements AutoCloseable {
   }
 
   private final Program program;
-  private final Checks checks;
+  private final Comparison comparison;
   private final Deque<Command> outbox;
   private long number;
   private String fence = "";
@@ -52,7 +55,7 @@ public final class Execution implements AutoCloseable {
 
   Execution(Program program, Checks checks) {
     this.program = program;
-    this.checks = checks;
+    this.comparison = new Comparison(program.codec(), checks);
     this.outbox = program.operations().outbox;
   }
 
@@ -218,11 +221,13 @@ public final class Execution implements AutoCloseable {
         requireRules(turn.path("rules").asInt(1));
       }
 
-      for (JsonNode event : turn.path("events")) {
+      JsonNode events = turn.path("events");
+      for (int i = 0; i < events.size(); i++) {
+        ObjectNode event = (ObjectNode) events.get(i);
         if (event.has("command")) {
           repeatCommand(event);
         } else {
-          repeatInput(event, patience);
+          repeatInput(marked(event, events.path(i + 1)), patience);
         }
       }
       if (!turn.path("more").asBoolean()) {
@@ -234,6 +239,15 @@ public final class Execution implements AutoCloseable {
       sentSignals = null;
       sentState = null;
     }
+  }
+
+  /** An invalid signal is followed by its rejection, and an invalid event by another wait. */
+  private static JsonNode marked(ObjectNode input, JsonNode next) {
+    boolean mayBeInvalid =
+        input.has("signal")
+            ? Mailbox.rejectsAsInvalid(next, input)
+            : "listen".equals(next.path("command").asText());
+    return Values.object().put(WAS_VALID, !mayBeInvalid).setAll(input);
   }
 
   static void requireRules(int rules) {
@@ -263,17 +277,25 @@ public final class Execution implements AutoCloseable {
   private void repeatCommand(JsonNode recorded) {
     Command issued = outbox.poll();
     JsonNode now = issued == null ? NullNode.instance : issued.members();
-    if (issued == null || !issued.repeats(recorded, checks)) {
-      String action = issued == null ? "waits" : "issues " + Command.shown(now, recorded);
-      String origin = recorded.has("source") ? " from " + recorded.get("source").asText() : "";
-      throw mismatch(
-          now, "now " + action + ", but the history has " + Command.shown(recorded, now) + origin);
+    if (issued == null || !issued.hasIdentityOf(recorded)) {
+      throw mismatch(now, contrast(now, recorded));
+    }
+
+    List<Comparison.Difference> differences = issued.differences(recorded, comparison);
+    if (!differences.isEmpty()) {
+      throw mismatch(now, contrast(now, recorded) + Command.shown(differences.get(0)));
     }
 
     if (now.path("until").asLong() != recorded.path("until").asLong()) {
       issuedTimers.add(now);
       recordedTimes.add(recorded.path("until").asLong());
     }
+  }
+
+  private static String contrast(JsonNode now, JsonNode recorded) {
+    String action = now.isNull() ? "waits" : "issues " + Command.shown(now, recorded);
+    String origin = recorded.has("source") ? " from " + recorded.get("source").asText() : "";
+    return "now " + action + ", but the history has " + Command.shown(recorded, now) + origin;
   }
 
   /** Checks the commands that the last input has led to, once the history has no more of them. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,15 @@ public final class Mailbox {
   /** The messages that the engine has delivered, and the function has not taken. */
   final Map<Long, Message> unread = new TreeMap<>();
 
+  /** The positions of the signals that a superseded wait held while a newer one found nothing. */
+  final Set<Long> missed = new HashSet<>();
+
   private final Program program;
+  private final Map<String, PolledWaits<Wait>> polls = new HashMap<>();
+
+  /** The superseded waits whose signal has not been missed yet. */
+  private final Set<Wait> withholding = new HashSet<>();
+
   private final Map<String, Set<Wait>> listening = new TreeMap<>();
 
   /** The unread messages that no wait holds, by type. */
@@ -42,10 +51,34 @@ public final class Mailbox {
   }
 
   public Operation next(String type, boolean isUpdate, Operation.Decoder decoder) {
-    program.waits().throwPendingCancel();
+    program.waits().admit(false, type);
+    pollsOf(type).supersede().forEach(Wait::checkWithheld);
+
     Wait wait = new Wait(type, isUpdate, decoder);
     wait.resume();
     return wait;
+  }
+
+  /** Makes the waits that the function has only checked return their messages. */
+  public void suspendPolled(String type) {
+    List<Wait> waits = pollsOf(type).removeAll();
+    waits.forEach(Wait::leave); // None of them must get the message of another.
+    waits.forEach(Wait::lose);
+  }
+
+  private PolledWaits<Wait> pollsOf(String type) {
+    return polls.computeIfAbsent(type, key -> new PolledWaits<>());
+  }
+
+  /** Returns whether a recorded command rejects this input because it did not fit its type. */
+  static boolean rejectsAsInvalid(JsonNode command, JsonNode input) {
+    return command.path("signal").equals(input.path("signal"))
+        && command.path("message").asText().startsWith(invalid(input.path("type").asText()));
+  }
+
+  /** Histories have only this text to tell such a rejection from the function's own. */
+  private static String invalid(String type) {
+    return "the message " + type + " is invalid: ";
   }
 
   Set<String> wanted() {
@@ -125,7 +158,7 @@ public final class Mailbox {
       } catch (IOException e) {
         unread.remove(message.order());
         unanswered.remove(signal);
-        sendRejection(signal, "the message " + name + " is invalid: " + e.getMessage());
+        sendRejection(signal, invalid(name) + e.getMessage());
         program.warn(source, "rejected a message " + name + ": " + e.getMessage());
         return;
       }
@@ -136,6 +169,45 @@ public final class Mailbox {
       held = message;
       leave();
       end(State.COMPLETED, message.order());
+      checkWithheld();
+    }
+
+    private void checkWithheld() {
+      if (held == null || !pollsOf(name).isSuperseded(this)) {
+        return;
+      }
+      if (!isUpdate) {
+        withholding.add(this);
+      }
+      program.warnOnce(
+          "poll",
+          source,
+          "an earlier wait, which the function only checked with isDone, has taken the message "
+              + name
+              + ", so later waits miss it; keep one future and check that, or use ctx.poll in a new"
+              + " version");
+    }
+
+    private void noteUse() {
+      pollsOf(name).noteUse(this);
+      withholding.remove(this);
+    }
+
+    @Override
+    public boolean check() {
+      resume();
+      if (isDone()) {
+        return true;
+      }
+
+      pollsOf(name).notePoll(this);
+      for (Wait other : List.copyOf(withholding)) {
+        if (other.name.equals(name)) {
+          missed.add(other.held.order());
+          withholding.remove(other);
+        }
+      }
+      return false;
     }
 
     private void leave() {
@@ -153,6 +225,7 @@ public final class Mailbox {
 
     @Override
     public void resume() {
+      noteUse();
       if (state != State.OPEN) {
         return;
       }
@@ -169,6 +242,7 @@ public final class Mailbox {
 
     @Override
     void lose() {
+      noteUse();
       leave();
       if (held != null) {
         spare
@@ -197,6 +271,7 @@ public final class Mailbox {
     void take() {
       if (held != null) {
         unread.remove(held.order());
+        missed.remove(held.order());
         held = null;
       }
     }

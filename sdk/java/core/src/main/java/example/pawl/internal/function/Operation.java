@@ -72,6 +72,11 @@ public abstract class Operation {
   /** Records that the function is using the future, possibly after {@link #lose}. */
   public void resume() {}
 
+  /** Answers the function's question whether the operation is done. */
+  public boolean check() {
+    return isDone();
+  }
+
   public final boolean isDone() {
     return state != State.OPEN && state != State.STOPPING;
   }

@@ -58,9 +58,14 @@ public final class Operations {
       @Nullable Object passed,
       Operation.Policy policy,
       Operation.Decoder decoder) {
-    program.waits().throwPendingCancel();
+    if ("compensate".equals(command.path("command").asText())) {
+      program.waits().throwPendingCancel(); // A cancelled run compensates in any case.
+    } else {
+      program.waits().admit(policy.isWork(), command.path("name").asText());
+    }
     Started started = new Started(command, policy, decoder);
     started.issue(command, passed);
+    program.waits().noteStart(started);
 
     // Only an operation that follows a cancel is known to be part of a clean-up.
     if (program.waits().isCancelled()
@@ -100,7 +105,7 @@ public final class Operations {
   }
 
   public void commit() {
-    program.waits().throwPendingCancel();
+    program.waits().admit(true, "ctx.commit");
     send(Values.command("commit"), null);
     committedLosers.addAll(losers);
     losers.clear();

@@ -8,6 +8,7 @@ import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFuture;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
+import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -48,6 +49,7 @@ public final class Program {
 
   private final Registry.Served served;
   private final JsonCodec codec;
+  private final JsonCodec messageCodec;
   private final Coroutine coroutine = new Coroutine(this::callAsCurrent);
   private final Operations operations = new Operations(this);
   private final Mailbox mailbox = new Mailbox(this);
@@ -75,7 +77,8 @@ public final class Program {
 
   Program(Registry.Served served, JsonCodec codec) {
     this.served = served;
-    this.codec = codec;
+    this.messageCodec = Behaviour.codecOf(served.behaviours, codec);
+    this.codec = MappedCodec.tolerant(messageCodec);
   }
 
   // The host's side
@@ -331,6 +334,23 @@ public final class Program {
 
   public JsonCodec codec() {
     return codec;
+  }
+
+  /**
+   * Returns the codec for the input of a signal or an event. A strict mapper can reject a new
+   * message, but not one that an earlier release, with other fields, has already accepted.
+   */
+  public JsonCodec codecOf(JsonNode input) {
+    return input.path(Execution.WAS_VALID).asBoolean() ? codec : messageCodec;
+  }
+
+  /** Returns the input that the function is handling. */
+  public JsonNode currentInput() {
+    return current;
+  }
+
+  boolean has(Behaviour behaviour) {
+    return served.behaviours.contains(behaviour);
   }
 
   public Operations operations() {

@@ -3,6 +3,7 @@ package example.pawl.internal.function;
 import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFunction;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ public final class Registry {
     final Code code;
     final String version;
 
+    /** Those of the deployed definition, or of the code if the version is not deployed. */
+    volatile Set<Behaviour> behaviours;
+
     /** Set once the code has kept the thread of an evicted run. No further run then gets one. */
     volatile @Nullable WorkflowCodeException leak;
 
@@ -25,6 +29,7 @@ public final class Registry {
     Served(Code code, String version) {
       this.code = code;
       this.version = version;
+      this.behaviours = code.behaviours();
     }
 
     /** Returns true only once for each kind of warning and source line. */
@@ -59,6 +64,10 @@ public final class Registry {
 
   public Set<String> types() {
     return byType.keySet();
+  }
+
+  Collection<Served> versions() {
+    return byType.values();
   }
 
   List<Code> functions() {

@@ -1,8 +1,10 @@
 package example.pawl.internal.function;
 
+import example.pawl.StepException;
 import example.pawl.function.CancelledException;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -20,7 +22,24 @@ public final class Waits {
     THROWN
   }
 
+  /** A function that catches a lasting cancel this often is in an endless loop. */
+  private static final int REPEATED_CANCELS_MAX = 100_000;
+
+  /** A line that starts work. */
+  private record Start(String source, String name) {}
+
   private final Program program;
+
+  /** The lines that have started work before the cancel. */
+  private final Set<Start> earlierStarts = new HashSet<>();
+
+  /** The lines that have started work after the cancel, outside of a shield. */
+  private final Set<Start> lateStarts = new LinkedHashSet<>();
+
+  /** Describes the first work that a lasting cancel has prevented, which may be a clean-up. */
+  @Nullable StepException skipped;
+
+  private int repeatedCancels;
   private Cancel cancel = Cancel.NONE;
   private long shieldCount;
 
@@ -145,6 +164,69 @@ public final class Waits {
       awaitStops();
       throw new CancelledException("the run was cancelled");
     }
+  }
+
+  /** Throws the run's cancel if it prevents an operation from starting. */
+  void admit(boolean isWork, String name) {
+    throwPendingCancel();
+    if (!isCancelled() || shield != 0) {
+      return;
+    }
+
+    if (program.has(Behaviour.LASTING_CANCEL)) {
+      repeatCancel(isWork, name);
+    } else if (isWork) {
+      Start start = new Start(Defects.caller(), name);
+
+      // A clean-up can share a helper method with the other code, but a loop keeps calling it.
+      if (!lateStarts.add(start) && earlierStarts.contains(start)) {
+        warnOfSwallowedCancel(start);
+      }
+    }
+  }
+
+  private void repeatCancel(boolean isWork, String name) {
+    if (++repeatedCancels > REPEATED_CANCELS_MAX) {
+      throw program.misuse(
+          "the function catches its cancel in an endless loop; rethrow CancelledException, or leave"
+              + " the loop if ctx.isCancelled()");
+    }
+    if (isWork && skipped == null) {
+      String source = Defects.caller();
+      String text =
+          name
+              + " was skipped, because the run is cancelled; rethrow CancelledException, and clean"
+              + " up inside ctx.shield";
+      program.warn(source, text);
+      skipped =
+          new StepException("runtime", source + ": " + text)
+              .status(500)
+              .title("Incomplete clean-up");
+    }
+    throw new CancelledException("the run was cancelled");
+  }
+
+  void noteStart(Operation operation) {
+    if (!isCancelled()) {
+      earlierStarts.add(new Start(operation.source, operation.name));
+    }
+  }
+
+  /** Warns if the function, which has ended without an exception, did work after its cancel. */
+  void checkSwallowedCancel() {
+    if (!lateStarts.isEmpty()) {
+      warnOfSwallowedCancel(lateStarts.iterator().next());
+    }
+  }
+
+  private void warnOfSwallowedCancel(Start start) {
+    program.warnOnce(
+        "cancel",
+        start.source(),
+        "the function has caught its cancel, and still starts "
+            + start.name()
+            + "; set FunctionOptions.lastingCancel in a new version, and wrap any clean-up in"
+            + " ctx.shield");
   }
 
   public boolean isCancelled() {

@@ -1,13 +1,25 @@
 package example.pawl.internal.function;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.JsonCodec;
 import example.pawl.internal.Json;
+import example.pawl.internal.codec.Jackson2Mapper;
+import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,13 +40,41 @@ class ComparisonTest {
   private static final List<UnaryOperator<Object>> WRAPPERS =
       List.of(x -> x, x -> List.of(1, x, 1), x -> Map.of("x", x, "y", 1), Optional::of);
 
-  record Order(int id, int count) {}
+  private static final Comparison CHANGED =
+      new Comparison(Json.CODEC, Execution.Checks.CHANGED_CODE);
+
+  record Item(String sku, int count, boolean gift) {}
+
+  record Sparse(String id, @JsonInclude(JsonInclude.Include.NON_EMPTY) String note) {
+    Sparse {
+      note = Objects.requireNonNullElse(note, "");
+    }
+  }
+
+  record Order(Item main, List<Item> items, Map<String, Item> byName, Object extra) {}
+
+  record Renamed(@JsonProperty("to") @JsonInclude(JsonInclude.Include.NON_NULL) String address) {
+    public boolean isValid() {
+      return true;
+    }
+  }
+
+  record Open(int id, @JsonAnyGetter Map<String, Object> extras) {}
+
+  record Flat(@JsonUnwrapped(prefix = "a_") Sparse inner) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+  record Card(int id, int pin) {}
+
+  record Wallet(Card card) {}
 
   private static void check(boolean expected, Object now, Object recorded) {
     for (UnaryOperator<Object> wrapper : WRAPPERS) {
       Object source = wrapper.apply(now);
       boolean repeats =
-          Comparison.repeats(Values.tree(source), Values.tree(wrapper.apply(recorded)), source);
+          CHANGED
+              .differences(Values.tree(source), Values.tree(wrapper.apply(recorded)), source)
+              .isEmpty();
       assertEquals(expected, repeats, () -> source + " and " + recorded);
     }
   }
@@ -61,13 +101,68 @@ class ComparisonTest {
   }
 
   @Test
-  void aRecordCanLoseAFieldOrGainAnEmptyOne() {
-    for (int i = 0; i < 8; i++) {
-      Order now = new Order(i % 2, i / 2 % 2);
-      int count = i / 4;
-      check(now.equals(new Order(1, count)), now, Map.of("id", 1, "count", count, "lost", 7));
-      check(now.equals(new Order(1, 0)), now, Map.of("id", 1));
+  void theSharedCasesHold() throws IOException {
+    Map<String, Type> types =
+        Map.of(
+            "Item",
+            Item.class,
+            "Sparse",
+            Sparse.class,
+            "Order",
+            Order.class,
+            "untyped",
+            Object.class);
+    JsonNode cases = Json.MAPPER.readTree(new File("../../../tests/sdk/functions/fields.json"));
+    assertFalse(cases.isEmpty());
+
+    for (JsonNode each : cases) {
+      Type type = types.get(each.get("type").asText());
+      Object value = Values.decode(Json.CODEC, each.get("value"), type);
+      var found = CHANGED.differences(Values.tree(value), each.get("recorded"), value);
+
+      assertEquals(
+          each.get("differs").textValue(),
+          found.isEmpty() ? null : found.get(0).path(),
+          each.get("name").asText());
+      if (found.isEmpty()) {
+        Values.decode(Json.CODEC, each.get("recorded"), type);
+      }
     }
+  }
+
+  @Test
+  void theMapperDecidesWhichNamesAreDeclared() {
+    check(true, new Renamed("a"), Map.of("to", "a"));
+    check(false, new Renamed(null), Map.of("to", "a"));
+    check(true, new Open(1, Map.of("x", 1)), Map.of("x", 1));
+    check(false, new Open(1, Map.of("x", 0)), Map.of("id", 1));
+    check(false, new Open(1, Map.of()), Map.of("id", 1, "x", 1));
+    check(true, new Flat(new Sparse("1", "n")), Map.of("a_id", "1"));
+    check(false, new Flat(new Sparse("1", "")), Map.of("a_id", "1", "a_note", "n"));
+    check(true, new Wallet(new Card(1, 2)), Map.of("card", Map.of("Card", Map.of("id", 1))));
+    check(false, new Wallet(new Card(1, 2)), Map.of("card", Map.of("Bank", Map.of("id", 1))));
+  }
+
+  @Test
+  void anItemWithAnOmittedFieldTakesNoOtherItemsMatch() {
+    List<Sparse> items = List.of(new Sparse("1", "n"), new Sparse("1", ""));
+    check(true, new LinkedHashSet<>(items), List.of(items.get(1), items.get(0)));
+  }
+
+  @Test
+  void fieldsCanAlsoChangeUnderAnApplicationsOwnCodec() {
+    JsonCodec own = new Jackson2Mapper(Json.MAPPER, false);
+    Comparison comparison = new Comparison(own, Execution.Checks.CHANGED_CODE);
+    Item now = new Item("a", 2, true);
+
+    var found =
+        comparison.differences(Values.tree(now), Values.tree(Map.of("count", 1, "lost", 7)), now);
+    assertEquals(List.of("count"), found.stream().map(Comparison.Difference::path).toList());
+  }
+
+  private static boolean repeats(Command command, JsonNode recorded, Execution.Checks checks) {
+    return command.hasIdentityOf(recorded)
+        && command.differences(recorded, new Comparison(Json.CODEC, checks)).isEmpty();
   }
 
   @Test
@@ -86,8 +181,9 @@ class ComparisonTest {
     for (String key : keys) {
       JsonNode recorded = members.deepCopy().put(key, "other");
       assertEquals(
-          !always.contains(key), command.repeats(recorded, Execution.Checks.CHANGED_CODE), key);
-      assertEquals(never.contains(key), command.repeats(recorded, Execution.Checks.SAME_CODE), key);
+          !always.contains(key), repeats(command, recorded, Execution.Checks.CHANGED_CODE), key);
+      assertEquals(
+          never.contains(key), repeats(command, recorded, Execution.Checks.SAME_CODE), key);
     }
   }
 }

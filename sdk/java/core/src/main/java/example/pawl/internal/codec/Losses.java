@@ -1,0 +1,235 @@
+package example.pawl.internal.codec;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.internal.Failures;
+import example.pawl.internal.Json;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns when a codec that is not exact changes a value.
+ *
+ * <p>It walks the JSON beside the Java value, so an annotation or a mapper that prevents a loss
+ * also prevents its warning. For example, 100.00 beside a JSON number loses its scale, but not
+ * beside a string. A warning names the field once, and never its value. A check never fails a
+ * conversion.
+ */
+final class Losses {
+  enum Direction {
+    WRITTEN,
+    READ
+  }
+
+  // A check costs as much as the conversion. It covers the first values of a class, then a sample.
+  private static final int CHECKED_FIRST = 200;
+  private static final int SAMPLE_INTERVAL = 101;
+
+  private record Usage(Direction direction, Class<?> type) {}
+
+  private final Map<Usage, AtomicLong> counts = new ConcurrentHashMap<>();
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+  void check(MappedCodec codec, Direction direction, @Nullable Object value, byte[] json) {
+    if (codec.mode() == MappedCodec.Mode.EXACT || isAlwaysExact(value)) {
+      return;
+    }
+    Object sample =
+        value instanceof List<?> list && !list.isEmpty() && list.get(0) != null
+            ? list.get(0)
+            : value;
+    long count =
+        counts
+            .computeIfAbsent(new Usage(direction, sample.getClass()), key -> new AtomicLong())
+            .incrementAndGet();
+    if (count > CHECKED_FIRST && count % SAMPLE_INTERVAL != 0) {
+      return;
+    }
+
+    try {
+      new Walk(codec, direction)
+          .visit("a value", Members.contentOf(value), Json.MAPPER.readTree(json));
+    } catch (IOException | RuntimeException e) {
+      Failures.LOG.log(Level.DEBUG, "cannot check a value for losses", e);
+    }
+  }
+
+  private static boolean isAlwaysExact(@Nullable Object value) {
+    return value == null
+        || value instanceof String
+        || value instanceof Boolean
+        || value instanceof JsonNode
+        || value instanceof Number && !(value instanceof BigDecimal);
+  }
+
+  private void warn(String place, String loss) {
+    if (warned.add(place + " " + loss)) {
+      Failures.LOG.log(
+          Level.WARNING,
+          place
+              + " "
+              + loss
+              + "; to keep it, connect with JacksonCodec.exact() or pawl.exact-values=true, and"
+              + " set FunctionOptions.exactValues in a new version of each function");
+    }
+  }
+
+  private final class Walk {
+    private final MappedCodec codec;
+    private final Direction direction;
+
+    Walk(MappedCodec codec, Direction direction) {
+      this.codec = codec;
+      this.direction = direction;
+    }
+
+    void visit(String place, @Nullable Object value, JsonNode json) throws IOException {
+      if (isAlwaysExact(value)) {
+        return;
+      }
+
+      if (value instanceof BigDecimal number) {
+        boolean hasZeros = number.scale() > Math.max(0, number.stripTrailingZeros().scale());
+        if (direction == Direction.WRITTEN && json.isNumber() && hasZeros) {
+          warn(place, "loses the scale of its BigDecimal, as when 100.00 arrives as 100");
+        }
+      } else if (value instanceof OffsetDateTime time) {
+        checkTime(place, time.toZonedDateTime(), json);
+      } else if (value instanceof ZonedDateTime time) {
+        checkTime(place, time, json);
+      } else if (json.isArray()) {
+        visitItems(place, value, json);
+      } else if (json.isObject()) {
+        visitMembers(place, value, json);
+      }
+    }
+
+    private void visitItems(String place, Object value, JsonNode json) throws IOException {
+      List<@Nullable Object> items = Members.itemsOf(value, json);
+      for (int i = 0; i < items.size(); i++) {
+        if (items.get(i) != value) {
+          checkTypeId(items.get(i), json.get(i));
+        }
+        visit(place, items.get(i), json.get(i));
+      }
+
+      // Only a replay depends on the order, and the data of functions is read tolerantly.
+      if (direction == Direction.READ
+          && codec.mode() == MappedCodec.Mode.TOLERANT
+          && value.getClass() == HashSet.class
+          && items.size() > 1
+          && hasEnum(items.get(0))) {
+        warn(place, "loses the order of its Set, whose enums hash differently in each JVM");
+      }
+    }
+
+    private boolean hasEnum(@Nullable Object value) {
+      return value instanceof Enum
+          || value instanceof Record
+              && propertiesOf(codec, value).stream()
+                  .filter(each -> isComponent(value, each))
+                  .anyMatch(each -> hasEnum(each.valueIn(value)));
+    }
+
+    private void visitMembers(String place, Object value, JsonNode json) throws IOException {
+      Members members = new Members(codec, value, json);
+      if (members.kind() == Members.Kind.GUESSED) {
+        return;
+      }
+      boolean isBean = members.kind() == Members.Kind.DECLARED;
+
+      for (Map.Entry<String, JsonNode> member : json.properties()) {
+        Object inner = members.get(member.getKey());
+        if (!isBean || inner != value && value.getClass().getTypeParameters().length > 0) {
+          checkTypeId(inner, member.getValue());
+        }
+        visit(isBean ? nameOf(value, member.getKey()) : place, inner, member.getValue());
+      }
+      if (isBean && direction == Direction.WRITTEN && !(value instanceof Record)) {
+        checkFields(value, members);
+      }
+    }
+
+    private void checkTime(String place, ZonedDateTime time, JsonNode json) {
+      ZonedDateTime sent;
+      try {
+        sent =
+            json.isNumber() && direction == Direction.WRITTEN
+                ? time.withZoneSameInstant(ZoneOffset.UTC)
+                : ZonedDateTime.parse(json.asText());
+      } catch (DateTimeException e) { // The application has chosen its own format.
+        return;
+      }
+
+      if (sent.isEqual(time) && !sent.getZone().normalized().equals(time.getZone().normalized())) {
+        warn(place, "loses its offset or time zone, which can change its date");
+      }
+    }
+
+    /**
+     * Java erases the item type of a collection, but Jackson finds the ID of an item on its own.
+     */
+    private void checkTypeId(@Nullable Object item, JsonNode json) throws IOException {
+      if (direction == Direction.WRITTEN
+          && !isAlwaysExact(item)
+          && codec.describe(item.getClass()).filter(Mapper.Bean::hasTypeId).isPresent()
+          && !Json.MAPPER.readTree(codec.mapper.write(item)).equals(json)) {
+        warn(item.getClass().getName(), "loses its type ID in a collection or a generic class");
+      }
+    }
+
+    /** A field without a getter can still arrive, under another name or from a constructor. */
+    private void checkFields(Object value, Members written) {
+      for (Mapper.Property field : propertiesOf(codec.variant(MappedCodec.Mode.EXACT), value)) {
+        if (!written.declares(field.name()) && !arrives(value, field)) {
+          warn(nameOf(value, field.name()), "is not sent, because the field has no getter");
+        }
+      }
+    }
+
+    private boolean arrives(Object value, Mapper.Property field) {
+      try {
+        Object sent = field.valueIn(value);
+        Object received =
+            field.valueIn(codec.mapper.read(codec.mapper.write(value), value.getClass()));
+        return Objects.deepEquals(sent, received)
+            || sent != null && received != null && !isComparable(sent);
+      } catch (IOException e) { // No Java program receives the value as this class.
+        return true;
+      }
+    }
+  }
+
+  /** Two locks, for example, are never equal. */
+  private static boolean isComparable(Object value) {
+    return value.getClass().isArray()
+        || value instanceof Enum
+        || value.hashCode() != System.identityHashCode(value);
+  }
+
+  private static boolean isComponent(Object record, Mapper.Property property) {
+    return Arrays.stream(record.getClass().getRecordComponents())
+        .anyMatch(component -> component.getAccessor().equals(property.accessor()));
+  }
+
+  private static List<Mapper.Property> propertiesOf(MappedCodec codec, Object value) {
+    return codec.describe(value.getClass()).map(Mapper.Bean::properties).orElse(List.of());
+  }
+
+  private static String nameOf(Object owner, String property) {
+    return owner.getClass().getName() + "." + property;
+  }
+}

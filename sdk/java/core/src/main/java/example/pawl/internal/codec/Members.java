@@ -1,0 +1,124 @@
+package example.pawl.internal.codec;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.JsonCodec;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Relates the members of a JSON object to the Java value that the object stands for. */
+public final class Members {
+  /** The source of the names. */
+  public enum Kind {
+    /** A map or a tree, whose names are data. */
+    UNTYPED,
+    /** A class whose properties the mapper has listed. */
+    DECLARED,
+    /** A class with an application's own codec or serializer. Its fields suggest the names. */
+    GUESSED
+  }
+
+  private final Map<String, Supplier<@Nullable Object>> values = new HashMap<>();
+  private final @Nullable Object source;
+  private Kind kind = Kind.UNTYPED;
+  private boolean keepsExtras;
+  private boolean isWrapper;
+
+  public Members(JsonCodec codec, @Nullable Object source, JsonNode json) {
+    this.source = source;
+    if (source instanceof Map<?, ?> map) {
+      map.forEach(
+          (key, value) ->
+              values.put(
+                  keyOf(key instanceof Enum<?> named ? named.name() : String.valueOf(key)),
+                  () -> value));
+    } else if (source != null
+        && codec instanceof MappedCodec mapped
+        && mapped.describe(source.getClass()).isPresent()) {
+      kind = Kind.DECLARED;
+      addProperties(mapped, source, "", "");
+      isWrapper =
+          json.size() == 1
+              && !declares(json.fieldNames().next())
+              && json.elements().next().isObject()
+              && !keepsExtras;
+    } else if (source != null && !(source instanceof Iterable)) {
+      kind = Kind.GUESSED;
+      addFields(source);
+    }
+  }
+
+  private void addProperties(MappedCodec codec, Object owner, String prefix, String suffix) {
+    Mapper.Bean bean = codec.describe(owner.getClass()).orElseThrow();
+    keepsExtras |= bean.keepsExtras();
+
+    for (Mapper.Property property : bean.properties()) {
+      JsonUnwrapped unwrapped = property.unwrapped();
+      Object inner = unwrapped == null ? null : property.valueIn(owner);
+      if (inner != null && codec.describe(inner.getClass()).isPresent()) {
+        addProperties(codec, inner, prefix + unwrapped.prefix(), unwrapped.suffix() + suffix);
+      } else {
+        values.put(prefix + property.name() + suffix, () -> property.valueIn(owner));
+      }
+    }
+  }
+
+  private void addFields(Object owner) {
+    for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
+      for (Field field : type.getDeclaredFields()) {
+        Mapper.Property property = new Mapper.Property(field.getName(), field, null);
+        values.putIfAbsent(keyOf(field.getName()), () -> property.valueIn(owner));
+      }
+    }
+  }
+
+  /** Only the mapper knows the spelling. Otherwise orderId and order_id count as one name. */
+  private String keyOf(String name) {
+    return kind == Kind.DECLARED
+        ? name
+        : name.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT);
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  public boolean declares(String name) {
+    return kind != Kind.UNTYPED && values.containsKey(keyOf(name));
+  }
+
+  /** Returns whether no value of this class could have the member. */
+  public boolean excludes(String name) {
+    return kind != Kind.UNTYPED && !keepsExtras && !declares(name);
+  }
+
+  /** Returns the value behind a member, or null. In {"card": {...}}, a type ID wraps the source. */
+  public @Nullable Object get(String name) {
+    return isWrapper ? source : contentOf(values.getOrDefault(keyOf(name), () -> null).get());
+  }
+
+  /** Returns the value behind each item of a JSON array, or null where that is unknown. */
+  public static List<@Nullable Object> itemsOf(@Nullable Object source, JsonNode json) {
+    Object[] items =
+        source instanceof Collection<?> all
+            ? all.toArray()
+            : source instanceof Object[] array ? array : null;
+    if (items == null) {
+      boolean followsTypeId = json.size() == 2 && json.get(0).isTextual(); // ["card", {...}]
+      items = new Object[] {null, followsTypeId ? source : null};
+    }
+    return Arrays.stream(Arrays.copyOf(items, json.size())).map(Members::contentOf).toList();
+  }
+
+  public static @Nullable Object contentOf(@Nullable Object value) {
+    return value instanceof Optional<?> optional ? optional.orElse(null) : value;
+  }
+}

@@ -1,0 +1,25 @@
+package example.pawl.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import example.pawl.JsonCodec;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Runs in an execution of its own, because the other tests must not see Jackson 3. */
+class Jackson3Values extends ValuesTest {
+  @Override
+  ApplicationContextRunner withMapper(ApplicationContextRunner runner) {
+    return runner.withBean(JsonMapper.class, () -> new JsonMapper());
+  }
+
+  @Test
+  void anExplicitNullIsStillNoPrimitive() {
+    JsonCodec codec = connect("pawl.exact-values=true").codec();
+    assertThrows(
+        IOException.class, () -> codec.read("{\"age\":null}".getBytes(UTF_8), Before.class));
+  }
+}
