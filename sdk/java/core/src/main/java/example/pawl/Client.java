@@ -3,12 +3,14 @@ package example.pawl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Failures;
 import example.pawl.internal.FileCalls;
 import example.pawl.internal.Json;
 import example.pawl.internal.Request;
+import example.pawl.internal.function.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -176,19 +178,19 @@ public final class Client implements AutoCloseable {
 
   /** Fails a detached step, as if its handler had thrown the error. */
   public Api.FinishedStep failStep(String key, Throwable error) {
-    Map<String, Object> problem = Failures.problemOf(error);
-    try {
-      return sendFailure(key, problem);
-    } catch (PawlException e) {
-      // Gateways before 0.5.0 reject the effect.
-      if (!"INVALID".equals(e.code()) || problem.remove("effect") == null) {
-        throw e;
+    ObjectNode problem = (ObjectNode) Values.tree(Failures.problemOf(error, caller.codec()));
+    while (true) {
+      try {
+        return sendFailure(key, problem);
+      } catch (PawlException e) {
+        if (!"INVALID".equals(e.code()) || !Failures.dropNewestMembers(problem)) {
+          throw e;
+        }
       }
-      return sendFailure(key, problem);
     }
   }
 
-  private Api.FinishedStep sendFailure(String key, Map<String, Object> problem) {
+  private Api.FinishedStep sendFailure(String key, JsonNode problem) {
     return caller.call(
         new Request("fail-step", "POST", "steps/fail", FINISHED)
             .json(Map.of("key", key, "error", problem)),

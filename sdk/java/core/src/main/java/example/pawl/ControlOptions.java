@@ -50,6 +50,11 @@ public final class ControlOptions extends Options<ControlOptions> {
     return member("repeat", value);
   }
 
+  /** Makes retry accept the recorded arguments where the changed code of a function has others. */
+  public ControlOptions acceptArguments(boolean value) {
+    return member("acceptArguments", value);
+  }
+
   /** Makes retry give a corrected step a new idempotency key. */
   public ControlOptions newKey(boolean value) {
     return member("newKey", value);

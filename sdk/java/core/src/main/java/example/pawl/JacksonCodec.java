@@ -12,14 +12,20 @@ import org.jspecify.annotations.Nullable;
  * A codec that uses a mapper of Jackson 2, but never truncates or rounds a number. It logs a
  * warning when the mapper loses something that {@link #exact(ObjectMapper)} would keep.
  */
-public final class JacksonCodec extends MappedCodec implements JsonCodec {
+public final class JacksonCodec implements JsonCodec {
+  static {
+    MappedCodec.unwrapWith(codec -> codec.mapped);
+  }
+
+  private final MappedCodec mapped;
+
   public JacksonCodec(ObjectMapper mapper) {
-    super(new Jackson2Mapper(mapper, false));
+    mapped = new MappedCodec(new Jackson2Mapper(mapper, false));
   }
 
   /** Returns the {@linkplain #exact(ObjectMapper) exact} variant of the default codec. */
   public static JsonCodec exact() {
-    return inMode(Json.CODEC, Mode.EXACT);
+    return MappedCodec.inMode(Json.CODEC, MappedCodec.Mode.EXACT);
   }
 
   /**
@@ -29,16 +35,16 @@ public final class JacksonCodec extends MappedCodec implements JsonCodec {
    * example.pawl.function.FunctionOptions#exactValues}.
    */
   public static JsonCodec exact(ObjectMapper mapper) {
-    return inMode(new JacksonCodec(mapper), Mode.EXACT);
+    return MappedCodec.inMode(new JacksonCodec(mapper), MappedCodec.Mode.EXACT);
   }
 
   @Override
   public byte[] write(@Nullable Object value) throws IOException {
-    return super.write(value);
+    return mapped.write(value);
   }
 
   @Override
   public @Nullable Object read(byte[] json, Type type) throws IOException {
-    return super.read(json, type);
+    return mapped.read(json, type);
   }
 }

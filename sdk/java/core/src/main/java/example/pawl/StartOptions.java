@@ -1,5 +1,6 @@
 package example.pawl;
 
+import example.pawl.internal.Baggage;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -40,5 +41,10 @@ public final class StartOptions extends Options<StartOptions> {
   /** Sets the attributes that a search can match. */
   public StartOptions attributes(Map<String, ?> value) {
     return member("attributes", value);
+  }
+
+  /** Sets up to 2 KiB of context, which the run's function, children and steps can read. */
+  public StartOptions baggage(Map<String, String> value) {
+    return member("baggage", Baggage.format(value));
   }
 }

@@ -37,6 +37,11 @@ public interface Step {
   /** Returns the W3C trace context of this attempt. */
   String traceparent();
 
+  /** Returns the {@linkplain StartOptions#baggage baggage} of the run, which may be empty. */
+  default Map<String, String> baggage() {
+    return Map.of();
+  }
+
   /** Returns whether the step has been revoked, or the drain has timed out. */
   boolean isCancelled();
 

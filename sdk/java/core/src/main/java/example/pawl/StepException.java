@@ -12,6 +12,7 @@ public class StepException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final String type;
+  private final transient @Nullable Object data;
   private int status;
   private @Nullable String title;
   private boolean isRetryable = true;
@@ -25,8 +26,20 @@ public class StepException extends RuntimeException {
   }
 
   public StepException(String type, @Nullable String detail, @Nullable Throwable cause) {
+    this(type, detail, cause, null);
+  }
+
+  /** The data reaches whatever catches the error, unless it exceeds 16 KiB of JSON. */
+  public StepException(
+      String type, @Nullable String detail, @Nullable Throwable cause, @Nullable Object data) {
     super(detail, cause);
+    this.data = data;
     this.type = Objects.requireNonNull(type, "type");
+  }
+
+  /** It is static because an instance method could clash with one of an existing subclass. */
+  public static @Nullable Object dataOf(StepException error) {
+    return error.data;
   }
 
   public final String type() {

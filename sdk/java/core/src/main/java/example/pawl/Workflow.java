@@ -13,7 +13,6 @@ import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -224,8 +223,14 @@ public final class Workflow<O extends @Nullable Object> {
    */
   public <I extends @Nullable Object> Api.EventReceipt signalWithStart(
       Definition<I, ?> definition, I input, Event event) {
-    return caller.call(
-        withStart(new HashMap<>(), definition, input, event), Api.EventReceipt.class);
+    return signalWithStart(definition, input, event, Map.of());
+  }
+
+  /** Also sets the {@linkplain StartOptions#baggage baggage} of a new run. */
+  public <I extends @Nullable Object> Api.EventReceipt signalWithStart(
+      Definition<I, ?> definition, I input, Event event, Map<String, String> baggage) {
+    Map<String, Object> body = new StartOptions().baggage(baggage).body(caller.codec());
+    return caller.call(withStart(body, definition, input, event), Api.EventReceipt.class);
   }
 
   private Request withStart(
@@ -288,7 +293,7 @@ public final class Workflow<O extends @Nullable Object> {
 
   /**
    * Returns what the function exposes, or null before it has exposed anything. It needs no worker,
-   * so it does not wait until the function has taken an earlier signal. Use an update for that.
+   * so it does not wait until the function has taken an earlier signal. Use freshState for that.
    *
    * @throws PawlException LIMIT while the state exceeds 16 KiB
    */
@@ -303,7 +308,65 @@ public final class Workflow<O extends @Nullable Object> {
 
   private <T> @Nullable T stateAs(Type type) {
     Request request = request("state", "GET", "", MEMBERS);
-    JsonNode state = Values.stateOf(caller.call(request));
+    return stateIn(request, caller.call(request), type);
+  }
+
+  /**
+   * Returns the state once the function has taken the messages that it can take now. It does not
+   * wait for a step, nor for a signal that the function takes only after a step.
+   *
+   * @throws PawlException TIMEOUT, with a reason such as "no-worker"
+   */
+  public <T> @Nullable T freshState(Class<T> type, Duration timeout) {
+    return freshStateAs(type, timeout);
+  }
+
+  /** Returns a fresh state of a generic type. */
+  public <T> @Nullable T freshState(StateType<T> type, Duration timeout) {
+    return freshStateAs(type.type(), timeout);
+  }
+
+  private <T> @Nullable T freshStateAs(Type type, Duration timeout) {
+    long limit = limitOf(timeout);
+    Request request = request("state", "GET", "/state", List.of("run", "fresh")).waitUntil(limit);
+    Pacer pacer = new Pacer();
+
+    JsonNode answer = caller.call(request);
+    while (!answer.path("fresh").asBoolean()) {
+      if (Pacer.now() >= limit) {
+        throw notFresh(answer);
+      }
+      pacer.pause(limit);
+      answer = caller.call(request);
+    }
+    return stateIn(request, answer, type);
+  }
+
+  private PawlException notFresh(JsonNode answer) {
+    String detail =
+        "the state of the workflow " + id + " is not fresh: " + answer.path("detail").asText();
+    JsonNode problem =
+        Values.object()
+            .put("type", "about:blank")
+            .put("title", "Accepted")
+            .put("status", 202)
+            .put("code", "TIMEOUT")
+            .put("detail", detail)
+            .put("outcome", "none")
+            .put("retryable", true)
+            .set("reason", answer.get("reason"));
+    return new PawlException(
+        "TIMEOUT",
+        detail,
+        Outcome.NONE,
+        true,
+        null,
+        new PawlException.Details(
+            null, Duration.ZERO, Json.MAPPER.convertValue(problem, Api.Problem.class)));
+  }
+
+  private <T> @Nullable T stateIn(Request request, JsonNode answer, Type type) {
+    JsonNode state = Values.stateOf(answer);
     return state == null ? null : caller.payload(request, state, type);
   }
 

@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import example.pawl.function.FunctionOptions;
+import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.test.PawlTest;
+import example.pawl.test.Replay;
 import example.pawl.test.TestNamespace;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -88,12 +90,14 @@ class FunctionReleaseTest {
         (ctx, input) -> {
           Stream.of("ada", "lin").forEach(to -> ctx.start(ECHO, new Mail(to, subject)).get());
           ctx.next(ADD).get().reply(0);
+          ctx.next(ADD).get().reply(0);
+          ctx.next(ADD).get().reply(0);
           return ctx.next(A).get();
         });
   }
 
   @Test
-  void anIncidentNamesTheChangedField(TestNamespace namespace, Client client) {
+  void anIncidentNamesTheChangedFieldAndCanBeAccepted(TestNamespace namespace, Client client) {
     List<Object> inputs = new CopyOnWriteArrayList<>();
     Worker old = serve(namespace, mailing("Helo"), inputs);
     var run = client.start(mailing(""), 0);
@@ -102,11 +106,23 @@ class FunctionReleaseTest {
 
     Worker worker = serve(namespace, mailing("Hello"), inputs);
     try (worker) {
-      run.signal(A.with("done"));
+      run.signal(new Event("add").data(0));
       assertEquals("INCIDENT_OPEN", assertThrows(PawlException.class, run::result).code());
       String incident = run.show().incidents().toString();
       assertTrue(
           incident.contains("the field subject is now \"Hello\", but was \"Helo\""), incident);
+      assertTrue(incident.contains("2 operations"), incident);
+
+      run.retry(new ControlOptions().acceptArguments(true));
+      run.update(ADD, 0);
+      assertEquals(1, Replay.openRuns(namespace.connection(), mailing("Hello")));
+      assertThrows(
+          WorkflowCodeException.class,
+          () -> Replay.openRuns(namespace.connection(), mailing("Hi")));
+
+      run.signal(A.with("done"));
+      assertEquals("done", run.result());
+      assertEquals(2, inputs.size());
     }
   }
 

@@ -36,7 +36,19 @@ public final class StepOptions {
     return new StepOptions(members.deepCopy().set("retry", value.members));
   }
 
-  /** Limits each attempt if the step has a {@link #retry}, and otherwise all attempts together. */
+  /**
+   * Limits each attempt, from its dispatch to a worker. An attempt that takes longer is revoked and
+   * retried. The wait for a free worker does not count.
+   */
+  public StepOptions attemptTimeout(Duration value) {
+    return new StepOptions(
+        members.deepCopy().put("attemptTimeoutMs", Values.positiveMs("attemptTimeout", value)));
+  }
+
+  /**
+   * Limits each attempt if the step has a {@link #retry}, and otherwise all attempts together.
+   * Unlike {@link #attemptTimeout}, it includes the wait for a free worker.
+   */
   public StepOptions timeout(Duration value) {
     return new StepOptions(
         members.deepCopy().put("timeoutMs", Values.positiveMs("timeout", value)));
@@ -128,10 +140,17 @@ public final class StepOptions {
             || members.hasNonNull("compensateRetry");
     if (call == null && !needsCall) {
       command
-          .retain("retry", "timeoutMs", "atMostOnce", "harmless", "compensate", "compensateUnknown")
+          .retain(
+              "retry",
+              "timeoutMs",
+              "attemptTimeoutMs",
+              "atMostOnce",
+              "harmless",
+              "compensate",
+              "compensateUnknown")
           .put("type", step.name());
     } else if (task(step).equals(call)) {
-      command.retain("retry", "timeoutMs").put("call", name);
+      command.retain("retry", "timeoutMs", "attemptTimeoutMs").put("call", name);
     } else {
       return null;
     }

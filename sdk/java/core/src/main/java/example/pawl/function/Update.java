@@ -27,7 +27,12 @@ public final class Update<T extends @Nullable Object, R extends @Nullable Object
 
   /** Fails the sender's call with the reason "signal-rejected". It reverses nothing. */
   public void reject(String message) {
+    reject(message, null);
+  }
+
+  /** Rejects the update with up to 16 KiB of data, which is "data" among the error's values. */
+  public void reject(String message, @Nullable Object errorData) {
     program.enter();
-    program.mailbox().reject(signal, message);
+    program.mailbox().reject(signal, message, errorData);
   }
 }

@@ -384,6 +384,16 @@ public final class WorkflowContext {
     return program.workflowId();
   }
 
+  /** Returns the ID of the workflow that has started this one as its child. */
+  public Optional<String> parentId() {
+    return Optional.ofNullable(program.parentId());
+  }
+
+  /** Returns the {@linkplain example.pawl.StartOptions#baggage baggage}, which may be empty. */
+  public Map<String, String> baggage() {
+    return program.baggage();
+  }
+
   /** Returns the ID of the run that has recorded the start. A fork keeps that of its origin. */
   public String run() {
     return program.run();

@@ -17,6 +17,7 @@ final class Assignment {
   String idempotencyKey;
   String fence;
   String traceparent;
+  String baggage = "";
   @Nullable String deadline;
   int attempt;
   long number = -1;
@@ -82,6 +83,7 @@ final class Assignment {
         case "idempotencyKey" -> step.idempotencyKey = parser.getText();
         case "fence" -> step.fence = parser.getText();
         case "traceparent" -> step.traceparent = parser.getText();
+        case "baggage" -> step.baggage = parser.getText();
         case "deadline" -> step.deadline = parser.getText();
         case "attempt" -> step.attempt = parser.getIntValue();
         case "step" -> step.number = parser.getLongValue();

@@ -2,6 +2,9 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.JsonCodec;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
 import example.pawl.StepEffect;
@@ -14,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds errors, and the problems that report them to the cluster. */
 public final class Failures {
@@ -23,6 +27,9 @@ public final class Failures {
   private static final int CAUSE_BYTES_MAX = 256;
   private static final int CAUSES_MAX = 8;
   private static final int FRAMES_MAX = 20;
+
+  /** The cluster applies the exact limit, to a more compact encoding. */
+  private static final int DATA_BYTES_MAX = 65_536;
 
   private Failures() {}
 
@@ -107,6 +114,11 @@ public final class Failures {
 
   /** Returns the problem object that reports an error. */
   public static Map<String, Object> problemOf(Throwable error) {
+    return problemOf(error, Json.CODEC);
+  }
+
+  /** Returns the problem object, whose data the codec writes. */
+  public static Map<String, Object> problemOf(Throwable error, JsonCodec codec) {
     StepException failure = asStepException(error);
     Map<String, Object> problem = new LinkedHashMap<>();
     problem.put("type", cut(failure.type(), TEXT_BYTES_MAX));
@@ -132,6 +144,36 @@ public final class Failures {
     if (!failure.retryAfter().isZero()) {
       problem.put("retryAfterMs", failure.retryAfter().toMillis());
     }
+
+    if (!chain(error).contains(failure)) { // The detail has the causes and the stack trace.
+      problem.put("message", cut(messageOf(error), MESSAGE_BYTES_MAX));
+    }
+    problem.putAll(dataMembers(StepException.dataOf(failure), codec));
     return problem;
+  }
+
+  /** Returns the members for the data of an error. Unusable data must not hide that error. */
+  public static Map<String, Object> dataMembers(@Nullable Object data, JsonCodec codec) {
+    if (data == null) {
+      return Map.of();
+    }
+
+    try {
+      byte[] json =
+          Json.encode(data instanceof JsonNode ? Json.CODEC : codec, "the data of an error", data);
+      if (json.length <= DATA_BYTES_MAX) {
+        return Map.of("data", Json.raw(json));
+      }
+    } catch (PawlException e) {
+      LOG.log(Logger.Level.WARNING, e.getMessage());
+    }
+    return Map.of("dataOmitted", true);
+  }
+
+  /** Removes the newest members, which an older gateway rejects. Returns whether there were any. */
+  public static boolean dropNewestMembers(ObjectNode problem) {
+    int size = problem.size();
+    return problem.remove(List.of("data", "dataOmitted", "message")).size() < size // From 0.7.0.
+        || problem.remove("effect") != null; // From 0.5.0.
   }
 }

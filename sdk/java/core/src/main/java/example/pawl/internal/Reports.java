@@ -158,7 +158,7 @@ final class Reports {
     } catch (AttemptException e) {
       if (isRejection(e)
           && batch.size() == 1
-          && (dropEffect(batch.get(0)) || dropCarriedTurn(batch.get(0)))) {
+          && (dropNewestMembers(batch.get(0)) || dropCarriedTurn(batch.get(0)))) {
         send(batch);
         return;
       }
@@ -186,11 +186,11 @@ final class Reports {
     }
   }
 
-  /** Removes the effect, which gateways before 0.5.0 reject. Returns whether there was one. */
-  private boolean dropEffect(Task task) {
+  /** Adapts an error to an older gateway. Returns whether that has changed it. */
+  private boolean dropNewestMembers(Task task) {
     if (task.end == End.FAILED
         && Json.object(task.value) instanceof ObjectNode problem
-        && problem.remove("effect") != null) {
+        && Failures.dropNewestMembers(problem)) {
       tasks.change(() -> task.value = Json.write(problem));
       return true;
     }

@@ -87,6 +87,11 @@ public final class RunningStep implements Step {
   }
 
   @Override
+  public Map<String, String> baggage() {
+    return Baggage.parse(task.step.baggage);
+  }
+
+  @Override
   public boolean isCancelled() {
     return task.cancelled != null;
   }

@@ -225,7 +225,7 @@ final class Tasks {
     } catch (FunctionTask.NotStartedException e) {
       end = End.RETURNED;
     } catch (Throwable e) { // An Error also fails only its step.
-      task.value = Json.write(Failures.problemOf(e));
+      task.value = Json.write(Failures.problemOf(e, session.gateways.codec));
       if (task.cancelled == null) {
         task.logFailure(e);
       }

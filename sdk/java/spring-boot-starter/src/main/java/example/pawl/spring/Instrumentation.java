@@ -9,20 +9,27 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 import org.slf4j.MDC;
 
 /** The middleware for MDC fields and Micrometer observations. */
 final class Instrumentation {
   private Instrumentation() {}
 
-  static @Nullable Object withLogFields(Step step, Middleware.Next next) throws Exception {
-    step.logFields().forEach((name, value) -> MDC.put(name, value.toString()));
-    try {
-      return next.call(step);
-    } finally {
-      MDC.clear(); // The handler's own fields must not reach the thread's next step either.
-    }
+  /** Baggage is payload, so only the chosen keys reach the log. */
+  static Middleware logFields(Set<String> baggageKeys) {
+    return (step, next) -> {
+      step.baggage().entrySet().stream()
+          .filter(entry -> baggageKeys.contains(entry.getKey()))
+          .forEach(entry -> MDC.put(entry.getKey(), entry.getValue()));
+      step.logFields().forEach((name, value) -> MDC.put(name, value.toString()));
+
+      try {
+        return next.call(step);
+      } finally {
+        MDC.clear(); // The handler's own fields must not reach the thread's next step either.
+      }
+    };
   }
 
   static Middleware steps(ObservationRegistry registry) {

@@ -123,7 +123,9 @@ public class PawlAutoConfiguration {
     return new WorkerLifecycle(
         worker,
         () -> {
-          worker.use(Instrumentation::withLogFields).use(Instrumentation.steps(observations()));
+          worker
+              .use(Instrumentation.logFields(context.getBean(ValueProperties.class).mdcBaggage()))
+              .use(Instrumentation.steps(observations()));
           beans.getBeanProvider(Middleware.class).orderedStream().forEach(worker::use);
           beans.getBeanProvider(WorkflowFunction.class).orderedStream().forEach(worker::register);
           return properties.worker().enabled()

@@ -47,6 +47,7 @@ import org.springframework.validation.annotation.Validated;
     classes = ApplicationTest.Application.class,
     properties = {
       "pawl.functions.cache-size=0",
+      "pawl.mdc-baggage=tenant,absent",
       "pawl.deploy=classpath:workflows/*.yaml",
       "spring.jackson.property-naming-strategy=SNAKE_CASE"
     })
@@ -137,7 +138,11 @@ class ApplicationTest {
 
   @Test
   void aStepHasTheApplicationsMapperLogFieldsAndMiddleware() {
-    var workflow = client.start(PAY, new Charge("a", 1), new StartOptions().workflowId("w"));
+    var workflow =
+        client.start(
+            PAY,
+            new Charge("a", 1),
+            new StartOptions().workflowId("w").baggage(Map.of("tenant", "acme", "user", "ada")));
     assertThat(workflow.result())
         .isEqualTo(
             Map.of(
@@ -151,6 +156,8 @@ class ApplicationTest {
                     workflow.run(),
                     "stepType",
                     "payment.charge",
+                    "tenant",
+                    "acme",
                     "attempt",
                     "1")));
     assertThat(SEEN).contains("deploy", "start", "payment.charge");
@@ -184,7 +191,7 @@ class ApplicationTest {
   void editorsKnowTheProperties() throws Exception {
     assertThat(
             Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")))
-        .contains("pawl.worker.drain-timeout", "The credential.");
+        .contains("pawl.worker.drain-timeout", "The credential.", "pawl.exact-values");
   }
 
   @Nested

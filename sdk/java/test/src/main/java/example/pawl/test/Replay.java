@@ -7,6 +7,7 @@ import example.pawl.Connection;
 import example.pawl.JsonCodec;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
+import example.pawl.Workflow;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.function.Deadline;
@@ -82,12 +83,14 @@ public final class Replay {
           null);
     }
 
+    Workflow<?> handle = client.workflow(run.workflowId()).withRun(run.run());
     List<JsonNode> turns =
-        client.workflow(run.workflowId()).withRun(run.run()).history().stream()
+        handle.history().stream()
             .filter(event -> "turn-accepted".equals(event.event()))
             .map(event -> Values.tree(event.value()))
             .toList();
     try (Execution execution = registry.execution(type, codec, Execution.Checks.CHANGED_CODE)) {
+      execution.accept(Values.tree(handle.show().acceptedArguments()));
       execution.replay(turns, Deadline.IN_TESTS);
       execution.closeAndCheck();
     } catch (InterruptedException e) {

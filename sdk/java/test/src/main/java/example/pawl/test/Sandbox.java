@@ -10,6 +10,7 @@ import example.pawl.JsonCodec;
 import example.pawl.StepType;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFunction;
+import example.pawl.internal.Baggage;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
 import example.pawl.internal.function.Code;
@@ -19,6 +20,7 @@ import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -87,10 +89,15 @@ public final class Sandbox implements AutoCloseable {
 
   public <I extends @Nullable Object, O extends @Nullable Object> SandboxWorkflow<O> start(
       Definition<I, O> definition, I input, String workflowId) {
-    run(
-        Simulator.request("start")
-            .put("workflowId", workflowId)
-            .setAll(startOf(definition, input)));
+    return start(definition, input, workflowId, Map.of());
+  }
+
+  /** Starts a workflow with {@linkplain example.pawl.StartOptions#baggage baggage}. */
+  public <I extends @Nullable Object, O extends @Nullable Object> SandboxWorkflow<O> start(
+      Definition<I, O> definition, I input, String workflowId, Map<String, String> baggage) {
+    ObjectNode request =
+        Simulator.request("start").put("workflowId", workflowId).setAll(startOf(definition, input));
+    run(baggage.isEmpty() ? request : request.put("baggage", Baggage.format(baggage)));
     return workflow(definition, workflowId);
   }
 

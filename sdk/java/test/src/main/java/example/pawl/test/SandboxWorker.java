@@ -6,6 +6,7 @@ import example.pawl.Handler;
 import example.pawl.JsonCodec;
 import example.pawl.PawlException;
 import example.pawl.function.WorkflowCodeException;
+import example.pawl.internal.Baggage;
 import example.pawl.internal.Failures;
 import example.pawl.internal.function.Deadline;
 import example.pawl.internal.function.Defects;
@@ -86,7 +87,10 @@ final class SandboxWorker implements AutoCloseable {
   }
 
   private void fail(JsonNode step, Throwable error) {
-    report(step, "failed", Values.object().set("error", Values.tree(Failures.problemOf(error))));
+    report(
+        step,
+        "failed",
+        Values.object().set("error", Values.tree(Failures.problemOf(error, codec))));
   }
 
   private void serveTurn(JsonNode step) throws InterruptedException {
@@ -100,7 +104,7 @@ final class SandboxWorker implements AutoCloseable {
             functions.execution(step.path("type").asText(), codec, Execution.Checks.SAME_CODE);
         ObjectNode read = held(step, Simulator.request("turns")).put("rules", Execution.RULES);
         execution.replay(
-            Execution.readTurns(after -> engine.ask(read.put("after", after)), 0),
+            execution.readTurns(after -> engine.ask(read.put("after", after)), 0),
             Deadline.IN_TESTS);
       }
       JsonNode turn =
@@ -150,6 +154,7 @@ final class SandboxWorker implements AutoCloseable {
             .withType(type)
             .withWorkflowId(step.path("workflowId").asText())
             .withIdempotencyKey(key)
+            .withBaggage(Baggage.parse(step.path("baggage").asText()))
             .withAttempt(step.path("attempt").asInt())
             .withInput(step.get("input"))
             .withCheckpoint(checkpoints.get(key));

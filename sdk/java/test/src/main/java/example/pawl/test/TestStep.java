@@ -4,6 +4,7 @@ import example.pawl.Step;
 import example.pawl.internal.Json;
 import java.lang.reflect.Type;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public final class TestStep implements Step {
   private String workflowId = "test";
   private String idempotencyKey = UUID.randomUUID().toString();
   private int attempt = 1;
+  private Map<String, String> baggage = Map.of();
   private @Nullable Instant deadline;
   private @Nullable Object input;
   private @Nullable Object checkpoint;
@@ -43,6 +45,11 @@ public final class TestStep implements Step {
 
   public TestStep withAttempt(int value) {
     attempt = value;
+    return this;
+  }
+
+  public TestStep withBaggage(Map<String, String> value) {
+    baggage = Map.copyOf(value);
     return this;
   }
 
@@ -127,6 +134,11 @@ public final class TestStep implements Step {
   @Override
   public String traceparent() {
     return "00-" + run.replace("-", "") + "-0000000000000001-00";
+  }
+
+  @Override
+  public Map<String, String> baggage() {
+    return baggage;
   }
 
   @Override

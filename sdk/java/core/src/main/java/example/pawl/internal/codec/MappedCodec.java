@@ -1,5 +1,6 @@
 package example.pawl.internal.codec;
 
+import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import example.pawl.internal.Numbers;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +28,14 @@ public class MappedCodec implements JsonCodec {
 
   private record Family(Mapper plain, Map<Mode, MappedCodec> variants, Losses losses) {}
 
+  private static Function<JacksonCodec, MappedCodec> unwrapper;
+
   private final Family family;
   private final Mode mode;
   private final Map<Class<?>, Optional<Mapper.Bean>> beans = new ConcurrentHashMap<>();
   final Mapper mapper;
 
-  protected MappedCodec(Mapper plain) {
+  public MappedCodec(Mapper plain) {
     this(new Family(plain, new ConcurrentHashMap<>(), new Losses()), Mode.PLAIN);
   }
 
@@ -46,13 +50,22 @@ public class MappedCodec implements JsonCodec {
         };
   }
 
+  /** JacksonCodec calls this when it is loaded, which keeps the accessor out of its API. */
+  public static void unwrapWith(Function<JacksonCodec, MappedCodec> value) {
+    unwrapper = value;
+  }
+
+  static JsonCodec unwrap(JsonCodec codec) {
+    return codec instanceof JacksonCodec jackson ? unwrapper.apply(jackson) : codec;
+  }
+
   public static JsonCodec inMode(JsonCodec codec, Mode mode) {
-    return codec instanceof MappedCodec mapped ? mapped.variant(mode) : codec;
+    return unwrap(codec) instanceof MappedCodec mapped ? mapped.variant(mode) : codec;
   }
 
   /** Returns the codec for data that another release of the application may have written. */
   public static JsonCodec tolerant(JsonCodec codec) {
-    return codec instanceof MappedCodec mapped && mapped.mode == Mode.PLAIN
+    return unwrap(codec) instanceof MappedCodec mapped && mapped.mode == Mode.PLAIN
         ? mapped.variant(Mode.TOLERANT)
         : codec;
   }

@@ -41,7 +41,7 @@ public final class Members {
                   keyOf(key instanceof Enum<?> named ? named.name() : String.valueOf(key)),
                   () -> value));
     } else if (source != null
-        && codec instanceof MappedCodec mapped
+        && MappedCodec.unwrap(codec) instanceof MappedCodec mapped
         && mapped.describe(source.getClass()).isPresent()) {
       kind = Kind.DECLARED;
       addProperties(mapped, source, "", "");

@@ -1,5 +1,6 @@
 package example.pawl.internal.function;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.function.WorkflowCodeException;
@@ -8,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the application's source lines, and describes the defects of a function. */
 public final class Defects {
@@ -66,6 +68,10 @@ public final class Defects {
 
   /** Returns the error of a turn step, which ends in the stack trace of the cause. */
   public static StepException incident(WorkflowCodeException defect) {
+    if (defect.getCause() instanceof ChangedArguments.Found found) {
+      return incident(defect.getMessage(), found.data);
+    }
+
     StringBuilder detail = new StringBuilder(defect.getMessage());
     if (defect.getCause() != null) {
       detail.append('\n');
@@ -77,7 +83,11 @@ public final class Defects {
   }
 
   public static StepException incident(String detail) {
-    return new StepException(ERROR_TYPE, detail)
+    return incident(detail, null);
+  }
+
+  private static StepException incident(String detail, @Nullable JsonNode data) {
+    return new StepException(ERROR_TYPE, detail, null, data)
         .status(500)
         .title("Error in workflow code")
         .effect(StepEffect.NONE)

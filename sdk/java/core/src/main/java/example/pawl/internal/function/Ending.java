@@ -126,12 +126,12 @@ final class Ending {
         Values.tree(
             error instanceof StepFailedException failed
                 ? failed.problem()
-                : Failures.problemOf(error));
+                : Failures.problemOf(error, program.codec()));
     ObjectNode problem = Values.object();
-    Stream.of("type", "status", "title", "detail")
+    Stream.of("type", "status", "title", "detail", "message", "data")
         .filter(members::hasNonNull)
         .forEach(key -> problem.set(key, members.get(key)));
-    return problem;
+    return members.path("dataOmitted").asBoolean() ? problem.put("dataOmitted", true) : problem;
   }
 
   private void checkOperations() {

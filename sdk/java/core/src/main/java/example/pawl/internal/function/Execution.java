@@ -22,6 +22,10 @@ public final class Execution implements AutoCloseable {
   /** Marks a recorded input whose data did fit its type when the function first received it. */
   static final String WAS_VALID = "wasValid";
 
+  static final String REMEDY =
+      "restore the code or make it deterministic (use ctx.now and ctx.random, and sort a set or a"
+          + " map before a loop), and retry";
+
   private static final int COMMANDS_MAX = 512;
   private static final int TURN_BYTES_MAX = 900_000;
   private static final int STATE_BYTES_MAX = 16_384;
@@ -37,6 +41,7 @@ public final class Execution implements AutoCloseable {
 
   private final Program program;
   private final Comparison comparison;
+  private final ChangedArguments changed;
   private final Deque<Command> outbox;
   private long number;
   private String fence = "";
@@ -56,14 +61,21 @@ public final class Execution implements AutoCloseable {
   Execution(Program program, Checks checks) {
     this.program = program;
     this.comparison = new Comparison(program.codec(), checks);
+    this.changed = new ChangedArguments(program.codec());
     this.outbox = program.operations().outbox;
   }
 
-  /** Returns all recorded turns after the given number. */
-  public static List<JsonNode> readTurns(LongFunction<JsonNode> pages, long after) {
+  /** Lets replays skip the differences in arguments that an operator has accepted. */
+  public void accept(JsonNode digests) {
+    digests.forEach(digest -> changed.accepted.add(digest.asText()));
+  }
+
+  /** Returns all recorded turns after the given number, and notes the accepted differences. */
+  public List<JsonNode> readTurns(LongFunction<JsonNode> pages, long after) {
     List<JsonNode> turns = new ArrayList<>();
     while (true) {
       JsonNode page = pages.apply(after + turns.size());
+      accept(page.path("accepted"));
       page.path("turns").forEach(turns::add);
       if (page.path("turns").isEmpty() || after + turns.size() >= page.path("count").asLong()) {
         return turns;
@@ -213,6 +225,16 @@ public final class Execution implements AutoCloseable {
    */
   public void replay(Iterable<JsonNode> turns, Coroutine.Patience patience)
       throws InterruptedException {
+    try {
+      repeatTurns(turns, patience);
+    } catch (WorkflowCodeException e) {
+      throw changed.before(e);
+    }
+    changed.throwIfAny();
+  }
+
+  private void repeatTurns(Iterable<JsonNode> turns, Coroutine.Patience patience)
+      throws InterruptedException {
     for (JsonNode turn : turns) {
       if (turn.path("number").asLong() != number + 1) {
         throw Defects.at(program.code().source(), "the history is missing turn " + (number + 1));
@@ -283,7 +305,11 @@ public final class Execution implements AutoCloseable {
 
     List<Comparison.Difference> differences = issued.differences(recorded, comparison);
     if (!differences.isEmpty()) {
-      throw mismatch(now, contrast(now, recorded) + Command.shown(differences.get(0)));
+      String difference = contrast(now, recorded) + Command.shown(differences.get(0));
+      if (comparison.checks() == Checks.SAME_CODE) {
+        throw mismatch(now, difference);
+      }
+      changed.note(now, differences, located(now, difference));
     }
 
     if (now.path("until").asLong() != recorded.path("until").asLong()) {
@@ -324,9 +350,11 @@ public final class Execution implements AutoCloseable {
   }
 
   private WorkflowCodeException mismatch(JsonNode command, String difference) {
-    return Defects.at(
-        command.path("source").asText(program.code().source()),
-        "in turn %d, the function %s; restore the code or make it deterministic (use ctx.now and ctx.random, and sort a set or a map before a loop), and retry"
-            .formatted(number + 1, difference));
+    return new WorkflowCodeException(located(command, difference) + "; " + REMEDY, null);
+  }
+
+  private String located(JsonNode command, String difference) {
+    return "%s: in turn %d, the function %s"
+        .formatted(command.path("source").asText(program.code().source()), number + 1, difference);
   }
 }

@@ -134,7 +134,7 @@ public final class Host {
       if (cached.number() > number || cached.isAt(number, offer.path("fence").asText())) {
         return;
       }
-      List<JsonNode> turns = Execution.readTurns(pages, cached.number() - 1);
+      List<JsonNode> turns = cached.readTurns(pages, cached.number() - 1);
       if (!turns.isEmpty()
           && cached.isAt(
               turns.get(0).path("number").asLong(), turns.get(0).path("fence").asText())) {
@@ -145,7 +145,7 @@ public final class Host {
 
     run.discard();
     run.execution = registry.execution(step.type(), codec, Execution.Checks.CHANGED_CODE);
-    run.execution.replay(number == 0 ? List.of() : Execution.readTurns(pages, 0), watchdog);
+    run.execution.replay(number == 0 ? List.of() : run.execution.readTurns(pages, 0), watchdog);
   }
 
   /**

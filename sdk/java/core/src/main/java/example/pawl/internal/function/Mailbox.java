@@ -109,9 +109,9 @@ public final class Mailbox {
     program.operations().send(command.set("value", program.encode(value)), value);
   }
 
-  public void reject(JsonNode signal, @Nullable String message) {
+  public void reject(JsonNode signal, @Nullable String message, @Nullable Object data) {
     noteAnswer(signal);
-    sendRejection(signal, message == null || message.isEmpty() ? "rejected" : message);
+    sendRejection(signal, message == null || message.isEmpty() ? "rejected" : message, data);
   }
 
   private void noteAnswer(JsonNode signal) {
@@ -120,8 +120,10 @@ public final class Mailbox {
     }
   }
 
-  private void sendRejection(JsonNode signal, String message) {
+  private void sendRejection(JsonNode signal, String message, @Nullable Object data) {
     ObjectNode command = Values.command("reject").set("signal", signal);
+    Failures.dataMembers(data, program.codec())
+        .forEach((key, value) -> command.set(key, Values.tree(value)));
     program
         .operations()
         .send(command.put("message", Failures.cut(message, REJECTION_BYTES_MAX)), null);
@@ -133,7 +135,7 @@ public final class Mailbox {
   }
 
   void rejectUnanswered() {
-    unanswered.forEach(signal -> sendRejection(signal, "the run has ended without a reply"));
+    unanswered.forEach(signal -> sendRejection(signal, "the run has ended without a reply", null));
   }
 
   private final class Wait extends Operation {
@@ -158,7 +160,7 @@ public final class Mailbox {
       } catch (IOException e) {
         unread.remove(message.order());
         unanswered.remove(signal);
-        sendRejection(signal, invalid(name) + e.getMessage());
+        sendRejection(signal, invalid(name) + e.getMessage(), null);
         program.warn(source, "rejected a message " + name + ": " + e.getMessage());
         return;
       }

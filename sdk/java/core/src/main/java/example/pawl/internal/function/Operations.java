@@ -198,7 +198,7 @@ public final class Operations {
 
     StepFailedException error() {
       return new StepFailedException(
-          name, Json.MAPPER.convertValue(problem, Api.WorkflowError.class));
+          name, Json.MAPPER.convertValue(problem, Api.WorkflowError.class), program.codec());
     }
 
     @Override

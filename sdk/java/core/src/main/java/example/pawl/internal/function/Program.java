@@ -6,6 +6,7 @@ import example.pawl.JsonCodec;
 import example.pawl.PawlException;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFuture;
+import example.pawl.internal.Baggage;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
 import example.pawl.internal.codec.MappedCodec;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -383,5 +385,13 @@ public final class Program {
 
   public String startedBy() {
     return start.path("startedBy").asText("");
+  }
+
+  public Map<String, String> baggage() {
+    return Baggage.parse(start.path("baggage").asText(""));
+  }
+
+  public @Nullable String parentId() {
+    return start.path("parentWorkflowId").textValue();
   }
 }

@@ -2,6 +2,8 @@ package example.pawl.internal.function;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -11,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
+import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
 import example.pawl.internal.codec.Jackson2Mapper;
 import java.io.File;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -185,5 +189,22 @@ class ComparisonTest {
       assertEquals(
           never.contains(key), repeats(command, recorded, Execution.Checks.SAME_CODE), key);
     }
+  }
+
+  private static JsonNode changesOf(Object now) {
+    ChangedArguments changed = new ChangedArguments(Json.CODEC);
+    changed.note(Values.object(), CHANGED.differences(Values.tree(now), Values.tree(0), now), "");
+    return ((ChangedArguments.Found)
+            assertThrows(WorkflowCodeException.class, changed::throwIfAny).getCause())
+        .data;
+  }
+
+  @Test
+  void aDigestDoesNotDependOnTheOrderOfASetOrAMap() {
+    TreeMap<String, Integer> map = new TreeMap<>(Map.of("a", 1, "b", 2));
+    assertEquals(
+        changesOf(List.of(map, map.keySet())),
+        changesOf(List.of(map.descendingMap(), map.descendingKeySet())));
+    assertNotEquals(changesOf(List.of("a", "b")), changesOf(List.of("b", "a")));
   }
 }
