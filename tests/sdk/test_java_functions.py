@@ -25,7 +25,15 @@ static class Checks {
     for (var type : List.of(CHARGE, RESERVE, BOOK, NOTIFY, CREATE, RENDER, DELETE)) {
       box.handle(type, (value, step) -> null);
     }
-    return box.handle(ASK, (carrier, step) -> carrier).start(function, input);
+    for (var type : List.of(PRINT_LABEL, SEND_MAIL)) {
+      box.handle(type, (value, step) -> {
+        Sandbox.sleep(Duration.ofMinutes(step.attempt() == 1 ? 60 : 0));
+        return null;
+      });
+    }
+    box.handle(WRITE_AUDIT, Orders::writeAudit).handle(DEBIT, Orders::debit);
+    box.handle(ASK, (carrier, step) -> carrier);
+    return box.start(function, input, "example", Map.of("tenant", "acme"));
   }
 
   static String types() {
@@ -44,6 +52,16 @@ static class Checks {
     assertEquals("machine.create machine.render machine.delete", types());
     start(Orders::stay, 2).cancel();
     assertEquals("payment.charge room.book guest.notify room.cancel payment.refund", types());
+
+    start(Orders::label, "a").result();
+    assertEquals("label.print label.print", types());
+    assertEquals("acme: started by a client", start(Orders::audit, (Void) null).result());
+    assertEquals("low balance: add 5", start(Orders::withdrawal, 15).result());
+
+    var mailing = start(Orders::mailing, List.of("a", "b"));
+    box.skip(Duration.ofMinutes(1));
+    mailing.signal(HALT);
+    assertEquals(List.of("halted", "mail.send"), List.of(mailing.result(), types()));
 
     var run = start(Orders::invoice, "1");
     box.publish(PAID.with(5).subject("1"));

@@ -30,7 +30,8 @@ public final class Orders {
   static final StepType<String, Void> RESERVE =
       new StepType<>("reserve", new StepOptions().compensate(RELEASE)) {};
   static final StepType<BigDecimal, String> CHARGE =
-      new StepType<>("charge", new StepOptions().compensate(REFUND)) {};
+      new StepType<>(
+          "charge", new StepOptions().compensate(REFUND).attemptTimeout(Duration.ofMinutes(1))) {};
   static final StepType<String, Shipment> SHIP = new StepType<>("ship") {};
   static final SignalType<Void> APPROVED = new SignalType<>("approved") {};
 

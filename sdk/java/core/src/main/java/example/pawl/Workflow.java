@@ -144,7 +144,7 @@ public final class Workflow<O extends @Nullable Object> {
             "the workflow "
                 + id
                 + " has not finished in time; it continues"
-                + waitsOf(result.get("run").asText()),
+                + withRun(result.get("run").asText()).waits(),
             Outcome.NONE,
             true,
             null);
@@ -156,11 +156,10 @@ public final class Workflow<O extends @Nullable Object> {
   }
 
   /** Returns a clause on what the run is waiting for, or nothing if that is not known soon. */
-  private String waitsOf(String awaited) {
+  private String waits() {
     JsonNode waits;
     try {
-      waits =
-          caller.call(withRun(awaited).request("why", "GET", "/why", MEMBERS).once()).path("waits");
+      waits = caller.peek(request("why", "GET", "/why", MEMBERS)).path("waits");
     } catch (PawlException e) {
       return "";
     }
@@ -381,7 +380,7 @@ public final class Workflow<O extends @Nullable Object> {
         if (Pacer.now() >= limit) {
           throw new PawlException(
               "TIMEOUT",
-              "the workflow " + id + " has not replied in time",
+              "the workflow " + id + " has not replied in time" + waits(),
               Outcome.ACCEPTED,
               true,
               null);

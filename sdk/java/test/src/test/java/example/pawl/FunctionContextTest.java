@@ -16,10 +16,13 @@ import example.pawl.function.Retry;
 import example.pawl.function.StepFailedException;
 import example.pawl.function.StepOptions;
 import example.pawl.function.WorkflowContext;
+import example.pawl.function.WorkflowFunction;
+import example.pawl.test.ExactValues;
 import example.pawl.test.PawlTest;
 import example.pawl.test.Sandbox;
 import example.pawl.test.TestNamespace;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What passes between callers, functions and steps besides their values. */
 @PawlTest
+@ExactValues
 @Timeout(300)
 class FunctionContextTest {
   private static final Map<String, String> BAGGAGE =
@@ -185,5 +189,22 @@ class FunctionContextTest {
       assertEquals(i == 1 ? "declined" : null, error.message());
       assertEquals(i > 1, error.dataOmitted());
     }
+  }
+
+  @Test
+  void theParametersOfATestHaveExactValues(Client client, Worker worker, Sandbox box) {
+    StepType<BigDecimal, BigDecimal> echo = new StepType<>("echo") {};
+    var main =
+        new WorkflowFunction<BigDecimal, BigDecimal>(
+            "main",
+            "1.0.0",
+            (ctx, amount) -> ctx.start(echo, amount).get(),
+            new FunctionOptions().exactValues()) {};
+    worker.register(main).handle(echo, (amount, step) -> amount).start();
+    box.register(main).handle(echo, (amount, step) -> amount);
+
+    BigDecimal amount = new BigDecimal("100.00");
+    assertEquals(amount, client.execute(main, amount));
+    assertEquals(amount, box.start(main, amount).result());
   }
 }

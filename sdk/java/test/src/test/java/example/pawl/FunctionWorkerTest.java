@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -304,7 +305,7 @@ class FunctionWorkerTest {
   }
 
   @Test
-  void aTimeoutSaysWhatTheRunIsWaitingFor(Client client, Worker worker) {
+  void aTimeoutSaysWhatTheRunIsWaitingFor(TestNamespace namespace, Client client, Worker worker) {
     var main =
         function(
             (ctx, input) -> {
@@ -321,15 +322,20 @@ class FunctionWorkerTest {
     assertTrue(
         timeout.getMessage().matches(".*it continues: .*\\bother\\b.*"), timeout::getMessage);
 
-    client.use(
-        (call, next) -> {
-          if ("why".equals(call.operation())) {
-            throw new PawlException("UNAVAILABLE", "down", Outcome.NONE, true, null);
-          }
-          next.run();
-        });
-    assertEquals(
-        "TIMEOUT", assertThrows(PawlException.class, () -> run.result(Duration.ZERO)).code());
+    // The cluster rejects the token of the second request, which asks for the explanation.
+    AtomicReference<String> token = new AtomicReference<>();
+    try (Client other =
+        new Client(
+            Connection.builder()
+                .url(namespace.connection().url())
+                .namespace(namespace.name())
+                .tokenSource(() -> Objects.requireNonNullElse(token.getAndSet(null), "expired"))
+                .build())) {
+      token.set(namespace.connection().token());
+      timeout =
+          assertThrows(PawlException.class, () -> other.workflow(run.id()).result(Duration.ZERO));
+      assertTrue(timeout.getMessage().matches("TIMEOUT: .*it continues"), timeout::getMessage);
+    }
   }
 
   @Test

@@ -90,6 +90,14 @@ public final class Caller {
         answer[0], "a client middleware has returned although the call has not succeeded");
   }
 
+  /**
+   * Makes one short attempt at a read that the application has not asked for, without middleware.
+   */
+  public JsonNode peek(Request request) {
+    request.limit = Pacer.now();
+    return new Attempts(request, new TreeMap<>(gateways.headers)).run();
+  }
+
   private void around(int index, Call call, Runnable innermost) {
     if (index == middleware.size()) {
       innermost.run();

@@ -115,12 +115,6 @@ public final class Request {
     return this;
   }
 
-  /** Makes only one short attempt. */
-  public Request once() {
-    limit = Pacer.now();
-    return this;
-  }
-
   /** Retries beyond the timeout of the client. */
   public Request persistent() {
     isPersistent = true;

@@ -7,7 +7,6 @@ import example.pawl.Worker;
 import example.pawl.internal.Json;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -63,9 +62,8 @@ final class PawlExtension implements ParameterResolver, AfterEachCallback, After
 
   static JsonCodec codecOf(Class<?> testClass) {
     for (Class<?> type = testClass; type != null; type = type.getEnclosingClass()) {
-      Optional<PawlTest> annotation = AnnotationSupport.findAnnotation(type, PawlTest.class);
-      if (annotation.isPresent()) {
-        return annotation.get().exactValues() ? JacksonCodec.exact() : Json.CODEC;
+      if (AnnotationSupport.isAnnotated(type, ExactValues.class)) {
+        return JacksonCodec.exact();
       }
     }
     return Json.CODEC;

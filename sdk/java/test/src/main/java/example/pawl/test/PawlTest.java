@@ -18,7 +18,4 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(PawlExtension.class)
-public @interface PawlTest {
-  /** Gives the parameters the codec {@link example.pawl.JacksonCodec#exact()}. */
-  boolean exactValues() default false;
-}
+public @interface PawlTest {}
