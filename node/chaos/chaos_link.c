@@ -8,6 +8,8 @@
 #include "runtime/clock.h"
 #include "runtime/tcp.h"
 
+enum { LOOK_MS = 10 };
+
 static enum report_fate ask(void *self, const struct chaos_note *note)
 {
     struct chaos_link *link = self;
@@ -42,7 +44,7 @@ struct chaos_port chaos_link_open(struct chaos_link *link)
         link->fd = parent_connect();
         link->is_open = link->fd >= 0;
     }
-    return (struct chaos_port){.self = link, .ask = link->is_open ? ask : NULL};
+    return (struct chaos_port){.self = link, .ask = link->is_open ? ask : NULL, .look_ms = LOOK_MS};
 }
 
 bool chaos_link_is_partitioned(const struct chaos_link *link)

@@ -50,6 +50,7 @@ struct defects_port {
 struct chaos_port {
     void *self;
     enum report_fate (*ask)(void *self, const struct chaos_note *note);
+    uint32_t look_ms; /* between two looks at the steps that workers hold */
 };
 
 struct formation;

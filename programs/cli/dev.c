@@ -11,7 +11,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "programs/cli/chaos/cancels.h"
+#include "programs/cli/chaos/runs.h"
 #include "programs/cli/chaos/verdict.h"
+#include "programs/cli/chaos/waiters.h"
 #include "programs/cli/commands.h"
 #include "programs/cli/dev_banner.h"
 #include "programs/cli/dev_command.h"
@@ -19,6 +22,7 @@
 #include "programs/cli/dev_parts.h"
 #include "programs/cli/lifecycle/load.h"
 #include "programs/cli/process/warden.h"
+#include "programs/cli/starter/project_workers.h"
 #include "programs/cli/starter/terminal.h"
 #include "programs/common/shell/context_files.h"
 #include "programs/common/shell/session.h"
@@ -44,7 +48,11 @@ struct dev {
     bool is_in_use;                   /* ... and commands take it by themselves */
     pthread_mutex_t mutex;            /* over what has to be ended: what is above, and the parts */
     struct dev_command command;
-    struct injector injector; /* with --chaos */
+    struct injector injector; /* with --chaos, like the next two */
+    struct waiters waiters;
+    struct cancels cancels;
+    struct dev_workers workers;
+    struct worker_wait worker_wait;
     struct dev_profile profile;
     struct dev_parts parts;
     struct machine machine;
@@ -65,6 +73,7 @@ static enum pawl_error parts_tick(struct dev *dev)
     const enum pawl_error error = dev_parts_tick(&dev->parts, &dev->diag);
     if (dev->command.has_chaos)
         injector_set_gateway(&dev->injector, dev_parts_find(&dev->parts, ROLE_GATEWAY)->child.pid);
+    workers_tick(&dev->workers);
     pthread_mutex_unlock(&dev->mutex);
     return error;
 }
@@ -249,8 +258,11 @@ static void context_begin(struct dev *dev)
 static void dev_end(struct dev *dev)
 {
     pthread_mutex_lock(&dev->mutex);
-    if (dev->command.warden != 0)
-        warden_kill(dev->command.warden);
+    if (dev->command.warden != 0) {
+        warden_abort(dev->command.warden);
+        warden_wait(dev->command.warden);
+    }
+    workers_stop(&dev->workers);
     if (dev->context[0] != '\0' &&
         context_remove(dev->context, dev->place.connection, &dev->diag) != PAWL_OK)
         fprintf(stderr, "cannot remove the context %s: %s\n", dev->context, dev->diag.text);
@@ -309,6 +321,23 @@ static enum pawl_error signals_take(struct dev *dev)
 
 /* ---- while it runs ---- */
 
+/* Returns their number. They start at the next tick. */
+static uint32_t workers_load(struct dev *dev)
+{
+    struct dev_workers *workers = &dev->workers;
+    pthread_mutex_lock(&dev->mutex);
+    workers->environment = dev_environment_make(&dev->gateway, &workers->arena);
+    if (getenv("PYTHONUNBUFFERED") == NULL) /* Python holds back what it prints to a pipe */
+        TEXTS_ADD(&workers->arena, &workers->environment, "PYTHONUNBUFFERED=1");
+
+    if (workers->count > 0)
+        fputs("restarting the workers\n", stderr);
+    project_workers_load(workers, dev->arguments, &dev->machine.plan->config);
+    const uint32_t count = workers->count;
+    pthread_mutex_unlock(&dev->mutex);
+    return count;
+}
+
 static enum pawl_error file_follow(struct dev *dev)
 {
     if (dev->watch == NULL || !file_has_changed(dev->machine.file, &dev->file_version))
@@ -324,6 +353,8 @@ static enum pawl_error file_follow(struct dev *dev)
     }
     if (dev->machine.status.is_reload_rejected)
         fprintf(stderr, "hint: after the correction, save %s again\n", dev->machine.file);
+    else
+        (void)workers_load(dev);
     return watch_set(dev->watch, &dev->machine.plan->config, &dev->diag);
 }
 
@@ -373,6 +404,12 @@ static enum pawl_error project_check(struct dev *dev)
     return dev->watch != NULL ? watch_check(dev->watch, &dev->diag) : PAWL_OK;
 }
 
+/* A test cannot start a function before its worker has deployed it. */
+static enum pawl_error workers_check(struct dev *dev)
+{
+    return project_workers_check(&dev->workers, &dev->worker_wait, dev->pawl, &dev->diag);
+}
+
 static enum pawl_error command_run(struct dev *dev, int *code_out)
 {
     pthread_mutex_lock(&dev->mutex);
@@ -394,26 +431,101 @@ static enum pawl_error command_run(struct dev *dev, int *code_out)
     return PAWL_OK;
 }
 
+static enum pawl_error plain_run(struct dev *dev, int *code_out)
+{
+    enum { EXPLANATION_MS = 5000 }; /* the test may have stopped the cluster */
+    const struct pawl_scope brief = {.size = sizeof brief, .timeout_ms = EXPLANATION_MS};
+    struct pawl *scope = NULL;
+    struct buffer open = {0};
+    TRY(command_run(dev, code_out));
+
+    if (*code_out != EXIT_OK && pawl_scope(dev->pawl, &brief, &scope, NULL) == PAWL_OK &&
+        open_runs_pack(scope, &open, NULL) == PAWL_OK)
+        open_runs_print(stderr, buffer_bytes(&open));
+    buffer_done(&open);
+    pawl_close(scope);
+    return PAWL_OK;
+}
+
+static enum pawl_error chaos_start(struct dev *dev)
+{
+    struct dev_command *command = &dev->command;
+    dev->waiters = (struct waiters){.injector = &dev->injector, .pawl = dev->pawl};
+    dev->cancels = (struct cancels){.injector = &dev->injector, .pawl = dev->pawl};
+    snprintf(command->wait_socket, sizeof command->wait_socket, "%s/wait.sock",
+             dev->place.directory);
+
+    TRY(waiters_open(&dev->waiters, command->wait_socket, &dev->diag));
+    TRY(cancels_start(&dev->cancels, &dev->diag));
+    TRY(condition_await(dev, nodes_check));
+    injector_start(&dev->injector, command->faults);
+    return PAWL_OK;
+}
+
+/* Stops the workers, so that their output ends before the verdict. Returns the names of those that
+ * the chosen faults should have struck, but did not. */
+static struct texts workers_finish(struct dev *dev)
+{
+    struct dev_workers *workers = &dev->workers;
+    const bool *has = dev->command.faults.has;
+    struct texts undisturbed = {0};
+
+    pthread_mutex_lock(&dev->mutex);
+    for (uint32_t i = 0; i < workers->count; i++)
+        if (workers->at[i].fault_count == 0 && (has[CHAOS_WORKER_KILL] || has[CHAOS_WORKER_FREEZE]))
+            texts_append(&workers->arena, &undisturbed, workers->at[i].name);
+    workers_stop(workers);
+    pthread_mutex_unlock(&dev->mutex);
+    return undisturbed;
+}
+
 static enum pawl_error chaos_run(struct dev *dev, int *code_out)
 {
-    TRY(condition_await(dev, nodes_check));
-    injector_start(&dev->injector);
+    TRY(chaos_start(dev));
     TRY(command_run(dev, code_out));
-    injector_stop(&dev->injector);
+    injector_begin_audit(&dev->injector);
     TRY(condition_await(dev, nodes_check));
 
     struct chaos_audit audit;
+    const enum pawl_error error = chaos_audit_take(&dev->injector, dev->pawl, &audit, &dev->diag);
+    injector_stop(&dev->injector);
+
     const enum command_end end = dev->command.has_timed_out       ? COMMAND_TIMED_OUT
                                  : dev->command.interruption != 0 ? COMMAND_INTERRUPTED
                                                                   : COMMAND_EXITED;
-    const struct chaos_verdict verdict = {&dev->injector, &audit, &dev->command.egress, *code_out,
-                                          end};
-    const enum pawl_error error = chaos_audit_take(&dev->injector, dev->pawl, &audit, &dev->diag);
+    const struct chaos_verdict verdict = {.injector = &dev->injector,
+                                          .audit = &audit,
+                                          .egress = &dev->command.egress,
+                                          .command_code = *code_out,
+                                          .command_end = end,
+                                          .is_strict =
+                                              dev->arguments->values[OPTION_STRICT] != NULL,
+                                          .undisturbed = workers_finish(dev)};
     if (error == PAWL_OK && !chaos_verdict_print(&verdict, wants_json(dev->arguments)) &&
         *code_out == EXIT_OK)
         *code_out = EXIT_FAILED;
     chaos_audit_done(&audit);
+
+    (void)fflush(stdout);
+    if (*code_out != EXIT_OK && dev->place.is_kept)
+        fprintf(stderr, "hint: to inspect the runs, use pawl dev --data %s\n",
+                dev->place.directory);
+    else if (*code_out != EXIT_OK && audit.run_count > 0)
+        fputs("hint: --data DIR keeps the cluster for inspection\n", stderr);
     return error;
+}
+
+static enum pawl_error test_run(struct dev *dev, int *code_out)
+{
+    TRY(condition_await(dev, project_check));
+
+    const bool has_workers = workers_load(dev) > 0;
+    TRY(fault_set_read(dev->arguments->values[OPTION_FAULTS], has_workers, &dev->command.faults,
+                       &dev->diag));
+    if (has_workers)
+        TRY(condition_await(dev, workers_check));
+
+    return dev->command.has_chaos ? chaos_run(dev, code_out) : plain_run(dev, code_out);
 }
 
 /* ---- the start ---- */
@@ -442,7 +554,7 @@ static enum pawl_error chaos_prepare(struct dev *dev)
 
     snprintf(profile->chaos_socket, sizeof profile->chaos_socket, "%s/chaos.sock",
              dev->place.directory);
-    return injector_open(&dev->injector, profile->chaos_socket, command->seed, command->faults,
+    return injector_open(&dev->injector, profile->chaos_socket, command->seed, &dev->workers,
                          &dev->diag);
 }
 
@@ -498,6 +610,7 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count, int *code_out)
     /* The other settings are meant for one node or connector, as in a container image. */
     variables_remove("PAWLD");
     (void)unsetenv(CHAOS_SOCKET_VARIABLE);
+    (void)unsetenv(CHAOS_WAIT_VARIABLE);
     variables_remove("PAWL_CONNECT");
     if (callback_url != NULL && setenv("PAWL_CONNECT_CALLBACK_URL", callback_url, 1) != 0)
         return PAWL_E_NO_MEMORY;
@@ -523,12 +636,11 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count, int *code_out)
         TRY(dev->watch != NULL ? watch_set(dev->watch, &dev->machine.plan->config, &dev->diag)
                                : PAWL_E_NO_MEMORY);
     }
-    if (dev->command.words != NULL) {
-        TRY(condition_await(dev, project_check));
-        return dev->command.has_chaos ? chaos_run(dev, code_out) : command_run(dev, code_out);
-    }
+    if (dev->command.words != NULL)
+        return test_run(dev, code_out);
     dev_banner_print(&(struct dev_banner){dev->arguments, &dev->place, &dev->gateway, dev->context,
                                           dev->is_in_use, dev->watch, dev->machine.plan});
+    (void)workers_load(dev);
     return parts_keep(dev);
 }
 
@@ -538,6 +650,7 @@ enum exit_code dev_run(const struct arguments *arguments)
     dev.arguments = arguments;
     dev.place.lock = -1;
     (void)pthread_mutex_init(&dev.mutex, NULL);
+    workers_init(&dev.workers);
     uint32_t node_count = 0;
     enum pawl_error error = node_count_read(arguments, &node_count, &dev.diag);
     if (error == PAWL_OK)

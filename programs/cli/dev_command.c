@@ -1,6 +1,7 @@
 #include "programs/cli/dev_command.h"
 
 #include <assert.h>
+#include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
 #include <signal.h>
@@ -9,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "programs/cli/chaos/waiters.h"
 #include "programs/cli/process/warden.h"
 #include "runtime/clock.h"
 
@@ -27,6 +29,19 @@ static bool is_file_alone(char *const *words)
            (stat(words[0], &file) == 0 && S_ISREG(file.st_mode) && access(words[0], X_OK) != 0);
 }
 
+static bool is_missing_or_empty(const char *path)
+{
+    DIR *directory = opendir(path);
+    if (directory == NULL)
+        return errno == ENOENT;
+
+    bool is_empty = true;
+    for (const struct dirent *entry; is_empty && (entry = readdir(directory)) != NULL;)
+        is_empty = strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0;
+    closedir(directory);
+    return is_empty;
+}
+
 static enum pawl_error chaos_read(struct dev_command *command, const struct arguments *arguments,
                                   uint32_t *node_count, struct pawl_diag *diag)
 {
@@ -35,10 +50,14 @@ static enum pawl_error chaos_read(struct dev_command *command, const struct argu
         return diag_fail(diag, PAWL_E_INVALID,
                          "--chaos needs a command after --, as in "
                          "pawl dev pawl.yaml --chaos -- pytest");
-    if (options[OPTION_DATA] != NULL || options[OPTION_DEMO] != NULL)
+    if (options[OPTION_DEMO] != NULL)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "--chaos needs a new cluster that runs only your workflows; omit --%s",
-                         options[OPTION_DATA] != NULL ? "data" : "demo");
+                         "--chaos needs a new cluster that runs only your workflows; omit --demo");
+    if (options[OPTION_DATA] != NULL && !is_missing_or_empty(options[OPTION_DATA]))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "--chaos needs a new cluster, but %s is not an empty directory; nothing "
+                         "was changed; give --data a new directory",
+                         options[OPTION_DATA]);
 
     if (*node_count == 0)
         *node_count = CHAOS_NODES;
@@ -48,19 +67,25 @@ static enum pawl_error chaos_read(struct dev_command *command, const struct argu
     command->seed = option_number(arguments, OPTION_SEED);
     if (command->seed == 0)
         command->seed = 1 + randombytes_uniform(GENERATED_SEED_MAX);
-    TRY(fault_set_read(options[OPTION_FAULTS], &command->faults, diag));
+
+    /* This finds a typo early. The option is read again once the workers are known. */
+    TRY(fault_set_read(options[OPTION_FAULTS], true, &command->faults, diag));
     return egress_init(&command->egress, options[OPTION_ALLOW], diag);
 }
 
 enum pawl_error dev_command_read(struct dev_command *command, const struct arguments *arguments,
                                  uint32_t *node_count, struct pawl_diag *diag)
 {
-    static const enum option of_chaos[] = {OPTION_SEED, OPTION_FAULTS, OPTION_ALLOW, OPTION_COUNT};
+    static const enum option of_chaos[] = {OPTION_SEED, OPTION_FAULTS, OPTION_ALLOW, OPTION_STRICT,
+                                           OPTION_COUNT};
     char *const *rest = arguments->rest;
     *command = (struct dev_command){.file = arguments->word_count > 0 ? arguments->words[0] : NULL,
                                     .words = rest != NULL && rest[0] != NULL ? rest : NULL,
                                     .timeout_ms = option_number(arguments, OPTION_TIMEOUT),
                                     .has_chaos = arguments->values[OPTION_CHAOS] != NULL};
+    if (arguments->values[OPTION_WORKER] != NULL && arguments->values[OPTION_NO_WORKERS] != NULL)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "--worker already replaces the workers of the file; omit --no-workers");
     if (command->has_chaos)
         return chaos_read(command, arguments, node_count, diag);
 
@@ -80,7 +105,7 @@ static bool is_connection_setting(const char *pair)
            fnmatch("PAWL_@(?(TEST_)@(URL|TOKEN)|TOKEN_FILE|FILES)=*", pair, FNM_EXTMATCH) == 0;
 }
 
-static struct texts environment_make(const struct dev_gateway *gateway, struct arena *arena)
+struct texts dev_environment_make(const struct dev_gateway *gateway, struct arena *arena)
 {
     struct texts environment = {0};
     for (char **pair = environ; *pair != NULL; pair++)
@@ -107,9 +132,14 @@ enum pawl_error dev_command_start(struct dev_command *command, const struct dev_
     if (command->has_chaos)
         fprintf(stderr, "injecting faults with --seed %u\n", command->seed);
 
-    const pid_t warden =
-        warden_start(command->words, environment_make(gateway, &arena).at,
-                     command->has_chaos && is_json ? STDERR_FILENO : STDOUT_FILENO);
+    struct texts environment = dev_environment_make(gateway, &arena);
+    if (command->has_chaos)
+        TEXTS_ADD(&arena, &environment, CHAOS_WAIT_VARIABLE "=%s", command->wait_socket);
+
+    const pid_t warden = warden_start(&(struct warden_launch){
+        .words = command->words,
+        .environment = environment.at,
+        .output_fd = command->has_chaos && is_json ? STDERR_FILENO : STDOUT_FILENO});
     const int failure = errno;
     arena_done(&arena);
     if (warden < 0)

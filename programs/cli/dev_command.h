@@ -20,6 +20,7 @@ struct dev_command {
     bool has_chaos;
     uint32_t seed;
     struct fault_set faults;
+    char wait_socket[DEV_PATH_BYTES + 16]; /* for pawl chaos wait; "": there is none */
     struct egress egress;
 };
 
@@ -27,6 +28,8 @@ struct dev_command {
 MUST_USE enum pawl_error dev_command_read(struct dev_command *command,
                                           const struct arguments *arguments, uint32_t *node_count,
                                           struct pawl_diag *diag);
+/* Returns the environment of this process, with the variables that name only this cluster. */
+struct texts dev_environment_make(const struct dev_gateway *gateway, struct arena *arena);
 MUST_USE enum pawl_error dev_command_start(struct dev_command *command,
                                            const struct dev_gateway *gateway, bool is_json,
                                            struct pawl_diag *diag);

@@ -1,6 +1,7 @@
 #include "programs/cli/table.h"
 
 #include "programs/cli/admin/commands.h"
+#include "programs/cli/chaos/waiters.h"
 #include "programs/cli/commands.h"
 #include "programs/cli/definition/commands.h"
 #include "programs/cli/people/commands.h"
@@ -39,6 +40,7 @@ const struct command commands[] = {
 const struct noun nouns[] = {
     {"init", "Create a project", "develop"},
     {"dev", "Run a local cluster", "develop"},
+    {"chaos", "Wait for repeated steps", "develop"},
     {"def", "Lint, test, deploy", "develop"},
     {"expr", "Evaluate an expression", "develop"},
     {"version", "Print the version", "develop"},

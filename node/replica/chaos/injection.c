@@ -45,6 +45,20 @@ static void result_describe(const struct msg_report *report, struct chaos_note *
     note->result_sum = value_sum(output);
 }
 
+struct chaos_note injection_note_of(enum chaos_note_kind kind, const struct msg_handout *step)
+{
+    struct chaos_note note = {.kind = kind,
+                              .run = step->run,
+                              .step = step->step,
+                              .delivery = step->fence.index,
+                              .is_turn_step = step->is_of_function && step->operation == 0,
+                              .is_at_most_once = step->is_at_most_once};
+    text_copy(note.workflow_id, sizeof note.workflow_id, step->workflow_id);
+    text_copy(note.type, sizeof note.type, step->type);
+    text_copy(note.key, sizeof note.key, step->idempotency_key);
+    return note;
+}
+
 static enum report_fate fate_ask(const struct partition *partition, const struct msg_handout *step,
                                  const struct msg_report *report)
 {
@@ -52,16 +66,10 @@ static enum report_fate fate_ask(const struct partition *partition, const struct
     if (report->turn.size > 0)
         (void)value_integer(value_map_part(report->turn, BYTES_LITERAL("number")), &turn);
 
-    struct chaos_note note = {.kind = report->outcome == REPORT_FAILED ? NOTE_STEP_FAILED
-                                                                       : NOTE_STEP_SUCCEEDED,
-                              .run = step->run,
-                              .delivery = step->fence.index,
-                              .turn = turn > 0 ? (uint64_t)turn : 0,
-                              .is_turn_step = step->is_of_function && step->operation == 0,
-                              .is_at_most_once = step->is_at_most_once || report->is_keyless};
-    text_copy(note.workflow_id, sizeof note.workflow_id, step->workflow_id);
-    text_copy(note.type, sizeof note.type, step->type);
-    text_copy(note.key, sizeof note.key, step->idempotency_key);
+    struct chaos_note note = injection_note_of(
+        report->outcome == REPORT_FAILED ? NOTE_STEP_FAILED : NOTE_STEP_SUCCEEDED, step);
+    note.turn = turn > 0 ? (uint64_t)turn : 0;
+    note.is_at_most_once |= report->is_keyless;
     result_describe(report, &note);
     return note_send(partition, &note);
 }
@@ -134,7 +142,14 @@ enum pawl_error injection_decide(struct partition *partition, const struct view 
         return loss_decide(partition->engine, view, command, context, decision_out);
     case FATE_TURN_STALE:
         return stale_turn_decide(partition->engine, view, command, context, decision_out);
+    case FATE_EXCUSED: {
+        struct command excused = *command;
+        excused.is_excused = true;
+        return wf_decide(partition->engine, view, &excused, context, decision_out);
+    }
     case FATE_ACCEPTED:
+    case FATE_REVOKED:
+    case FATE_WORKER_KILLED:
         break;
     }
     return wf_decide(partition->engine, view, command, context, decision_out);

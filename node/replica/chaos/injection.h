@@ -2,14 +2,17 @@
  * replica has a chaos port.
  *
  * A fault replaces a report by a command that an ordinary cluster also decides, and the worker gets
- * the answer that it would get there. So every guarantee still holds. */
+ * the answer that it would get there. So every guarantee still holds. The exception is
+ * FATE_EXCUSED, which removes a doubt that an ordinary cluster would keep. */
 #ifndef PAWL_NODE_REPLICA_CHAOS_INJECTION_H
 #define PAWL_NODE_REPLICA_CHAOS_INJECTION_H
 
+#include "proto/chaos/chaos_note.h"
 #include "workflow/engine.h"
 
 struct partition;
 
+struct chaos_note injection_note_of(enum chaos_note_kind kind, const struct msg_handout *step);
 /* Takes the place of wf_decide. */
 MUST_USE enum pawl_error injection_decide(struct partition *partition, const struct view *view,
                                           const struct command *command,

@@ -4,6 +4,7 @@
 
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
+#include "node/replica/chaos/held_steps.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/window.h"
 #include "node/replica/io/loads.h"
@@ -199,12 +200,29 @@ static void undelivered_revoke(struct partition *partition, struct client_sessio
     commands_take(partition, &command, (struct origin){0});
 }
 
+static void chaos_look(struct partition *partition)
+{
+    enum { STEP_US = 500 }; /* so that the notes of many steps leave time for the work */
+    const struct replica *replica = partition->replica;
+    if (replica->now_us < partition->leases.look_due_us || !held_steps_are_watched(partition))
+        return;
+
+    const struct held_steps held = held_steps_look(partition);
+    for (size_t i = 0; i < held.loss_count; i++)
+        commands_take(partition, &held.losses[i], (struct origin){0});
+    partition->leases.look_due_us =
+        replica->now_us + (uint64_t)replica->options.chaos.look_ms * 1000 + held.count * STEP_US;
+}
+
 /* All are looked at only when one may be due: seldom, since heartbeats put off what is known. */
 void leases_due(struct partition *partition)
 {
     const uint64_t now_us = partition->replica->now_us;
     struct client_session *next;
-    if (!role_decides(partition) || !sessions_are_due(partition))
+    if (!role_decides(partition))
+        return;
+    chaos_look(partition);
+    if (!sessions_are_due(partition))
         return;
 
     /* First, so that the steps of an expired session do not go to a silent one. */
@@ -223,7 +241,10 @@ void leases_due(struct partition *partition)
 
 uint64_t leases_deadline_us(const struct partition *partition)
 {
-    return role_decides(partition) ? partition->sessions.due_us : UINT64_MAX;
+    const uint64_t due_us = partition->sessions.due_us, look_us = partition->leases.look_due_us;
+    if (!role_decides(partition))
+        return UINT64_MAX;
+    return look_us < due_us && held_steps_are_watched(partition) ? look_us : due_us;
 }
 
 void leases_done(struct partition *partition)

@@ -19,6 +19,7 @@ struct reading;
 
 struct leases {
     struct buffer cursor; /* recorded hand-outs from this key on are still to be found */
+    uint64_t look_due_us; /* monotonic; see chaos/held_steps.h */
 };
 
 /* The entries of one kind in a round of the quorum, which ends when `index` is applied. */

@@ -1,61 +1,37 @@
 #include "programs/cli/chaos/audit.h"
 
-#include <stdio.h>
-
+#include "programs/cli/chaos/runs.h"
 #include "programs/common/resources/document.h"
 #include "proto/value/counted.h"
 
-enum { PAGE_RUNS = 1000, CURSOR_BYTES = 256 };
+/* `recorded` is NULL for a run that started before or after the command. */
+typedef void (*run_visitor)(struct chaos_audit *audit, struct bytes run,
+                            struct ledger_run *recorded);
 
 struct auditor {
     struct injector *injector;
     struct pawl *pawl;
     struct chaos_audit *audit;
     struct pawl_diag *diag;
+    run_visitor visit;
 };
 
-/* `recorded` is NULL for a run that started before or after the command. */
-typedef void (*run_visitor)(struct chaos_audit *audit, struct bytes run,
-                            struct ledger_run *recorded);
-
-static void page_visit(const struct auditor *auditor, struct bytes page, run_visitor visit)
+static void recorded_visit(void *self, struct bytes run, struct bytes why)
 {
-    struct bytes run;
+    const struct auditor *auditor = self;
+    (void)why;
+
     pthread_mutex_lock(&auditor->injector->mutex);
-    EACH_ELEMENT (run, member_of(page, "instances")) {
-        struct id128 id = {{0}};
-        (void)id128_parse(value_map_string(run, BYTES_LITERAL("run")), &id);
-        visit(auditor->audit, run, ledger_find_run(&auditor->injector->ledger, id));
-    }
+    auditor->visit(auditor->audit, run,
+                   ledger_find_run(&auditor->injector->ledger, run_id_of(run)));
     pthread_mutex_unlock(&auditor->injector->mutex);
 }
 
-/* The mutex is free during a request, because the leader may be waiting for an order. */
-static enum pawl_error runs_visit(const struct auditor *auditor, const char *query,
-                                  run_visitor visit)
+static enum pawl_error runs_audit(struct auditor *auditor, const char *query, run_visitor visit)
 {
-    char cursor[CURSOR_BYTES] = "";
-    do {
-        const struct pawl_list list = {.size = sizeof list,
-                                       .limit = PAGE_RUNS,
-                                       .after = cursor,
-                                       .after_bytes = strlen(cursor),
-                                       .query = query,
-                                       .has_details = query != NULL};
-        struct pawl_answer *answer = NULL;
-        const enum pawl_error error = pawl_list(auditor->pawl, &list, &answer, auditor->diag);
-        if (error == PAWL_OK) {
-            struct bytes page;
-            page.data = pawl_answer_msgpack(answer, &page.size);
-            page_visit(auditor, page, visit);
-
-            const char *next = pawl_answer_text(answer, "next");
-            snprintf(cursor, sizeof cursor, "%s", next != NULL ? next : "");
-        }
-        pawl_answer_free(answer);
-        TRY(error);
-    } while (cursor[0] != '\0');
-    return PAWL_OK;
+    const struct run_search search = {.query = query, .visit = recorded_visit, .self = auditor};
+    auditor->visit = visit;
+    return runs_visit(auditor->pawl, &search, auditor->diag);
 }
 
 static void run_count(struct chaos_audit *audit, struct bytes run, struct ledger_run *recorded)
@@ -84,6 +60,8 @@ static void stuck_add(struct chaos_audit *audit, struct bytes run, struct ledger
     members_copy(run, &audit->stuck);
     pack_text(&audit->stuck, "new");
     pack_bool(&audit->stuck, is_new);
+    pack_optional_flag(&audit->stuck, "workerKilled",
+                       recorded != NULL && recorded->has_injected_doubt);
     counted_close(map);
 }
 
@@ -93,6 +71,18 @@ static void unsettled_add(struct chaos_audit *audit, struct bytes run, struct le
     const struct counted map = counted_map(&audit->unsettled);
     members_copy(run, &audit->unsettled);
     counted_close(map);
+}
+
+/* The listed work of an open run may be only notes, which need no operator. */
+static void open_unsettled_add(void *audit, struct bytes run, struct bytes why)
+{
+    int64_t listed_count = 0, note_count = 0;
+    (void)value_integer(member_of(why, "unknownOutcomes"), &listed_count);
+    (void)value_integer(member_of(why, "noteCount"), &note_count);
+
+    /* A compensation in doubt matches the query without being listed. */
+    if (note_count == 0 || listed_count > note_count)
+        unsettled_add(audit, run, NULL);
 }
 
 static void lost_list(struct injector *injector, struct chaos_audit *audit)
@@ -116,22 +106,25 @@ static void lost_list(struct injector *injector, struct chaos_audit *audit)
 enum pawl_error chaos_audit_take(struct injector *injector, struct pawl *pawl,
                                  struct chaos_audit *audit_out, struct pawl_diag *diag)
 {
-    const struct auditor auditor = {injector, pawl, audit_out, diag};
+    struct auditor auditor = {injector, pawl, audit_out, diag, NULL};
+    const struct run_search open_listed = {"@unknownOutcomes = true and " OPEN_RUNS, 0, true,
+                                           open_unsettled_add, audit_out};
     const struct buffer empty = {.limit = SIZE_MAX};
-    *audit_out = (struct chaos_audit){.lost = empty, .stuck = empty, .unsettled = empty};
+    *audit_out =
+        (struct chaos_audit){.lost = empty, .stuck = empty, .unsettled = empty, .waiting = empty};
 
-    TRY(runs_visit(&auditor, NULL, run_count));
+    TRY(unfinished_find(injector, pawl, &audit_out->unfinished, diag));
+    TRY(open_runs_pack(pawl, &audit_out->waiting, diag));
+    TRY(runs_audit(&auditor, NULL, run_count));
     lost_list(injector, audit_out);
 
     const struct counted stuck = counted_array(&audit_out->stuck);
-    TRY(runs_visit(&auditor, "incident = true", stuck_add));
+    TRY(runs_audit(&auditor, "incident = true", stuck_add));
     counted_close(stuck);
 
     const struct counted unsettled = counted_array(&audit_out->unsettled);
-    TRY(runs_visit(&auditor,
-                   "@unsettled = true or (@unknownOutcomes = true and "
-                   "status in (running, waiting, paused))",
-                   unsettled_add));
+    TRY(runs_audit(&auditor, "@unsettled = true", unsettled_add));
+    TRY(runs_visit(pawl, &open_listed, diag));
     counted_close(unsettled);
 
     if (audit_out->lost.is_failed || audit_out->stuck.is_failed || audit_out->unsettled.is_failed)
@@ -144,4 +137,6 @@ void chaos_audit_done(struct chaos_audit *audit)
     buffer_done(&audit->lost);
     buffer_done(&audit->stuck);
     buffer_done(&audit->unsettled);
+    buffer_done(&audit->waiting);
+    unfinished_done(&audit->unfinished);
 }

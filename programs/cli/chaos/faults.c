@@ -20,35 +20,59 @@ const char *const fault_names[FAULT_KINDS] = {
     [CHAOS_REPEAT] = "repeat",
     [CHAOS_REPLAY] = "replay",
     [CHAOS_LOST_REPORT] = "lost-report",
+    [CHAOS_OVERLAP] = "overlap",
+    [CHAOS_WORKER_KILL] = "worker-kill",
+    [CHAOS_WORKER_FREEZE] = "worker-freeze",
+    [CHAOS_CANCEL] = "cancel",
 };
 
-static bool name_add(struct fault_set *set, struct bytes name)
+static bool is_in_default(enum fault_kind kind, bool has_workers)
+{
+    if (kind == CHAOS_OVERLAP || kind == CHAOS_WORKER_KILL || kind == CHAOS_WORKER_FREEZE)
+        return has_workers;
+    return kind != CHAOS_LOST_REPORT && kind != CHAOS_CANCEL;
+}
+
+static bool name_add(struct fault_set *set, struct bytes name, bool has_workers)
 {
     const bool is_default = bytes_equal(name, BYTES_LITERAL("default"));
     bool is_known = false;
 
     for (int kind = 0; kind < FAULT_KINDS; kind++)
-        if (is_default ? kind != CHAOS_LOST_REPORT
+        if (is_default ? is_in_default((enum fault_kind)kind, has_workers)
                        : bytes_equal(name, bytes_string(fault_names[kind])))
             set->has[kind] = is_known = true;
     return is_known;
 }
 
-enum pawl_error fault_set_read(const char *text, struct fault_set *set_out, struct pawl_diag *diag)
+enum pawl_error fault_set_read(const char *text, bool has_workers, struct fault_set *set_out,
+                               struct pawl_diag *diag)
 {
     *set_out = (struct fault_set){{false}};
 
     for (const char *at = text != NULL ? text : "default";; at++) {
         const size_t size = strcspn(at, ",");
-        if (!name_add(set_out, bytes_of(at, size)))
+        if (!name_add(set_out, bytes_of(at, size), has_workers))
             return diag_fail(diag, PAWL_E_INVALID,
                              "unknown fault \"%.*s\"; --faults takes default, kill, freeze, "
-                             "partition, gateway, repeat, replay and lost-report",
+                             "partition, gateway, repeat, replay, overlap, worker-kill, "
+                             "worker-freeze, lost-report and cancel",
                              (int)size, at);
         at += size;
         if (*at == '\0')
-            return PAWL_OK;
+            break;
     }
+
+    bool *has = set_out->has;
+    if (!has_workers && (has[CHAOS_WORKER_KILL] || has[CHAOS_WORKER_FREEZE]))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "worker-kill and worker-freeze strike only the workers that pawl dev "
+                         "runs; pass --worker COMMAND, or set dev.workers in the file");
+
+    /* A worker is killed while one of these faults holds its report back. */
+    if (has[CHAOS_WORKER_KILL])
+        has[CHAOS_REPEAT] = has[CHAOS_REPLAY] = true;
+    return PAWL_OK;
 }
 
 struct fault_schedule fault_schedule_of(uint32_t seed, struct fault_set set)

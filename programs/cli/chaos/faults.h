@@ -18,8 +18,12 @@ enum fault_kind {
     CHAOS_REPEAT,
     CHAOS_REPLAY,
     CHAOS_LOST_REPORT,
+    CHAOS_OVERLAP,
+    CHAOS_WORKER_KILL,
+    CHAOS_WORKER_FREEZE,
+    CHAOS_CANCEL,
 };
-enum { PROCESS_FAULT_KINDS = CHAOS_GATEWAY + 1, FAULT_KINDS = CHAOS_LOST_REPORT + 1 };
+enum { PROCESS_FAULT_KINDS = CHAOS_GATEWAY + 1, FAULT_KINDS = CHAOS_CANCEL + 1 };
 
 extern const char *const fault_names[FAULT_KINDS];
 
@@ -27,9 +31,10 @@ struct fault_set {
     bool has[FAULT_KINDS];
 };
 
-/* Reads the value of --faults, or NULL for the default. Returns PAWL_E_INVALID. */
-MUST_USE enum pawl_error fault_set_read(const char *text, struct fault_set *set_out,
-                                        struct pawl_diag *diag);
+/* Reads the value of --faults, or NULL for the default, which depends on whether pawl dev runs
+ * workers. Returns PAWL_E_INVALID. */
+MUST_USE enum pawl_error fault_set_read(const char *text, bool has_workers,
+                                        struct fault_set *set_out, struct pawl_diag *diag);
 
 struct process_fault {
     enum fault_kind kind;

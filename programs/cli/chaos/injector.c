@@ -11,10 +11,11 @@
 #include "programs/cli/process/thread.h"
 #include "programs/common/shell/print.h"
 #include "proto/base/array.h"
+#include "proto/base/random.h"
 #include "runtime/clock.h"
 #include "runtime/tcp.h"
 
-enum { THAW_CHECK_MS = 25, WARNINGS_MAX = 5 };
+enum { THAW_CHECK_MS = 25, WARNINGS_MAX = 5, FIRST_CANCEL_STEPS_MAX = 2, CANCEL_STEPS_MAX = 8 };
 
 static void link_close(struct node_link *link)
 {
@@ -49,33 +50,80 @@ static bool strike(struct injector *injector, struct node_link *leader,
     case CHAOS_REPEAT:
     case CHAOS_REPLAY:
     case CHAOS_LOST_REPORT:
+    case CHAOS_OVERLAP:
+    case CHAOS_WORKER_KILL:
+    case CHAOS_WORKER_FREEZE:
+    case CHAOS_CANCEL:
         break;
     }
     return false;
 }
 
 /* A test may wait forever for such a run, and then never gets its verdict. */
-static void breakage_warn(const struct chaos_note *note)
+static void breakage_warn(const struct chaos_note *note, const struct ledger_step *step)
 {
+    const char *when =
+        step->state == LEDGER_STEP_UNTOUCHED ? "after a cancel" : "at its second delivery";
     char text[sizeof *note];
     snprintf(text, sizeof text, "warning: %s %s of workflow %s has failed %s: %s",
              note->is_turn_step ? "function" : "step", note->type, note->workflow_id,
-             note->is_turn_step ? "in a replay" : "at its second delivery", note->result);
+             note->is_turn_step ? "in a replay" : when, note->result);
     text_print(stderr, bytes_of(text, strcspn(text, "\n")));
     fputc('\n', stderr);
+}
+
+/* Cancels a run just before one of its steps completes, so that that step's outcome is known. */
+static void cancel_consider(struct injector *injector, const struct ledger_step *step,
+                            uint64_t now_ms)
+{
+    if (!injector->ledger.faults.has[CHAOS_CANCEL] || injector->cancel.run != NULL ||
+        step->fate == FATE_LOST || step->task->is_turn || step->task->is_compensation ||
+        step->run->is_cancelled)
+        return;
+
+    injector->cancel.countdown -= injector->cancel.countdown > 0;
+    if (injector->cancel.countdown > 0 ||
+        !worker_faults_admit_cancel(&injector->worker_faults, step->run, now_ms))
+        return;
+
+    injector->cancel.countdown =
+        1 + (uint32_t)(random_next(&injector->cancel.random) % CANCEL_STEPS_MAX);
+    injector->cancel.run = step->run;
+    pthread_cond_signal(&injector->cancel.is_due);
+}
+
+static bool must_defer(const struct injector *injector, const struct ledger_step *step,
+                       uint64_t now_ms)
+{
+    return step != NULL && (step->run == injector->cancel.run ||
+                            worker_faults_await_kill(&injector->worker_faults, step, now_ms));
 }
 
 static struct chaos_order order_choose(struct injector *injector, struct node_link *leader,
                                        const struct chaos_note *note)
 {
+    /* The workers outlive the command, but the audit must see what the command has left. */
+    if (injector->state == INJECTOR_AUDITING &&
+        (note->kind == NOTE_STEP_SUCCEEDED || note->kind == NOTE_STEP_FAILED))
+        return (struct chaos_order){.fate = FATE_DEFERRED};
     if (injector->state != INJECTOR_STRIKING && note->kind != NOTE_RUN_DELETED)
         return (struct chaos_order){.fate = FATE_ACCEPTED};
 
-    const struct ledger_entry entry = ledger_record(&injector->ledger, note, clock_monotonic_ms());
-    if (entry.has_broken && injector->warning_count++ < WARNINGS_MAX)
-        breakage_warn(note);
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (note->kind == NOTE_STEP_HELD)
+        return (struct chaos_order){
+            .fate = worker_faults_choose(&injector->worker_faults, note, now_ms)};
 
-    struct chaos_order order = {.fate = entry.fate};
+    const struct ledger_entry entry = ledger_record(&injector->ledger, note, now_ms);
+    if (entry.is_work)
+        injector->last_work_ms = now_ms;
+    if (entry.is_work && note->kind == NOTE_STEP_SUCCEEDED)
+        cancel_consider(injector, entry.step, now_ms);
+    if (entry.has_broken && injector->warning_count++ < WARNINGS_MAX)
+        breakage_warn(note, entry.step);
+
+    struct chaos_order order = {.fate = must_defer(injector, entry.step, now_ms) ? FATE_DEFERRED
+                                                                                 : entry.fate};
     struct process_fault fault;
     if (entry.is_work && fault_schedule_advance(&injector->schedule, &fault) &&
         strike(injector, leader, &fault, &order)) {
@@ -147,12 +195,16 @@ static void *injector_run(void *self)
 }
 
 enum pawl_error injector_open(struct injector *injector, const char *path, uint32_t seed,
-                              struct fault_set faults, struct pawl_diag *diag)
+                              struct dev_workers *workers, struct pawl_diag *diag)
 {
-    *injector = (struct injector){.seed = seed,
-                                  .mutex = PTHREAD_MUTEX_INITIALIZER,
-                                  .ledger = {.faults = faults, .arena.limit = SIZE_MAX / 2},
-                                  .schedule = fault_schedule_of(seed, faults)};
+    *injector = (struct injector){
+        .seed = seed,
+        .mutex = PTHREAD_MUTEX_INITIALIZER,
+        .ledger.arena.limit = SIZE_MAX / 2,
+        .worker_faults = {.ledger = &injector->ledger, .workers = workers, .random = seed},
+        .cancel = {.random = seed,
+                   .countdown = 1 + seed % FIRST_CANCEL_STEPS_MAX,
+                   .is_due = PTHREAD_COND_INITIALIZER}};
 
     injector->listener = unix_listen(path);
     if (injector->listener < 0)
@@ -169,18 +221,28 @@ void injector_set_gateway(struct injector *injector, pid_t gateway)
     pthread_mutex_unlock(&injector->mutex);
 }
 
-void injector_start(struct injector *injector)
+void injector_start(struct injector *injector, struct fault_set faults)
 {
     pthread_mutex_lock(&injector->mutex);
     assert(injector->state == INJECTOR_WAITING);
     injector->state = INJECTOR_STRIKING;
+    injector->ledger.faults = faults;
+    injector->schedule = fault_schedule_of(injector->seed, faults);
+    pthread_mutex_unlock(&injector->mutex);
+}
+
+void injector_begin_audit(struct injector *injector)
+{
+    pthread_mutex_lock(&injector->mutex);
+    assert(injector->state == INJECTOR_STRIKING);
+    injector->state = INJECTOR_AUDITING;
     pthread_mutex_unlock(&injector->mutex);
 }
 
 void injector_stop(struct injector *injector)
 {
     pthread_mutex_lock(&injector->mutex);
-    assert(injector->state == INJECTOR_STRIKING);
+    assert(injector->state == INJECTOR_AUDITING);
     injector->state = INJECTOR_STOPPED;
     pthread_mutex_unlock(&injector->mutex);
 }
@@ -197,4 +259,41 @@ uint32_t injector_count_healthy(struct injector *injector)
     }
     pthread_mutex_unlock(&injector->mutex);
     return count;
+}
+
+uint64_t injector_last_work_ms(struct injector *injector)
+{
+    pthread_mutex_lock(&injector->mutex);
+    const uint64_t work_ms = injector->last_work_ms;
+    pthread_mutex_unlock(&injector->mutex);
+    return work_ms;
+}
+
+struct id128 injector_await_cancel(struct injector *injector)
+{
+    pthread_mutex_lock(&injector->mutex);
+    while (injector->cancel.run == NULL)
+        pthread_cond_wait(&injector->cancel.is_due, &injector->mutex);
+    const struct id128 run = injector->cancel.run->id;
+    pthread_mutex_unlock(&injector->mutex);
+    return run;
+}
+
+void injector_mark_cancelled(struct injector *injector, struct id128 run)
+{
+    pthread_mutex_lock(&injector->mutex);
+    struct ledger_run *recorded = ledger_find_run(&injector->ledger, run);
+    if (recorded != NULL)
+        recorded->is_cancelled = true;
+    pthread_mutex_unlock(&injector->mutex);
+}
+
+void injector_finish_cancel(struct injector *injector, bool has_struck)
+{
+    pthread_mutex_lock(&injector->mutex);
+    assert(injector->cancel.run != NULL);
+    injector->cancel.run = NULL;
+    if (has_struck && injector->state == INJECTOR_STRIKING)
+        injector->ledger.fault_counts[CHAOS_CANCEL]++;
+    pthread_mutex_unlock(&injector->mutex);
 }

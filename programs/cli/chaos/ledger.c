@@ -4,25 +4,20 @@
 #include <search.h>
 
 #include "programs/cli/process/texts.h"
+#include "proto/value/counted.h"
 
 enum { DEFERRAL_MS = 1100, TASK_DEFERRALS_MAX = 20 };
-
-/* The steps of one type that a task creates, in all runs and loop iterations. */
-struct ledger_task {
-    const char *type;
-    struct bytes pointer;
-    bool is_compensation;
-    uint32_t deferral_count;
-};
 
 static int task_compare(const void *a, const void *b)
 {
     const struct ledger_task *left = a, *right = b;
+    const int order = strcmp(left->type, right->type);
+    if (order != 0)
+        return order;
+
     if (left->is_compensation != right->is_compensation)
         return left->is_compensation ? 1 : -1;
-
-    const int order = strcmp(left->type, right->type);
-    return order != 0 ? order : bytes_compare(left->pointer, right->pointer);
+    return bytes_compare(left->pointer, right->pointer);
 }
 
 static int run_compare(const void *a, const void *b)
@@ -59,19 +54,56 @@ static struct ledger_run *run_ensure(struct ledger *ledger, struct id128 id)
     return run;
 }
 
-static struct ledger_step *step_ensure(struct ledger *ledger, const struct chaos_note *note)
+/* A key is RUN/POINTER/VISIT, and that of a compensation continues with /undo. */
+static struct ledger_task task_of(const struct ledger_step *step)
+{
+    const char *start = strchr(step->key, '/'), *end = strrchr(step->key, '/');
+    assert(start != NULL);
+
+    const bool is_compensation = strcmp(end, "/undo") == 0;
+    if (is_compensation)
+        end = memrchr(start, '/', (size_t)(end - start));
+    assert(end != NULL);
+    return (struct ledger_task){.type = step->type,
+                                .pointer = bytes_of(start, (size_t)(end - start)),
+                                .is_compensation = is_compensation};
+}
+
+static struct ledger_task *task_ensure(struct ledger *ledger, const struct ledger_step *step,
+                                       bool is_turn)
+{
+    const struct ledger_task wanted =
+        is_turn ? (struct ledger_task){.type = step->type, .is_turn = true} : task_of(step);
+    struct ledger_task **found = tfind(&wanted, &ledger->task_tree, task_compare);
+    if (found != NULL)
+        return *found;
+
+    struct ledger_task *task = arena_room(&ledger->arena, sizeof *task);
+    memory_require(task != NULL);
+    *task = wanted;
+    memory_require(tsearch(task, &ledger->task_tree, task_compare) != NULL);
+    return task;
+}
+
+struct ledger_step *ledger_ensure_step(struct ledger *ledger, const struct chaos_note *note)
 {
     struct ledger_run *run = run_ensure(ledger, note->run);
     struct ledger_step **found = tfind(&(struct ledger_step){.key = note->key, .run = run},
                                        &ledger->step_tree, step_compare);
-    if (found != NULL)
+    if (found != NULL) {
+        (*found)->number = note->step; /* the retry of a `try` can reuse a key */
         return *found;
+    }
 
     struct ledger_step *step = arena_room(&ledger->arena, sizeof *step);
     memory_require(step != NULL);
     *step = (struct ledger_step){.key = texts_format(&ledger->arena, "%s", note->key),
                                  .type = texts_format(&ledger->arena, "%s", note->type),
-                                 .run = run};
+                                 .run = run,
+                                 .next = run->steps,
+                                 .number = note->step};
+    step->task = task_ensure(ledger, step, note->is_turn_step);
+    run->steps = step;
     memory_require(tsearch(step, &ledger->step_tree, step_compare) != NULL);
 
     if (run->workflow_id[0] == '\0')
@@ -97,6 +129,7 @@ static void repetition_record(struct ledger *ledger, struct ledger_step *step,
         return;
 
     ledger->fault_counts[CHAOS_REPEAT]++;
+    step->task->is_repeated = true;
     step->is_second_error = note->kind == NOTE_STEP_FAILED;
     if (step->is_second_error || note->result_sum != step->first_sum) {
         step->second = texts_format(&ledger->arena, "%s", note->result);
@@ -127,6 +160,7 @@ static enum report_fate success_record(struct ledger *ledger, struct ledger_step
 {
     struct ledger_run *run = step->run;
     broken_set(step, false);
+    run->has_succeeded_since |= !step->task->is_compensation && !step->task->is_turn;
     const bool is_lost = result_discard(ledger, step, note);
     if (note->turn == 0)
         return is_lost ? FATE_LOST : FATE_ACCEPTED;
@@ -143,39 +177,10 @@ static enum report_fate success_record(struct ledger *ledger, struct ledger_step
     return is_lost || note->is_turn_step ? FATE_LOST : FATE_TURN_STALE;
 }
 
-/* A key is RUN/POINTER/VISIT, and that of a compensation continues with /undo. */
-static struct ledger_task task_of(const struct ledger_step *step)
-{
-    const char *start = strchr(step->key, '/'), *end = strrchr(step->key, '/');
-    assert(start != NULL);
-
-    const bool is_compensation = strcmp(end, "/undo") == 0;
-    if (is_compensation)
-        end = memrchr(start, '/', (size_t)(end - start));
-    assert(end != NULL);
-    return (struct ledger_task){.type = step->type,
-                                .pointer = bytes_of(start, (size_t)(end - start)),
-                                .is_compensation = is_compensation};
-}
-
-static struct ledger_task *task_ensure(struct ledger *ledger, const struct ledger_step *step)
-{
-    const struct ledger_task wanted = task_of(step);
-    struct ledger_task **found = tfind(&wanted, &ledger->task_tree, task_compare);
-    if (found != NULL)
-        return *found;
-
-    struct ledger_task *task = arena_room(&ledger->arena, sizeof *task);
-    memory_require(task != NULL);
-    *task = wanted;
-    memory_require(tsearch(task, &ledger->task_tree, task_compare) != NULL);
-    return task;
-}
-
 /* A deferred step occupies its worker, so without the limit 10,000 items could take three hours. */
-static void repetition_defer(struct ledger *ledger, struct ledger_step *step, uint64_t now_ms)
+static void repetition_defer(struct ledger_step *step, uint64_t now_ms)
 {
-    struct ledger_task *task = task_ensure(ledger, step);
+    struct ledger_task *task = step->task;
     if (task->deferral_count == TASK_DEFERRALS_MAX)
         return;
 
@@ -188,31 +193,63 @@ static enum report_fate fate_at(const struct ledger_step *step, uint64_t now_ms)
     return step->fate == FATE_LOST && now_ms < step->deferred_until_ms ? FATE_DEFERRED : step->fate;
 }
 
+/* A failure is the test's own, unless the same work had succeeded before a fault undid it, or only
+ * a fault has asked for it. Returns whether the step has broken now. */
+static bool failure_record(struct ledger *ledger, struct ledger_step *step,
+                           const struct chaos_note *note)
+{
+    struct ledger_run *run = step->run;
+    const bool had_succeeded = note->is_turn_step ? run->owes_turn : step->fate == FATE_LOST;
+    const bool is_provoked = run->is_cancelled && step->task->is_compensation;
+    const bool was_only_interrupted =
+        step->revoked_delivery != 0 && step->state == LEDGER_STEP_UNTOUCHED;
+
+    step->fate = was_only_interrupted ? FATE_EXCUSED : FATE_ACCEPTED;
+    run->last_failure = step;
+    run->has_succeeded_since = false;
+    if (step->is_broken || (!had_succeeded && !is_provoked))
+        return false;
+
+    broken_set(step, true);
+    step->error = texts_format(&ledger->arena, "%s", note->result);
+    return true;
+}
+
+static void delivery_record(struct ledger_step *step, const struct chaos_note *note,
+                            uint64_t now_ms)
+{
+    assert(note->delivery > step->delivery);
+    step->delivery = note->delivery;
+    step->turn = note->turn;
+    step->reported_ms = now_ms;
+    step->is_at_most_once = note->is_at_most_once;
+
+    step->task->has_reported = true;
+    if (step->received_delivery == note->delivery)
+        step->task->duration_ms = now_ms - step->received_ms;
+}
+
 static struct ledger_entry report_record(struct ledger *ledger, const struct chaos_note *note,
                                          uint64_t now_ms)
 {
-    struct ledger_step *step = step_ensure(ledger, note);
+    struct ledger_step *step = ledger_ensure_step(ledger, note);
     /* A deposed leader can note a delivery that its successor has already replaced. */
     if (note->delivery <= step->delivery)
-        return (struct ledger_entry){.fate = fate_at(step, now_ms)};
+        return (struct ledger_entry){.step = step, .fate = fate_at(step, now_ms)};
 
-    step->delivery = note->delivery;
+    delivery_record(step, note, now_ms);
     if (step->state == LEDGER_STEP_LOST)
         repetition_record(ledger, step, note);
-    if (note->kind == NOTE_STEP_SUCCEEDED) {
-        step->fate = success_record(ledger, step, note);
-        if (step->state == LEDGER_STEP_LOST && !note->is_at_most_once)
-            repetition_defer(ledger, step, now_ms);
-        return (struct ledger_entry){.fate = fate_at(step, now_ms), .is_work = true};
+    if (note->kind == NOTE_STEP_FAILED) {
+        const bool has_broken = failure_record(ledger, step, note);
+        return (struct ledger_entry){
+            .step = step, .fate = step->fate, .is_work = true, .has_broken = has_broken};
     }
 
-    /* A failure is the test's own, unless the same work had succeeded before a fault undid it. */
-    const bool has_broken =
-        !step->is_broken && (note->is_turn_step ? step->run->owes_turn : step->fate == FATE_LOST);
-    step->fate = FATE_ACCEPTED;
-    if (has_broken)
-        broken_set(step, true);
-    return (struct ledger_entry){.is_work = true, .has_broken = has_broken};
+    step->fate = success_record(ledger, step, note);
+    if (step->state == LEDGER_STEP_LOST && !note->is_at_most_once)
+        repetition_defer(step, now_ms);
+    return (struct ledger_entry){.step = step, .fate = fate_at(step, now_ms), .is_work = true};
 }
 
 struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note *note,
@@ -228,6 +265,49 @@ struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note
     case NOTE_STEP_SUCCEEDED:
     case NOTE_STEP_FAILED:
         return report_record(ledger, note, now_ms);
+    case NOTE_STEP_HELD:
+        break;
     }
     return (struct ledger_entry){.fate = FATE_ACCEPTED};
+}
+
+bool ledger_step_owes_report(const struct ledger_step *step)
+{
+    return step->fate == FATE_LOST || step->revoked_delivery > step->delivery;
+}
+
+/* The tasks of one type are neighbours in their tree. */
+struct type_walk {
+    struct buffer *out;
+    const char *type;
+    bool is_repeated;
+};
+
+static void type_finish(const struct type_walk *walk)
+{
+    if (walk->type != NULL && !walk->is_repeated)
+        pack_text(walk->out, walk->type);
+}
+
+static void task_visit(const void *node, VISIT visit, void *self)
+{
+    const struct ledger_task *task = *(const struct ledger_task *const *)node;
+    struct type_walk *walk = self;
+    if ((visit != postorder && visit != leaf) || task->is_turn || !task->has_reported)
+        return;
+
+    if (walk->type == NULL || strcmp(walk->type, task->type) != 0) {
+        type_finish(walk);
+        *walk = (struct type_walk){.out = walk->out, .type = task->type};
+    }
+    walk->is_repeated |= task->is_repeated;
+}
+
+void ledger_pack_unrepeated(const struct ledger *ledger, struct buffer *out)
+{
+    struct type_walk walk = {.out = out};
+    const struct counted array = counted_array(out);
+    twalk_r(ledger->task_tree, task_visit, &walk);
+    type_finish(&walk);
+    counted_close(array);
 }

@@ -22,26 +22,60 @@ struct ledger_run {
     uint64_t discarded_turn; /* the highest number */
     bool owes_turn;          /* no other turn has replaced that one yet */
     uint32_t broken_count;   /* of its steps */
+
+    struct ledger_step *steps;        /* the newest first */
+    struct ledger_step *last_failure; /* or NULL */
+    bool has_succeeded_since;         /* with a step that is no compensation and no turn */
+    bool is_cancelled;                /* by a fault */
+    bool has_injected_doubt;          /* a killed worker held one of its at-most-once steps */
+};
+
+/* The steps of one type that a task creates, in all runs and loop iterations. All turn steps of a
+ * function count as one task. */
+struct ledger_task {
+    const char *type;
+    struct bytes pointer;
+    bool is_compensation, is_turn;
+    bool has_reported, is_repeated;
+    uint32_t deferral_count, interruption_count, kill_count;
+    uint64_t duration_ms; /* of a recent first attempt; 0: unknown */
+};
+
+/* The fault that is to strike a step during its first attempt. */
+struct interruption {
+    enum { INTERRUPTION_UNPLANNED, INTERRUPTION_PLANNED, INTERRUPTION_OVER } state;
+    enum fault_kind kind;
+    uint64_t due_ms;
 };
 
 struct ledger_step {
     const char *key, *type;
     struct ledger_run *run;
-    struct ledger_step *next_differing;
+    struct ledger_task *task;
+    struct ledger_step *next, *next_differing;
+    uint32_t number; /* in its run */
+    bool is_at_most_once;
     enum {
         LEDGER_STEP_UNTOUCHED,
         LEDGER_STEP_LOST,     /* its first success was discarded, and it has not reported since */
         LEDGER_STEP_REPEATED, /* it has reported again */
     } state;
-    bool is_broken; /* a fault has taken a success away, and the step has not regained it */
+    bool is_broken;    /* a fault has taken a success away, and the step has not regained it */
+    const char *error; /* with which it broke, or NULL */
 
-    uint64_t delivery; /* of its last report */
+    uint64_t delivery, turn, reported_ms; /* of its last report */
     enum report_fate fate;
     uint64_t deferred_until_ms; /* a loss takes effect only then */
 
     uint64_t first_sum;
     const char *first, *second; /* results; `second` is NULL unless they differ */
     bool is_second_error;
+
+    /* For worker_faults.h. */
+    struct interruption interruption;
+    uint64_t received_delivery, received_ms;
+    uint64_t revoked_delivery; /* a fault has taken it from its worker */
+    uint64_t spared_delivery;  /* pawl dev does not run its worker */
 };
 
 /* Starts zeroed, apart from `faults`, and lasts until the process exits. */
@@ -55,6 +89,7 @@ struct ledger {
 };
 
 struct ledger_entry {
+    const struct ledger_step *step; /* of a report, or NULL */
     enum report_fate fate;
     bool is_work;    /* a start or a report that was not noted before */
     bool has_broken; /* a repetition or a replay has failed */
@@ -64,5 +99,10 @@ struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note
                                   uint64_t now_ms);
 /* Returns NULL for a run that was never noted. */
 struct ledger_run *ledger_find_run(const struct ledger *ledger, struct id128 id);
+struct ledger_step *ledger_ensure_step(struct ledger *ledger, const struct chaos_note *note);
+/* Returns whether a fault has ended the step's last delivery, so that another one must follow. */
+bool ledger_step_owes_report(const struct ledger_step *step);
+/* Packs the sorted array of the step types that have reported, but never after a repetition. */
+void ledger_pack_unrepeated(const struct ledger *ledger, struct buffer *out);
 
 #endif

@@ -2,10 +2,11 @@
 
 #include <inttypes.h>
 
+#include "programs/cli/chaos/runs.h"
 #include "programs/common/shell/print.h"
 #include "proto/value/counted.h"
 
-enum { LINES_MAX = 5, FAILURES_MAX = 4 };
+enum { LINES_MAX = 5, FAILURES_MAX = 6 };
 
 struct failures {
     struct failure {
@@ -31,6 +32,13 @@ static struct failures failures_of(const struct chaos_verdict *verdict)
         failures.at[failures.count++] = (struct failure){"lost", "a run is lost"};
     if (verdict->audit->newly_stuck_count > 0)
         failures.at[failures.count++] = (struct failure){"stuck", "a fault has left a run stuck"};
+    if (verdict->audit->unfinished.failing_count > 0)
+        failures.at[failures.count++] =
+            (struct failure){"failing", "a step still fails after a fault"};
+    if (verdict->is_strict && verdict->audit->unfinished.unawaited_count > 0 &&
+        verdict->command_code == 0)
+        failures.at[failures.count++] =
+            (struct failure){"unawaited", "the command did not wait for a repetition"};
     if (fault_count == 0)
         failures.at[failures.count++] = (struct failure){
             "no-fault", verdict->injector->schedule.work_count == 0
@@ -72,6 +80,20 @@ static void differing_pack(const struct ledger *ledger, struct buffer *out)
     counted_close(array);
 }
 
+static void coverage_pack(const struct chaos_verdict *verdict, struct buffer *out)
+{
+    const struct unfinished *unfinished = &verdict->audit->unfinished;
+    pack_optional_value(out, "failing", buffer_bytes(&unfinished->failing));
+    pack_optional_value(out, "unawaited", buffer_bytes(&unfinished->unawaited));
+    pack_text(out, "unrepeated");
+    ledger_pack_unrepeated(&verdict->injector->ledger, out);
+
+    pack_text(out, "undisturbed");
+    pack_array(out, (uint32_t)verdict->undisturbed.count);
+    for (size_t i = 0; i < verdict->undisturbed.count; i++)
+        pack_text(out, verdict->undisturbed.at[i]);
+}
+
 static void verdict_pack(const struct chaos_verdict *verdict, const struct failures *failures,
                          struct buffer *out)
 {
@@ -92,6 +114,9 @@ static void verdict_pack(const struct chaos_verdict *verdict, const struct failu
     pack_optional_value(out, "lost", buffer_bytes(&verdict->audit->lost));
     pack_optional_value(out, "stuck", buffer_bytes(&verdict->audit->stuck));
     pack_optional_value(out, "unsettled", buffer_bytes(&verdict->audit->unsettled));
+
+    pack_optional_value(out, "waiting", buffer_bytes(&verdict->audit->waiting));
+    coverage_pack(verdict, out);
 
     pack_text(out, "differing");
     differing_pack(&verdict->injector->ledger, out);
@@ -125,6 +150,9 @@ static void stuck_print(struct bytes run)
 {
     run_print(run);
     string_print(": ", member_of(run, "errorMessage"));
+    if (value_map_is_true(run, BYTES_LITERAL("workerKilled")))
+        fputs("\n             a fault has killed that worker, so this is no mistake of yours",
+              stdout);
 }
 
 static void unsettled_print(struct bytes run)
@@ -144,9 +172,22 @@ static void difference_print(struct bytes step)
     string_print(", step ", member_of(step, "key"));
 }
 
-static void address_print(struct bytes address)
+static void step_print(struct bytes step)
 {
-    string_print("", address);
+    string_print("", member_of(step, "type"));
+    string_print(" in workflow ", member_of(step, "workflowId"));
+    string_print(": ", member_of(step, "error"));
+}
+
+static void worker_print(struct bytes name)
+{
+    string_print("the worker ", name);
+    fputs(" was never killed or frozen", stdout);
+}
+
+static void name_print(struct bytes name)
+{
+    string_print("", name);
 }
 
 static void lists_print(struct bytes verdict)
@@ -157,10 +198,14 @@ static void lists_print(struct bytes verdict)
         void (*print)(struct bytes element);
     } lists[] = {{"Lost:", "lost", false, run_print},
                  {"Newly stuck:", "stuck", true, stuck_print},
+                 {"Failing:", "failing", false, step_print},
                  {"Stuck:", "stuck", false, stuck_print},
                  {"Unsettled:", "unsettled", false, unsettled_print},
                  {"Differing:", "differing", false, difference_print},
-                 {"Blocked:", "blocked", false, address_print}};
+                 {"Not awaited:", "unawaited", false, step_print},
+                 {"Unrepeated:", "unrepeated", false, name_print},
+                 {"Undisturbed:", "undisturbed", false, worker_print},
+                 {"Blocked:", "blocked", false, name_print}};
 
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         struct bytes element;
@@ -186,7 +231,11 @@ static void faults_print(const struct ledger *ledger)
                                                    [CHAOS_GATEWAY] = "gateway restart",
                                                    [CHAOS_REPEAT] = "repeated step",
                                                    [CHAOS_REPLAY] = "replay",
-                                                   [CHAOS_LOST_REPORT] = "lost report"};
+                                                   [CHAOS_LOST_REPORT] = "lost report",
+                                                   [CHAOS_OVERLAP] = "overlap",
+                                                   [CHAOS_WORKER_KILL] = "worker kill",
+                                                   [CHAOS_WORKER_FREEZE] = "worker freeze",
+                                                   [CHAOS_CANCEL] = "cancel"};
     bool has_any = false;
 
     fputs("\nFaults:      ", stdout);
@@ -211,6 +260,10 @@ static void summary_print(const struct chaos_verdict *verdict, const struct fail
            node_elements_of(member_of(value, "stuck")).left,
            node_elements_of(member_of(value, "unsettled")).left);
     lists_print(value);
+    if (failures->count > 0)
+        open_runs_print(stdout, member_of(value, "waiting"));
+    if (audit->unfinished.unawaited_count > 0 && verdict->command_code == 0)
+        puts("Hint:        run `pawl chaos wait` in the test, before it checks the books");
 
     const char *unsuccessful =
         verdict->command_end == COMMAND_INTERRUPTED ? "INCOMPLETE" : "FAILED";

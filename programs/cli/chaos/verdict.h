@@ -14,6 +14,8 @@ struct chaos_verdict {
     struct egress *egress;
     int command_code;
     enum command_end command_end;
+    bool is_strict;
+    struct texts undisturbed; /* the names of workers that no fault has struck */
 };
 
 /* Prints it on standard output, and returns whether the test has passed. */

@@ -22,8 +22,8 @@ extern const char *const serve_schema;
 
 struct bytes config_get(const struct config *config, const char *key)
 {
-    const bool is_of_project =
-        strcmp(key, "namespaces") == 0 || strcmp(key, "webhooks") == 0 || strcmp(key, "ports") == 0;
+    const bool is_of_project = strcmp(key, "namespaces") == 0 || strcmp(key, "webhooks") == 0 ||
+                               strcmp(key, "ports") == 0 || strcmp(key, "dev") == 0;
     return is_of_project || !config->is_dev ? member_of(config->document.root, key)
                                             : bytes_of(NULL, 0);
 }
@@ -180,8 +180,9 @@ static bool node_fits(struct bytes schema, struct bytes node)
     uint64_t fuel = SCHEMA_FUEL;
     struct bytes text = {0};
     bool fits = !value_string(node, &text) || memchr(text.data, 0, text.size) == NULL;
-    for (const char *const *key = NAMES("type", "enum", "pattern", "minimum", "maximum",
-                                        "minLength", "maxLength", "minProperties", "uniqueItems");
+    for (const char *const *key =
+             NAMES("type", "enum", "pattern", "minimum", "maximum", "minLength", "maxLength",
+                   "minProperties", "maxProperties", "uniqueItems");
          fits && *key != NULL; key++) {
         struct buffer one = {0};
         if (member_of(schema, *key).size == 0)

@@ -241,6 +241,7 @@ enum pawl_error option_value_check(const struct option_row *row, const char *val
     switch ((enum option_kind)row->kind) {
     case KIND_FLAG:
     case KIND_TEXT:
+    case KIND_TEXTS:
     case KIND_LIST:
     case KIND_NAMED:
         break;
@@ -343,7 +344,7 @@ static enum pawl_error option_value_take(struct reading *reading, enum option op
     const char *earlier = reading->arguments->values[option];
     reading->arguments->values[option] = value;
     TRY(option_value_check(row, value, reading->diag));
-    if (row->kind == KIND_PAIR)
+    if (row->kind == KIND_PAIR || row->kind == KIND_TEXTS)
         return pair_add(reading->arguments, option, reading->diag);
     if (earlier != NULL && row->kind == KIND_LIST)
         return list_append(reading->arguments, option, earlier, reading->diag);

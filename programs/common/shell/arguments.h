@@ -107,6 +107,8 @@ enum option {
     OPTION_CHAOS,
     OPTION_SEED,
     OPTION_FAULTS,
+    OPTION_WORKER,
+    OPTION_NO_WORKERS,
     OPTION_FINAL,
     OPTION_RETRYABLE,
     OPTION_EFFECT,
@@ -167,6 +169,7 @@ enum option_kind {
     KIND_NUMBER, /* from 1 to `most` */
     KIND_DURATION,
     KIND_PAIR,  /* A=B; it can be given several times, and the others are in `pairs` too */
+    KIND_TEXTS, /* like KIND_PAIR, for any text */
     KIND_NAMED, /* two texts, a name and a value; several times, and all are in `named` */
 };
 

@@ -1,9 +1,7 @@
 """pawl dev -- COMMAND, and what a restart of pawl dev means for other terminals."""
-import contextlib
 import glob
 import json
 import os
-import pathlib
 import signal
 import socket
 import sys
@@ -11,7 +9,7 @@ import sys
 import pytest
 
 from cluster import wait_until
-from dev_command import dev_words, lines_of, project
+from dev_command import dev_words, lines_of, processes_of, project
 
 ANSWER = {'answer': [{'a': {'set': {'answer': 42}}}]}
 
@@ -48,21 +46,12 @@ def test_a_command_that_cannot_run(test):
     ('--chaos --data /dev/null -- true', '--data'), ('--chaos --demo -- true', '--demo'),
     ('--chaos --nodes 1 -- true', '3 nodes'), ('--seed 1 -- true', '--chaos'),
     ('--chaos --faults kill,frieze -- true', 'frieze'), ('--chaos --faults kill, -- true', '""'),
+    ('--strict -- true', '--chaos'), ('--worker true --no-workers', 'omit --no-workers'),
     *((f'--chaos --allow {text} -- true', text)
       for text in ('private', 'localhost:80', '127.0.0.1/33', '127.0.0.1/', 'http://localhost'))])
 def test_wrong_options(test, options, named):
     outcome = test.pawl('dev', *options.split())
     assert outcome.code == 2 and named in outcome.err, outcome
-
-
-def processes_of(test):
-    """Returns those that have inherited the case's TMPDIR."""
-    found = []
-    for path in pathlib.Path('/proc').glob('[0-9]*/environ'):
-        with contextlib.suppress(OSError):
-            if f'TMPDIR={test.directory}\0'.encode() in path.read_bytes():
-                found.append(path.parent.name)
-    return found
 
 
 @pytest.mark.parametrize('ending', ['exit', 'SIGTERM', 'SIGKILL'])

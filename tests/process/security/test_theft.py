@@ -84,6 +84,7 @@ OTHERS = {'cluster prepare', 'sql serve', 'sql schema',
           'backup restore', 'offline check', 'offline recover', 'def lint', 'def test', 'def graph',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',
           'context rm', 'expr', 'version', 'dev', 'offline import', 'auth token', 'gateway',
+          'chaos wait',
           'def types', 'health', 'sso', 'stats', 'traces', 'kafka', 'hooks', 'init', 'serve',
           'secret create', 'secret rotate', 'file put', 'file get', 'file rm', 'def simulate'}
 

@@ -1,4 +1,5 @@
 """Runs commands under `pawl dev --`, in a project in the case's directory."""
+import contextlib
 import json
 import pathlib
 
@@ -33,6 +34,16 @@ def chaos(test, script, *options):
     assert verdict['commandExitCode'] == 0, outcome.err
     assert outcome.code == (0 if verdict['passed'] else 1)
     return verdict
+
+
+def processes_of(test):
+    """Returns those that have inherited the case's TMPDIR."""
+    found = []
+    for path in pathlib.Path('/proc').glob('[0-9]*/environ'):
+        with contextlib.suppress(OSError):
+            if f'TMPDIR={test.directory}\0'.encode() in path.read_bytes():
+                found.append(path.parent.name)
+    return found
 
 
 def lines_of(test, name):

@@ -414,7 +414,7 @@ static enum pawl_error new_replica(struct sim_node *node, const struct replica_r
         .clock = host_clock_port(&node->clock),
         .entropy = {node, entropy_fill},
         .links = {node, peer_send, client_send, client_close, client_dial},
-        .chaos = {node->sim, node->sim->has_chaos ? chaos_choose : NULL},
+        .chaos = {node->sim, node->sim->has_chaos ? chaos_choose : NULL, CHAOS_LOOK_MS},
         .jobs = lanes_port(node),
         .flush_interval_ms = plan->flush_interval_ms,
         .clean_bytes_max = plan->clean_bytes_max,

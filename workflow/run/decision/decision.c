@@ -92,9 +92,11 @@ enum pawl_error wf_decision_release(struct decide *decide, struct id128 session,
                        decision->release_count + 1))
         return PAWL_E_NO_MEMORY;
     const struct command *command = decide->command;
-    /* An injected loss takes the place of a report, so the worker's slot is free too. */
+    /* An injected loss takes the place of a report, so the worker's slot is free too. After an
+     * injected hand-over, the handler is still running. */
     const bool is_withdrawn =
-        command->kind == CMD_LEASE_LOST && command->lease.is_injected
+        command->kind == CMD_LEASE_LOST && command->lease.is_injected &&
+                !command->lease.is_handed_over
             ? !fence_equal(&command->lease.fence, fence)
             : command->kind != CMD_STEP_REPORT || !fence_equal(&command->report.fence, fence);
     decision->releases[decision->release_count++] = (struct decision_release){

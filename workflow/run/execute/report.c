@@ -220,6 +220,12 @@ static bool states_no_effect(const struct decide *decide)
 static enum pawl_error report_failed(struct decide *decide, struct run *run, struct token *token,
                                      struct step_row *step)
 {
+    if (decide->command->is_excused) { /* only the cluster of a chaos test sets this */
+        step->losses = 0;
+        step->was_handed_over = false;
+        step->lost_index = step->doubtful_count = 0;
+    }
+
     fault_take(decide, &report_of(decide)->fault);
     struct journal_event event = event_of(decide, step, EV_STEP_FAILED);
     struct failed_attempt attempt = {.is_retryable = false};

@@ -1,0 +1,160 @@
+"""The life of the workers that pawl dev runs, and the faults that strike them."""
+
+import json
+import os
+import shlex
+import signal
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from cluster import wait_until
+from dev_command import chaos, dev_words, lines_of, processes_of, project
+from machines import Site
+
+CHARGE = {'order': [{'a': {'call': 'charge'}}]}
+ORDER = 'pawl wf start order --wait --timeout 5m'
+
+
+def set_workers(test: Any, **workers: Any) -> None:
+    file = Path(test.path('pawl.yaml'))
+    settings = json.loads(file.read_text()) | {'dev': {'workers': workers}}
+    Path(test.write('next.json', json.dumps(settings))).replace(file)
+
+
+def serve(handler: str, types: str = 'charge') -> str:
+    """Return a command whose serving process is a grandchild, in another session."""
+    script = shlex.quote(f'{handler}; echo {{}}')
+    return f'setsid -fw pawl run --type {types} --concurrency 4 -- sh -c {script}; exit'
+
+
+def start_dev(test: Any) -> Any:
+    return test.spawn('dev', test.words('dev', test.path('pawl.yaml'), '--listen', '127.0.0.1:0'))
+
+
+def test_the_command_waits_for_the_workers(test: Any) -> None:
+    project(test, CHARGE)
+    set_workers(test, bank='cat; echo out; echo err >&2; sleep 0.5; ' + serve('touch charged'))
+    script = f'pawl worker ls | grep -q charge; {ORDER} -o json; cat'
+    outcome = test.pawl_ok(*dev_words(test, script), stdin='typed')
+
+    assert outcome.out == '{}\ntyped'
+    assert 'bank | out\nbank | err\n' in outcome.err
+    assert Path(test.path('charged')).exists()
+    assert not processes_of(test)
+
+
+def test_options_replace_the_workers_of_the_file(test: Any) -> None:
+    project(test)
+    set_workers(test, broken='no-such-program')
+    failed = test.pawl(*dev_words(test, 'echo ran'))
+    assert (failed.code, failed.out) == (1, '')
+    assert 'the worker broken has exited with code 127' in failed.err
+    assert 'not found' in failed.err
+
+    test.pawl_ok(*dev_words(test, 'true', '--no-workers'))
+    two = ['--worker', serve(':', 'first'), '--worker', serve(':', 'second')]
+    listed = test.pawl_ok(*dev_words(test, 'pawl worker ls', *two)).out
+    assert 'first' in listed
+    assert 'second' in listed
+
+    unstruck = test.pawl(*dev_words(test, ':', '--no-workers', '--chaos', '--faults=worker-kill'))
+    assert '--worker COMMAND' in unstruck.err
+
+
+@pytest.mark.parametrize(
+    'workers', [{'a': ''}, {'a': ['x']}, {'a b': 'x'}, {f'w{n}': 'x' for n in range(65)}]
+)
+def test_wrong_workers(test: Any, workers: dict[str, Any]) -> None:
+    project(test)
+    set_workers(test, **workers)
+    outcome = test.pawl(*dev_words(test, 'echo ran'))
+    assert outcome.out == ''
+    assert 'pawl.yaml:1:' in outcome.err
+
+
+def test_an_exit_or_a_save_restarts_a_worker(test: Any) -> None:
+    file = project(test)
+    set_workers(test, a='echo start >>log; mkdir once && exit; sleep 900')
+    dev = start_dev(test)
+    wait_until('the restart', lambda: lines_of(test, 'log') == ['start'] * 2)
+    assert 'the worker a has exited with code 0' in dev.log()
+
+    Path(file).touch()
+    wait_until('the second restart', lambda: lines_of(test, 'log') == ['start'] * 3)
+    set_workers(test, b='echo other >>log; sleep 900')
+    wait_until('the new worker', lambda: lines_of(test, 'log') == ['start'] * 3 + ['other'])
+
+
+@pytest.mark.parametrize('ending', [signal.SIGINT, signal.SIGKILL])
+def test_a_frozen_worker_is_not_left_behind(test: Any, ending: int) -> None:
+    project(test)
+    frozen = 'trap "echo drained; exit" TERM; echo $$ >pid; kill -STOP $$; sleep 900'
+    set_workers(test, a=f"setsid -fw sh -c '{frozen}'; exit")
+    dev = start_dev(test)
+    (pid,) = wait_until('the worker', lambda: lines_of(test, 'pid'))
+    wait_until('the freeze', lambda: ') T ' in Path(f'/proc/{pid}/stat').read_text())
+
+    os.kill(dev.pid, ending)
+    dev.wait()
+    wait_until('every process to exit', lambda: not processes_of(test))
+    assert ('a | drained' in dev.log()) == (ending == signal.SIGINT)
+
+
+def test_serve_runs_no_worker(test: Any) -> None:
+    Site(test, dev={'workers': {'a': f'touch {test.path("ran")}'}}).start()
+    assert not Path(test.path('ran')).exists()
+
+
+def test_only_its_own_workers_are_struck(test: Any) -> None:
+    project(test, {'order': [{'a': {'call': 'charge'}}, {'b': {'call': 'ship'}}]})
+    set_workers(test, bank=serve('echo $PPID >>charges; sleep 0.1'), idle=serve(':', 'other'))
+    script = f'({serve("echo $PPID >>parcels", "ship")}) & {ORDER}'
+    verdict = chaos(test, script, '--strict', '--faults', 'worker-kill,worker-freeze')
+
+    assert verdict['passed']
+    assert verdict['faults']['worker-kill'] >= 1
+    assert verdict['faults']['worker-freeze'] == 1
+    assert verdict['undisturbed'] == ['idle']
+    assert len(set(lines_of(test, 'charges'))) > 1
+    assert len(set(lines_of(test, 'parcels'))) == 1
+    assert not processes_of(test)
+
+
+def test_attempts_overlap_without_using_a_retry(test: Any) -> None:
+    """Neither attempt returns before the other one has started."""
+    project(test, CHARGE)
+    meet = 'echo $PAWL_ATTEMPT >>books; until [ $(wc -l <books) = 2 ]; do sleep 0.1; done'
+    verdict = chaos(test, f'({serve(meet)}) & {ORDER}', '--faults', 'overlap')
+
+    assert verdict['passed']
+    assert lines_of(test, 'books') == ['1', '1']
+
+
+def test_a_declined_step_is_still_caught_after_an_overlap(test: Any) -> None:
+    charge = {'call': 'charge', 'metadata': {'pawl': {'compensate': {'call': 'refund'}}}}
+    undo = {'do': [{'undo': {'call': 'pawl.compensate'}}]}
+    project(test, {'order': [{'t': {'try': [{'a': charge}], 'catch': undo}}]})
+    set_workers(test, bank=serve('sleep 0.5; exit 65'))
+    assert chaos(test, ORDER, '--faults', 'overlap')['passed']
+
+
+@pytest.mark.slow
+def test_an_at_most_once_step_protects_its_worker(test: Any) -> None:
+    once = {'call': 'ship', 'metadata': {'pawl': {'atMostOnce': True}}}
+    project(test, CHARGE | {'once': [{'a': once}]})
+    hold = 'echo >>books; until [ $PAWL_TYPE = charge -o -e released ]; do sleep 0.1; done'
+    set_workers(test, both=serve(hold, 'charge,ship'))
+    script = f"""pawl wf start once --id once; until_true '[ -e books ]'
+        {ORDER}; touch released; pawl wf result once"""
+    verdict = chaos(test, script, '--faults', 'overlap,worker-kill,worker-freeze')
+
+    assert verdict['passed']
+    assert (verdict['faults']['worker-kill'], verdict['unrepeated']) == (0, ['ship'])
+
+
+def test_a_connector_is_not_interrupted(test: Any) -> None:
+    slow = {'run': {'shell': {'command': 'sleep 0.5'}}}
+    project(test, {'order': [{'a': slow}]}, scripts=True)
+    assert chaos(test, ORDER, '--faults', 'overlap')['failures'] == ['no-fault']
