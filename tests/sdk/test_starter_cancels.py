@@ -19,7 +19,7 @@ import pytest
 
 from cluster import ROOT, wait_until
 from gateway import use_gateway
-from starters import create_project
+from starters import create_project, worker_command
 
 SHIPPED = ['reserve', 'charge', 'ship']
 RELEASED = ['reserve', 'release']
@@ -71,12 +71,13 @@ class Shop:
         test.cluster(1, worker_lease='60s').form()
         self.test, self.gateway, self.log = test, use_gateway(test), Log(test)
 
-        project, (_, worker, _, _) = create_project(test, words)
-        install, serve = worker.splitlines()
+        project, (start, *_) = create_project(test, words)
+        install, serve = start.splitlines()[0], worker_command(project)
         if words.startswith('python'):  # a virtual environment would take most of the time
             serve = f'env PYTHONPATH={ROOT}/sdk/python/src {sys.executable} worker.py'
         elif words.startswith('ts'):
             link_node_modules(project)
+            serve = 'npm start'  # it also compiles
             preload = test.write('blocking.cjs', BLOCKING_LOG)
             test.environment['NODE_OPTIONS'] = f'--require={preload}'
         else:

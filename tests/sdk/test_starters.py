@@ -43,7 +43,7 @@ def check_empty_approvals(test):
     'python', 'ts', 'go', 'java', 'python --code', 'ts --code', 'go --code', 'java --code',
 ])
 def test_the_readme(test, words):
-    project, (dev, worker, order, tests) = create_project(test, words)
+    project, (setup, order, tests, crashes) = create_project(test, words)
     assert {'*.pawl', '/secrets/'} <= set((project / '.gitignore').read_text().split())
 
     def run(script):
@@ -51,19 +51,20 @@ def test_the_readme(test, words):
         assert shell.wait() == 0, log.read_text()
         return log.read_text()
 
-    install, serve = worker.splitlines()
+    install, dev = setup.splitlines()
     run(install)
     assert re.search(TWO_PASSED[words.split()[0]], run(tests))
-    _, banner = start(test, project, 'dev', f'{dev} --listen 127.0.0.1:0')
-    exports = wait_until('the banner', lambda: re.search(r'export .*\n', banner.read_text()))[0]
-    shell, log = start(test, project, 'worker', exports + serve)
+    assert 'worker kills' in run(crashes)
+    shell, log = start(test, project, 'dev', f'{dev} --listen 127.0.0.1:0')
+    wait_until('the banner', lambda: 'Data:' in log.read_text())
     wait_until('the worker', lambda: shell.poll() is not None or (
         'charge' in test.pawl_ok('worker', 'ls').out and 'order' in test.pawl_ok('def', 'ls').out),
         300)
     assert shell.poll() is None, log.read_text()
     assert '{"shippedTo":"1 Main St"}' in run(order)
     assert 'PAWL_EXISTS' in run(f'! {order}')
-    assert len(banner.read_text().splitlines()) == 5
+    wait_until("the worker's log", lambda: re.search(r'app \| .*order-1: ship', log.read_text()))
+    assert sum(not line.startswith('app | ') for line in log.read_text().splitlines()) == 5
     if words.endswith('--code'):
         check_empty_approvals(test)
     if words.startswith('go'):

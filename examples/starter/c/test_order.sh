@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs two orders through the worker, on a temporary cluster. Usage: sh test_order.sh WORKER
 set -eu
-[ -n "${PAWL_TEST_CONNECTION:-}" ] || exec pawl dev pawl.yaml -- sh "$0" "$@"
+[ -n "${PAWL_TEST_CONNECTION:-}" ] || exec pawl dev pawl.yaml --no-workers -- sh "$0" "$@"
 export PAWL_CONNECTION="$PAWL_TEST_CONNECTION"
 
 log=$(mktemp)

@@ -3,3 +3,8 @@ namespaces:
   default:
     definitions: [workflows]
     pedantic: true # rejects a file with a lint warning, as `pawl def deploy --pedantic` does
+
+# `pawl dev` runs these commands, and restarts them whenever you save this file.
+dev:
+  workers:
+    app: "@WORKER@"

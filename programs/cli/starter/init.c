@@ -23,7 +23,8 @@ static const struct language {
     {"python", "python-code", "python",
      "python3 -m venv .venv && .venv/bin/pip install -q -r requirements.txt",
      ".venv/bin/python worker.py", ".venv/bin/pytest"},
-    {"ts", "ts-code", "typescript", "npm install", "npm start", "npm test"},
+    {"ts", "ts-code", "typescript", "npm install && npx tsc",
+     "node --enable-source-maps dist/worker.js", "npm test"},
     {"go", "go-code", "go", "go build -o worker", "./worker", "go test"},
     {"java", "java-code", "java", "mvn -q compile dependency:copy-dependencies",
      "java -cp 'target/classes:target/dependency/*' app.Orders", "mvn test"},
@@ -211,7 +212,7 @@ static void created_print(const struct arguments *arguments, const struct starte
     }
     fputs("created a project in ", stdout);
     text_print(stdout, bytes_string(starter->directory));
-    printf("; run `pawl dev pawl.yaml` there, and see its %s\n",
+    printf("; its %s has the commands that run it\n",
            starter->other_names[0] != NULL ? starter->other_names[0] : "README.md");
     if (starter->other_names[1] != NULL)
         printf("your .gitignore is unchanged; add the lines of %s to it\n",

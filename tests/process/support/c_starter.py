@@ -22,10 +22,10 @@ def check_c_starter(test, pawl, *cmake_options, **variables):
     run('pawl', 'init', project, '--lang', 'c', cwd=test.directory)
     if cmake_options:
         run('cmake', '-B', 'build', *cmake_options)
-    _, worker, _, tests = (block.partition('\n```')[0] for block in
-                           (project / 'README.md').read_text().split('```sh\n')[1:])
-    build, serve = worker.splitlines()
+    setup, _, tests, _ = (block.partition('\n```')[0] for block in
+                          (project / 'README.md').read_text().split('```sh\n')[1:])
+    build, _ = setup.splitlines()
     assert 'worker.c:' not in run('sh', '-ec', build)  # the compiler has no warning
-    assert (project / serve).exists()
+    assert (project / 'build/worker').exists()
     assert '100% tests passed, 0 tests failed out of 1' in run('sh', '-ec', tests)
     return project

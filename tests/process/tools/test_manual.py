@@ -135,7 +135,6 @@ def test_the_tutorial(test):
     page = pathlib.Path(ROOT, 'docs/start.md').read_text()
     *commands, (clean_up, _) = re.findall(
         r'^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```$)?', page, re.S | re.M)
-    terminals = {}
     path = 'export PATH=$PWD/build/release/bin:$PATH; cd /tmp/\n'
     test.environment.update(PIP_NO_INDEX='1', PIP_FIND_LINKS=f'{ROOT}/build/tools/wheels')
 
@@ -144,12 +143,10 @@ def test_the_tutorial(test):
 
     for number, (script, text) in enumerate(commands):
         shown = text.replace('/tmp/', test.path(''))
-        if number < 2:
-            name, (first, last) = ('dev', 'run')[number], script.splitlines()
-            terminals[name] = start_shell(test, name, f'{path}{first}\nexec {last}')
-            wait_until(script, lambda name=name, shown=shown: matches(log(name), shown))
-            exports = re.search(r'export .*\n', log('dev'))[0]
-            path += 'cd /tmp/orders\n' + exports.replace(test.path(''), '/tmp/')
+        if number == 0:
+            dev = start_shell(test, 'dev', path + script.replace('pawl dev', 'exec pawl dev'))
+            wait_until(script, lambda shown=shown: matches(log('dev'), shown))
+            path += 'cd /tmp/orders\n'
         elif script.startswith('pawl wf why'):  # a reader takes longer
             wait_until(script, lambda script=path + script, shown=shown:
                        matches(run_shell(test, 'look', script), shown))
@@ -160,12 +157,11 @@ def test_the_tutorial(test):
     wait_until('the killed node to restart', lambda: 'is being restarted' in log('dev'))
     wait_until('the save', lambda: re.search(r'prints `(deployed .*?)`', page)[1] in log('dev'))
     check_console(log('dev'))
-    for name in ('run', 'dev'):
-        terminals[name].send_signal(signal.SIGINT)
-        assert terminals[name].wait() == 0
+    dev.send_signal(signal.SIGINT)
+    assert dev.wait() == 0
     run_shell(test, 'clean-up', clean_up)
     assert 'dev' not in test.pawl_ok('context', 'ls').out
-    output = log('run')
+    output = log('dev')
 
     def steps(workflow):
         return re.findall(rf'{workflow}: (reserve|charge|ship|refund|release) {{', output)

@@ -4,6 +4,7 @@ import os
 import pathlib
 import re
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -43,8 +44,8 @@ def plant_mistake(project, language):
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize('words', STARTERS)
 def test_the_starter(test, words):
-    project, (_, worker, _, tests) = create_project(test, words)
-    build, chaos = worker.splitlines()[0], tests.splitlines()[-1]
+    project, (setup, _, tests, crashes) = create_project(test, words)
+    build, chaos = setup.splitlines()[0], tests.splitlines()[-1]
     dev, readme_tests = chaos.split(' -- ')
     language = words.split()[0]
 
@@ -64,7 +65,15 @@ def test_the_starter(test, words):
         assert (verdict['faults']['replay'] > 0) == ('--code' in words), verdict
         assert verdict['differing'] == [], verdict
 
+    def check_crashes(seed):
+        ended = run(crashes.replace('--timeout 2m', f'--timeout 10m --seed {seed} -o json'))
+        assert ended.returncode == 0, ended.stderr + ended.stdout
+        verdict = json.loads(ended.stdout)
+        assert verdict['faults']['worker-kill'] >= 1 and verdict['differing'] == [], verdict
+
     prepare(build)
+    with ThreadPoolExecutor(4) as pool:  # a chaos test mostly waits
+        list(pool.map(check_crashes, range(test.seed, test.seed + SEED_COUNT)))
     check(test.seed, readme_tests)
 
     compile_tests, compiled_tests = COMPILED.get(language, ('', readme_tests))
@@ -83,4 +92,5 @@ def test_the_starter(test, words):
         guide = page.split('\n## Chaos tests\n')[1].partition('\n## ')[0]
         shown_test, shown_verdict = re.findall(r'```(?:python|text)\n(.*?)```', guide, re.S)
         assert shown_test in (project / 'tests/test_order.py').read_text()
-        assert shown_verdict in re.sub(r'in workflow .*', 'in workflow ID, step KEY', ended.stdout)
+        printed = re.sub(r'in workflow .*', 'in workflow ID, step KEY', ended.stdout)
+        assert shown_verdict in re.sub(r', \d+ overlaps?', '', printed)  # only of a slow handler

@@ -4,6 +4,8 @@ import pathlib
 import re
 import shutil
 
+import yaml
+
 from cluster import ROOT
 
 # Only the project's copy has the SDK; other artifacts are those that scripts/build-java downloaded.
@@ -24,6 +26,10 @@ def provide_npm_tools(project: pathlib.Path) -> None:
     (target / '.bin').mkdir()
     for program in ('tsc', 'tsserver'):
         (target / '.bin' / program).symlink_to(f'../typescript/bin/{program}')
+
+
+def worker_command(project):
+    return yaml.safe_load((project / 'pawl.yaml').read_text())['dev']['workers']['app']
 
 
 def create_project(test, words):
