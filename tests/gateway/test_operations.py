@@ -288,6 +288,30 @@ def renew_a_compensation(api):
     assert api.migrateRun(renewal, run=run)['renewedCompensations'] == 1
 
 
+def state_consequences(api):
+    old, new = (f"""
+        document:
+          {{dsl: 1.0.3, namespace: shop, name: fee, version: {number}.0.0, metadata: {{
+            designer: {{}},
+            pawl: {{defaults: safe, onMigrate: {{updates: [{{title: Tax, as: .tax = 1}}]}}}}}}}}
+        timeout: {{after: P{number}D}}
+        do: [bill: {{call: fee.bill, with: {{fee: '${{ $context.fee }}'}}}},
+             rest: {{wait: PT{number}S}}]
+        """ for number in (1, 2))
+    assert api.diffDefinitions({'from': old, 'to': new})['consequences'][0]['renewable']
+
+    api.deploy(old)
+    run = api.start('fee', 'fee')
+    serve(api, 'fee.bill', error={'type': 'validation', 'status': 400, 'retryable': False})
+    edit = api.setRunData({'variables': {'fee': 5}, 'dryRun': True}, run=run)
+    assert edit['outdatedSteps'] == [{'task': '/do/0/bill', 'incident': 1, 'arguments': {'fee': 5}}]
+
+    api.deploy(new)
+    stated = api.migrateRun({'version': '2.0.0', 'renewDeadlines': True}, run=run)['consequences']
+    assert [each['kind'] for each in stated] == ['deadline-renewed', 'value-changed']
+    api.terminateRun({}, run=run)
+
+
 def cancel_too_late(api):
     api.deploy("""
         document: {dsl: 1.0.3, namespace: shop, name: parcel, version: 1.0.0,
@@ -801,6 +825,7 @@ def test_every_operation(test):
     leave_a_note(api)
     delete_unsettled_runs(api)
     renew_a_compensation(api)
+    state_consequences(api)
     cancel_too_late(api)
     submit_and_reassign(api)
     call_the_rest_with_examples(api)

@@ -95,6 +95,8 @@ pawl_test(workflow_facts_test SOURCES recovery/facts_test.c recovery/steps.c sup
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_renewal_test SOURCES recovery/renewal_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_consequences_test SOURCES shape/consequences_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overlap_test SOURCES recovery/overlap_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 foreach(part turns operations entities cancel width)

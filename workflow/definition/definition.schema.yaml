@@ -116,6 +116,31 @@ $defs:
             type: object
             additionalProperties: false
             properties:
+              onMigrate:
+                description: Updates the variables of a run that migrates to this version.
+                type: object
+                additionalProperties: false
+                required: [updates]
+                properties:
+                  updates:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [as]
+                      dependentRequired: { approved: [title] }
+                      properties:
+                        title: { type: string, description: Names the value for the operator. }
+                        as: { $ref: '#/$defs/expression' }
+                        approved: { $ref: '#/$defs/expression' }
+                  required:
+                    description: The variables that the updates add, and that need a value.
+                    type: array
+                    items: { type: string }
+                  optional:
+                    description: The variables that the updates add, and that can stay null.
+                    type: array
+                    items: { type: string }
               onSet:
                 description: Filters through which the variables pass when an operator sets them.
                 type: array

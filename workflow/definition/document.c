@@ -23,6 +23,7 @@
 #include "workflow/definition/clauses/step_schemas.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/on_migrate.h"
 #include "workflow/definition/read/version.h"
 
 static bool is_alphanumeric(uint8_t c)
@@ -201,6 +202,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         {"limits", NULL},
         {"priority", NULL},
         {"onFault", NULL},
+        {"onMigrate", NULL},
         {"onSet", NULL},
         {"schedule", NULL},
         {"runBy", NULL},
@@ -221,6 +223,8 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node)
         CHECK(compile, defaults_read(compile, part));
     if (node_get(pawl, "request", &part))
         CHECK(compile, compile_request_form(compile, part));
+    if (node_get(pawl, "onMigrate", &part))
+        CHECK(compile, compile_on_migrate(compile, part));
     if (node_get(pawl, "onSet", &part))
         CHECK(compile, on_set_read(compile, part));
     if (node_get(pawl, "runBy", &part))

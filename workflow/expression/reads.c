@@ -34,6 +34,28 @@ bool expression_reads_input(const struct expression *expression)
     return node_reads_input(expression->root);
 }
 
+static bool node_uses_dot(const struct node *node)
+{
+    uint32_t count = node->count; /* of the children that get the node's input */
+    if (node->kind == NODE_PIPE)
+        count = 1;
+    else if (node->kind == NODE_REDUCE || node->kind == NODE_FOREACH)
+        count = 2;
+    else if (!is_combining(node) && node->kind != NODE_RANGE && node->kind != NODE_LIMIT &&
+             node->kind != NODE_LAST && node->kind != NODE_DEFINE)
+        return true;
+
+    for (uint32_t i = 0; i < count; i++)
+        if (node_uses_dot(node->child[i]))
+            return true;
+    return false;
+}
+
+bool expression_uses_dot(const struct expression *expression)
+{
+    return node_uses_dot(expression->root);
+}
+
 struct member_search {
     uint32_t slot;
     struct bytes name;

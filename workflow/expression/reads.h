@@ -10,4 +10,8 @@
 void expression_note_member(const struct expression *expression, uint32_t slot, struct bytes name,
                             bool *uses_whole, bool *has_name);
 
+/* Like expression_reads_input, but also looks into `reduce`, `range` and the like. That function
+ * cannot become more precise, because it decides which data a run stores. */
+bool expression_uses_dot(const struct expression *expression);
+
 #endif

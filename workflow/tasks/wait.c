@@ -66,13 +66,13 @@ static enum pawl_error time_until(struct decide *decide, struct bytes text, uint
     return PAWL_OK;
 }
 
-static enum pawl_error wait_run(struct decide *decide, struct run *run, struct token *token,
-                                const struct task *task)
+static enum pawl_error wait_length(struct decide *decide, struct run *run,
+                                   const struct token *token, uint64_t *us_out)
 {
-    const struct duration *wait = task->spec;
+    const struct duration *wait = wf_run_task(run, wf_token_top(token))->spec;
     struct place place;
     struct bytes value, text;
-    uint64_t wait_us = wait->us;
+    *us_out = wait->us;
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
     if (wait->text != NULL) {
         TRY(wf_render(decide, run, &place, wait->text, &value));
@@ -80,9 +80,17 @@ static enum pawl_error wait_run(struct decide *decide, struct run *run, struct t
             return wf_fault(decide, PROBLEM_EXPRESSION,
                             "the expression gave a number; 'wait' needs a duration such as PT10S, "
                             "or a timestamp, which 'todate' makes from seconds since 1970");
-        TRY(is_timestamp(value, &text) ? time_until(decide, text, &wait_us)
-                                       : wf_duration_read(decide, value, &wait_us));
+        TRY(is_timestamp(value, &text) ? time_until(decide, text, us_out)
+                                       : wf_duration_read(decide, value, us_out));
     }
+    return PAWL_OK;
+}
+
+static enum pawl_error wait_run(struct decide *decide, struct run *run, struct token *token,
+                                const struct task *task)
+{
+    uint64_t wait_us;
+    TRY(wait_length(decide, run, token, &wait_us));
     TRY(wf_token_wait_until(decide, run, token, TIMER_WAIT, decide->context->now_us + wait_us));
     struct journal_event event = {
         .kind = EV_WAIT_STARTED, .task = task->pointer, .due_us = token->row.due_us};
@@ -101,5 +109,6 @@ const struct task_kind task_wait = {
     .key = "wait",
     .read = wait_read,
     .run = wait_run,
+    .wait_length = wait_length,
     .check = wait_check,
 };

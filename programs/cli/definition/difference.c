@@ -3,6 +3,7 @@
 
 #include "programs/cli/definition/commands.h"
 #include "programs/cli/definition/lint.h"
+#include "programs/cli/repair/consequence_view.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/vocabulary/hints.h"
 #include "proto/reasons/reasons.h"
@@ -42,6 +43,7 @@ static void difference_print(struct bytes difference, const struct definition *t
     for (struct bytes blocker; hint == NULL && node_element_next(&blockers, &blocker);)
         hint = hint_for_reason((struct reason){REASON(MIGRATION_BLOCKED).name, blocker});
     hint_print(hint);
+    consequences_print(difference);
 }
 
 enum exit_code difference_run(const struct arguments *arguments)

@@ -4,6 +4,7 @@
 
 #include "programs/cli/definition/functions.h"
 #include "programs/cli/definition/lint.h"
+#include "programs/cli/repair/consequence_view.h"
 #include "programs/cli/starter/revision.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/text_file.h"
@@ -36,6 +37,7 @@ void watched_file_remove(struct project *project, struct watched_file *file)
         others_affect(project);
     }
     buffer_done(&file->source);
+    buffer_done(&file->valid_source);
     free(file);
 }
 
@@ -96,7 +98,13 @@ static enum pawl_error document_accept(struct project *project, struct watched_f
     const bool is_renamed = text_update(file->name, definition_name(document->definition));
     if (text_update(file->written_version, definition_version(document->definition)) || is_renamed)
         others_affect(project);
-    return document_write(document, &file->source);
+    TRY(document_write(document, &file->source));
+
+    if (file->valid_source.size > 0)
+        changed_inputs_warn(file->path, buffer_bytes(&file->valid_source), source_of(file));
+    buffer_reset(&file->valid_source);
+    buffer_append(&file->valid_source, source_of(file).data, source_of(file).size);
+    return PAWL_OK;
 }
 
 void watched_file_read(struct project *project, struct watched_file *file)

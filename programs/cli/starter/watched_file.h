@@ -26,6 +26,7 @@ struct watched_file {
     /* These two are of the last valid save, and empty before it. */
     char name[NAME_BYTES_MAX + 1], written_version[NAME_BYTES_MAX + 1];
     struct buffer source;
+    struct buffer valid_source; /* of the last valid save, with which the next is compared */
     char path[];
 };
 

@@ -214,6 +214,8 @@ static enum exit_code preview(const struct session *of_batch, const char *query,
         printf("%llu matching workflow(s) in namespace \"%s\"; nothing was changed%s\n",
                (unsigned long long)run_count, pawl_namespace(session.pawl),
                is_dry ? "" : "; add --yes to start the batch");
+        if (strcmp(arguments.command->verb, "migrate") == 0 && !wants_json(&arguments))
+            fputs("--evaluate shows what the migration would do to them\n", stderr);
         code = is_dry ? EXIT_OK : EXIT_USAGE;
     } else {
         code = session_fail(&session, error, NULL);
@@ -271,7 +273,7 @@ static enum exit_code end_await(struct session *session)
     return is_whole ? code : exit_code_of(PAWL_E_CONFLICT);
 }
 
-/* A list cannot be counted by a search, so it is evaluated. */
+/* A search can count neither a list nor expiring deadlines, so those are evaluated. */
 static enum exit_code list_preview(struct session *session, const struct pawl_batch *batch,
                                    bool is_dry)
 {
@@ -295,9 +297,11 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
     if (strcmp(arguments->command->verb, "delete") == 0 &&
         batch->id_count + batch->key_count == 0 && !wants_json(arguments))
         unsettled_warn(session, batch->query);
+    const bool needs_evaluation =
+        batch->id_count + batch->key_count > 0 || arguments->values[OPTION_RENEW_DEADLINES] != NULL;
     if (is_dry || arguments->values[OPTION_YES] == NULL)
-        return batch->id_count + batch->key_count > 0 ? list_preview(session, batch, is_dry)
-                                                      : preview(session, batch->query, is_dry);
+        return needs_evaluation ? list_preview(session, batch, is_dry)
+                                : preview(session, batch->query, is_dry);
     batch->by = asker_name(by);
     if (batch->request_id == NULL) {
         request_draw(request);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "programs/cli/code/view.h"
+#include "programs/cli/repair/consequence_view.h"
 #include "programs/cli/repair/outcomes.h"
 #include "programs/cli/repair/repair_flags.h"
 #include "programs/cli/workflow/children.h"
@@ -119,6 +120,7 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
         printf("%lld pending compensation(s) keep their old arguments; to change them, repeat the "
                "command with --renew-compensations\n",
                (long long)number_of(answer, "outdatedCompensations"));
+    consequences_print(answer);
     children_print(answer);
     discarded_print(answer, "discardedSignals", "unconsumed signal");
     discarded_print(answer, "discardedCompensations", "pending compensation");

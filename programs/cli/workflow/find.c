@@ -125,6 +125,47 @@ static void instances_take(struct finding *finding)
     finding->list.limit -= head.count < finding->list.limit ? head.count : finding->list.limit;
 }
 
+static void blocked_child_print(const struct session *session, struct bytes instance)
+{
+    char run[37];
+    snprintf(run, sizeof run, "%.*s", TEXT_OF(value_map_string(instance, BYTES_LITERAL("run"))));
+    const struct pawl_target target = {.size = sizeof target, .run = run, .timeout_ms = 1000};
+    struct pawl_answer *why;
+    if (pawl_why(session->pawl, &target, &why, NULL) != PAWL_OK)
+        return;
+
+    size_t size;
+    const void *data = pawl_answer_msgpack(why, &size);
+    struct node_elements waits =
+        node_elements_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("waits")));
+    struct bytes child = {NULL, 0};
+    for (struct bytes wait; child.size == 0 && node_element_next(&waits, &wait);)
+        child = value_map_string(value_map_part(wait, BYTES_LITERAL("values")),
+                                 BYTES_LITERAL("blockedWorkflow"));
+
+    if (child.size > 0) {
+        text_print(stderr, value_map_string(instance, BYTES_LITERAL("workflowId")));
+        fputs(" is blocked by an incident in its child workflow ", stderr);
+        text_print(stderr, child);
+        fputc('\n', stderr);
+    }
+    pawl_answer_free(why);
+}
+
+/* A child has its own attributes, so a search for one order finds only a healthy-looking parent. */
+static void blocked_children_print(const struct finding *finding, struct bytes instances)
+{
+    enum { EXPLAINED_MAX = 5 };
+    if (finding->session.arguments->word_count == 0 || finding->count > EXPLAINED_MAX)
+        return;
+
+    fflush(stdout);
+    struct node_elements all = node_elements_of(instances);
+    for (struct bytes instance; node_element_next(&all, &instance);)
+        if (value_map_string(instance, BYTES_LITERAL("endedAt")).size == 0)
+            blocked_child_print(&finding->session, instance);
+}
+
 static void list_print(const struct finding *finding)
 {
     static const struct column columns[] = {
@@ -151,6 +192,7 @@ static void list_print(const struct finding *finding)
         answer_json_print(finding->session.arguments, API_WorkflowList, buffer_bytes(&out));
     } else {
         table_print(buffer_bytes(&out), columns);
+        blocked_children_print(finding, buffer_bytes(&out));
         if (finding->next[0] != '\0')
             fprintf(stderr, "more results: add --after %s\n", finding->next);
     }

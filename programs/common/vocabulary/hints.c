@@ -45,6 +45,8 @@ static const struct {
     {REASON_MIGRATION_BLOCKED, "needsRepeat", repeat},
     {REASON_MIGRATION_BLOCKED, "needsMapping", "--map OLD=NEW maps a task to its replacement"},
     {REASON_MIGRATION_BLOCKED, "needsInput", input},
+    {REASON_MIGRATION_CHANGES_APPROVED, NULL,
+     "pass --keep-approved or --change-approved; --dry-run shows the values"},
     {REASON_MIGRATION_LACKS_DATA, NULL, "use pawl wf set with --variables or --input"},
     {REASON_NODE_DRAINED, NULL, "pawl node resume NODE ends the drain"},
     {REASON_NODE_IN_MAINTENANCE, NULL, "pawl node resume NODE ends the maintenance"},

@@ -317,6 +317,10 @@ components:
           type: array
           items: { $ref: '#/components/schemas/MigrationBlocker' }
           x-legacy: refusals
+        consequences:
+          type: array
+          description: The tasks that get other data, and the deadlines that open runs keep.
+          items: { $ref: '#/components/schemas/Consequence' }
       example: { changes: [{ change: added, task: /do/1/ship }], migrationBlockers: [] }
     TaskChange:
       type: object

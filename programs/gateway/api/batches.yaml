@@ -145,6 +145,14 @@ components:
         notes:
           type: boolean
           description: With `settle` and `none`, only reads, harmless steps and dropped work.
+        renewDeadlines:
+          type: boolean
+          description: With `migrate`, apply the new durations to started waits and timeouts.
+        variables: {description: 'With `migrate`, a change to `$context`, before `onMigrate`.'}
+        keepApproved:
+          type: boolean
+          description: With `migrate`, keep the approved values that `onMigrate` would change.
+        changeApproved: {type: boolean, description: 'With `migrate`, change those values.'}
       example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object

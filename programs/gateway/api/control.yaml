@@ -294,6 +294,14 @@ components:
         renewCompensations:
           type: boolean
           description: Give pending compensations the arguments that the target version computes.
+        renewDeadlines:
+          type: boolean
+          description: Give started waits and timeouts the durations of the target version.
+        variables: {description: 'A change to `$context`, before the updates of `onMigrate`.'}
+        keepApproved:
+          type: boolean
+          description: Keep the approved values that `onMigrate` would change.
+        changeApproved: {type: boolean, description: 'Change those values, without a new approval.'}
       example: {version: 1.1.0, taskMap: {charge: pay}}
     ForkRequest:
       type: object
@@ -389,12 +397,44 @@ components:
         noteCount:
           type: integer
           description: How many of the `unknownOutcomes` are notes, which need no operator.
+        consequences:
+          type: array
+          description: What a migration means for deadlines and data; up to 20 of each kind.
+          items: {$ref: '#/components/schemas/Consequence'}
+        outdatedSteps:
+          type: array
+          description: In a dry run of `set` on a designed process, the steps with the old values.
+          items: {$ref: '#/components/schemas/OutdatedStep'}
       example:
         workflowId: order-17
         run: &id 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42
         status: paused
         pendingCompensations: 0
         timeoutAt: null
+    Consequence:
+      type: object
+      required: [kind, message]
+      properties:
+        kind:
+          type: string
+          description: >-
+            `deadline-expired`, `deadline-renewed`, `deadline-kept`, `value-changed`, `value-kept`,
+            or in a diff or a dry run `input-changed`.
+        message: {type: string}
+        task: {type: string, description: The path in the new version. The workflow has none.}
+        title: {type: string, description: The title of the value in `onMigrate`.}
+        dueAt: {type: string, format: date-time, description: The deadline after the migration.}
+        renewable: {type: boolean, description: '`renewDeadlines` would apply the new deadline.'}
+    OutdatedStep:
+      type: object
+      required: [task]
+      properties:
+        task: {type: string, description: The path of the step or human task.}
+        incident: {type: integer, description: The incident at which it has stopped.}
+        arguments:
+          description: >-
+            With an incident, the arguments that follow from the new variables. They are missing if
+            they cannot be computed, leave a part of a path empty, or exceed 256 KiB together.
     SetWarning:
       type: object
       description: New data does not reach the step, or a settlement or a retry leaves a risk.

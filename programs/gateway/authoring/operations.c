@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/analysis/chart.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/shape/flow.h"
@@ -73,11 +74,14 @@ enum pawl_error job_diff(struct job *job)
         error = PAWL_E_NO_MEMORY;
     if (error == PAWL_OK) {
         const struct bytes value = buffer_bytes(&difference);
-        pack_map(&job->response, 2);
+        const struct counted response = counted_map(&job->response);
         pack_text(&job->response, "changes");
         pack_value(&job->response, value_map_part(value, BYTES_LITERAL("changes")));
         pack_text(&job->response, "migrationBlockers");
         blockers_pack(value_map_part(value, BYTES_LITERAL("refusals")), &job->response);
+        pack_optional_value(&job->response, "consequences",
+                            value_map_part(value, BYTES_LITERAL("consequences")));
+        counted_close(response);
     }
     buffer_done(&difference);
     return error;

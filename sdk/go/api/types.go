@@ -72,6 +72,22 @@ type Compensation struct {
 	Type         string `json:"type"`
 }
 
+// Consequence is a schema of the HTTP API.
+type Consequence struct {
+	// The deadline after the migration.
+	DueAt *time.Time `json:"dueAt,omitempty"`
+	// "deadline-expired", "deadline-renewed", "deadline-kept", "value-changed", "value-kept", or
+	// in a diff or a dry run "input-changed".
+	Kind    string `json:"kind"`
+	Message string `json:"message"`
+	// "renewDeadlines" would apply the new deadline.
+	Renewable bool `json:"renewable,omitempty"`
+	// The path in the new version. The workflow has none.
+	Task string `json:"task,omitempty"`
+	// The title of the value in "onMigrate".
+	Title string `json:"title,omitempty"`
+}
+
 // ControlRequest is a schema of the HTTP API.
 type ControlRequest struct {
 	// The user on whose behalf you act, recorded after your credential's name.
@@ -95,6 +111,8 @@ type ControlResult struct {
 	// The cancel came too late for work that a commit has made final. While "draining" is present,
 	// that can still happen, and the finished workflow then has this field.
 	Committed bool `json:"committed,omitempty"`
+	// What a migration means for deadlines and data; up to 20 of each kind.
+	Consequences []Consequence `json:"consequences,omitempty"`
 	// The definition or the data was too complex for a migration's data check.
 	DataUnchecked bool `json:"dataUnchecked,omitempty"`
 	// After deleting a run with stored children, how many were deleted with it.
@@ -110,6 +128,8 @@ type ControlResult struct {
 	NoteCount int64 `json:"noteCount,omitempty"`
 	// The number that keep their arguments, although the target version differs.
 	OutdatedCompensations int64 `json:"outdatedCompensations,omitempty"`
+	// In a dry run of "set" on a designed process, the steps with the old values.
+	OutdatedSteps []OutdatedStep `json:"outdatedSteps,omitempty"`
 	// The number of compensations that run before the workflow finishes.
 	PendingCompensations int64 `json:"pendingCompensations"`
 	// How many of its children remain.
@@ -554,19 +574,27 @@ type LoopProgress struct {
 type MigrateRequest struct {
 	// The user on whose behalf you act, recorded after your credential's name.
 	Actor string `json:"actor,omitempty"`
+	// Change those values, without a new approval.
+	ChangeApproved bool `json:"changeApproved,omitempty"`
 	// Return the result without changing anything.
 	DryRun bool `json:"dryRun,omitempty"`
 	// The input of the current task, if it has to start again.
 	Input any `json:"input,omitempty"`
+	// Keep the approved values that "onMigrate" would change.
+	KeepApproved bool `json:"keepApproved,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
 	// Give pending compensations the arguments that the target version computes.
 	RenewCompensations bool `json:"renewCompensations,omitempty"`
+	// Give started waits and timeouts the durations of the target version.
+	RenewDeadlines bool `json:"renewDeadlines,omitempty"`
 	// Accept that a new child workflow repeats work that the old one did and that was not
 	// compensated, under new idempotency keys. In a retry, also accept that a step is sent again
 	// although its service accepted it, or although it may run at most once.
 	Repeat  bool    `json:"repeat,omitempty"`
 	TaskMap TaskMap `json:"taskMap,omitempty"`
+	// A change to "$context", before the updates of "onMigrate".
+	Variables any `json:"variables,omitempty"`
 	// The target version.
 	Version string `json:"version"`
 	// A "visit" from "why". The answer is 409 if the run has moved on since.
@@ -594,6 +622,17 @@ type OmittedCounts struct {
 	Compensations int64 `json:"compensations,omitempty"`
 	Incidents     int64 `json:"incidents,omitempty"`
 	Steps         int64 `json:"steps,omitempty"`
+}
+
+// OutdatedStep is a schema of the HTTP API.
+type OutdatedStep struct {
+	// With an incident, the arguments that follow from the new variables. They are missing if they
+	// cannot be computed, leave a part of a path empty, or exceed 256 KiB together.
+	Arguments json.RawMessage `json:"arguments,omitempty"`
+	// The incident at which it has stopped.
+	Incident int64 `json:"incident,omitempty"`
+	// The path of the step or human task.
+	Task string `json:"task"`
 }
 
 // PendingEvent is a schema of the HTTP API.

@@ -195,3 +195,35 @@ def test_the_reason_of_a_rejected_webhook_is_printed(test):
     assert 'listening' not in dev.log()
     dev.terminate()
     assert dev.wait() == 0
+
+
+def test_a_save_and_its_migration_state_their_consequences(test):
+    reader = "{ use: { set: { n: '${ .n }' } } }"
+    project = Project(test, a=definition('a', '{ rest: { wait: P1D } }', reader))
+    for name in ('one', 'two'):
+        test.pawl_ok('wf', 'start', 'a', '--id', name, '-i', '{"n": 1}')
+
+    warning = "/do/2/use reads '.', which now comes from 'tell' instead of the workflow's input"
+    edited = definition('a', '{ rest: { wait: PT0.001S } }', '{ tell: { call: tell } }', reader,
+                        version='1.1.0')
+    assert f'a.yaml: warning: {warning}' in project.save('a', edited, 'deployed default/a@1.1.0')
+    dry = test.pawl_ok('wf', 'migrate', 'one', '--to', '1.1.0', '--dry-run').out
+    assert warning in dry and 'rest keeps its old deadline' in dry and '--renew-deadlines' in dry
+
+    batch = ('batch', 'migrate', '--query', 'definition = a', '--to', '1.1.0', '--renew-deadlines')
+    rows = test.pawl_ok(*batch, '--dry-run').out.splitlines()
+    assert ['2' in row.split() for row in rows if 'expires immediately' in row] == [True], rows
+    test.pawl_ok(*batch, '--yes', '--wait')
+    wait_until('both waits end', lambda: test.pawl_ok('wf', 'count', '@task = tell').json == 2)
+
+
+def test_a_search_names_the_child_with_the_incident(test):
+    child = '{ pay: { run: { workflow: { namespace: default, name: b, version: latest } } } }'
+    Project(test, a=definition('a', child), b=definition('b', answer("'${ .n + [] }'")))
+    test.pawl_ok('wf', 'start', 'a', '--id', 'o', '-i', '{"n": 1}', '--attributes', '{"order": 7}')
+    wait_until('the incident', lambda: test.pawl_ok('wf', 'count', 'incident = true').json == 1)
+
+    note, name = test.pawl_ok('wf', 'ls', 'order = 7').err.strip().rsplit(' ', 1)
+    assert note == 'o is blocked by an incident in its child workflow'
+    assert name in test.pawl_ok('wf', 'ls', 'incident = true').out
+    assert name in test.pawl('wf', 'set', 'o', '--input', '{}').err

@@ -49,6 +49,11 @@ static void check(const char *old, const char *new, const char *expected)
     assert_int_equal(versions_compare(from, to, &arena, &value), PAWL_OK);
     json_write(buffer_bytes(&value), JSON_COMPACT, &text);
     buffer_append(&text, "", 1);
+
+    /* shape/consequences_test.c checks the last member. */
+    char *consequences = strstr((char *)text.data, ",\"consequences\":");
+    if (consequences != NULL)
+        memcpy(consequences, "}", 2);
     assert_string_equal((const char *)text.data, expected);
     buffer_done(&value);
     buffer_done(&text);

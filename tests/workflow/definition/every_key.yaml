@@ -14,6 +14,8 @@ document:
                                         breaker: { failures: 50%, least: 4, probes: 2, window: 9s,
                                                    wait: 5s, slow: 1s, errors: [timeout] } } },
                       onSet: [ $context + . ],
+                      onMigrate: { required: [ $context.a ], optional: [ $context.b ],
+                                   updates: [ { title: A, as: .a = 1, approved: .b } ] },
                       runBy: [ other ], tool: true, request: { title: An order, outcome: [] },
                       steps: { stock.look: { input: true, output: true } },
                       schedule: { timeZone: UTC, overlap: skip, catchUp: PT1M, input: { a: 1 } } } }

@@ -211,6 +211,7 @@ void play_migrate(struct play *play)
             map_choose(play, row, &command.control);
         if (command.control.act == CONTROL_MIGRATE) {
             command.control.renews_compensations = play->request_last % 4 == 0;
+            command.control.renews_deadlines = play->request_last % 3 != 0;
             world_past(&play->world, &command);
         }
         control_ask(play, &command);

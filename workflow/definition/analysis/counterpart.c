@@ -438,6 +438,27 @@ bool limit_is_same(const struct counterparts *found, const struct task *task)
            bytes_equal(used(found->from, "timeouts"), used(found->to, "timeouts"));
 }
 
+bool timeout_differs(const struct counterparts *found, const struct task *task)
+{
+    const struct duration *old = &task->timeout;
+    const struct duration *fresh = &found->to->tasks[found->there[task->index]]->timeout;
+    if (old->text != NULL || fresh->text != NULL)
+        return !limit_is_same(found, task);
+    return old->is_given != fresh->is_given || old->us != fresh->us;
+}
+
+bool wait_differs(const struct counterparts *found, const struct task *task)
+{
+    const struct task *other = found->to->tasks[found->there[task->index]];
+    if (task->kind->wait_length == NULL || other->kind != task->kind)
+        return false;
+
+    const struct duration *old = task->spec, *fresh = other->spec;
+    if (old->text != NULL || fresh->text != NULL)
+        return !bytes_equal(part_of(task, "wait"), part_of(other, "wait"));
+    return old->us != fresh->us;
+}
+
 static struct bytes compensation_part(const struct task *task, const char *key)
 {
     const struct bytes options = value_map_part(part_of(task, "metadata"), BYTES_LITERAL("pawl"));

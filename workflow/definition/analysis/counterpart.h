@@ -73,6 +73,9 @@ bool call_is_same(const struct definition *from, const struct task *call,
 bool listen_is_same(const struct counterparts *found, const struct task *task);
 /* Its counterpart says the same of how long it may take. */
 bool limit_is_same(const struct counterparts *found, const struct task *task);
+/* Each returns whether the counterpart has another duration, and not just another spelling. */
+bool timeout_differs(const struct counterparts *found, const struct task *task);
+bool wait_differs(const struct counterparts *found, const struct task *task);
 /* Returns true if the compensation of its counterpart has the same step type and arguments. */
 bool compensation_is_same(const struct counterparts *found, const struct task *task);
 /* Its counterpart is undone otherwise, and perhaps with its input. */

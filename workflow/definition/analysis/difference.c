@@ -279,7 +279,6 @@ enum pawl_error difference_pack(const struct counterparts *tasks, migration_chec
     const struct definition *from = tasks->from;
     struct difference difference = {*tasks, check, user, .arena = arena, .out = out};
     enum pawl_error error = changes_find(&difference);
-    pack_map(out, 2);
     list_pack(&difference, "changes");
     for (uint32_t i = 1; i < from->task_count; i++)
         if (from->tasks[i]->last == i) /* a run is never only in what holds others */

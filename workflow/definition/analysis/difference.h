@@ -12,7 +12,7 @@ struct definition;
 /* Sets `reason_out` if a run at that task of the old version has a further obstacle. */
 typedef void (*migration_check)(void *user, uint32_t task, struct pawl_diag *reason_out);
 
-/* Append {changes[], refusals[]} as a value. A change is {change, task, parts[]}: added, removed,
+/* Append the pairs changes[] and refusals[]. A change is {change, task, parts[]}: added, removed,
  * moved or changed; task is where it stands now, `from` where it was if that is another list. A
  * refusal is {task, because}: a run that is at this task of the earlier version cannot go on.
  * PAWL_E_NO_MEMORY. */

@@ -84,6 +84,9 @@ struct task_kind {
      * NULL: it waits for none. */
     enum pawl_error (*take)(struct decide *decide, struct run *run, struct token *token,
                             struct listening *listening, struct bytes event, bool *is_taken_out);
+    /* Only of `wait`: computes how long the token's innermost task would wait from now on. */
+    enum pawl_error (*wait_length)(struct decide *decide, struct run *run,
+                                   const struct token *token, uint64_t *us_out);
     /* Only of pawl.code. The first makes the tasks of an operation's lane. The second is called
      * whenever all tokens wait, and sets *has_moved_out if it has given one a move. */
     enum pawl_error (*describe)(const struct definition *definition,

@@ -153,6 +153,7 @@ struct definition {
     struct task **tasks;
     const struct template *request_title; /* over the input; NULL: none */
     const struct template **on_set;       /* a list that ends with NULL; NULL: it has no `onSet` */
+    const struct on_migrate *on_migrate;  /* read/on_migrate.h; NULL: it has none */
     uint32_t task_count;
     struct definition_warning *warnings;
     size_t warning_count;

@@ -507,3 +507,17 @@ enum pawl_error compile_filter(struct compile *compile, struct bytes node,
     *template_out = template;
     return PAWL_OK;
 }
+
+bool template_uses_dot(const struct template *template)
+{
+    if (template == NULL)
+        return false;
+    if (template->kind == TEMPLATE_EXPRESSION)
+        return expression_uses_dot(template->expression);
+
+    const size_t count = template->kind == TEMPLATE_WITHIN ? 1 : template->count;
+    for (size_t i = 0; i < count; i++)
+        if (template_uses_dot(&template->parts[i]))
+            return true;
+    return false;
+}

@@ -51,6 +51,8 @@ enum expression_place {
 
 /* Returns true if the inside of a `${}` looks like shell or JavaScript: ${HOME}, ${1}, ${a.b}. */
 bool text_is_foreign(struct bytes inside);
+/* Returns whether a template, which may be NULL, depends on the value of `.`. */
+bool template_uses_dot(const struct template *template);
 /* The whole text is one `${ }`. */
 bool text_is_expression(struct bytes text);
 /* The next `${ }` of a text, from a place on; false: there is none, and both are its end. */

@@ -176,6 +176,9 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
         return option_reject(decide, "query", "missing the query that selects the workflows");
     if (asked->control.act == CONTROL_MIGRATE && asked->control.version.size == 0)
         return option_reject(decide, "version", "missing target version");
+    if (asked->control.keeps_approved && asked->control.changes_approved)
+        return option_reject(decide, "keepApproved",
+                             "approved values can be kept or changed, not both");
     if (asked->rate_s > RATE_S_MAX || batch_interval_us(asked) < INTERVAL_US_MIN)
         return option_reject(
             decide, "rate",

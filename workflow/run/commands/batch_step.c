@@ -3,6 +3,7 @@
  * leads. */
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/filter/filter.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
@@ -325,6 +326,15 @@ static enum pawl_error change_describe(struct decide *decide, struct bytes *deta
         remark = "; pending compensations keep their old arguments unless they are renewed";
     *detail_out = wf_text(decide, "%s afterwards%s%s", state,
                           has_incident ? ", with an incident" : "", remark);
+
+    struct node_elements all =
+        node_elements_of(value_map_part(answer, BYTES_LITERAL("consequences")));
+    for (struct bytes each; detail_out->data != NULL && node_element_next(&all, &each);) {
+        const struct bytes message = value_map_string(each, BYTES_LITERAL("message"));
+        *detail_out =
+            wf_text(decide, "%.*s; %.*s", (int)detail_out->size, (const char *)detail_out->data,
+                    (int)message.size, (const char *)message.data);
+    }
     return detail_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 

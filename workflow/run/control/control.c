@@ -27,6 +27,7 @@
 #include "workflow/run/execute/family.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/recovered.h"
+#include "workflow/run/repair/consequences.h"
 #include "workflow/run/repair/precondition.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
@@ -77,6 +78,8 @@ static enum pawl_error control_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID, "missing target version");
     if (control->renews_compensations && control->act != CONTROL_MIGRATE)
         return diag_fail(diag, PAWL_E_INVALID, "only a migration can renew compensations");
+    if (control->keeps_approved && control->changes_approved)
+        return diag_fail(diag, PAWL_E_INVALID, "approved values can be kept or changed, not both");
     if (control->visit.size > 0 && control_needs_descendants(control))
         return diag_fail(diag, PAWL_E_INVALID, "a deletion takes no visit");
     return PAWL_OK;
@@ -234,6 +237,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     if (is_shown)
         pack_optional_value(out, "tasks", run->mapping);
     pack_optional_value(out, "collected", run->collected);
+    pack_optional_value(out, "outdatedSteps", run->outdated_steps);
+    wf_consequences_pack(out, run->consequences);
     if (run->warning.reason != NULL)
         warning_pack(out, run);
     pack_optional_flag(out, "dataUnchecked", run->is_unchecked);
@@ -352,6 +357,9 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     pack_optional_value(out, "map", control->map);
     pack_optional_value(out, "recovered", wf_recovered(decide));
     pack_optional_flag(out, "renewCompensations", control->renews_compensations);
+    pack_optional_flag(out, "renewDeadlines", control->renews_deadlines);
+    pack_optional_flag(out, "keepApproved", control->keeps_approved);
+    pack_optional_flag(out, "changeApproved", control->changes_approved);
     pack_optional_flag(out, "newKey", control->renews_key);
     pack_optional_flag(out, "acceptArguments", control->accepts_arguments);
     pack_optional_flag(out, "sparesUnknown", wf_retry_spares_unknown(decide, run));
@@ -472,7 +480,26 @@ static bool is_so(const struct decide *decide, const struct run *run, const stru
     const struct msg_control *control = &decide->command->control;
     return run->row.status == act->ends_as ||
            (control->act == CONTROL_MIGRATE && bytes_equal(control->version, run->row.version) &&
-            !(control->renews_compensations && run->undo_count > 0));
+            !(control->renews_compensations && run->undo_count > 0) &&
+            !(control->renews_deadlines && run->row.past_versions.count > 0 &&
+              run_status_is_open(run->row.status)));
+}
+
+/* Carries out the command, unless the run is as requested. The command itself keeps the version
+ * that the client has named, by which a repeated request is recognised. */
+static enum pawl_error control_apply(struct decide *decide, struct run *run, bool *is_applied_out)
+{
+    const struct command *asked = decide->command;
+    struct command resolved = *asked;
+    if (asked->control.act == CONTROL_MIGRATE && decide->context->level >= LEVEL_RENEWED_DEADLINES)
+        TRY(wf_version_resolve(decide, run->row.namespace_name, run->row.definition,
+                               &resolved.control.version));
+
+    decide->command = &resolved;
+    *is_applied_out = !is_so(decide, run, &acts[asked->control.act]);
+    const enum pawl_error error = *is_applied_out ? wf_control_carry_out(decide, run) : PAWL_OK;
+    decide->command = asked;
+    return error;
 }
 
 enum pawl_error wf_control_once(struct decide *decide)
@@ -482,8 +509,8 @@ enum pawl_error wf_control_once(struct decide *decide)
     TRY(control_check(decide));
     TRY(wf_run_find(decide, control->namespace_name, control->workflow_id, control->run, &run));
     run.is_in_batch = true;
-    if (!is_so(decide, &run, &acts[control->act]))
-        TRY(wf_control_carry_out(decide, &run));
+    bool is_applied;
+    TRY(control_apply(decide, &run, &is_applied));
     const bool is_shown = decide->context->evaluated != NULL && control->act == CONTROL_MIGRATE;
     return is_shown ? answer_make(decide, &run) : PAWL_OK;
 }
@@ -565,7 +592,6 @@ enum pawl_error wf_control(struct decide *decide)
     bool is_known, has_work = true;
     TRY(control_check(decide));
     TRY(wf_permit(decide, control->namespace_name));
-    const struct act *act = &acts[control->act];
     TRY(wf_request_find(decide, &request, &is_known));
     if (is_known)
         TRY(is_unresolved(decide, &request, &has_work));
@@ -578,10 +604,10 @@ enum pawl_error wf_control(struct decide *decide)
     struct token *token;
     if (control->visit.size > 0)
         TRY(wf_precondition_check(decide, &run, control->visit, &token));
-    if (!is_so(decide, &run, act)) { /* else it is kept all the same: later it may not be so */
-        TRY(wf_control_carry_out(decide, &run));
+    bool is_applied;
+    TRY(control_apply(decide, &run, &is_applied));
+    if (is_applied) /* else it is kept all the same: later it may not be so */
         TRY(control_audit(decide, &run));
-    }
     TRY(answer_make(decide, &run));
     if (control->is_dry_run)
         wf_decision_forget(decide);

@@ -25,7 +25,9 @@
 #include "workflow/run/recovery/recovered.h"
 #include "workflow/run/repair/items.h"
 #include "workflow/run/repair/migrate_data.h"
+#include "workflow/run/repair/migrate_deadlines.h"
 #include "workflow/run/repair/migrate_function.h"
+#include "workflow/run/repair/migrate_variables.h"
 #include "workflow/run/repair/migrate_wrappers.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
@@ -55,6 +57,8 @@ enum obstacle {
     HAS_OLD_INPUT,
     IS_BUSY,
     HAS_OTHER_COMMIT,
+    HAS_OLD_VALUES,
+    HAS_OLD_ITEMS,
     OBSTACLES,
 };
 static const char *const obstacle_texts[OBSTACLES] = {
@@ -79,6 +83,8 @@ static const char *const obstacle_texts[OBSTACLES] = {
     [HAS_OLD_INPUT] =
         "its compensation needs an input with the values that were set: specify the input",
     [IS_BUSY] = "has work in progress, and the blocks around it have changed: let it finish",
+    [HAS_OLD_VALUES] = "may have taken effect with values that change: settle it, or let it finish",
+    [HAS_OLD_ITEMS] = "is working on a list whose values change: let it finish",
     [HAS_OTHER_COMMIT] =
         "gains or loses 'commit', and may have taken effect: settle it, or let it finish",
 };
@@ -100,6 +106,7 @@ struct migration {
     struct decide *decide;
     struct run *run;
     struct counterparts tasks;
+    struct variables_plan variables;
     struct place *places;
     size_t place_count;
     struct met { /* what is in the way */
@@ -275,6 +282,28 @@ static enum obstacle input_obstacle(const struct migration *migration)
     return is_too_long ? HAS_LONG_HISTORY : LACKS_INPUT;
 }
 
+/* Returns whether a service may know the step's key together with its present arguments. */
+static bool is_bound_to_arguments(const struct step_row *step)
+{
+    return !step->is_human && (step_is_running(step) || wf_step_is_unrepeatable(step) ||
+                               wf_outcome_rule(wf_step_outcome(step))->renewal == RENEWAL_REJECTED);
+}
+
+static bool follows_record(const struct migration *migration, const struct task *task)
+{
+    return migration->tasks.is_by_block && migration->tasks.to->on_migrate != NULL &&
+           task->spec != NULL && !task->reads_input;
+}
+
+/* The console sets the arguments of a block from its record. They must not override those that the
+ * new version computes. */
+static enum pawl_error arguments_reset(struct migration *migration, struct place *place)
+{
+    const struct task_at at = {place->frames, place->frame_count - 1, top_of(place)->task};
+    TRY(wf_correction_replace(migration->decide, migration->run, at, value_empty_map));
+    return wf_value_add(migration->decide, migration->run, value_empty_map, &place->input);
+}
+
 /* A step that no worker has is the other version's from now on: there it may even be a task of
  * another kind. */
 static enum pawl_error innermost_check(struct migration *migration, struct place *place,
@@ -304,9 +333,14 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
         return meet(migration, IS_BEGUN, frame->task);
     if (is_begun && !listen_is_same(tasks, from))
         return meet(migration, HAS_EVENTS, frame->task);
+    const struct token at = {.frames = place->frames, .frame_count = place->frame_count};
+    bool is_outdated;
+    TRY(wf_plan_affects_step(&migration->variables, &at, step, &is_outdated));
+    if (is_outdated && is_bound_to_arguments(step))
+        return meet(migration, HAS_OLD_VALUES, frame->task);
     /* A task that starts again also starts a new race around it. */
     const uint32_t restart = from->last == from->index ? counterpart_entry(tasks, from) : entry;
-    if (!is_begun && (entry != to->index || !listen_is_same(tasks, from) ||
+    if (!is_begun && (is_outdated || entry != to->index || !listen_is_same(tasks, from) ||
                       !call_is_same(tasks->from, from, tasks->to, to)))
         place->anew = restart;
     bool has_child = false;
@@ -316,10 +350,14 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
         return meet(migration, HAS_CHILD, frame->task);
     const bool needs_input = to->keeps_input || is_limit_asked(migration, place, frame->task);
     const bool is_given = migration->decide->command->control.input.size > 0;
-    const struct token at = {.frames = place->frames, .frame_count = place->frame_count};
     bool is_set = false, is_stale = false;
     if (is_step)
         TRY(wf_correction_check(migration->decide, migration->run, &at, &is_set, &is_stale));
+    if (is_set && !is_given && follows_record(migration, to)) {
+        if (place->anew != 0)
+            return arguments_reset(migration, place);
+        is_stale = false;
+    }
     is_stale = is_stale && compensation_reads_anew(tasks, from); /* `set` has not seen that one */
     if (is_stale && !is_given && migration->run->reliving == NULL)
         return meet(migration, HAS_OLD_INPUT, frame->task);
@@ -491,6 +529,23 @@ static enum pawl_error wrappers_check(struct migration *migration)
     return PAWL_OK;
 }
 
+static enum pawl_error loops_check(struct migration *migration)
+{
+    struct token previous = {.frame_count = 0};
+    for (size_t i = 0; i < migration->place_count && migration->variables.contexts != NULL; i++) {
+        const struct place *place = &migration->places[i];
+        const struct token at = {.frames = place->frames, .frame_count = place->frame_count};
+        for (uint32_t depth = wf_frames_shared(&previous, &at); depth < at.frame_count; depth++) {
+            bool is_outdated;
+            TRY(wf_plan_affects_loop(&migration->variables, &at, depth, &is_outdated));
+            if (is_outdated)
+                TRY(meet(migration, HAS_OLD_ITEMS, at.frames[depth].task));
+        }
+        previous = at;
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error all_check(struct migration *migration)
 {
     const struct run *run = migration->run;
@@ -502,6 +557,7 @@ static enum pawl_error all_check(struct migration *migration)
         else if (run->undos[i].is_commit &&
                  !counterpart(migration, run->undos[i].task)->is_committing_step)
             TRY(meet(migration, HAS_OTHER_COMMIT, run->undos[i].task));
+    TRY(loops_check(migration));
     if (migration->met_count == 0 && migration->tasks.is_by_block)
         TRY(wrappers_check(migration));
     if (migration->met_count > 0)
@@ -679,6 +735,7 @@ static enum pawl_error carry(struct migration *migration)
     for (size_t i = 0; i < migration->place_count; i++)
         if (migration->places[i].anew != 0)
             TRY(place_leave(migration, &migration->places[i]));
+    TRY(wf_plan_apply(&migration->variables));
     TRY(steps_carry(migration));
     TRY(wf_version_change(migration->decide, run, migration->tasks.to));
     for (size_t i = 0; i < migration->place_count; i++) {
@@ -702,9 +759,11 @@ static enum pawl_error tasks_find(struct migration *migration)
     struct run_row other = migration->run->row;
     const struct definition *to;
     other.version = control->version;
+    if (migration->needs != NULL) /* a decision has resolved it already */
+        TRY(wf_version_resolve(decide, other.namespace_name, other.definition, &other.version));
     TRY(wf_version_get(decide, &other, &to));
     /* A repeated renewal finds runs at the target version, to which its map no longer applies. */
-    const bool is_there = bytes_equal(control->version, migration->run->row.version);
+    const bool is_there = bytes_equal(other.version, migration->run->row.version);
     const bool is_by_block = decide->context->level >= LEVEL_PROCESSES && !control->ignores_blocks;
     const enum pawl_error error = (is_by_block ? counterparts_find_by_block : counterparts_find)(
         migration->run->definition, to, is_there ? bytes_of(NULL, 0) : control->map, decide->arena,
@@ -724,6 +783,7 @@ enum pawl_error wf_migration_needs(struct decide *decide, struct run *run,
     if (run->definition->is_code)
         return PAWL_OK;
 
+    TRY(wf_variables_plan(decide, run, migration.tasks.to, &migration.variables));
     TRY(places_open(&migration));
     for (size_t i = 0; i < migration.place_count; i++)
         TRY(place_check(&migration, &migration.places[i]));
@@ -750,8 +810,12 @@ enum pawl_error wf_migrate(struct decide *decide, struct run *run)
 {
     const struct msg_control *control = &decide->command->control;
     struct migration migration = {.decide = decide, .run = run};
-    if (control->renews_compensations && bytes_equal(control->version, run->row.version))
-        return wf_migration_renew(decide, run);
+    const bool renews = control->renews_compensations || control->renews_deadlines;
+    if (renews && bytes_equal(control->version, run->row.version)) {
+        if (control->renews_compensations)
+            TRY(wf_migration_renew(decide, run));
+        return wf_migration_deadlines(decide, run, NULL);
+    }
     TRY(tasks_find(&migration));
     if (run->definition->is_code || migration.tasks.to->is_code)
         return wf_function_migrate(decide, run, migration.tasks.to);
@@ -759,11 +823,13 @@ enum pawl_error wf_migrate(struct decide *decide, struct run *run)
     TRY(wf_items_migration_check(decide, run, &migration.tasks));
     if (!run->definition->reads_starter)
         TRY(wf_starter_require(decide, &run->row, migration.tasks.to));
+    TRY(wf_variables_plan(decide, run, migration.tasks.to, &migration.variables));
     TRY(places_open(&migration));
     TRY(all_check(&migration));
     if (control->is_dry_run)
         TRY(mapping_pack(&migration));
     TRY(compensations_carry(&migration));
     TRY(carry(&migration));
+    TRY(wf_migration_deadlines(decide, run, &migration.tasks));
     return wf_migration_data_check(decide, run, &migration.tasks);
 }

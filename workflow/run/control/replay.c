@@ -391,6 +391,9 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     control.version = value_map_string(event->value, BYTES_LITERAL("to"));
     control.renews_compensations =
         value_map_is_true(event->value, BYTES_LITERAL("renewCompensations"));
+    control.renews_deadlines = value_map_is_true(event->value, BYTES_LITERAL("renewDeadlines"));
+    control.keeps_approved = value_map_is_true(event->value, BYTES_LITERAL("keepApproved"));
+    control.changes_approved = value_map_is_true(event->value, BYTES_LITERAL("changeApproved"));
     control.signals = value_map_string(event->value, BYTES_LITERAL("signals"));
     control.effect =
         (uint8_t)step_effect_parse(value_map_string(event->value, BYTES_LITERAL("effect")));

@@ -1,7 +1,9 @@
 /* Changing the data of a run: its variables (`$context`), and what the task at hand works on. An
  * object is laid over the one that is there, key by key; anything else takes its place. */
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
+#include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -57,11 +59,24 @@ static bool rereads_input(const struct run *run, const struct token *token,
            wf_run_task(run, wf_token_top(token))->reads_input_per_event;
 }
 
+static enum pawl_error child_reject(struct decide *decide, const struct step_row *step)
+{
+    char child[37];
+    id128_format(step->session, child);
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, INPUT_IN_USE, named_string("child", child)),
+                     "the run waits for its child workflow %s, which already has its input; "
+                     "nothing was changed; send the command to that workflow",
+                     child);
+}
+
 static enum pawl_error data_find(struct decide *decide, struct run *run, struct token *token,
                                  struct token_row *row, struct data *data_out)
 {
     struct data data = {.token = token, .row = row};
     struct step_row *step = step_is_awaited(&row->awaited) ? &row->awaited : NULL;
+    if (step != NULL && step_state_of(step) == STEP_OUT && step->is_child)
+        return child_reject(decide, step);
     if (step != NULL && step_state_of(step) == STEP_OUT)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(INPUT_IN_USE),
                          "a worker already has the step with the old input; wait for its report, "
@@ -159,6 +174,11 @@ static enum pawl_error undo_reads_input(struct decide *decide, struct run *run,
     *reads_out = spec != NULL && spec->with != NULL && spec->with->reads_dot;
     if (!*reads_out || (spec->with->slots & slots) != 0)
         return PAWL_OK;
+    /* The comparison below fails for arguments that need $output, even if they ignore the input. */
+    if (!template_uses_dot(spec->with) && decide->context->level >= LEVEL_FOLLOWED_RECORDS) {
+        *reads_out = false;
+        return PAWL_OK;
+    }
     TRY(wf_place_of_input(decide, run, token, frame, &place));
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
     enum pawl_error error = wf_render(decide, run, &place, spec->with, &with_input);
@@ -404,6 +424,9 @@ enum pawl_error wf_set(struct decide *decide, struct run *run)
     TRY(expecting_find(decide, run, first, &expecting));
     if (control->variables.size > 0) {
         TRY(wf_variables_check(decide, run, first, control->variables));
+        /* Other definitions may compute arguments from an input that the run no longer has. */
+        if (control->is_dry_run && definition_is_designed(run->definition))
+            TRY(wf_outdated_steps_find(decide, run, control->variables));
         TRY(variables_set(decide, run, control->variables, &run->variables_set));
     }
     if (control->input.size > 0)

@@ -101,6 +101,30 @@ enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
                      (const char *)row->version.data);
 }
 
+enum pawl_error wf_version_resolve(struct decide *decide, struct bytes namespace_name,
+                                   struct bytes name, struct bytes *version)
+{
+    const struct bytes asked = *version;
+    struct bytes latest;
+    const enum pawl_error error = changes_get(
+        &decide->changes, TABLE_LATEST, key_name(decide->arena, namespace_name, name), &latest);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    if (!bytes_have_prefix(latest, asked) ||
+        !bytes_have_prefix(bytes_of(latest.data + asked.size, latest.size - asked.size),
+                           BYTES_LITERAL("+dev.")))
+        return PAWL_OK;
+
+    /* A version that was deployed under exactly this number keeps its meaning. */
+    struct bytes row;
+    const struct run_row run = {
+        .namespace_name = namespace_name, .definition = name, .version = asked};
+    const enum pawl_error exact = wf_definition_row(&decide->changes, &run, &row);
+    if (exact == PAWL_E_NOT_FOUND)
+        *version = latest;
+    return exact == PAWL_E_NOT_FOUND ? PAWL_OK : exact;
+}
+
 static struct msg_definition version_of(const struct run_row *row)
 {
     return (struct msg_definition){row->namespace_name, row->definition, row->version};

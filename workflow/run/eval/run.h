@@ -51,13 +51,15 @@ struct run {
     struct {
         const char *reason; /* NULL: there is none */
         struct bytes message;
-    } warning;                 /* that a `set` does not reach the step */
-    struct bytes mapping;      /* its tasks under another version, as a value; empty: nobody asks */
-    struct bytes collected;    /* likewise, the results of its batch loops */
-    struct unknowns *unknowns; /* storage/unknown.h; NULL: not loaded */
-    struct reliving *reliving; /* NULL: what happens to it happens now */
-    struct observer *observer; /* of that replay (observer.h); NULL: none */
-    struct bytes turn;         /* of the report, until its step has ended; empty: none */
+    } warning;              /* that a `set` does not reach the step */
+    struct bytes mapping;   /* its tasks under another version, as a value; empty: nobody asks */
+    struct bytes collected; /* likewise, the results of its batch loops */
+    struct consequence *consequences; /* of a migration (repair/consequences.h) */
+    struct bytes outdated_steps;      /* in the dry run of a `set`, as a value; may be empty */
+    struct unknowns *unknowns;        /* storage/unknown.h; NULL: not loaded */
+    struct reliving *reliving;        /* NULL: what happens to it happens now */
+    struct observer *observer;        /* of that replay (observer.h); NULL: none */
+    struct bytes turn;                /* of the report, until its step has ended; empty: none */
     struct bytes journaled_context; /* of a run that keeps a record: $context at its last record */
     struct bytes changed_fields;    /* as in the journal record that is written next */
     size_t operation_capacity;
@@ -87,6 +89,10 @@ MUST_USE enum pawl_error wf_run_load(struct decide *decide, struct id128 id, str
  * says so. */
 MUST_USE enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,
                                         const struct definition **definition_out);
+/* pawl dev deploys the saves of a file with the version 1.0.0 as 1.0.0+dev.N. Replaces such a
+ * file's own version by its last save, which is what that version will mean in production. */
+MUST_USE enum pawl_error wf_version_resolve(struct decide *decide, struct bytes namespace_name,
+                                            struct bytes name, struct bytes *version);
 /* Returns true if the run's version is among context->quarantined. */
 bool wf_version_is_quarantined(const struct decide *decide, const struct run_row *row);
 /* Blames the run's version for a crash from here on, or stops the decision if the version is

@@ -270,37 +270,12 @@ static enum pawl_error before_resolve(struct decide *decide, struct target *targ
     return wf_request_expire(decide, decide->command->request);
 }
 
-/* pawl dev deploys the saves of a file with the version 1.0.0 as 1.0.0+dev.N. The file's own
- * version means the last save, as it will in production. */
-static enum pawl_error last_save_find(struct decide *decide, struct target *target)
-{
-    const struct bytes name = start_of(decide)->definition, asked = target->version;
-    struct bytes latest;
-    const enum pawl_error error =
-        changes_get(&decide->changes, TABLE_LATEST,
-                    key_name(decide->arena, target->namespace_name, name), &latest);
-    if (error != PAWL_OK)
-        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    if (!bytes_have_prefix(latest, asked) ||
-        !bytes_have_prefix(bytes_of(latest.data + asked.size, latest.size - asked.size),
-                           BYTES_LITERAL("+dev.")))
-        return PAWL_OK;
-
-    /* A version that was deployed under exactly this number keeps its meaning. */
-    struct bytes row;
-    const struct run_row run = {
-        .namespace_name = target->namespace_name, .definition = name, .version = asked};
-    const enum pawl_error exact = wf_definition_row(&decide->changes, &run, &row);
-    if (exact == PAWL_E_NOT_FOUND)
-        target->version = latest;
-    return exact == PAWL_E_NOT_FOUND ? PAWL_OK : exact;
-}
-
 static enum pawl_error version_find(struct decide *decide, struct target *target)
 {
     target->version = start_of(decide)->version;
     if (target->version.size > 0)
-        return last_save_find(decide, target);
+        return wf_version_resolve(decide, target->namespace_name, start_of(decide)->definition,
+                                  &target->version);
     enum pawl_error error =
         changes_get(&decide->changes, TABLE_LATEST,
                     key_name(decide->arena, target->namespace_name, start_of(decide)->definition),

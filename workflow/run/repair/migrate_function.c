@@ -26,6 +26,8 @@ static const char *obstacle_find(const struct decide *decide, const struct run *
         return "it has failed";
     if (control->input.size > 0 || control->map.size > 0)
         return "a function takes neither a new input nor a task map";
+    if (control->renews_deadlines)
+        return "the deadlines of a function cannot be renewed";
     if (decide->context->level < LEVEL_FUNCTION_RULES)
         return "a function can migrate only after all nodes have been upgraded";
     return NULL;

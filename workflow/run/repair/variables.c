@@ -1,10 +1,12 @@
 #include "workflow/run/repair/variables.h"
 
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 
@@ -81,4 +83,118 @@ enum pawl_error wf_variables_check(struct decide *decide, struct run *run,
             TRY(loop_check(decide, run, token, &token->frames[i], given));
     }
     return PAWL_OK;
+}
+
+/* ---- what was computed from the old variables ---- */
+
+enum pawl_error wf_variables_compare(struct decide *decide, struct run *run, struct place place,
+                                     const struct template *template, struct setting context,
+                                     struct bytes *value_out)
+{
+    struct bytes kept[EXPRESSION_SLOTS_MAX] = {{0}}, results[2];
+    place.kept = kept;
+    place.dot = value_null;
+    if (place.frame->input != 0)
+        TRY(wf_value_get(decide, run, place.frame->input, &place.dot));
+    kept[SLOT_INPUT] = place.dot;
+
+    const struct fault fault = decide->fault;
+    for (size_t i = 0; i < 2; i++) {
+        kept[SLOT_CONTEXT] = i == 0 ? context.before : context.after;
+        decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+        const enum pawl_error error = wf_render(decide, run, &place, template, &results[i]);
+        if (error == PAWL_E_EXPRESSION)
+            results[i] = value_null;
+        else
+            TRY(error);
+    }
+    decide->fault = fault;
+
+    *value_out = value_equal(results[0], results[1]) ? bytes_of(NULL, 0) : results[1];
+    return PAWL_OK;
+}
+
+const struct template *wf_variables_reader(const struct run *run, const struct token *token,
+                                           const struct step_row *step)
+{
+    if (step_state_of(step) == STEP_NONE || step->is_undo || step->is_child)
+        return NULL;
+
+    const struct template *with = wf_run_task(run, wf_token_top(token))->spec;
+    return with != NULL && (with->slots & (uint64_t)1 << SLOT_CONTEXT) != 0 ? with : NULL;
+}
+
+struct outdated_step {
+    const struct token *token;
+    struct bytes arguments; /* null: they cannot be used */
+    struct outdated_step *next;
+};
+
+/* `context` holds the variables of the previous token, which most tokens share. */
+static enum pawl_error arguments_find(struct decide *decide, struct run *run,
+                                      const struct token *token, struct bytes given,
+                                      struct setting *context, struct bytes *arguments_out)
+{
+    struct step_row step = token->row.awaited;
+    const struct template *with = wf_variables_reader(run, token, &step);
+    *arguments_out = bytes_of(NULL, 0);
+    if (with == NULL)
+        return PAWL_OK;
+
+    const struct place place = {.token = token, .frame = wf_token_top(token)};
+    struct bytes before;
+    TRY(wf_variable_get(decide, run, &place, SLOT_CONTEXT, &before));
+    if (!bytes_equal(before, context->before))
+        TRY(wf_variables_merge(decide, run, before, given, &context->after));
+    context->before = before;
+    TRY(wf_variables_compare(decide, run, place, with, *context, arguments_out));
+
+    /* A path that an operator sets is not checked for a missing value, so none is offered. */
+    step.empty_segment = EMPTY_SEGMENT_NONE;
+    if (arguments_out->size > 0 && value_kind_of(*arguments_out) == VALUE_MAP &&
+        wf_type_is_http(step.type))
+        TRY(wf_empty_segment_find(decide, with, *arguments_out, &step));
+    if (step.empty_segment != EMPTY_SEGMENT_NONE)
+        *arguments_out = value_null;
+    return PAWL_OK;
+}
+
+static enum pawl_error outdated_pack(struct decide *decide, struct run *run,
+                                     const struct outdated_step *each)
+{
+    enum { ARGUMENTS_BYTES_MAX = 256 * 1024 }; /* of all steps together */
+    struct buffer *out = decide->scratch;
+    const struct counted list = counted_array(out);
+    for (; each != NULL; each = each->next) {
+        const struct token_row *row = &each->token->row;
+        const bool fits = out->size - list.head + each->arguments.size <= ARGUMENTS_BYTES_MAX;
+
+        const struct counted map = counted_map(out);
+        pack_pair_string(out, "task", row->awaited.pointer);
+        pack_optional_unsigned(out, "incident", row->incident);
+        if (row->incident != 0 && fits && value_kind_of(each->arguments) == VALUE_MAP)
+            pack_optional_value(out, "arguments", each->arguments);
+        counted_close(map);
+    }
+    counted_close(list);
+    return wf_scratch_take(decide, list.head, &run->outdated_steps);
+}
+
+enum pawl_error wf_outdated_steps_find(struct decide *decide, struct run *run, struct bytes given)
+{
+    struct outdated_step *first = NULL, **link = &first;
+    struct setting context = {.before = {NULL, 0}};
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        struct bytes arguments;
+        TRY(arguments_find(decide, run, token, given, &context, &arguments));
+        if (arguments.size == 0)
+            continue;
+
+        *link = ARENA_NEW(decide->arena, struct outdated_step);
+        if (*link == NULL)
+            return PAWL_E_NO_MEMORY;
+        **link = (struct outdated_step){token, arguments, NULL};
+        link = &(*link)->next;
+    }
+    return first != NULL ? outdated_pack(decide, run, first) : PAWL_OK;
 }

@@ -2,7 +2,7 @@
 #ifndef PAWL_WORKFLOW_RUN_REPAIR_VARIABLES_H
 #define PAWL_WORKFLOW_RUN_REPAIR_VARIABLES_H
 
-#include "workflow/run/eval/run.h"
+#include "workflow/run/eval/evaluate.h"
 
 /* Merges `given` into `before`, and applies `onSet`. Rejects the command if that fails. */
 MUST_USE enum pawl_error wf_variables_merge(struct decide *decide, struct run *run,
@@ -12,5 +12,18 @@ MUST_USE enum pawl_error wf_variables_merge(struct decide *decide, struct run *r
  * fields outdated. The tokens from `first` on still have their old variables. */
 MUST_USE enum pawl_error wf_variables_check(struct decide *decide, struct run *run,
                                             const struct token *first, struct bytes given);
+
+/* Renders a template of the frame's task with the old and with the new $context. Sets `value_out`
+ * to the new result if they differ, and otherwise to no bytes. A failure counts as null. */
+MUST_USE enum pawl_error wf_variables_compare(struct decide *decide, struct run *run,
+                                              struct place place, const struct template *template,
+                                              struct setting context, struct bytes *value_out);
+/* Returns the `with` of a step that the token awaits, if that reads $context; otherwise NULL. */
+const struct template *wf_variables_reader(const struct run *run, const struct token *token,
+                                           const struct step_row *step);
+/* Sets `run->outdated_steps` to the steps whose arguments would differ with the given variables.
+ * The tokens still have their old variables. */
+MUST_USE enum pawl_error wf_outdated_steps_find(struct decide *decide, struct run *run,
+                                                struct bytes given);
 
 #endif

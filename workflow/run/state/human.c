@@ -315,6 +315,20 @@ enum pawl_error wf_human_close(struct decide *decide, const struct run *run, str
     return PAWL_OK;
 }
 
+enum pawl_error wf_human_reschedule(struct decide *decide, const struct run *run,
+                                    struct step_row *step)
+{
+    struct human_task task;
+    if (step->human.size == 0)
+        return PAWL_OK;
+    TRY(codec_decode(&schema_human_task, step->human, decide->arena, &task, NULL));
+    TRY(rows_change(decide, run, step, false));
+
+    task.due_us = step->deadline_us;
+    step->human = codec_encode_in(decide->arena, &schema_human_task, &task);
+    return step->human.data != NULL ? rows_change(decide, run, step, true) : PAWL_E_NO_MEMORY;
+}
+
 enum pawl_error wf_human_output(struct decide *decide, struct bytes value, struct bytes by,
                                 struct bytes *output_out)
 {

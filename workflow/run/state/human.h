@@ -62,6 +62,9 @@ MUST_USE enum pawl_error wf_human_open(struct decide *decide, struct run *run,
                                        const struct token *token, struct step_row *step);
 MUST_USE enum pawl_error wf_human_close(struct decide *decide, const struct run *run,
                                         struct step_row *step);
+/* Moves the step's open task, if it has one, to the step's deadline. It keeps its ID and claim. */
+MUST_USE enum pawl_error wf_human_reschedule(struct decide *decide, const struct run *run,
+                                             struct step_row *step);
 /* Returns whether the task names the user as a candidate, or is claimed by the user. */
 bool wf_human_is_with(const struct human_task *task, struct bytes user);
 /* Packs the pair `key`, with a list of names. */

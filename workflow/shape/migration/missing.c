@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "workflow/definition/read/node.h"
+#include "workflow/definition/read/on_migrate.h"
 #include "workflow/shape/walk.h"
 #include "workflow/tasks/specs.h"
 
@@ -279,8 +280,33 @@ static bool may_be_null(const struct read_site *site)
            (run->presences > PRESENCE_CERTAIN || run->is_stored_null);
 }
 
+static bool is_listed(struct data_check *check, struct bytes paths, const struct read_site *site)
+{
+    struct node_elements all = node_elements_of(paths);
+    for (struct bytes path, text;
+         shapes_charge(&check->shapes, 1) && node_element_next(&all, &path);)
+        if (value_string(path, &text) && bytes_equal(text, bytes_string(site->read.path)))
+            return true;
+    return false;
+}
+
+/* Returns true if the read finds only null, where a run of the new version can have a value. */
+static bool stays_empty(const struct read_site *site, enum source source)
+{
+    return is_unguarded(site, source) && site->with[source].kinds == KIND_NULL &&
+           site->with[SOURCE_NEW].kinds > KIND_NULL;
+}
+
 static bool is_missing(struct data_check *check, const struct read_site *site, bool has_run)
 {
+    const struct on_migrate *added = check->tasks->to->on_migrate;
+    if (added != NULL && (site->with[SOURCE_OLD].presences & MISSING) != 0) {
+        if (is_listed(check, added->optional, site))
+            return false;
+        if (is_listed(check, added->required, site))
+            return stays_empty(site, has_run ? SOURCE_RUN : SOURCE_OLD);
+    }
+
     if (!has_run)
         return is_unguarded(site, SOURCE_OLD) && is_newly_provided(check, site);
     if (!may_be_null(site))

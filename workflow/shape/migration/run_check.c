@@ -6,9 +6,11 @@
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
+#include "workflow/run/repair/consequences.h"
 #include "workflow/run/repair/migrate_data.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/value.h"
+#include "workflow/shape/migration/changed_inputs.h"
 #include "workflow/shape/migration/missing.h"
 #include "workflow/shape/walk.h"
 
@@ -214,10 +216,54 @@ static enum pawl_error tokens_check(struct run_check *check)
     return wf_reject(
         check->decide, PAWL_E_CONFLICT,
         REASON_WITH(check->decide->arena, MIGRATION_LACKS_DATA,
-                    named_text("version", check->run->definition->version)),
+                    named_text("version", check->run->definition->version),
+                    named_string("reads", missing.text)),
         "cannot migrate to version %.*s: %s, which this run does not have; nothing "
         "was changed; set the missing data, or add a default with '//' to the new version",
         TEXT_OF(check->run->definition->version), missing.text);
+}
+
+/* Returns the lowest index of a task that the run is at, or can still reach. */
+static uint32_t earliest_task(const struct run_check *check)
+{
+    const struct definition *to = check->run->definition;
+    uint32_t earliest = to->task_count;
+    for (size_t i = 0; i < check->position_count; i++)
+        if (check->positions[i].task < earliest)
+            earliest = check->positions[i].task;
+
+    for (uint32_t i = to->task_count; i-- > 1;) {
+        const struct task *task = to->tasks[i];
+        if (task->last < earliest)
+            continue;
+        if (i < earliest && (task->kind->has_rounds || task_may_repeat(task)))
+            earliest = i;
+
+        struct way_on way;
+        for (uint32_t number = 0; task_way(task, number, &way); number++)
+            if (way.flow->kind == FLOW_TASK && way.flow->task < earliest)
+                earliest = way.flow->task;
+    }
+    return earliest;
+}
+
+/* A new producer that the run has passed will not run, and so replaces nothing. */
+static enum pawl_error inputs_report(struct run_check *check, const struct counterparts *tasks)
+{
+    const uint32_t earliest = earliest_task(check);
+    struct changed_input *each;
+    TRY(changed_inputs_find(tasks, check->decide->arena, &each));
+    for (; each != NULL; each = each->next) {
+        const uint32_t producer = each->producer->index;
+        const bool is_added = producer != 0 && tasks->back[producer] == 0;
+        if (each->reader->last < earliest || (is_added && each->producer->last < earliest))
+            continue;
+
+        const struct consequence consequence = {CONSEQUENCE_INPUT_CHANGED, each->reader,
+                                                .message = each->message};
+        TRY(wf_consequence_add(check->decide, check->run, consequence));
+    }
+    return PAWL_OK;
 }
 
 enum pawl_error migrated_run_check(struct decide *decide, struct run *run,
@@ -228,6 +274,8 @@ enum pawl_error migrated_run_check(struct decide *decide, struct run *run,
     enum pawl_error error = data_check_init(&check.data, tasks, &arena);
     if (error == PAWL_OK)
         error = tokens_check(&check);
+    if (error == PAWL_OK && wf_is_preview(decide))
+        error = inputs_report(&check, tasks);
     arena_done(&arena);
     return error;
 }

@@ -4,7 +4,8 @@
 
 #include "workflow/definition/analysis/difference.h"
 
-/* Like difference_pack. It also lists the tasks at which a run may lack data that `to` reads. */
+/* Appends a map with the pairs of difference_pack, and with any consequences. The refusals include
+ * the tasks at which a run may lack data that `to` reads. */
 MUST_USE enum pawl_error versions_compare(const struct definition *from,
                                           const struct definition *to, struct arena *arena,
                                           struct buffer *out);

@@ -45,6 +45,21 @@ class SetWarning(TypedDict):
     message: str
 
 
+class Consequence(TypedDict):
+    kind: str
+    message: str
+    task: NotRequired[str]
+    title: NotRequired[str]
+    dueAt: NotRequired[str]
+    renewable: NotRequired[bool]
+
+
+class OutdatedStep(TypedDict):
+    task: str
+    incident: NotRequired[int]
+    arguments: NotRequired[Any]
+
+
 class ControlResult(TypedDict):
     workflowId: str
     run: str
@@ -72,6 +87,8 @@ class ControlResult(TypedDict):
     renewedCompensations: NotRequired[int]
     outdatedCompensations: NotRequired[int]
     noteCount: NotRequired[int]
+    consequences: NotRequired[list[Consequence]]
+    outdatedSteps: NotRequired[list[OutdatedStep]]
 
 
 class DefinitionWarning(TypedDict):

@@ -27,6 +27,10 @@ public final class Api {
   public record Compensation(String task, String type, @Nullable Object input, boolean inputOmitted,
       Instant capturedAt) {}
 
+  /** The schema Consequence. */
+  public record Consequence(String kind, String message, @Nullable String task,
+      @Nullable String title, @Nullable Instant dueAt, boolean renewable) {}
+
   /** The schema ControlResult. */
   public record ControlResult(String workflowId, String run, String status,
       long pendingCompensations, @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -38,7 +42,8 @@ public final class Api {
       boolean dataUnchecked, @Nullable Long draining, @Nullable Long unknownOutcomes,
       @Nullable Long unsettledChildCount, @Nullable SetWarning warning,
       @Nullable Long renewedCompensations, @Nullable Long outdatedCompensations, boolean committed,
-      @Nullable Long noteCount) {
+      @Nullable Long noteCount, @Nullable List<Consequence> consequences,
+      @Nullable List<OutdatedStep> outdatedSteps) {
     /** Sets the components of later releases to null or false. */
     public ControlResult(String workflowId, String run, String status, long pendingCompensations,
         @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -49,7 +54,7 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, null, null, null, false, null, null, null, null, null, null,
-          false, null);
+          false, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -64,7 +69,8 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
-          dataUnchecked, draining, unknownOutcomes, null, null, null, null, false, null);
+          dataUnchecked, draining, unknownOutcomes, null, null, null, null, false, null, null,
+          null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -82,7 +88,7 @@ public final class Api {
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
-          renewedCompensations, outdatedCompensations, false, null);
+          renewedCompensations, outdatedCompensations, false, null, null, null);
     }
   }
 
@@ -317,6 +323,9 @@ public final class Api {
   /** The schema OmittedCounts. */
   public record OmittedCounts(@Nullable Long steps, @Nullable Long compensations,
       @Nullable Long incidents) {}
+
+  /** The schema OutdatedStep. */
+  public record OutdatedStep(String task, @Nullable Long incident, @Nullable Object arguments) {}
 
   /** The schema PendingEvent. */
   public record PendingEvent(String type, String id) {}

@@ -1,0 +1,288 @@
+/* Each task replaces the data, so inserting or removing one changes what the next one reads. Lint
+ * cannot see that without schemas, but a comparison of two versions can.
+ *
+ * A reader is reported if its expressions are the same in both versions, and one of its producers
+ * (producers.h) is new to it. A producer that was evidently made for the reader does not count: it
+ * forwards its input, or writes a field that the reader names.
+ *
+ * For example, `deliver` tests `.[0].accepted` after a `listen`. Once `notify` stands between them,
+ * the test reads the result of `notify`, and no order is delivered.
+ */
+#include "workflow/shape/migration/changed_inputs.h"
+
+#include <stdio.h>
+
+#include "workflow/definition/read/node.h"
+#include "workflow/expression/reads.h"
+#include "workflow/run/repair/consequences.h"
+#include "workflow/shape/migration/producers.h"
+#include "workflow/tasks/kinds.h"
+#include "workflow/tasks/specs.h"
+
+struct comparison {
+    const struct counterparts *tasks;
+    const struct task **former; /* by index in the new version; NULL: the task is new */
+    struct producers *old, *fresh;
+    struct arena *arena;
+    struct changed_input **link;
+};
+
+static struct bytes part_of(const struct task *task, const char *key)
+{
+    return value_map_part(task->source, bytes_string(key));
+}
+
+static bool has_same(const struct task *a, const struct task *b, const char *key)
+{
+    return bytes_equal(part_of(a, key), part_of(b, key));
+}
+
+/* ---- readers ---- */
+
+static bool template_reads(const struct template *template)
+{
+    return template_uses_dot(template) ||
+           (template != NULL && (template->slots & (uint64_t)1 << SLOT_INPUT) != 0);
+}
+
+static bool correlation_reads(const struct task *task)
+{
+    for (uint32_t i = 0; i < task->filter_count; i++)
+        for (size_t k = 0; k < task->filters[i].key_count; k++)
+            if (template_reads(task->filters[i].keys[k].expected))
+                return true;
+    return false;
+}
+
+/* Without arguments, a step or a child receives the input itself. */
+static bool body_reads(const struct task *task)
+{
+    const struct task_kind *kind = task->kind;
+    if (task->compensation != NULL && template_reads(task->compensation->with))
+        return true;
+    if (kind == &task_subflow) {
+        const struct subflow *spec = task->spec;
+        return spec->input == NULL || template_reads(spec->input);
+    }
+    if (kind == &task_call || kind == &task_unawaited || kind == &task_function)
+        return task->spec == NULL || template_reads(task->spec);
+    if (kind == &task_set)
+        return template_reads(task->spec);
+    if (kind == &task_listen)
+        return correlation_reads(task);
+
+    /* In the other clauses of a task that holds tasks, `.` is an error or a result. */
+    return task->last > task->index ? template_reads(task->items) : task->reads_input;
+}
+
+static bool still_reads_input(const struct task *old, const struct task *task)
+{
+    static const char *const clauses[] = {"call", "with", "set",   "switch", "for",
+                                          "wait", "emit", "raise", "listen", "run"};
+    if (task->condition != NULL && expression_uses_dot(task->condition) &&
+        has_same(old, task, "if"))
+        return true;
+    if (!has_same(old, task, "input"))
+        return false;
+    if (task->input_from != NULL)
+        return template_uses_dot(task->input_from);
+
+    for (size_t i = 0; i < sizeof clauses / sizeof clauses[0]; i++)
+        if (!has_same(old, task, clauses[i]))
+            return false;
+    return body_reads(task) ||
+           (template_reads(task->timeout.text) && has_same(old, task, "timeout"));
+}
+
+static bool still_reads_result(const struct task *old, const struct task *task)
+{
+    if (!has_same(old, task, "output"))
+        return false;
+    if (task->output_as != NULL)
+        return template_uses_dot(task->output_as);
+    return template_uses_dot(task->export_as) && has_same(old, task, "export");
+}
+
+/* ---- producers ---- */
+
+static bool is_name_byte(uint8_t byte)
+{
+    return byte == '_' || (byte >= '0' && byte <= '9') ||
+           ((byte | 0x20) >= 'a' && (byte | 0x20) <= 'z');
+}
+
+/* Returns whether the reader's text has a path that starts with the field. */
+static bool names_field(const struct task *reader, struct bytes field)
+{
+    const struct bytes text = reader->source;
+    for (size_t at = 1; at + field.size < text.size; at++) {
+        const size_t end = at + 1 + field.size;
+        if (text.data[at] == '.' && !is_name_byte(text.data[at - 1]) &&
+            bytes_equal(bytes_of(text.data + at + 1, field.size), field) &&
+            (end == text.size || !is_name_byte(text.data[end])))
+            return true;
+    }
+    return false;
+}
+
+/* Lint knows the fields of such a producer, and reports any other that the reader misses. */
+static bool writes_for(const struct task *producer, const struct task *reader)
+{
+    enum { FIELDS_MAX = 16 }; /* bounds the work of a dry run */
+    const struct bytes written =
+        producer->output_as != NULL
+            ? value_map_part(part_of(producer, "output"), BYTES_LITERAL("as"))
+            : part_of(producer, "set");
+    if (written.size == 0 || value_kind_of(written) != VALUE_MAP)
+        return false;
+
+    struct node_pairs pairs = node_pairs_of(written);
+    struct node_pair pair;
+    for (int i = 0; i < FIELDS_MAX && node_pair_next(&pairs, &pair); i++)
+        if (names_field(reader, pair.key))
+            return true;
+    return false;
+}
+
+/* Returns a producer that the reader has lost, or NULL. */
+static const struct task *replaced_find(const struct comparison *comparison,
+                                        struct producer_set old, const struct producer_set *fresh)
+{
+    for (uint32_t i = 0; i < comparison->tasks->to->task_count; i++) {
+        const struct task *former = comparison->former[i];
+        if (former != NULL && producer_set_has(fresh, i))
+            old.words[former->index / 64] &= ~((uint64_t)1 << former->index % 64);
+    }
+
+    for (uint32_t i = comparison->tasks->from->task_count; i-- > 0;)
+        if (producer_set_has(&old, i))
+            return comparison->tasks->from->tasks[i];
+    return NULL;
+}
+
+static void producer_describe(const struct task *task, char *text, size_t size)
+{
+    if (task->index == 0)
+        snprintf(text, size, "the workflow's input");
+    else
+        snprintf(text, size, "'%.*s'", TEXT_OF(task->name));
+}
+
+static enum pawl_error change_add(struct comparison *comparison, const struct task *reader,
+                                  const struct task *producer, const struct task *replaced)
+{
+    char now[128], before[128] = "", text[512];
+    producer_describe(producer, now, sizeof now);
+    if (replaced != NULL)
+        producer_describe(replaced, before, sizeof before);
+    snprintf(text, sizeof text, "%.*s reads '.', which %s from %s%s%s",
+             TEXT_OF(wf_consequence_subject(reader)),
+             replaced != NULL ? "now comes" : "can now also come", now,
+             replaced != NULL ? " instead of " : "", before);
+
+    struct changed_input *change = ARENA_NEW(comparison->arena, struct changed_input);
+    const struct bytes message = arena_copy(comparison->arena, bytes_string(text));
+    if (change == NULL || message.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    *change = (struct changed_input){reader, producer, message, NULL};
+    *comparison->link = change;
+    comparison->link = &change->next;
+    return PAWL_OK;
+}
+
+static enum pawl_error reader_check(struct comparison *comparison, const struct task *reader,
+                                    const struct producer_set *old,
+                                    const struct producer_set *fresh)
+{
+    enum { CANDIDATES_MAX = 8 }; /* bounds the work of a dry run */
+    const struct definition *to = comparison->tasks->to;
+    for (uint32_t i = to->task_count, count = 0; i-- > 0 && count < CANDIDATES_MAX;) {
+        const struct task *former = comparison->former[i];
+        if (!producer_set_has(fresh, i) || (former != NULL && producer_set_has(old, former->index)))
+            continue;
+
+        count++;
+        if (!writes_for(to->tasks[i], reader))
+            return change_add(comparison, reader, to->tasks[i],
+                              replaced_find(comparison, *old, fresh));
+    }
+    return PAWL_OK;
+}
+
+/* ---- both versions ---- */
+
+/* Unlike a migration, this also follows a task that was renamed or put into another list. */
+static const struct task *former_find(const struct counterparts *tasks, const struct task *task)
+{
+    const struct task *found = tasks->from->tasks[tasks->back[task->index]];
+    if (task->index == 0 || (found->index != 0 && found->kind == task->kind))
+        return found;
+
+    found = found->index != 0 ? found : NULL;
+    for (uint32_t i = 1; i < tasks->from->task_count; i++) {
+        const struct task *old = tasks->from->tasks[i];
+        const uint32_t there = tasks->there[i];
+        if (old->kind != task->kind || (there != 0 && tasks->to->tasks[there]->kind == old->kind))
+            continue;
+        if (bytes_equal(old->name, task->name))
+            return old;
+        if (found == NULL &&
+            (bytes_equal(old->source, task->source) ||
+             (old->call_type.size > 0 && bytes_equal(old->call_type, task->call_type))))
+            found = old;
+    }
+    return found;
+}
+
+static void producers_compare(struct comparison *comparison)
+{
+    const struct definition *from = comparison->tasks->from, *to = comparison->tasks->to;
+    for (uint32_t i = 1; i < from->task_count; i++)
+        comparison->old[i].forwards = task_forwards_input(from->tasks[i]);
+
+    /* A producer that starts to forward its input as well takes nothing from its readers. */
+    for (uint32_t i = 0; i < to->task_count; i++) {
+        const struct task *former = former_find(comparison->tasks, to->tasks[i]);
+        comparison->former[i] = former;
+        comparison->fresh[i].forwards = task_forwards_input(to->tasks[i]);
+        if (former != NULL && comparison->fresh[i].forwards)
+            comparison->old[former->index].forwards = true;
+    }
+
+    producers_find(from, comparison->old);
+    producers_find(to, comparison->fresh);
+}
+
+enum pawl_error changed_inputs_find(const struct counterparts *tasks, struct arena *arena,
+                                    struct changed_input **first_out)
+{
+    const struct definition *from = tasks->from, *to = tasks->to;
+    *first_out = NULL;
+    if (from->is_code || to->is_code || definition_is_designed(to)) /* blocks read the record */
+        return PAWL_OK;
+
+    struct comparison comparison = {
+        .tasks = tasks,
+        .former = arena_array(arena, to->task_count, sizeof(void *)),
+        .old = arena_array(arena, from->task_count, sizeof(struct producers)),
+        .fresh = arena_array(arena, to->task_count, sizeof(struct producers)),
+        .arena = arena,
+        .link = first_out};
+    if (comparison.former == NULL || comparison.old == NULL || comparison.fresh == NULL)
+        return PAWL_E_NO_MEMORY;
+    producers_compare(&comparison);
+
+    for (uint32_t i = 0; i < to->task_count; i++) {
+        const struct task *task = to->tasks[i], *former = comparison.former[i];
+        if (former == NULL || former->kind != task->kind || task->extension != NULL)
+            continue;
+
+        const struct producers *old = &comparison.old[former->index], *fresh = &comparison.fresh[i];
+        struct changed_input **added = comparison.link;
+        if (still_reads_input(former, task))
+            TRY(reader_check(&comparison, task, &old->input, &fresh->input));
+        if (*added == NULL && still_reads_result(former, task))
+            TRY(reader_check(&comparison, task, &old->result, &fresh->result));
+    }
+    return PAWL_OK;
+}
