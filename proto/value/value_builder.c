@@ -19,6 +19,7 @@ void value_builder_init(struct value_builder *builder, struct buffer *out, struc
     builder->keys.spill = (struct buffer){0};
     builder->problem = "";
     builder->problem_mark = 0;
+    builder->has_duplicate_key = false;
     builder->frames[0] = (struct value_builder_frame){0};
 }
 
@@ -129,8 +130,10 @@ enum pawl_error value_builder_close(struct value_builder *builder)
     const struct value_builder_frame *frame = &builder->frames[builder->depth--];
     struct value_key duplicate;
     if (frame->is_map &&
-        !value_keys_close(&builder->keys, frame->key_first, builder->out->data, &duplicate))
+        !value_keys_close(&builder->keys, frame->key_first, builder->out->data, &duplicate)) {
+        builder->has_duplicate_key = true;
         return fail(builder, PAWL_E_INVALID, "duplicate key", duplicate.mark);
+    }
     head_write(builder, frame);
     return PAWL_OK;
 }

@@ -39,6 +39,7 @@ struct value_builder {
     const char *problem;
     char limit_problem[96]; /* what `problem` points to when a limit is passed */
     uint32_t problem_mark;
+    bool has_duplicate_key; /* that is the problem */
     struct value_builder_frame frames[VALUE_STACK_MAX + 1];
 };
 

@@ -6,7 +6,7 @@
 #include <strings.h>
 
 #include "programs/sql/database/times.h"
-#include "proto/text/json.h"
+#include "proto/text/json_build.h"
 #include "runtime/log.h"
 
 enum { TEXT_BYTES = 400, EXPONENT_MAX = 1000000 };
@@ -164,17 +164,24 @@ static bool are_members(const char *definition, struct bytes text)
     return true;
 }
 
-static const char *json_change(const struct columns *columns, const struct cell *cell)
+static bool has_duplicate_key(struct bytes json)
 {
     struct buffer value = {0};
-    struct pawl_diag diag = {0};
+    struct value_builder builder;
+    value_builder_init(&builder, &value, NULL, NULL);
+
+    const enum pawl_error error = value_builder_finish(&builder, json_build(json, &builder, NULL));
+    buffer_done(&value);
+    return error != PAWL_OK && builder.has_duplicate_key;
+}
+
+static const char *json_change(const struct columns *columns, const struct cell *cell)
+{
     if (columns->target->dialect == DIALECT_MARIADB && !json_fits_floats(cell->text))
         return "round a number in";
-    const bool has_duplicate = cell->variant != VARIANT_PARSED &&
-                               json_read(cell->text, NULL, &value, &diag) == PAWL_E_INVALID &&
-                               strstr(diag.text, "duplicate key") != NULL;
-    buffer_done(&value);
-    return has_duplicate ? "drop a repeated key of" : NULL;
+    if (cell->variant != VARIANT_PARSED && has_duplicate_key(cell->text))
+        return "drop a repeated key of";
+    return NULL;
 }
 
 static bool loses_spaces(const struct target_column *column, const struct cell *cell)

@@ -1,6 +1,7 @@
 #include "programs/sql/database/database.h"
 
 #include <fcntl.h>
+#include <stdio.h>
 #include <unistd.h>
 
 #include "programs/sql/database/driver.h"
@@ -60,6 +61,23 @@ bool connection_run(struct connection *connection, struct batch *batch, struct f
     if (strcmp(failure->sqlstate, "25006") == 0 && !batch->is_read_only)
         failure->kind = FAILURE_CONNECTION;
     return connection_explain(connection, failure);
+}
+
+bool connection_allow_idling(struct connection *connection, bool is_allowed,
+                             struct failure *failure)
+{
+    /* The watchdog must be first. A connection that the server ends would restart the step. */
+    enum { WATCHDOG_FIRST_MS = 5000 };
+    const uint32_t idle_ms =
+        is_allowed ? connection->timeout_ms + WATCHDOG_FIRST_MS : connection_idle_ms(connection);
+    if (connection->driver->dialect == DIALECT_MARIADB)
+        return connection_run(connection, &(struct batch){.idle_ms = idle_ms}, failure);
+
+    char sql[80];
+    snprintf(sql, sizeof sql, "set local idle_in_transaction_session_timeout = %u", idle_ms);
+    struct statement statement = {.sql = sql};
+    struct batch batch = {.statements = (struct statement *const[]){&statement}, .count = 1};
+    return connection_run(connection, &batch, failure);
 }
 
 bool connection_rollback(struct connection *connection, struct failure *failure)

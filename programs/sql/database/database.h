@@ -86,6 +86,7 @@ struct batch {
     bool begins, is_read_only; /* starts a transaction first */
     bool commits;              /* if every statement succeeds */
     bool pauses;               /* outside a transaction: allows an idle time of timeout_ms */
+    uint32_t idle_ms;          /* only in MariaDB: the new limit of idle time; 0: unchanged */
     struct statement *const *statements;
     size_t count;
     size_t bytes_max; /* of all rows; 0: VALUE_BYTES_MAX */
@@ -137,6 +138,9 @@ struct connection *connection_open(const struct database_url *address, uint32_t 
                                    struct failure *failure);
 void connection_close(struct connection *connection);
 bool connection_run(struct connection *connection, struct batch *batch, struct failure *failure);
+/* Lets the open transaction be idle until its timeout has passed, or restores the short limit. */
+bool connection_allow_idling(struct connection *connection, bool is_allowed,
+                             struct failure *failure);
 /* Ends the open transaction, if any. Returns false if the connection is broken. */
 bool connection_rollback(struct connection *connection, struct failure *failure);
 

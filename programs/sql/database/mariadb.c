@@ -564,6 +564,18 @@ static bool expanded_run(struct mariadb *self, struct batch *batch, struct failu
 }
 
 /* MySQL has no timeout for idle transactions alone, so it also closes idle connections. */
+static const char *idle_variable(struct mariadb *self)
+{
+    return mariadb_connection(self->handle) ? "idle_transaction_timeout" : "wait_timeout";
+}
+
+static bool idle_limit_set(struct mariadb *self, uint32_t idle_ms, struct failure *failure)
+{
+    char sql[64];
+    snprintf(sql, sizeof sql, "set %s = %u", idle_variable(self), (idle_ms + 999) / 1000);
+    return command_run(self, sql, failure);
+}
+
 static bool session_configure(struct mariadb *self, struct failure *failure)
 {
     const bool is_mariadb = mariadb_connection(self->handle);
@@ -572,8 +584,7 @@ static bool session_configure(struct mariadb *self, struct failure *failure)
     snprintf(zone, sizeof zone, "time_zone = '%s', ", name);
     snprintf(sql, sizeof sql, "set %sautocommit = 1, %s = %u%s, %s = %u",
              name[0] != '\0' ? zone : "", is_mariadb ? "max_statement_time" : "max_execution_time",
-             self->connection.timeout_ms, is_mariadb ? " / 1000" : "",
-             is_mariadb ? "idle_transaction_timeout" : "wait_timeout",
+             self->connection.timeout_ms, is_mariadb ? " / 1000" : "", idle_variable(self),
              (connection_idle_ms(&self->connection) + 999) / 1000);
     self->is_configured = command_run(self, sql, failure);
     if (mysql_errno(self->handle) == ER_UNKNOWN_TIME_ZONE)
@@ -610,11 +621,11 @@ static bool mariadb_run(struct connection *connection, struct batch *batch, stru
                                                            : !expanded_run(self, batch, failure))
             return false;
     if (batch->pauses && !mariadb_connection(self->handle)) {
-        char sql[48];
-        snprintf(sql, sizeof sql, "set wait_timeout = %u", connection->timeout_ms / 1000 + 1);
         self->is_configured = false; /* the next batch restores the short timeout */
-        return command_run(self, sql, failure);
+        return idle_limit_set(self, connection->timeout_ms + 1, failure);
     }
+    if (batch->idle_ms > 0)
+        return idle_limit_set(self, batch->idle_ms, failure);
     return !batch->commits || command_run(self, "commit", failure);
 }
 

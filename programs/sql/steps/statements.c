@@ -41,6 +41,28 @@ static bool result_pack(const struct statements *statements, struct buffer *resu
     return true;
 }
 
+/* The transaction is idle while its files are uploaded. The last request also finds a connection
+ * that has ended meanwhile, on which a failed commit would leave the step in doubt. */
+static bool result_make(const struct statements *statements, struct transaction *transaction,
+                        struct buffer *result)
+{
+    struct failure *failure = &transaction->failure, ignored = {0};
+    bool has_export = false;
+    for (size_t i = 0; i < statements->count; i++)
+        has_export |= statements->exports[i] != NULL;
+    if (!has_export || transaction->is_read_only)
+        return result_pack(statements, result, failure);
+
+    if (!connection_allow_idling(transaction->connection, true, failure))
+        return false;
+    if (result_pack(statements, result, failure))
+        return connection_allow_idling(transaction->connection, false, failure) ||
+               failure_prefix(failure, "while its files were stored");
+
+    (void)connection_allow_idling(transaction->connection, false, &ignored);
+    return false;
+}
+
 static bool exports_open(const struct statements *statements, struct transaction *transaction)
 {
     for (size_t i = 0; i < statements->count; i++)
@@ -78,7 +100,7 @@ static bool statements_run(struct transaction *transaction, struct buffer *resul
     if (completed < statements->count)
         has_succeeded = failure_prefix(&transaction->failure, "statement %zu", completed + 1);
     if (has_succeeded)
-        has_succeeded = result_pack(statements, result, &transaction->failure);
+        has_succeeded = result_make(statements, transaction, result);
     for (size_t i = 0; i < statements->count; i++) {
         export_close(statements->exports[i]);
         buffer_done(&statements->at[i].rows);

@@ -1,8 +1,10 @@
 """Results that exceed a value, and parameters of the wrong shape."""
 import json
+import time
 
 import pytest
 from databases import DIALECTS, SqlService, server_start, sql_task
+from named_services import serve
 from stored_files import StoredFiles
 
 pytestmark = [pytest.mark.shared, pytest.mark.parametrize('dialect', DIALECTS)]
@@ -90,3 +92,37 @@ def case_rows_in_place_of_values_delete_nothing(test, dialect):
                           "sku in (select x::jsonb ->> 'sku' from unnest($1::text[]) x)"):
             result = service.result(sql_task((f'select sku from items where {condition}', rows)))
             assert result['results'][0]['rows'] == rows
+
+        texts = 'jsonb_array_elements_text($1::jsonb)'
+        prune = f'delete from items where sku not in (select {texts})'
+        assert service.error(sql_task((prune, rows)))['type'] == 'validation'
+        assert service.result(sql_task((prune, ['a', 'b'])))['results'][0]['rowCount'] == 0
+        service.result(sql_task(('select $1::int from json_array_elements_text($2)', 1, rows)))
+        assert 'parameter 2 is a list of maps' in service.program.log()
+
+
+@pytest.mark.slow
+def case_a_slow_upload_does_not_repeat_its_query(test, dialect):
+    server = server_start(test, dialect)
+    test.use_node()
+    server.create_schema()
+    server.script('create table items (sku varchar(20))')
+    delays_s = [12, 7]  # above the limit of idle time, and above the short timeout
+
+    def store(asked):
+        if asked.method == 'PUT':
+            time.sleep(delays_s.pop(0))
+        return 200 if asked.method == 'PUT' else 404, {}, ''
+
+    bucket = serve(test, {'*': store})
+    StoredFiles(test, s3={'url': bucket.at(''), 'region': 'local', 'accessKeyId': 'writer',
+                          'secretAccessKey': 'secret'})
+    service = SqlService(test, {'shop': {'url': server.url(), 'timeout': '2m'},
+                                'short': {'url': server.url(), 'timeout': '4s'}})
+    service.program = test.spawn('connect', test.words('connect', '--resources', service.resources))
+    export = ("insert into items values ('a')", {'sql': 'select 1 as n', 'file': {'name': 'a.csv'}})
+
+    service.result(sql_task(*export))
+    assert service.error(sql_task(*export, resource='short'))['type'] == 'timeout'
+    assert [asked.method for asked in bucket.asked].count('PUT') == 2
+    assert len(server.query('select * from items')) == 1

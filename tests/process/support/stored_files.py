@@ -11,7 +11,7 @@ from cluster import Test
 class StoredFiles:
     """Create it before the programs that use it."""
 
-    def __init__(self, test: Test, **settings: int) -> None:
+    def __init__(self, test: Test, **settings: Any) -> None:
         self.test, self.folder = test, Path(test.path('files'))
         self.folder.mkdir()
         test.environment['PAWL_FILES'] = json.dumps({'directory': str(self.folder), **settings})

@@ -35,7 +35,8 @@ class Stub:
                 size = int(self.headers.get('Content-Length', 0))
                 asked = Asked(self, self.rfile.read(size))
                 stub.asked.append(asked)
-                answer = stub.answers.get(asked.path, lambda asked: (404, {}, 'nothing is here'))
+                other = stub.answers.get('*', lambda asked: (404, {}, 'nothing is here'))
+                answer = stub.answers.get(asked.path, other)
                 if answer.__code__.co_argcount == 2:
                     self.close_connection = True
                     answer(asked, self)
