@@ -44,21 +44,28 @@ static void map_pack(struct field *all, size_t count, struct buffer *out)
     }
 }
 
+static bool field_next(struct value_cursor *cursor, struct field *field_out)
+{
+    return cursor->at != cursor->end && value_take(cursor, &field_out->name) == PAWL_OK &&
+           value_take(cursor, &field_out->value) == PAWL_OK;
+}
+
 void fields_take(struct fields *fields, struct buffer *value_out)
 {
-    struct value_cursor cursor = value_cursor_of(buffer_bytes(&fields->pairs));
-    struct buffer index = {0};
-    struct field field;
-    while (cursor.at != cursor.end && value_take(&cursor, &field.name) == PAWL_OK &&
-           value_take(&cursor, &field.value) == PAWL_OK)
-        buffer_append(&index, &field, sizeof field);
+    struct value_cursor cursor = value_cursor_of(buffer_bytes(&fields->pairs)), ahead = cursor;
+    size_t count = 0;
+    for (struct field field; field_next(&ahead, &field);)
+        count++;
 
-    if (fields->pairs.is_failed || index.is_failed)
+    /* The index of millions of siblings exceeds the limit of a buffer. */
+    struct field *index = calloc(count + 1, sizeof *index);
+    for (size_t i = 0; index != NULL && i < count; i++)
+        (void)field_next(&cursor, &index[i]);
+
+    if (fields->pairs.is_failed || index == NULL)
         value_out->is_failed = true;
-    else if (index.size == 0)
-        pack_map(value_out, 0);
     else
-        map_pack((struct field *)(void *)index.data, index.size / sizeof field, value_out);
-    buffer_done(&index);
+        map_pack(index, count, value_out);
+    free(index);
     buffer_done(&fields->pairs);
 }

@@ -166,6 +166,7 @@ enum pawl_error row_writer_begin(struct row_writer *writer, struct pawl_diag *di
 
 static void csv_row_write(struct row_writer *writer, struct bytes row)
 {
+    const size_t start = writer->text.size;
     struct bytes cell;
     size_t index = 0;
     EACH_ELEMENT (cell, row)
@@ -178,6 +179,10 @@ static void csv_row_write(struct row_writer *writer, struct bytes row)
         const bool is_in_order = node_pair_next(&pairs, &pair) && bytes_equal(pair.key, name);
         cell_write(writer, i, is_in_order ? pair.value : value_map_part(row, name));
     }
+
+    /* Readers take a blank line for the end of a title, or drop it. */
+    if (writer->text.size == start && (index == 1 || writer->column_count == 1))
+        buffer_append(&writer->text, "\"\"", 2);
     buffer_append(&writer->text, "\r\n", 2);
 }
 

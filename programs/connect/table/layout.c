@@ -92,7 +92,7 @@ static enum pawl_error column_find(struct lines *lines, struct layout_wishes wis
     *reading_out = (struct reading){.delimiter = wishes.delimiter, .header = lines->next};
 
     for (size_t i = 0; i + 1 < sample.count && i < 3; i++)
-        reading_out->is_doubtful |= sample.rows[i + 1].follows_gap;
+        reading_out->is_doubtful |= sample.rows[i + 1].follows_blank_line;
     return PAWL_OK;
 }
 

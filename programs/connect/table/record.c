@@ -91,9 +91,11 @@ enum pawl_error record_next(struct lines *lines, char delimiter, struct record *
 
     enum pawl_error error;
     bool has_ended = false;
-    do
+    record->follows_blank_line = false;
+    do {
         error = record_parse(&parser, lines, record, &has_ended, diag);
-    while (error == PAWL_OK && !has_ended && record->size.filled == 0);
+        record->follows_blank_line |= record->size.count != 1 && record->size.filled == 0;
+    } while (error == PAWL_OK && !has_ended && record->size.filled == 0);
 
     record->follows_gap = record->start.count > first;
     csv_free(&parser);

@@ -22,7 +22,8 @@ struct record {
     struct buffer cells; /* string values */
     struct record_size size;
     struct line_position start;
-    bool follows_gap; /* an empty row precedes it */
+    bool follows_gap;        /* an empty row precedes it */
+    bool follows_blank_line; /* that row is not "", the empty value of a single column */
 };
 
 /* Reads the next record that has a cell with text. Returns the errors of lines_next. */

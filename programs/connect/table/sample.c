@@ -38,8 +38,10 @@ enum cell_kind cell_kind_of(struct bytes text)
 static struct sample_row row_of(const struct record *record, struct bytes sought)
 {
     struct value_cursor cells = value_cursor_of(buffer_bytes(&record->cells));
-    struct sample_row row = {
-        .size = record->size, .start = record->start, .follows_gap = record->follows_gap};
+    struct sample_row row = {.size = record->size,
+                             .start = record->start,
+                             .follows_gap = record->follows_gap,
+                             .follows_blank_line = record->follows_blank_line};
     struct bytes first = {NULL, 0};
 
     for (size_t column = 0; column < SAMPLE_COLUMNS; column++) {

@@ -18,7 +18,7 @@ enum cell_kind {
 struct sample_row {
     struct record_size size;
     struct line_position start;
-    bool follows_gap;
+    bool follows_gap, follows_blank_line;
     bool is_sought;
     uint8_t kinds[SAMPLE_COLUMNS]; /* enum cell_kind */
 };

@@ -210,6 +210,27 @@ def case_files_of_rows_are_joined(test):
     assert 'skipped line 1' in shop.connector.log()
 
 
+def case_a_single_column_with_nulls_is_read_again(test):
+    shop, _, files = start(test, {})
+    rows = [{'name': name} for name in (None, 'Ann', '', 'Bob')]
+
+    file = shop.result(only(call('pawl.file.write', name='a.csv', rows=rows)))
+    assert [row['name'] for row in files.rows(file)] == ['', 'Ann', '', 'Bob']
+    assert shop.result(only(call('pawl.file.rows', file=file)))['rows'] == rows[1::2]
+
+    titled = files.put('b.csv', b'Customers\n\nname\nAnn\n')
+    assert 'may not be the header' in shop.error(only(call('pawl.file.rows', file=titled)))['detail']
+
+
+@pytest.mark.slow
+def case_millions_of_siblings_are_stored(test):
+    shop, _, files = start(test, {})
+    file = files.put('a.xml', b'<a>' + b'<b>1</b>' * 3_900_000 + b'</a>')
+
+    result = shop.result(only(call('pawl.file.read', file=file, format='xml', store='.a.b')))
+    assert files.read(result['a']['b']).count(b'"1"\n') == 3_900_000
+
+
 def case_a_file_is_sent_inside_json(test):
     content = random.Random(1).randbytes(2_000_000)
     shop, service, files = start(test, {'/sendMail': lambda _: (202, {}, '')})
