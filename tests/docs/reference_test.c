@@ -37,7 +37,7 @@ static const struct limit {
     {BYTES, QUERY_BYTES_MAX, "A search query"},
     {HEADING, 0, "Definitions"},
     {BYTES, DEFINITION_BYTES_MAX, "A definition"},
-    {COUNT, DEFINITION_TASKS_MAX, "Tasks in a definition"},
+    {COUNT, DEFINITION_TASKS_MAX - 1, "Tasks in a definition"},
     {COUNT, TASK_DEPTH_MAX, "Nesting depth of tasks"},
     {COUNT, BRANCHES_MAX, "Concurrent branches of a run"},
     {COUNT, CHILD_DEPTH_MAX, "Nesting depth of awaited child workflows"},

@@ -753,7 +753,11 @@ static void test_definition_past_its_limits_is_refused(void **state)
     char *many = nest_write(1024, &(struct nest){"\n- ", ": { set: '' }", "\n", ""});
     assert_int_equal(definition_read(bytes_string(many), task_kinds, &definition, &diag),
                      PAWL_E_LIMIT);
-    assert_non_null(strstr(diag.text, "1024 tasks"));
+    assert_non_null(strstr(diag.text, "1023 tasks"));
+    free(many);
+    many = nest_write(1023, &(struct nest){"\n- ", ": { set: '' }", "\n", ""});
+    assert_int_equal(definition_read(bytes_string(many), task_kinds, &definition, &diag), PAWL_OK);
+    definition_free(definition);
     free(many);
     char *deep =
         nest_write(15, &(struct nest){"[ { ", ": { do: ", "[ { x: { set: '' } } ]", " } } ]"});

@@ -159,10 +159,11 @@ static enum pawl_error task_read(struct compile *compile, struct bytes node, str
 enum pawl_error compile_task_new(struct compile *compile, const struct task_place *place,
                                  struct task **task_out)
 {
+    enum { OWN_TASKS_MAX = DEFINITION_TASKS_MAX - 1 }; /* task 0 is the workflow itself */
     if (compile->task_count == DEFINITION_TASKS_MAX)
         return compile_fail(compile, place->name, PAWL_E_LIMIT,
-                            FINDING(compile, TOO_MANY, named_number("limit", DEFINITION_TASKS_MAX)),
-                            "a definition can have at most %d tasks", DEFINITION_TASKS_MAX);
+                            FINDING(compile, TOO_MANY, named_number("limit", OWN_TASKS_MAX)),
+                            "a definition can have at most %d tasks", OWN_TASKS_MAX);
     struct task *task = ARENA_NEW(compile->arena, struct task);
     if (task == NULL)
         return PAWL_E_NO_MEMORY;
