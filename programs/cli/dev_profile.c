@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "programs/common/exec/connect_command.h"
 #include "programs/common/exec/gateway_command.h"
 #include "proto/chaos/chaos_note.h"
 
@@ -195,6 +196,8 @@ void dev_plan_make(const void *self, struct plan *plan)
         } else if (!has_default && strcmp(spec->name, "connect/default") == 0) {
             spec_own(plan, spec, "connect");
         }
+        if (spec->role == ROLE_CONNECT && !profile->place->is_kept)
+            TEXTS_ADD(&config->arena, &spec->environment, TEMPORARY_CLUSTER_VARIABLE "=1");
     }
 
     if (profile->egress != NULL)

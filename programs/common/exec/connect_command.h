@@ -9,6 +9,8 @@
 #define SCRIPT_DIRECTORY_VARIABLE "PAWL_SERVE_SCRIPT_DIRECTORY"
 /* Set while a connector that this one replaces may still run scripts in the same directory. */
 #define SCRIPT_PREDECESSOR_VARIABLE "PAWL_SERVE_HAS_PREDECESSOR"
+/* Set by pawl dev if it deletes the cluster, with its stored logins, when it exits. */
+#define TEMPORARY_CLUSTER_VARIABLE "PAWL_DEV_IS_TEMPORARY"
 
 /* clang-format off */
 #define GRACE_OPTION OPT(GRACE, "Time for running steps to finish at shutdown (default: 25s)")

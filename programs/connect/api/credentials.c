@@ -189,9 +189,9 @@ static enum pawl_error credentials_add(struct call *call, struct request *reques
     }
 
     TRY(api_token_get(call, credentials->api, settings, &token));
-    request->token = token.text;
+    request->token = credentials->service.token = token.text;
     request->is_token_cached = token.is_cached;
-    request->is_token_adopted = token.is_adopted;
+    request->is_token_adopted = credentials->service.is_token_adopted = token.is_adopted;
     return token_add(call, credentials, request, token.text);
 }
 

@@ -1,6 +1,7 @@
 #include "programs/connect/api/token.h"
 
 #include "programs/connect/api/service_account.h"
+#include "programs/connect/call/shared_login.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
@@ -91,8 +92,9 @@ static enum pawl_error token_require(struct call *call, const struct request *re
     if (grant->token.size > 0)
         return PAWL_OK;
 
-    (void)call_fail(call, "authentication", "POST %s answers %ld without the expected token",
-                    request_place(call, request), answer->status);
+    (void)call_fail(call, "authentication", "POST %s answers %ld without the expected token%s",
+                    request_place(call, request), answer->status,
+                    oauth_error_of(call, grant->response));
     call->problem.status = 401;
     return PAWL_E_EXPRESSION;
 }
@@ -302,6 +304,9 @@ void api_login_init(struct api *api, struct login *login)
     const bool needs_token = api->login_kind == API_LOGIN_OAUTH ||
                              api->login_kind == API_LOGIN_SESSION ||
                              api->login_kind == API_LOGIN_SERVICE_ACCOUNT;
+
+    if (member_of(member_of(api->settings, "oauth"), "refreshToken").size > 0)
+        shared_login_check_cluster(api->type);
 
     api->login = login;
     if (needs_token) /* it starts as usable, so that no service is contacted before a step */

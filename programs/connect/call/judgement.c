@@ -65,8 +65,11 @@ static const char *member_read(struct bytes name, struct bytes value, struct jud
         return value_boolean(value, &item->is_success) ? NULL : "'success' must be true or false";
     if (bytes_equal(name, KEY("effect")))
         return effect_read(value, &item->effect) ? NULL : "'effect' must be none, unknown or done";
+    if (bytes_equal(name, KEY("renewLogin")))
+        return value_boolean(value, &item->renews_login) ? NULL
+                                                         : "'renewLogin' must be true or false";
     if (!bytes_equal(name, KEY("retryable")))
-        return "an output can have only 'success', 'effect' and 'retryable'";
+        return "an output can have only 'success', 'effect', 'retryable' and 'renewLogin'";
     if (!value_boolean(value, &is_retryable))
         return "'retryable' must be true or false";
 
@@ -88,11 +91,16 @@ static const char *item_read(struct bytes output, struct judgement *item)
         item->is_stated = true;
         item->is_success = false;
     }
+    if (value_map_is_true(output, KEY("renewLogin"))) /* like status 401 */
+        item->effect = PAWL_EFFECT_NONE;
     while (mistake == NULL && member_next(&members, &name, &value))
         mistake = member_read(name, value, item);
 
     if (item->is_success) /* a retry of the batch would repeat this item */
-        *item = (struct judgement){item->is_stated, true, PAWL_EFFECT_DONE, RETRY_NEVER};
+        *item = (struct judgement){.is_stated = item->is_stated,
+                                   .is_success = true,
+                                   .effect = PAWL_EFFECT_DONE,
+                                   .retry = RETRY_NEVER};
     return mistake;
 }
 
@@ -105,6 +113,7 @@ static bool item_add(void *user, struct bytes output)
         *total = item;
 
     total->is_stated |= item.is_stated;
+    total->renews_login |= item.renews_login;
     total->is_success &= item.is_success;
     total->effect = item.effect == total->effect ? item.effect : PAWL_EFFECT_UNKNOWN;
     total->retry = item.retry < total->retry ? item.retry : total->retry;

@@ -17,6 +17,7 @@ struct judgement {
     bool is_success;
     enum pawl_effect effect; /* if the response is a failure, like the next */
     enum retry_advice retry;
+    bool renews_login; /* the service has rejected the token */
 };
 
 extern const char judgement_of_slack[], judgement_of_aws[];

@@ -1,11 +1,14 @@
 #include "programs/connect/call/shared_login.h"
 
 #include <assert.h>
+#include <stdlib.h>
 
+#include "programs/common/exec/connect_command.h"
 #include "programs/common/shell/session.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/call/warning.h"
 #include "proto/messages/client_messages.h"
+#include "runtime/log.h"
 
 enum {
     LEASE_MS = 40 * 1000, /* a token request ends after 30 seconds */
@@ -93,6 +96,21 @@ static bool can_try_again(enum pawl_error error)
 }
 
 /* ---- before a refresh ---- */
+
+static bool cluster_is_temporary(void)
+{
+    return getenv(TEMPORARY_CLUSTER_VARIABLE) != NULL;
+}
+
+void shared_login_check_cluster(const char *type)
+{
+    if (cluster_is_temporary())
+        log_print("warn",
+                  "%s has a refresh token, and this cluster is temporary; if the service replaces "
+                  "that token at the first call, the login is lost when pawl dev exits; to keep "
+                  "it, start pawl dev with --data DIRECTORY before that call",
+                  type);
+}
 
 /* Returns PAWL_E_CONFLICT while another connector has the lease. */
 static enum pawl_error lease_try(struct shared_login *login, struct bytes policy,
@@ -182,6 +200,12 @@ void shared_login_store(struct shared_login *login, bool has_rotated)
                   "the rotated refresh token of %s is only in this connector's memory, so a "
                   "restart loses the login; the cluster did not store it: %s",
                   login->record.type, login->diag.text);
+    else if (has_rotated && cluster_is_temporary())
+        call_warn(login->call,
+                  "the service has replaced the refresh token of %s, and this temporary cluster "
+                  "loses the new one when it exits; if the service then rejects the old one, "
+                  "authorize again, and start pawl dev with --data DIRECTORY",
+                  login->record.type);
 }
 
 void shared_login_close(struct shared_login *login)

@@ -19,7 +19,7 @@
 struct login_tokens {
     struct bytes refresh; /* empty: the configured one was never replaced */
     uint64_t rotation_count;
-    bool is_rejected;    /* `refresh` was rejected, so the configured token is tried next */
+    bool is_rejected;    /* the configured token is in use again; only 0.6.0 has set this */
     struct bytes access; /* empty: none */
     struct bytes policy; /* a digest of the policy that has requested `access` */
     uint64_t life_ms;    /* what is left of that of `access` */
@@ -44,6 +44,8 @@ struct shared_login {
     struct pawl_diag diag;
 };
 
+/* Warns, before any step of the type runs, if the cluster will not keep its refresh token. */
+void shared_login_check_cluster(const char *type);
 /* Waits for the lease, or for an access token of `policy` other than the one in `login->tokens`,
  * which are those in memory. `secret` identifies the login. Returns PAWL_E_CANCELLED if the step is
  * cancelled first. */

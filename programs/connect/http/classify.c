@@ -1,13 +1,16 @@
 #include "programs/connect/http/classify.h"
 
+#include <ctype.h>
+
 #include "programs/common/transfer/url.h"
 #include "programs/connect/call/judgement.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/call/warning.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
+#include "proto/value/counted.h"
 
-enum { ACCEPTED = 202, MULTI_STATUS = 207, SEE_OTHER = 303, CONFLICT = 409 };
+enum { ACCEPTED = 202, MULTI_STATUS = 207, SEE_OTHER = 303, UNAUTHORIZED = 401, CONFLICT = 409 };
 enum { AWS_ERROR_BYTES_MAX = 64 << 10 };
 
 /* ---- the input of an expression ---- */
@@ -41,6 +44,43 @@ static void body_pack(struct bytes body, struct bytes type, struct buffer *out)
     pack_null(out);
 }
 
+/* Returns the next place from `at` on where the program has `name`, in any case, as a string or a
+ * field. Returns NULL if there is none. */
+static const char *spelling_find(const char *program, const char *at, const char *name)
+{
+    for (; at != NULL && (at = strcasestr(at, name)) != NULL; at++) {
+        const unsigned char before = at > program ? (unsigned char)at[-1] : 0;
+        const unsigned char after = (unsigned char)at[strlen(name)];
+        if (before == '"' ? after == '"' : before == '.' && !isalnum(after) && after != '_')
+            return at;
+    }
+    return NULL;
+}
+
+/* The case of a header's name means nothing, but that of a key does. So the header also appears
+ * under each spelling that the program, which may be NULL, has for it. */
+static void header_pack(const struct call *call, const struct header *header, const char *program,
+                        struct buffer *out)
+{
+    const char *name = header->name;
+    const size_t size = strlen(name);
+    const struct bytes value =
+        bytes_string(strcmp(name, "Set-Cookie") == 0 ? "***" : header->value);
+    pack_text(out, name);
+    masked_pack(call, value, out);
+
+    for (const char *at = program; size > 0 && (at = spelling_find(program, at, name)); at++) {
+        const char *first = spelling_find(program, program, name);
+        while (strncmp(first, at, size) != 0)
+            first = spelling_find(program, first + 1, name);
+
+        if (first == at && strncmp(at, name, size) != 0) {
+            pack_string(out, bytes_of(at, size));
+            masked_pack(call, value, out);
+        }
+    }
+}
+
 static void response_pack(const struct call *call, const struct request *request,
                           const struct answer *answer, struct buffer *out)
 {
@@ -56,13 +96,10 @@ static void response_pack(const struct call *call, const struct request *request
     pack_pair_unsigned(out, "status", (uint64_t)answer->status);
 
     pack_text(out, "headers");
-    pack_map(out, (uint32_t)answer->header_count);
-    for (size_t i = 0; i < answer->header_count; i++) {
-        const struct header *header = &answer->headers[i];
-        const bool is_cookie = strcmp(header->name, "Set-Cookie") == 0;
-        pack_text(out, header->name);
-        masked_pack(call, bytes_string(is_cookie ? "***" : header->value), out);
-    }
+    const struct counted headers = counted_map(out);
+    for (size_t i = 0; i < answer->header_count; i++)
+        header_pack(call, &answer->headers[i], service->classify, out);
+    counted_close(headers);
 
     masks_write(&service->carried, answer->body, &body);
     pack_text(out, "body");
@@ -171,6 +208,13 @@ enum pawl_error response_classify(struct call *call, const struct request *reque
     call->has_succeeded |= judgement.is_success;
     if (judgement.is_success)
         return PAWL_OK;
+
+    /* After a 401, authenticate_and_send has already tried a new token. */
+    if (judgement.renews_login && request->service != NULL && answer->status != UNAUTHORIZED)
+        request->service->token_verdict =
+            !request->is_write || call->effect.latest == PAWL_EFFECT_NONE
+                ? TOKEN_REJECTED_WITHOUT_EFFECT
+                : TOKEN_REJECTED;
 
     if (is_accepted)
         (void)call_fail(call, "communication", "%s %s answers %ld with an error: %s",

@@ -7,6 +7,7 @@
 #include "programs/connect/http/classify.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
+#include "programs/connect/http/kept.h"
 #include "programs/connect/stream/download.h"
 #include "programs/connect/stream/stored_list.h"
 
@@ -173,10 +174,6 @@ static enum pawl_error request_send(struct call *call, struct request *request,
 {
     const bool keeps_redirects = value_map_is_true(call->arguments, BYTES_LITERAL("redirect"));
     struct answer answer = {.status = 0};
-    request->is_at_most_once = call_is_at_most_once(call);
-    request->is_write = !method_is_read(request->method) || call_declares_effect(call);
-    TRY(request_path_check(call, request));
-    TRY(request_sign(call, request));
     const enum pawl_error error =
         authenticate_and_send(call, authentication, request, keeps_redirects, &answer);
     const bool is_success = answer.status >= 200 && answer.status <= (keeps_redirects ? 399 : 299);
@@ -202,23 +199,49 @@ static enum pawl_error request_send(struct call *call, struct request *request,
     return storing_finish(call, request, stored_list_extract(call, output));
 }
 
+/* Drops a token that `classify` has found rejected. Returns true if the request is sent again. The
+ * first replacement can be the token of another connector, and as outdated. */
+static bool rejected_token_drop(struct call *call, struct named_service *service,
+                                unsigned sent_count)
+{
+    if (service == NULL || service->token_verdict == TOKEN_ACCEPTED || service->token.size == 0)
+        return false;
+
+    const bool has_effect = service->token_verdict != TOKEN_REJECTED_WITHOUT_EFFECT;
+    service->token_verdict = TOKEN_ACCEPTED;
+    kept_drop(call->connector, service->token);
+
+    return !has_effect && call_can_repeat(call) && sent_count < (service->is_token_adopted ? 3 : 2);
+}
+
 enum pawl_error http_send(struct call *call, struct request *request, struct bytes authentication,
                           struct buffer *output)
 {
     const struct bytes form = value_map_string(call->arguments, BYTES_LITERAL("output"));
-    struct download download = {
-        .call = call, .secrets = request->service != NULL ? &request->service->carried : NULL};
     if (strcmp(request->method, "HEAD") == 0 && request->has_body)
         return call_refuse(call, "configuration", "a HEAD request cannot have a body");
     if (value_map_is_true(call->arguments, KEY("localNames")) && !bytes_equal(form, KEY("xml")))
         return call_refuse(call, "configuration", "'localNames' needs 'output: xml'");
     TRY(stored_list_check(call));
 
-    request->download = bytes_equal(form, BYTES_LITERAL("file")) ? &download : NULL;
-    const enum pawl_error error = request_send(call, request, authentication, output);
-    request->download = NULL;
-    download_done(&download);
-    return error;
+    request->is_at_most_once = call_is_at_most_once(call);
+    request->is_write = !method_is_read(request->method) || call_declares_effect(call);
+    TRY(request_path_check(call, request));
+    TRY(request_sign(call, request));
+
+    for (unsigned count = 1;; count++) {
+        struct download download = {
+            .call = call, .secrets = request->service != NULL ? &request->service->carried : NULL};
+        request->download = bytes_equal(form, BYTES_LITERAL("file")) ? &download : NULL;
+        const enum pawl_error error = request_send(call, request, authentication, output);
+        request->download = NULL;
+        download_done(&download);
+
+        if (!rejected_token_drop(call, request->service, count))
+            return error;
+        call->acceptance = NULL;
+        call->problem = (struct pawl_problem){0};
+    }
 }
 
 enum pawl_error http_run(struct call *call, struct buffer *output)

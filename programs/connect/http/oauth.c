@@ -302,7 +302,8 @@ static enum pawl_error issuer_check(const struct grant *grant, struct bytes toke
                        call_quote(grant->call, issuer));
 }
 
-/* Some servers send expires_in as a string. */
+/* Some servers send expires_in as a string. Others send what is left of an earlier token, which
+ * can be 0. */
 uint64_t oauth_lifetime_ms(struct call *call, struct bytes response)
 {
     struct buffer number = {0};
@@ -310,10 +311,25 @@ uint64_t oauth_lifetime_ms(struct call *call, struct bytes response)
     if (value_map_get(response, KEY("expires_in"), &expires_in))
         value_text_append(expires_in, &number);
     const char *text = (const char *)arena_take(&call->arena, &number).data;
-    const double seconds = text != NULL ? strtod(text, NULL) : 0;
-    const uint64_t ms =
-        seconds > 0 && seconds < INT32_MAX ? (uint64_t)(seconds * 1000) : DEFAULT_LIFETIME_MS;
+    char *end = NULL;
+    const double seconds = text != NULL ? strtod(text, &end) : 0;
+    const uint64_t ms = end != text && seconds >= 0 && seconds < INT32_MAX
+                            ? (uint64_t)(seconds * 1000)
+                            : DEFAULT_LIFETIME_MS;
     return ms - (ms / 2 < EXPIRY_MARGIN_MS ? ms / 2 : EXPIRY_MARGIN_MS);
+}
+
+const char *oauth_error_of(struct call *call, struct bytes response)
+{
+    static const char *const keys[] = {"error", "error_description"};
+    struct buffer text = {0};
+
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        const struct bytes part = value_map_string(response, bytes_string(keys[i]));
+        buffer_append(&text, ": ", part.size > 0 ? 2 : 0);
+        buffer_append(&text, part.data, part.size);
+    }
+    return call_quote(call, arena_take(&call->arena, &text));
 }
 
 static enum pawl_error token_request(struct grant *grant, struct bytes key, struct bytes *token_out)
@@ -330,8 +346,8 @@ static enum pawl_error token_request(struct grant *grant, struct bytes key, stru
     const struct bytes response = grant->response;
     const struct bytes token = value_map_string(response, KEY("access_token"));
     if (token.size == 0)
-        return call_fail(call, "authentication", "%s gives no access_token",
-                         request_place(call, &grant->request));
+        return call_fail(call, "authentication", "%s gives no access_token%s",
+                         request_place(call, &grant->request), oauth_error_of(call, response));
     *token_out = bytes_string(arena_string(&call->arena, token));
     if (token_out->data == NULL)
         return PAWL_E_NO_MEMORY;
@@ -354,13 +370,14 @@ static void loss_explain(struct call *call)
 
     (void)call_fail(call, problem.type,
                     "the login is lost: its refresh token has expired, was revoked, or was already "
-                    "used, as after a restore; authorize again, and put the new refresh token into "
-                    "the secret; %s",
+                    "used, as after a restore or by 'pawl dev' without --data; authorize again, "
+                    "and put the new refresh token into the secret; %s",
                     call->detail);
     call->problem = problem;
 }
 
-/* RFC 6749, 6. While the server rejects them, the rotated and the configured token take turns. */
+/* RFC 6749, 6. A replaced token is never offered again: a server that detects its reuse revokes
+ * the login. */
 static enum pawl_error refresh_request(struct grant *grant, struct bytes key,
                                        struct login_tokens *tokens)
 {
@@ -379,7 +396,7 @@ static enum pawl_error refresh_request(struct grant *grant, struct bytes key,
         tokens->is_rejected = false;
     } else if (error == PAWL_E_EXPRESSION &&
                bytes_equal(value_map_string(grant->response, KEY("error")), KEY("invalid_grant"))) {
-        tokens->is_rejected = offers_rotated;
+        tokens->is_rejected = false;
         loss_explain(grant->call);
     }
     return error;

@@ -21,5 +21,7 @@ MUST_USE enum pawl_error oauth_token_get(struct call *call, struct bytes policy,
                                          struct access_token *token_out);
 /* Returns how long to use the token of a response, which may be empty or lack expires_in. */
 uint64_t oauth_lifetime_ms(struct call *call, struct bytes response);
+/* Returns ": ERROR: DESCRIPTION" for a message, or "". The other members may hold a token. */
+const char *oauth_error_of(struct call *call, struct bytes response);
 
 #endif

@@ -33,12 +33,17 @@ struct named_service {
     enum pawl_error (*credentials_add)(struct call *call, struct request *request, void *user);
     void *user;
     struct masks carried; /* the secrets that were sent, which are masked in the response too */
+
+    struct bytes token; /* of the latest request; empty: its login cannot be renewed */
+    bool is_token_adopted;
+    enum { TOKEN_ACCEPTED, TOKEN_REJECTED, TOKEN_REJECTED_WITHOUT_EFFECT } token_verdict;
 };
 
 struct request {
     struct named_service *service; /* NULL: the definition has the address and the login */
     const char *method;
     const char *uri; /* with its query */
+    struct bytes omitted_parameter; /* the name of one that is null or an empty list */
     struct header *headers;
     size_t header_count, header_capacity;
     size_t own_count; /* the first of them are the definition's */
@@ -87,6 +92,8 @@ MUST_USE enum pawl_error request_method(struct call *call, struct request *reque
 /* Sets the URI to `endpoint` with `query` added. Fails the call if it is not an HTTP URL. */
 MUST_USE enum pawl_error request_uri(struct call *call, struct request *request,
                                      struct bytes endpoint, struct bytes query);
+/* Notes a query parameter that the step gives, in case the URI omits it. */
+void request_note_parameter(struct request *request, struct bytes name, struct bytes value);
 /* Fails the call if the path has a "." or ".." segment. The engine has resolved those that the
  * definition spells out, so such a segment comes from data and would select another resource.
  * An empty value in place of a segment fails the call or gets a warning. */

@@ -123,6 +123,92 @@ def case_why_names_a_lost_login(test):
     assert_loss_is_explained_and_repaired(test, books, start(shop, 'a'))
 
 
+@pytest.mark.shared
+def case_a_replaced_token_is_never_offered_again(test):
+    books = Books(test)
+    shop = connect(test, {}, '--allow', '127.0.0.1', types=('http',))
+    tasks = only(http('get', {'uri': books.stub.at('/invoices'), 'authentication': {'oauth2': {
+        'authority': books.stub.at(''), 'endpoints': {'token': '/token'}, 'grant': 'refresh_token',
+        'subject': {'token': 'refresh-token-0', 'type': 'refresh_token'}}}}))
+    shop.result(tasks)
+
+    books.count, books.access = 7, None
+    assert 'the login is lost' in shop.error(tasks)['detail']
+    books.count = 1
+    shop.result(tasks)
+    assert books.reused == ['refresh-token-1']
+
+
+@pytest.mark.shared
+def case_an_expression_renews_a_login(test):
+    books = Books(test)
+
+    def leads(asked):
+        is_valid = asked.headers['authorization'] == f'Bearer {books.access}'
+        status, items = json.loads(asked.body)
+        return (200, {}, []) if is_valid and asked.path == '/leads' else (status, {}, items)
+
+    stub = serve(test, {'/leads': leads, '/never': leads})
+    shop = connect(test, {'a': {**books.resource, 'url': stub.at(''), 'classify': '.body[]'}})
+    expired = {'renewLogin': True}
+
+    def post(path, status, *items):
+        books.access = None
+        stub.asked.clear()
+        return shop.run(call('a', 'post', path, body=[status, items])).code == 0, len(stub.asked)
+
+    assert post('/leads', 200) == (True, 1)
+    assert post('/leads', 200, expired) == (True, 2)
+    assert post('/leads', 403, expired) == (True, 2)
+    assert post('/leads', 403) == (False, 1)
+
+    # One item has succeeded, so only the next step gets a new token.
+    assert post('/leads', 200, None, expired) == (False, 1)
+    assert post('/leads', 200, expired) == (True, 1)
+
+    assert post('/never', 200, expired) == (False, 2)
+    assert not books.reused
+
+
+@pytest.mark.shared
+def case_a_token_without_a_lifetime_is_used_once(test):
+    grants = [{'access_token': 'token-one', 'expires_in': 0},
+              {'error': 'bad_client', 'error_description': 'Unknown app', 'other': 'token-two'},
+              {'access_token': 'token-three', 'expires_in': None}]
+    stub = serve(test, {'/oauth2/token': lambda _: (200, {}, grants.pop(0)),
+                        '/leads': lambda _: (200, {}, {})})
+    shop = connect(test, {}, '--allow', '127.0.0.1', types=('http',))
+    tasks = only(http('get', {'uri': stub.at('/leads'),
+                              'authentication': {'oauth2': {'authority': stub.at('')}}}))
+
+    shop.result(tasks)
+    assert shop.error(tasks)['detail'].endswith('no access_token: bad_client: Unknown app')
+    assert 'token-two' not in history(shop)
+
+    shop.result(tasks)
+    shop.result(tasks)
+    assert len(stub.of('/oauth2/token')) == 3
+
+
+@pytest.mark.parametrize('is_kept', [False, True])
+def case_pawl_dev_warns_before_it_spends_a_login(test, is_kept):
+    books = Books(test)
+    settings = {'namespaces': {'default': {'resources': {'api': {'a': books.resource}}}}}
+    dev = test.spawn('dev', [test.pawl_path, 'dev', '--listen', '127.0.0.1:0',
+                             *(['--data', test.path('d')] if is_kept else []),
+                             test.write('pawl.yaml', json.dumps(settings))])
+    wait_until('the banner', lambda: 'Ctrl-C to stop' in dev.log())
+    wait_until('the warning', lambda: is_kept or 'api.a has a refresh token' in dev.log())
+    assert books.count == 0
+
+    test.pawl_ok('-c', 'dev', 'def', 'deploy', test.write('a.json', json.dumps({
+        'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'a', 'version': '1.0.0'},
+        'do': call('a', 'get', '/invoices')})))
+    test.pawl_ok('-c', 'dev', 'wf', 'start', 'a', '--id', 'one', '--wait')
+    events = test.pawl_ok('-c', 'dev', '-o', 'json', 'wf', 'history', 'one').out
+    assert ('--data' in events) == ('refresh token' in dev.log()) == (not is_kept)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize('has_rotated', [False, True])
 def case_a_connector_is_killed_while_it_refreshes(test, has_rotated):
