@@ -591,7 +591,8 @@ static const struct field handout_fields[] = {
     FIELD(struct msg_handout, has_completed_before, 25, FIELD_BOOL,
           .meaning = "without a key, in an earlier attempt of a try"),
     FIELD(struct msg_handout, empty_segment, 26, FIELD_U8,
-          .meaning = "of its path: 1 an inner one, 2 the last, 3 possibly the last"),
+          .meaning = "of its path: 1 an inner one, 2 the last, 3 possibly the last, 4 null; "
+                     "5 in its query; 6 accepted"),
     FIELD(struct msg_handout, baggage, 30, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
           .meaning = "of the run"),
 };

@@ -564,6 +564,9 @@ enum empty_segment {
     EMPTY_SEGMENT_INNER = 1,
     EMPTY_SEGMENT_LAST = 2,
     EMPTY_SEGMENT_POSSIBLE = 3, /* the final slash comes from data, so an ID may be missing */
+    EMPTY_SEGMENT_NULL = 4,     /* a value in the path is null */
+    EMPTY_SEGMENT_QUERY = 5,    /* a value in the query is null or empty */
+    EMPTY_SEGMENT_ACCEPTED = 6, /* the task accepts the warnings about all of these */
 };
 
 struct msg_handout {

@@ -199,6 +199,9 @@ if(Python3_FOUND AND NOT PAWL_FUZZ)
            COMMAND Python3::Interpreter -B
   ${CMAKE_CURRENT_SOURCE_DIR}/definition/editor_schema_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
+  add_test(NAME workflow_manual_fragments_test
+           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/fragments_test.py
+                   $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   add_test(NAME workflow_data_flow_examples_test
            COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/examples_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})

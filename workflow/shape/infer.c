@@ -109,8 +109,7 @@ void access_path_add_position(char path[ACCESS_PATH_BYTES], int64_t position)
              (long long)position);
 }
 
-/* Returns false if the node is not a variable or `.` followed by literal keys and `[]`. */
-static bool path_write(const struct node *node, char path[ACCESS_PATH_BYTES])
+bool access_path_write(const struct node *node, char path[ACCESS_PATH_BYTES])
 {
     if (node->kind == NODE_SLOT || node->kind == NODE_VARIABLE)
         return snprintf(path, ACCESS_PATH_BYTES, "$%.*s", TEXT_OF(utf8_cut(node->name, 60))) > 0;
@@ -119,9 +118,9 @@ static bool path_write(const struct node *node, char path[ACCESS_PATH_BYTES])
         return snprintf(path + size, ACCESS_PATH_BYTES - size, size == 0 ? ".[]" : "[]") > 0;
     }
     if (node->kind == NODE_PIPE && node->count == 2 && node->child[1]->kind == NODE_ITERATE)
-        return path_write(node->child[0], path) && path_write(node->child[1], path);
+        return access_path_write(node->child[0], path) && access_path_write(node->child[1], path);
     if (node->kind != NODE_INDEX || node->child[0]->kind != NODE_CONSTANT ||
-        !path_write(node->child[1], path))
+        !access_path_write(node->child[1], path))
         return node->kind == NODE_IDENTITY;
     const struct datum key = node->child[0]->constant;
     if (key.kind == DATUM_STRING)
@@ -137,7 +136,7 @@ static void report(const struct interpreter *self, struct misuse misuse, const s
     if (self->with.report == NULL || self->failure_expected > 0 ||
         (self->tests_kinds && misuse.kind != MISUSE_UNLISTED_FIELD))
         return;
-    if (source != NULL && !path_write(source, misuse.path))
+    if (source != NULL && !access_path_write(source, misuse.path))
         misuse.path[0] = '\0';
     self->with.report(self->with.user, &misuse);
 }
@@ -178,7 +177,7 @@ static void read_note(const struct interpreter *self, const struct node *key,
     struct field_read read = {.site = key, .field = datum_bytes(key->constant), .value = value};
     if (self->absence_expected > 0 || self->failure_expected > 0)
         read.use = READ_WITH_DEFAULT;
-    if (source != NULL && !path_write(source, read.path))
+    if (source != NULL && !access_path_write(source, read.path))
         read.path[0] = '\0';
     access_path_add_field(read.path, read.field);
     read_report(&self->with, self->ancestry, target, read);
@@ -566,6 +565,8 @@ static const struct shape *infer(struct interpreter *self, const struct node *no
     self->ancestry = &ancestry;
     const struct shape *shape = rules[node->kind](self, node, input);
     self->ancestry = ancestry.parent;
+    if (self->with.visit != NULL)
+        self->with.visit(self->with.user, node, shape);
     return shape;
 }
 

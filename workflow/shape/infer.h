@@ -9,6 +9,7 @@
 enum { GUARDS_MAX = 16, ACCESS_PATH_BYTES = 120 };
 
 struct datum;
+struct node;
 
 /* Something that an expression does with a value and probably should not. */
 struct misuse {
@@ -70,6 +71,7 @@ struct inference {
     struct guards *guards;
     void (*report)(void *user, const struct misuse *misuse); /* may be NULL */
     void (*read)(void *user, const struct field_read *read); /* likewise */
+    void (*visit)(void *user, const struct node *node, const struct shape *shape); /* likewise */
     bool is_condition;
     void *user;
 };
@@ -82,5 +84,7 @@ const struct shape *expression_infer(const struct inference *inference,
 /* Appends `.name`, in quotes if jq needs them, or `[position]` to a path. */
 void access_path_add_field(char path[ACCESS_PATH_BYTES], struct bytes name);
 void access_path_add_position(char path[ACCESS_PATH_BYTES], int64_t position);
+/* Returns false if the node is not a variable or `.` followed by literal keys and `[]`. */
+bool access_path_write(const struct node *node, char path[ACCESS_PATH_BYTES]);
 
 #endif

@@ -80,8 +80,7 @@ const struct shape *shape_slice(struct shapes *shapes, const struct shape *targe
                                .origin = target->origin});
 }
 
-/* `names` has a space before and after each name. */
-static bool is_among(struct bytes name, const char *names)
+bool name_is_among(struct bytes name, const char *names)
 {
     for (const char *at = names; at[1] != '\0'; at = strchr(at + 1, ' '))
         if (strncmp(at + 1, (const char *)name.data, name.size) == 0 && at[name.size + 1] == ' ')
@@ -119,21 +118,21 @@ const struct shape *shape_of_native(struct shapes *shapes, struct bytes name,
         {KIND_OBJECT, " from_entries "},
     };
     for (size_t i = 0; i < sizeof fixed / sizeof fixed[0]; i++)
-        if (is_among(name, fixed[i].names))
+        if (name_is_among(name, fixed[i].names))
             return shape_of_kinds(shapes, fixed[i].kinds, origin);
-    if (is_among(name, " split "))
+    if (name_is_among(name, " split "))
         return shape_array(shapes, shape_of_kinds(shapes, KIND_STRING, origin), origin);
-    if (is_among(name, " to_entries "))
+    if (name_is_among(name, " to_entries "))
         return entries_of(shapes, input, origin);
     const struct shape *members = shape_members(shapes, input);
-    if (is_among(name, " sort _sort_by unique _unique_by ") ||
-        (is_among(name, " reverse ") && (input->kinds & KIND_STRING) == 0))
+    if (name_is_among(name, " sort _sort_by unique _unique_by ") ||
+        (name_is_among(name, " reverse ") && (input->kinds & KIND_STRING) == 0))
         return shape_array(shapes, members, origin);
-    if (is_among(name, " _group_by "))
+    if (name_is_among(name, " _group_by "))
         return shape_array(shapes, shape_array(shapes, members, origin), origin);
-    if (is_among(name, " max _max_by min _min_by "))
+    if (name_is_among(name, " max _max_by min _min_by "))
         return shape_union(shapes, members, &shape_null);
-    if (!is_among(name, " add "))
+    if (!name_is_among(name, " add "))
         return &shape_any;
     struct shape sum = *members;
     sum.kinds |= KIND_NULL;

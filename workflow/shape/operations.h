@@ -16,4 +16,7 @@ const struct shape *shape_slice(struct shapes *shapes, const struct shape *targe
 const struct shape *shape_of_native(struct shapes *shapes, struct bytes name,
                                     const struct shape *input, uint32_t origin);
 
+/* `names` has a space before and after each name. */
+bool name_is_among(struct bytes name, const char *names);
+
 #endif

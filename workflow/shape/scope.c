@@ -23,6 +23,12 @@ static void read_relay(void *user, const struct field_read *read)
         at->flow->observe_read(at->flow->user, at->scope, read);
 }
 
+static void node_relay(void *user, const struct node *node, const struct shape *shape)
+{
+    const struct evaluation *at = user;
+    at->flow->observe_node(at->flow->user, node, shape);
+}
+
 static const struct shape *evaluate(const struct data_flow *flow, const struct scope *scope,
                                     const struct expression *expression)
 {
@@ -45,6 +51,7 @@ static const struct shape *evaluate(const struct data_flow *flow, const struct s
                                         .guards = scope->guards,
                                         .report = flow->observe != NULL ? misuse_relay : NULL,
                                         .read = flow->observe_read != NULL ? read_relay : NULL,
+                                        .visit = flow->observe_node != NULL ? node_relay : NULL,
                                         .is_condition = scope->is_condition,
                                         .user = &evaluation};
     return expression_infer(&inference, expression, scope->dot);

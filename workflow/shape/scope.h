@@ -69,6 +69,7 @@ struct data_flow {
     const struct shape *workflow_input, *workflow;
     misuse_observer observe; /* may be NULL */
     void (*observe_read)(void *user, const struct scope *scope, const struct field_read *read);
+    void (*observe_node)(void *user, const struct node *node, const struct shape *shape);
     void *user;
 };
 

@@ -240,8 +240,8 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(wf_output_filter_offer(decide, task, &step, &arguments));
     if (task->priority != NULL)
         TRY(wf_priority_of_step(decide, run, token, &step.priority));
-    if (wf_type_is_http(step.type)) {
-        TRY(wf_empty_segment_find(decide, task->spec, arguments, &step));
+    if (step_is_request(step.type)) {
+        TRY(wf_empty_segment_find(decide, task, task->spec, arguments, &step));
         TRY(wf_keyless_recall(decide, run, token, &step));
     }
     step.attempt_timeout_us = task->attempt_timeout_us;

@@ -146,11 +146,12 @@ enum pawl_error request_uri(struct call *call, struct request *request, struct b
     return PAWL_OK;
 }
 
+#define ACCEPTANCE_HINT "accept 'missing-value' in the task's metadata.lint"
+
 /* An optional segment can be meant, except where it turns one deletion into that of all items. */
-static enum pawl_error empty_segment_check(struct call *call, const struct request *request)
+static enum pawl_error empty_segment_check(struct call *call, const struct request *request,
+                                           enum empty_segment empty)
 {
-    const enum empty_segment empty =
-        call->task != NULL ? assignment_empty_segment(call->task) : EMPTY_SEGMENT_NONE;
     const bool is_delete = strcmp(request->method, "DELETE") == 0;
     if (empty == EMPTY_SEGMENT_LAST && is_delete)
         return call_refuse(call, "configuration",
@@ -165,36 +166,58 @@ static enum pawl_error empty_segment_check(struct call *call, const struct reque
                   "join the path and the ID in the calling task, which then rejects an empty ID",
                   request_place(call, request));
     if (empty == EMPTY_SEGMENT_INNER || empty == EMPTY_SEGMENT_LAST)
+        call_warn(
+            call,
+            "a value in the path of %s %s is empty, which can select another resource; check "
+            "the ID, or if it is optional, choose the whole path with 'if', or " ACCEPTANCE_HINT,
+            request->method, request_place(call, request));
+    if (empty == EMPTY_SEGMENT_NULL && !method_is_read(request->method))
         call_warn(call,
-                  "a value in the path of %s %s is empty, which can select another resource; check "
-                  "the ID, or if it is optional, choose the whole path with 'if'",
+                  "a value in the path of %s %s is null, as it is if a field is missing; check the "
+                  "field, or " ACCEPTANCE_HINT,
                   request->method, request_place(call, request));
     return PAWL_OK;
 }
 
-/* `query` omits a null and an empty list, so the URI does not show those. */
-static bool has_empty_parameter(const struct call *call, const char *uri)
+void request_note_parameter(struct request *request, struct bytes name, struct bytes value)
 {
-    struct value_cursor rest = members_of(value_map_part(call->arguments, KEY("query")));
-    for (struct bytes name, value; member_next(&rest, &name, &value);)
-        if (value_kind_of(value) == VALUE_NULL ||
-            (value_kind_of(value) == VALUE_ARRAY && element_count(value) == 0))
-            return true;
+    const enum value_kind kind = value_kind_of(value);
 
+    if (value.size > 0 &&
+        (kind == VALUE_NULL || (kind == VALUE_ARRAY && element_count(value) == 0)))
+        request->omitted_parameter = name;
+}
+
+static bool has_empty_parameter(const char *uri)
+{
     const char *query = strchr(uri, '?');
     return query != NULL && (strstr(query, "=&") != NULL || query[strlen(query) - 1] == '=');
 }
 
+/* A literal empty parameter can be a flag, as in POST ?uploads=, so only a DELETE warns of that. */
+static void query_check(struct call *call, const struct request *request, enum empty_segment empty)
+{
+    const struct bytes name = request->omitted_parameter;
+    if (method_is_read(request->method) || empty == EMPTY_SEGMENT_ACCEPTED)
+        return;
+
+    if (name.size > 0 || empty == EMPTY_SEGMENT_QUERY ||
+        (strcmp(request->method, "DELETE") == 0 && has_empty_parameter(request->uri)))
+        call_warn(call,
+                  "a query parameter of %s %s is null or empty, which can select more than you "
+                  "meant; check %s%s, leave it out of the query, or " ACCEPTANCE_HINT,
+                  request->method, request_place(call, request),
+                  name.size > 0 ? "the value of " : "its value", call_quote(call, name));
+}
+
 enum pawl_error request_path_check(struct call *call, const struct request *request)
 {
-    if (strcmp(request->method, "DELETE") == 0 && has_empty_parameter(call, request->uri))
-        call_warn(call,
-                  "a query parameter of DELETE %s is null or empty, which can select more than you "
-                  "meant; check its value, or leave it out of the query",
-                  request_place(call, request));
+    const enum empty_segment empty =
+        call->task != NULL ? assignment_empty_segment(call->task) : EMPTY_SEGMENT_NONE;
+    query_check(call, request, empty);
 
     if (!url_has_dot_segment(request->uri))
-        return empty_segment_check(call, request);
+        return empty_segment_check(call, request, empty);
     return call_refuse(call, "configuration",
                        "the path of %s has a '.' or '..' segment, which would select another "
                        "resource; no request was sent",
@@ -234,13 +257,15 @@ enum pawl_error request_headers_read(struct call *call, struct bytes arguments,
 }
 
 /* An array repeats its name for each element. */
-static enum pawl_error query_append(struct call *call, struct bytes arguments, struct buffer *out)
+static enum pawl_error query_append(struct call *call, struct request *request,
+                                    struct bytes arguments, struct buffer *out)
 {
     struct value_cursor members;
     struct bytes name, value;
     TRY(map_get(call, arguments, "query", &members));
     while (member_next(&members, &name, &value)) {
         const enum value_kind kind = value_kind_of(value);
+        request_note_parameter(request, name, value);
         if (kind != VALUE_NULL &&
             (kind == VALUE_MAP || !style_append(IN_QUERY, value_empty_map, name, value, out)))
             return call_refuse(call, "configuration", "'%s' in 'query' must be a text",
@@ -253,7 +278,7 @@ enum pawl_error request_endpoint(struct call *call, struct request *request, str
                                  struct bytes arguments)
 {
     struct buffer query = {0};
-    enum pawl_error error = query_append(call, arguments, &query);
+    enum pawl_error error = query_append(call, request, arguments, &query);
     if (error == PAWL_OK)
         error = request_uri(call, request, endpoint, buffer_bytes(&query));
     buffer_done(&query);

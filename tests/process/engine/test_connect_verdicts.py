@@ -211,6 +211,66 @@ def case_an_empty_id_deletes_nothing(test):
         assert len(warnings_of(shop)) == (0 if value else 1), value
 
 
+@pytest.mark.shared
+def case_a_write_warns_of_a_missing_value(test):
+    stub = serve(test, dict.fromkeys(
+        ('/users', '/users/', '/users/null', '/users/u-null.json', '/users/a-null-b'), echo))
+    test.write('crm.json', json.dumps({'openapi': '3.0.0', 'paths': {'/users': {'patch': {
+        'operationId': 'block', 'parameters': [{'name': 'id', 'in': 'query'}]}}}}))
+    shop = connect(test, {'crm': {'url': stub.at(''), 'openapi': 'crm.json'}},
+                   '--allow', '127.0.0.1', types=('http',))
+    data = {'blank': '', 'slug': 'a-null-b', 'joined': '/users/null'}
+    accepted = {'metadata': {'lint': {'accept': {'missing-value': 'The ID is optional.'}}}}
+
+    def patch(path, method='patch', **query):
+        return call('crm', method, path, query=query)[0]['only']
+
+    def block(**parameters):
+        return {'call': 'api.crm', 'with': {'operation': 'block', 'parameters': parameters}}
+
+    def warnings(tasks, **more):
+        shop.result([{f't{at}': {**task, **more, 'input': {'from': '$workflow.input'}}}
+                     for at, task in enumerate(tasks)], data)
+        return warnings_of(shop)
+
+    in_path = [patch('/users/${ .id | @uri }'), patch('/users/u-${ .id }.json', 'post'),
+               patch('${ .joined }', 'delete'), patch('/users/${ .blank }'),
+               http('put', stub.at('/users/${ .id }?a=1'))]
+    in_query = [*(patch('/users', a='1', id=value) for value in (
+                    '${ .id }', '${ .blank }', '${ [] }', 'eq.${ .id }', '${ "eq." + .id }')),
+                patch('/users?id=${ .id }&a=1'), patch('/users?a=1&id=${ .blank }', 'delete'),
+                http('put', stub.at('/users?id={id}')), block(id='${ .id }')]
+    meant = [patch('/users/${ .id }', 'get', id='${ .id }'), patch('/users/${ .slug }'),
+             patch('/users/null?a=${ 1 }'), patch('/users?gone=is.null&uploads=&a=${ 1 }'),
+             patch('/users', uploads='', a='${ 0 }', b='${ false }'), block(),
+             patch('/users?a=1${ .blank }')]
+
+    assert ['in the path' in text for text in warnings(in_path)] == [True] * len(in_path)
+    texts = warnings(in_query)
+    assert ['a query parameter' in text for text in texts] == [True] * len(in_query)
+    assert 'the value of id' in texts[0]
+    assert not warnings(meant)
+    assert not warnings(in_path + in_query, **accepted)
+
+    deletion = only({**patch('/users/${ .blank }', 'delete'), **accepted})
+    assert 'whole collection' in shop.error(deletion, data)['detail']
+
+    for more, count in (({}, 1), (accepted['metadata'], 0)):
+        undone = {**patch('/users'), 'metadata': {'pawl': {'compensate': in_path[0]}, **more}}
+        warnings([undone, {'call': 'pawl.compensate'}])
+        assert len(warnings_of(shop)) == count
+
+
+@pytest.mark.shared
+def case_an_expression_finds_a_header_in_any_case(test):
+    shop = replying(test, {'hub': {'classify': (
+        '.headers | select([.["X-RateLimit-Left"], ."x-ratelimit-left", .["X-RateLimit-Left"], '
+        '.["X-Ratelimit-Left"], .ETag] | unique == ["0"]) | { retryable: true }')}})
+
+    assert_verdicts(shop, 'hub', (403, {}, {'X-RATELIMIT-LEFT': '0', 'etag': '0'}, THROTTLED),
+                    (403, {}, REJECTED))
+
+
 @pytest.mark.parametrize('is_compensation', [False, True])
 @pytest.mark.shared
 def case_an_operator_supplies_the_missing_id(test, is_compensation):

@@ -3,6 +3,10 @@
 #include <assert.h>
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/calls/reads.h"
+
+/* A connector gives this warning, so lint cannot tell whether a request needs its acceptance. */
+#define MISSING_VALUE BYTES_LITERAL("missing-value")
 
 /* The parts that can accept a warning: first the document, then its functions and its tasks. */
 struct owners {
@@ -114,6 +118,7 @@ static struct suggestion name_suggest(struct bytes name)
     for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++)
         if (bytes_equal(bytes_string(reasons[i].group), BYTES_LITERAL("FINDING")))
             suggestion_offer(&nearest, name, bytes_string(reasons[i].name));
+    suggestion_offer(&nearest, name, MISSING_VALUE);
     return nearest;
 }
 
@@ -172,6 +177,25 @@ static enum pawl_error acceptances_check(struct compile *compile, struct bytes a
     return PAWL_OK;
 }
 
+bool task_accepts_missing_values(const struct task *task)
+{
+    return is_explanation(value_map_part(acceptances_of(task->source), MISSING_VALUE));
+}
+
+static void request_acceptances_mark(const struct compile *compile, bool *is_used)
+{
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        const struct bytes acceptance = value_map_part(acceptances_of(task->source), MISSING_VALUE);
+        const bool has_request =
+            step_is_request(task->call_type) ||
+            (task->compensation != NULL && step_is_request(task->compensation->type));
+
+        if (has_request && acceptance.size > 0 && covers(compile->document, acceptance))
+            is_used[acceptance.data - compile->document.data] = true;
+    }
+}
+
 enum pawl_error acceptances_apply(struct compile *compile)
 {
     struct findings *findings = compile->findings;
@@ -196,6 +220,7 @@ enum pawl_error acceptances_apply(struct compile *compile)
             findings->finding[kept++] = finding;
     }
     findings->count = kept;
+    request_acceptances_mark(compile, is_used);
 
     for (size_t i = 0; i < owners.count; i++) {
         TRY(settings_check(compile, settings_of(owners.source[i])));

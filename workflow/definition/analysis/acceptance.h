@@ -2,7 +2,7 @@
  *
  * An acceptance covers the warnings of one reason in one task, and not those of the tasks inside
  * it. The document's metadata covers what is outside all tasks. The key is not under
- * `metadata.pawl`, because only lint reads it, and so a node of any release accepts it.
+ * `metadata.pawl`, because it affects only warnings, and so a node of any release accepts it.
  */
 #ifndef PAWL_WORKFLOW_DEFINITION_ACCEPTANCE_H
 #define PAWL_WORKFLOW_DEFINITION_ACCEPTANCE_H
@@ -12,5 +12,8 @@
 /* Removes the accepted warnings from the findings, and warns of each acceptance that is malformed
  * or matches nothing. Call it after all other checks. Returns PAWL_OK or PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error acceptances_apply(struct compile *compile);
+
+/* Returns whether the task accepts the connector's warning `missing-value`. */
+bool task_accepts_missing_values(const struct task *task);
 
 #endif

@@ -355,6 +355,7 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
         compile_need_level(compile, LEVEL_EFFECTS);
     if (has_large_result_arguments(connector, node))
         compile_need_level(compile, LEVEL_LARGE_RESULTS);
+    (void)node_get(node, "store", &compile->result_path);
     compile->takes_secrets = !is_file_step; /* whoever can read the run can read its files */
     const enum pawl_error error =
         compile_shape(compile, node, connector->arguments, connector->is_called ? "with" : "run",

@@ -182,6 +182,10 @@ static enum pawl_error worker_arguments(struct compile *compile, const struct fu
     struct bytes own = {NULL, 0};
     for (uint32_t i = 0; i < use->with_count && own.size == 0; i++)
         own = use->with[i];
+    if (bytes_have_prefix(use->type, BYTES_LITERAL("api."))) {
+        const struct bytes path = value_map_part(with, BYTES_LITERAL("store"));
+        compile->result_path = path.size > 0 ? path : value_map_part(own, BYTES_LITERAL("store"));
+    }
     *template_out = NULL;
     if (own.size == 0 && with.size == 0)
         return PAWL_OK;
@@ -250,6 +254,24 @@ static enum pawl_error body_input(struct compile *compile, const struct function
     return PAWL_OK;
 }
 
+static enum pawl_error with_check(struct compile *compile, struct bytes with, struct bytes type,
+                                  enum expression_place place)
+{
+    struct bytes text;
+    if (!value_string(with, &text) || !text_is_expression(text))
+        return node_want_map(compile, with, "'with'");
+
+    const struct reason reason = type_mismatch(compile, with, VALUE_MAP);
+    if (connector_is_called(type) || place == PLACE_UNDO)
+        return compile_fail(compile, with, PAWL_E_INVALID, reason,
+                            "'with' is a string; it must be a map; give each argument an "
+                            "expression of its own");
+    return compile_fail(compile, with, PAWL_E_INVALID, reason,
+                        "'with' is a string; it must be a map; a call without 'with' gets the "
+                        "task's input, so replace it with input: { from: '%.*s' }",
+                        TEXT_OF(text));
+}
+
 enum pawl_error compile_function_call(struct compile *compile, struct bytes node,
                                       enum expression_place place, struct function_call *call_out)
 {
@@ -258,7 +280,7 @@ enum pawl_error compile_function_call(struct compile *compile, struct bytes node
     (void)node_get(node, "call", &call);
     CHECK(compile, function_find(compile, call, &use));
     if (node_get(node, "with", &with))
-        CHECK(compile, node_want_map(compile, with, "'with'"));
+        CHECK(compile, with_check(compile, with, use.type, place));
     *call_out = (struct function_call){.type = use.type, .name = use.name, .body = use.body};
     if (use.body.size > 0)
         return body_input(compile, &use, with, place, &call_out->with);

@@ -36,3 +36,9 @@ bool step_is_read(struct bytes type, struct bytes arguments)
     return bytes_equal(type, BYTES_LITERAL("pawl.file.read")) ||
            bytes_equal(type, BYTES_LITERAL("pawl.file.rows"));
 }
+
+bool step_is_request(struct bytes type)
+{
+    return bytes_have_prefix(type, BYTES_LITERAL("api.")) ||
+           bytes_equal(type, BYTES_LITERAL("http")) || bytes_equal(type, BYTES_LITERAL("openapi"));
+}

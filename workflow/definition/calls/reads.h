@@ -8,4 +8,7 @@
  * definition, in which an expression never counts as a read. */
 bool step_is_read(struct bytes type, struct bytes arguments);
 
+/* Returns whether steps of this type send an HTTP request that their arguments describe. */
+bool step_is_request(struct bytes type);
+
 #endif

@@ -37,6 +37,7 @@ struct compile {
     struct bytes extensions;          /* likewise; empty while their own tasks are read */
     const struct open_function *open; /* whose task is being read; NULL: none */
     bool takes_secrets;               /* what is being read is for a connector, which has them */
+    struct bytes result_path;         /* the latest argument that is a literal jq path: `store` */
     struct task *tasks[DEFINITION_TASKS_MAX];
     uint32_t task_count;
     struct task *task; /* the innermost one that is being read; NULL: none */

@@ -184,8 +184,8 @@ static const char *kind_name(enum value_kind kind)
     return "something else";
 }
 
-static struct reason type_mismatch(const struct compile *compile, struct bytes node,
-                                   enum value_kind expected)
+struct reason type_mismatch(const struct compile *compile, struct bytes node,
+                            enum value_kind expected)
 {
     static const char *const names[] = {
         [VALUE_NULL] = "null",        [VALUE_BOOL] = "boolean", [VALUE_INTEGER] = "integer",

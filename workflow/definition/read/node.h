@@ -65,6 +65,8 @@ bool node_element_next(struct node_elements *elements, struct bytes *element_out
 bool node_lacks(const struct compile *compile, struct bytes map, struct bytes key);
 
 /* what: how a message calls the node, as "the retry policy". PAWL_E_INVALID for another kind. */
+struct reason type_mismatch(const struct compile *compile, struct bytes node,
+                            enum value_kind expected);
 MUST_USE enum pawl_error node_want_map(const struct compile *compile, struct bytes node,
                                        const char *what);
 MUST_USE enum pawl_error node_want_array(const struct compile *compile, struct bytes node,

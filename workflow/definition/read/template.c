@@ -422,7 +422,7 @@ static enum pawl_error text_check(struct compile *compile, struct bytes node, st
         return PAWL_OK;
     const uint8_t c = text.data[1];
     const bool is_name = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-    if (!is_name && (text.data[0] != '.' || c != '['))
+    if ((!is_name && (text.data[0] != '.' || c != '[')) || node.data == compile->result_path.data)
         return PAWL_OK;
     return compile_warn(compile, node,
                         FINDING(compile, LITERAL_EXPRESSION, named_text("text", text)),
@@ -520,4 +520,15 @@ bool template_uses_dot(const struct template *template)
         if (template_uses_dot(&template->parts[i]))
             return true;
     return false;
+}
+
+const struct template *template_member(const struct template *map, struct bytes key)
+{
+    while (map != NULL && map->kind == TEMPLATE_WITHIN)
+        map = &map->parts[1];
+
+    for (size_t i = 0; map != NULL && map->kind == TEMPLATE_MAP && i < map->count; i++)
+        if (bytes_equal(map->keys[i], key))
+            return &map->parts[i];
+    return map != NULL && map->kind == TEMPLATE_VALUE ? map : NULL;
 }

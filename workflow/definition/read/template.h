@@ -85,4 +85,7 @@ MUST_USE enum pawl_error compile_filter(struct compile *compile, struct bytes no
                                         enum expression_place place, const char *what,
                                         const struct template **template_out);
 
+/* Returns the template itself if it is all literal, and NULL if the member can only be data. */
+const struct template *template_member(const struct template *map, struct bytes key);
+
 #endif

@@ -148,11 +148,11 @@ static enum pawl_error arguments_give(struct decide *decide, struct run *run,
                                       const struct undo_row *undo, struct step_row *step)
 {
     step->empty_segment = EMPTY_SEGMENT_NONE;
-    for (size_t i = run->undo_count; wf_type_is_http(step->type) && i-- > 0;) {
+    for (size_t i = run->undo_count; step_is_request(step->type) && i-- > 0;) {
         const struct task *task = run->definition->tasks[run->undos[i].task];
         if (task->compensation == NULL || !bytes_equal(task->pointer, undo->pointer))
             continue;
-        TRY(wf_empty_segment_find(decide, task->compensation->with, undo->arguments, step));
+        TRY(wf_empty_segment_find(decide, task, task->compensation->with, undo->arguments, step));
         break;
     }
     return wf_step_give(decide, run, undo->arguments, step);

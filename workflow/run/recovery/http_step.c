@@ -1,6 +1,7 @@
 #include "workflow/run/recovery/http_step.h"
 
 #include "proto/messages/peer_messages.h"
+#include "workflow/definition/analysis/acceptance.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/expression/outline.h"
 #include "workflow/run/decision/decision.h"
@@ -8,18 +9,6 @@
 #include "workflow/run/state/visit.h"
 
 /* ---- an empty value in a path ---- */
-
-/* Returns the template itself if it is all literal, and NULL if the member can only be data. */
-static const struct template *template_member(const struct template *map, struct bytes key)
-{
-    while (map != NULL && map->kind == TEMPLATE_WITHIN)
-        map = &map->parts[1];
-
-    for (size_t i = 0; map != NULL && map->kind == TEMPLATE_MAP && i < map->count; i++)
-        if (bytes_equal(map->keys[i], key))
-            return &map->parts[i];
-    return map != NULL && map->kind == TEMPLATE_VALUE ? map : NULL;
-}
 
 static void template_outline(const struct template *template, struct buffer *out)
 {
@@ -122,37 +111,184 @@ static bool ends_with(struct bytes text, char last)
     return text.size > 0 && text.data[text.size - 1] == (uint8_t)last;
 }
 
-enum pawl_error wf_empty_segment_find(struct decide *decide, const struct template *with,
-                                      struct bytes arguments, struct step_row *step)
+static enum empty_segment empty_segment_of(struct bytes outline, struct bytes path)
 {
-    const bool is_named = !bytes_equal(step->type, BYTES_LITERAL("http"));
-    const struct bytes key = is_named ? BYTES_LITERAL("path") : BYTES_LITERAL("endpoint");
-    const struct template *template = template_member(with, key);
-    struct bytes value = value_map_part(arguments, key), both;
-    if (value_kind_of(value) == VALUE_MAP) {
-        template = template_member(template, BYTES_LITERAL("uri"));
-        value = value_map_part(value, BYTES_LITERAL("uri"));
-    }
-    if ((template != NULL && template->kind == TEMPLATE_VALUE) ||
-        decide->context->level < LEVEL_CONNECTOR_FACTS)
-        return PAWL_OK;
+    const enum empty_segment found = segments_compare(outline, path);
 
+    if (found == EMPTY_SEGMENT_LAST && ends_with_item(path))
+        return EMPTY_SEGMENT_INNER; /* which is sent, with a warning */
+    if (found == EMPTY_SEGMENT_NONE && ends_with(path, '/') && !ends_with(outline, '/'))
+        return EMPTY_SEGMENT_POSSIBLE;
+    return found;
+}
+
+/* ---- a null in a path, and a missing value in a query ---- */
+
+/* These bound the work for one step. */
+enum { COMPARED_BYTES_MAX = 2048, COMPARED_PARAMETERS_MAX = 64 };
+
+struct rendering {
+    struct bytes outline, text;
+};
+
+static enum pawl_error rendering_make(struct decide *decide, const struct template *template,
+                                      struct bytes value, struct rendering *rendering_out)
+{
     const size_t begin = decide->scratch->size;
+    struct bytes both;
     if (template != NULL)
         template_outline(template, decide->scratch);
     const size_t size = decide->scratch->size - begin;
+
     rendered_append(value, decide->scratch);
     buffer_append(decide->scratch, "?", 1); /* so that there is always something to take */
     TRY(wf_scratch_take(decide, begin, &both));
 
-    const struct bytes outline = without_query(bytes_of(both.data, size));
-    const struct bytes path = without_query(bytes_of(both.data + size, both.size - size));
-    step->empty_segment = (uint8_t)segments_compare(outline, path);
-    if (step->empty_segment == EMPTY_SEGMENT_LAST && ends_with_item(path))
-        step->empty_segment = EMPTY_SEGMENT_INNER; /* which is sent, with a warning */
-    if (step->empty_segment == EMPTY_SEGMENT_NONE && ends_with(path, '/') &&
-        !ends_with(outline, '/'))
-        step->empty_segment = EMPTY_SEGMENT_POSSIBLE;
+    *rendering_out = (struct rendering){bytes_of(both.data, size),
+                                        bytes_of(both.data + size, both.size - size - 1)};
+    return PAWL_OK;
+}
+
+/* Returns true if `text` has `before` and `word`, and then the start of the outline `after`. */
+static bool has_between(struct bytes text, struct bytes before, struct bytes word,
+                        struct bytes after)
+{
+    const size_t size = before.size + word.size;
+
+    for (size_t end = size; end <= text.size; end++) {
+        const bool is_followed =
+            after.size == 0 ? end == text.size : end < text.size && text.data[end] == after.data[0];
+        if (is_followed && bytes_equal(bytes_of(text.data + end - word.size, word.size), word) &&
+            bytes_equal(bytes_of(text.data + end - size, before.size), before))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if a value that follows a literal has become `word`. The literal must end with one
+ * of `leads`, unless that is NULL. This tells "id=eq.null" with a computed ID from the literal
+ * "deleted=is.null", and from a value such as "fix-null-pointer". */
+static bool has_value(struct rendering rendering, const char *word, const char *leads)
+{
+    const struct bytes outline = rendering.outline;
+    if (outline.size > COMPARED_BYTES_MAX || rendering.text.size > COMPARED_BYTES_MAX)
+        return false;
+
+    for (size_t start = 0, at = 0; at < outline.size; at++) {
+        if (outline.data[at] != OUTLINE_COMPUTED)
+            continue;
+        if (at > start && (leads == NULL || strchr(leads, outline.data[at - 1]) != NULL) &&
+            has_between(rendering.text, bytes_of(outline.data + start, at - start),
+                        bytes_string(word), bytes_of(outline.data + at + 1, outline.size - at - 1)))
+            return true;
+        start = at + 1;
+    }
+    return false;
+}
+
+static bool has_null_segment(struct bytes path)
+{
+    for (struct bytes segment; segment_take(&path, &segment);)
+        if (bytes_equal(segment, BYTES_LITERAL("null")))
+            return true;
+    return false;
+}
+
+/* The segments also show a null in a path that an earlier task has joined. */
+static bool path_has_null(struct rendering path)
+{
+    return has_value(path, "null", NULL) ||
+           (has_null_segment(path.text) && !has_null_segment(path.outline));
+}
+
+/* An empty value after any other character can be an optional suffix. */
+static bool query_lacks_value(struct rendering query)
+{
+    return has_value(query, "null", NULL) || has_value(query, "", "=.:('");
+}
+
+static struct bytes query_of(struct bytes uri)
+{
+    const size_t size = without_query(uri).size;
+
+    return bytes_of(uri.data + size, uri.size - size);
+}
+
+/* The connector sees a parameter that is null, but not whether a string is computed. */
+static enum pawl_error parameters_check(struct decide *decide, const struct template *with,
+                                        struct bytes arguments, enum empty_segment *found)
+{
+    const struct template *query = template_member(with, BYTES_LITERAL("query"));
+    struct node_pairs pairs = node_pairs_of(value_map_part(arguments, BYTES_LITERAL("query")));
+    struct node_pair pair;
+
+    for (size_t i = 0; i < COMPARED_PARAMETERS_MAX && node_pair_next(&pairs, &pair); i++) {
+        const struct template *template = template_member(query, pair.key);
+        struct rendering value;
+        if (template != NULL && template->kind == TEMPLATE_VALUE)
+            continue;
+
+        TRY(rendering_make(decide, template, pair.value, &value));
+        if (value.text.size == 0 || query_lacks_value(value))
+            *found = EMPTY_SEGMENT_QUERY;
+    }
+    return PAWL_OK;
+}
+
+/* ---- all missing values ---- */
+
+static bool is_certain(enum empty_segment found)
+{
+    return found != EMPTY_SEGMENT_NONE && found != EMPTY_SEGMENT_POSSIBLE;
+}
+
+static enum pawl_error uri_check(struct decide *decide, const struct template *with,
+                                 struct bytes arguments, struct bytes type,
+                                 enum empty_segment *found)
+{
+    const bool is_named = !bytes_equal(type, BYTES_LITERAL("http"));
+    const struct bytes key = is_named ? BYTES_LITERAL("path") : BYTES_LITERAL("endpoint");
+    const struct template *template = template_member(with, key);
+    struct bytes value = value_map_part(arguments, key);
+    if (value_kind_of(value) == VALUE_MAP) {
+        template = template_member(template, BYTES_LITERAL("uri"));
+        value = value_map_part(value, BYTES_LITERAL("uri"));
+    }
+    if (template != NULL && template->kind == TEMPLATE_VALUE)
+        return PAWL_OK;
+
+    struct rendering uri;
+    TRY(rendering_make(decide, template, value, &uri));
+    const struct rendering path = {without_query(uri.outline), without_query(uri.text)};
+    *found = empty_segment_of(path.outline, path.text);
+    if (is_certain(*found) || decide->context->level < LEVEL_NOTES)
+        return PAWL_OK;
+
+    if (path_has_null(path))
+        *found = EMPTY_SEGMENT_NULL;
+    else if (query_lacks_value((struct rendering){query_of(uri.outline), query_of(uri.text)}))
+        *found = EMPTY_SEGMENT_QUERY;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_empty_segment_find(struct decide *decide, const struct task *task,
+                                      const struct template *with, struct bytes arguments,
+                                      struct step_row *step)
+{
+    enum empty_segment found = EMPTY_SEGMENT_NONE;
+    if (decide->context->level >= LEVEL_CONNECTOR_FACTS)
+        TRY(uri_check(decide, with, arguments, step->type, &found));
+
+    if (decide->context->level >= LEVEL_NOTES) {
+        const struct bytes method = value_map_string(arguments, BYTES_LITERAL("method"));
+        const bool is_error = found == EMPTY_SEGMENT_LAST && word_is(method, "delete");
+        if (!is_error && task_accepts_missing_values(task))
+            found = EMPTY_SEGMENT_ACCEPTED;
+        else if (!is_certain(found))
+            TRY(parameters_check(decide, with, arguments, &found));
+    }
+
+    step->empty_segment = (uint8_t)found;
     return PAWL_OK;
 }
 

@@ -3,17 +3,13 @@
 #ifndef PAWL_WORKFLOW_RUN_RECOVERY_HTTP_STEP_H
 #define PAWL_WORKFLOW_RUN_RECOVERY_HTTP_STEP_H
 
+#include "workflow/definition/calls/reads.h"
 #include "workflow/run/eval/run.h"
 
-static inline bool wf_type_is_http(struct bytes type)
-{
-    return bytes_have_prefix(type, BYTES_LITERAL("api.")) ||
-           bytes_equal(type, BYTES_LITERAL("http"));
-}
-
 /* Sets `empty_segment`, by comparing the arguments with their template, which may be NULL. */
-MUST_USE enum pawl_error wf_empty_segment_find(struct decide *decide, const struct template *with,
-                                               struct bytes arguments, struct step_row *step);
+MUST_USE enum pawl_error wf_empty_segment_find(struct decide *decide, const struct task *task,
+                                               const struct template *with, struct bytes arguments,
+                                               struct step_row *step);
 
 /* Remembers that the token's step has completed without a key, if a `try` can repeat it. */
 MUST_USE enum pawl_error wf_keyless_remember(struct decide *decide, const struct run *run,

@@ -7,6 +7,7 @@
 #include "workflow/shape/behaviour/check.h"
 #include "workflow/shape/lint/arguments.h"
 #include "workflow/shape/lint/conditions.h"
+#include "workflow/shape/lint/escaping.h"
 #include "workflow/shape/lint/exports.h"
 #include "workflow/shape/lint/outcomes.h"
 #include "workflow/shape/lint/remedy.h"
@@ -359,6 +360,7 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
     TRY(arguments_check(compile, linter.flow));
     TRY(exports_check(compile, linter.flow));
     TRY(behaviour_check(compile, linter.flow));
+    TRY(escaping_check(compile, linter.flow));
     return linter.flow->shapes->is_exhausted ? complexity_warn(compile) : PAWL_OK;
 }
 

@@ -4,5 +4,5 @@ document: { dsl: '1.0.3', namespace: office, name: archive-file, version: '1.0.0
 do:
   - put:
       call: api.archive
-      with: { method: put, path: '/${ .sha256 }/${ .name | @uri }', file: '${ . }' }
+      with: { method: put, path: '/${ .sha256 | @uri }/${ .name | @uri }', file: '${ . }' }
   - answer: { set: { key: '${ $workflow.input.sha256 }/${ $workflow.input.name }' } }

@@ -1,0 +1,148 @@
+#include "workflow/shape/lint/escaping.h"
+
+#include <assert.h>
+
+#include "proto/reasons/reasons.h"
+#include "workflow/definition/read/compile.h"
+#include "workflow/shape/lint/insertions.h"
+
+/* A user's worker can serve a type such as `mail.send`, so a prefix counts only together with an
+ * argument that its connector requires. */
+static const struct argument {
+    const char *type; /* with a final dot, a prefix */
+    const char *required, *name;
+    enum syntax syntax;
+} arguments[] = {
+    {"http", "method", "endpoint", SYNTAX_URL},
+    {"http", "method", "body", SYNTAX_UNDECIDED},
+    {"api.", "method", "path", SYNTAX_URL},
+    {"api.", "method", "body", SYNTAX_UNDECIDED},
+    {"api.", "operation", "body", SYNTAX_UNDECIDED},
+    {"mcp", "method", "parameters", SYNTAX_JSON},
+    {"mail.", "subject", "html", SYNTAX_MARKUP},
+    {"pawl.file.write", "name", "text", SYNTAX_UNDECIDED},
+};
+
+static const struct advice {
+    const char *filter, *danger, *addition;
+} advices[] = {
+    [SYNTAX_URL] = {"@uri", "a URL, where +, & and / have a meaning", ""},
+    [SYNTAX_FORM] = {"@uri", "a form, where + and & have a meaning", ", or write a map"},
+    [SYNTAX_MARKUP] = {"@html", "HTML or XML, where < and & start markup", ""},
+    [SYNTAX_JSON] = {"tojson", "a JSON string, which a quote ends",
+                     " and remove the quotes, or write a map"},
+};
+
+struct check {
+    struct compile *compile;
+    struct data_flow *flow;
+    const struct node_shapes *shapes; /* NULL until an argument needs them */
+};
+
+static enum pawl_error insertion_warn(struct compile *compile, const struct argument *argument,
+                                      const struct insertion *insertion)
+{
+    const struct advice *advice = &advices[insertion->syntax];
+    assert(advice->filter != NULL);
+
+    size_t site = 0;
+    while (site < compile->site_count && compile->sites[site].expression != insertion->expression)
+        site++;
+    assert(site < compile->site_count);
+
+    char path[ACCESS_PATH_BYTES] = "";
+    const bool has_path = access_path_write(insertion->value, path) && path[0] != '\0';
+    const struct bytes value =
+        has_path ? bytes_string(path) : expression_text(insertion->expression);
+
+    TRY(compile_warn(
+        compile, compile->sites[site].node,
+        FINDING(compile, UNESCAPED_TEXT, named_text("expression", value),
+                named_string("key", argument->name), named_string("filter", advice->filter)),
+        "'%s' gets '%.*s' unescaped in %s; add '| %s' where the value is inserted%s",
+        argument->name, TEXT_OF(value), advice->danger, advice->filter, advice->addition));
+    compile_mark_code(compile);
+    return PAWL_OK;
+}
+
+/* Returns the literal Content-Type among the headers, or an empty view. */
+static struct bytes content_type_of(const struct template *with)
+{
+    const struct template *headers = template_member(with, BYTES_LITERAL("headers"));
+    struct bytes type = {0};
+    if (headers == NULL)
+        return type;
+
+    if (headers->kind == TEMPLATE_VALUE) {
+        struct node_pairs pairs = node_pairs_of(headers->value);
+        for (struct node_pair pair; node_pair_next(&pairs, &pair);)
+            if (word_is(pair.key, "content-type"))
+                (void)value_string(pair.value, &type);
+    }
+    for (size_t i = 0; headers->kind == TEMPLATE_MAP && i < headers->count; i++)
+        if (word_is(headers->keys[i], "content-type") && headers->parts[i].kind == TEMPLATE_VALUE)
+            (void)value_string(headers->parts[i].value, &type);
+    return type;
+}
+
+static enum syntax syntax_of(const struct argument *argument, const struct template *with)
+{
+    if (argument->syntax != SYNTAX_UNDECIDED)
+        return argument->syntax;
+
+    const struct bytes type = content_type_of(with);
+    if (bytes_have_prefix(type, BYTES_LITERAL("application/x-www-form-urlencoded")))
+        return SYNTAX_FORM;
+    if (bytes_have_prefix(type, BYTES_LITERAL("text/html")))
+        return SYNTAX_MARKUP;
+    return bytes_have_prefix(type, BYTES_LITERAL("text/plain")) ? SYNTAX_NONE : SYNTAX_UNDECIDED;
+}
+
+static enum pawl_error argument_check(struct check *check, const struct argument *argument,
+                                      const struct template *with)
+{
+    const struct template *text = template_member(with, bytes_string(argument->name));
+    if (text != NULL && text->kind == TEMPLATE_MAP && argument->syntax == SYNTAX_URL)
+        text = template_member(text, BYTES_LITERAL("uri"));
+    if (text == NULL || text->kind == TEMPLATE_VALUE || text->kind == TEMPLATE_MAP)
+        return PAWL_OK;
+
+    if (check->shapes == NULL && !check->flow->shapes->is_exhausted)
+        check->shapes = node_shapes_record(check->flow);
+    if (check->shapes == NULL)
+        return PAWL_OK;
+
+    struct insertions found;
+    insertions_find(check->shapes, text, syntax_of(argument, with), &found);
+    for (size_t i = 0; i < found.count; i++)
+        TRY(insertion_warn(check->compile, argument, &found.at[i]));
+    return PAWL_OK;
+}
+
+static enum pawl_error call_check(struct check *check, struct bytes type,
+                                  const struct template *with)
+{
+    for (size_t i = 0; i < sizeof arguments / sizeof arguments[0]; i++) {
+        const struct bytes wanted = bytes_string(arguments[i].type);
+        const bool is_prefix = wanted.data[wanted.size - 1] == '.';
+
+        if ((is_prefix ? bytes_have_prefix(type, wanted) : bytes_equal(type, wanted)) &&
+            template_member(with, bytes_string(arguments[i].required)) != NULL)
+            TRY(argument_check(check, &arguments[i], with));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error escaping_check(struct compile *compile, struct data_flow *flow)
+{
+    struct check check = {.compile = compile, .flow = flow};
+
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        if (flow->tasks[i].arguments != NULL)
+            TRY(call_check(&check, task->call_type, task->spec));
+        if (flow->tasks[i].undo_arguments != NULL)
+            TRY(call_check(&check, task->compensation->type, task->compensation->with));
+    }
+    return PAWL_OK;
+}
