@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "programs/connect/http/exchange.h"
+#include "programs/connect/response_data.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/remote_messages.h"
 
@@ -74,5 +75,6 @@ void failure_report(struct call *call)
     problem->is_final |= !call_can_repeat(call);
 
     problem->is_retryable &= !problem->is_final;
+    response_data_attach(call);
     (void)pawl_task_fail_as(call->task, problem, NULL);
 }

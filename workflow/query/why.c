@@ -71,6 +71,7 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, source, 80, FIELD_STRING),
     FIELD(struct wait, operation, 81, FIELD_U32),
     FIELD(struct wait, is_for_signal, 82, FIELD_BOOL),
+    FIELD(struct wait, has_response, 90, FIELD_BOOL),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -476,6 +477,24 @@ static void drain_tell(struct search *search)
     wait->detail = bytes_string(sequel);
 }
 
+static bool has_response(struct bytes error)
+{
+    return value_map_part(error_data_unpack(error).value, BYTES_LITERAL("body")).size > 0;
+}
+
+static enum pawl_error response_tell(struct search *search, const struct token_row *token,
+                                     struct wait *wait)
+{
+    const uint32_t number = branch_kept_error(token).value;
+    struct bytes error;
+    if (number == 0)
+        return PAWL_OK;
+
+    TRY(query_value(search->query, search->run->id, &search->run->row.values, number, &error));
+    wait->has_response = has_response(error);
+    return PAWL_OK;
+}
+
 static enum pawl_error state_tell(struct search *search, const struct token_row *token)
 {
     switch (branch_state_of(token).tag) {
@@ -484,6 +503,7 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
     case BRANCH_FAILED: {
         struct wait *wait = wait_add(search, WAIT_FOR_PERSON);
         TRY(incident_tell(search, token->incident, wait));
+        TRY(response_tell(search, token, wait));
         return advice_for_incident(&search->adviser, token, wait);
     }
     case BRANCH_DRAINING: /* a quarantine may have revoked its step */
@@ -568,6 +588,7 @@ static enum pawl_error failure_tell(struct search *search)
     TRY(query_value(search->query, search->run->id, &row->values, row->result, &fault));
     problem_unpack(fault, &problem);
     wait->task = problem.instance;
+    wait->has_response = has_response(fault);
     TRY(wf_problem_summary(search->query->arena, &problem, &wait->detail));
     wait->since_us = row->ended_us;
     const uint32_t count = wf_owed_work(row).counts[OWED_SIGNALS];

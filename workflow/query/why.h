@@ -75,6 +75,7 @@ struct wait {
     uint8_t accepted;      /* HELP_OTHER and WAIT_FOR_RETRY: ACCEPTS_...; any help: ACCEPTS_MOVE */
     struct bytes obstacle; /* HELP_OTHER: why retry is rejected */
     struct bytes obstacle_reason; /* the same for programs; may be empty */
+    bool has_response;            /* the error has a service's response as its data */
     struct bytes incident_kind;   /* of the incident that `detail` describes */
     struct bytes events;          /* WAIT_FOR_EVENT: a list of the filters that are not met yet */
     bool is_type_first;           /* WAIT_FOR_EVENT: `detail` starts with an event type */

@@ -670,6 +670,8 @@ static void parts_pack(struct teller *teller, struct buffer *out, const struct w
         say_bytes(teller, wait->obstacle);
         pack_string(out, buffer_bytes(teller->says));
     }
+    if (wait->has_response)
+        pack_text(out, "the full history has the service's response, as 'data' of the error");
     if (wait->help == HELP_DATA && wait->items.count > 0 && wait->operation == 0)
         pack_text(out, "set cannot change the item of a loop");
     if (wait->signals.size > SEPARATOR_BYTES)

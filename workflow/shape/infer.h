@@ -69,8 +69,8 @@ struct inference {
     const struct shape *const *slots; /* of the variables that the expression uses */
     uint32_t origin;                  /* of the values that it makes */
     struct guards *guards;
-    void (*report)(void *user, const struct misuse *misuse); /* may be NULL */
-    void (*read)(void *user, const struct field_read *read); /* likewise */
+    void (*report)(void *user, const struct misuse *misuse);                       /* may be NULL */
+    void (*read)(void *user, const struct field_read *read);                       /* likewise */
     void (*visit)(void *user, const struct node *node, const struct shape *shape); /* likewise */
     bool is_condition;
     void *user;

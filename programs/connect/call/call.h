@@ -54,6 +54,13 @@ struct connector {
         .unlocked = PTHREAD_COND_INITIALIZER                                                       \
     }
 
+/* The latest response to the step's own request, never one to its login. */
+struct step_response {
+    struct answer answer;      /* status 0: none */
+    struct bytes message;      /* in place of that, a parsed reply of MCP */
+    struct bytes failed_items; /* a list of positions in a batch; empty: none */
+};
+
 struct call {
     struct connector *connector;
     struct pawl_task *task; /* NULL: no step asks, but a person */
@@ -73,6 +80,7 @@ struct call {
     struct model_files *model_files; /* NULL: none */
     struct effect effect;
     const struct answer *acceptance; /* the HTTP response by which the effect is done, or NULL */
+    struct step_response response;
     struct pawl_problem problem;
     char detail[4096];
 };

@@ -3,7 +3,7 @@
 #include "programs/connect/call/values.h"
 #include "workflow/expression/expression.h"
 
-enum { FUEL = 20 * 1000 * 1000, WORK_BYTES_MAX = 64 << 20 };
+enum { FUEL = 20 * 1000 * 1000, WORK_BYTES_MAX = 64 << 20, FAILED_ITEMS_MAX = 1000 };
 
 /* Slack can have done a part of the work after any other error, such as internal_error, and when
  * it lists the errors of single items. */
@@ -37,6 +37,7 @@ const char judgement_of_aws[] =
 struct tally {
     struct judgement by_status, total;
     size_t count;
+    uint32_t failed[FAILED_ITEMS_MAX], failed_count;
     const char *mistake; /* NULL: none */
 };
 
@@ -109,6 +110,8 @@ static bool item_add(void *user, struct bytes output)
     struct tally *tally = user;
     struct judgement item = tally->by_status, *total = &tally->total;
     tally->mistake = item_read(output, &item);
+    if (!item.is_success && tally->failed_count < FAILED_ITEMS_MAX)
+        tally->failed[tally->failed_count++] = (uint32_t)tally->count;
     if (tally->count++ == 0)
         *total = item;
 
@@ -121,7 +124,8 @@ static bool item_add(void *user, struct bytes output)
 }
 
 enum pawl_error judgement_make(const char *program, struct bytes response,
-                               struct judgement *judgement, struct pawl_diag *diag)
+                               struct judgement *judgement, struct buffer *failed_items_out,
+                               struct pawl_diag *diag)
 {
     static const struct expression_names no_names = {0};
     struct tally tally = {.by_status = *judgement};
@@ -142,5 +146,11 @@ enum pawl_error judgement_make(const char *program, struct bytes response,
         return diag_fail(diag, PAWL_E_INVALID, "%s", tally.mistake);
     if (tally.total.is_stated)
         *judgement = tally.total;
+
+    if (failed_items_out != NULL && tally.count > 1 && tally.failed_count > 0) {
+        pack_array(failed_items_out, tally.failed_count);
+        for (uint32_t i = 0; i < tally.failed_count; i++)
+            pack_integer(failed_items_out, tally.failed[i]);
+    }
     return PAWL_OK;
 }

@@ -23,8 +23,10 @@ struct judgement {
 extern const char judgement_of_slack[], judgement_of_aws[];
 
 /* Evaluates a jq program on a response. `judgement` holds what the status implies, and the program
- * overrides it. Several outputs are the items of a batch. After an error, it is unchanged. */
+ * overrides it. Several outputs are the items of a batch. After an error, it is unchanged.
+ * `failed_items_out`, unless NULL, gets a list of the first failed positions, if any. */
 MUST_USE enum pawl_error judgement_make(const char *program, struct bytes response,
-                                        struct judgement *judgement, struct pawl_diag *diag);
+                                        struct judgement *judgement,
+                                        struct buffer *failed_items_out, struct pawl_diag *diag);
 
 #endif

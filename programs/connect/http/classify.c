@@ -27,7 +27,7 @@ static void masked_pack(const struct call *call, struct bytes text, struct buffe
 }
 
 /* Errors often have the wrong Content-Type, so the syntax decides. */
-static void body_pack(struct bytes body, struct bytes type, struct buffer *out)
+void response_body_pack(struct bytes body, struct bytes type, struct buffer *out)
 {
     const size_t begin = out->size;
     struct pawl_diag diag = {0};
@@ -103,7 +103,7 @@ static void response_pack(const struct call *call, const struct request *request
 
     masks_write(&service->carried, answer->body, &body);
     pack_text(out, "body");
-    body_pack(buffer_bytes(&body), answer->type, out);
+    response_body_pack(buffer_bytes(&body), answer->type, out);
     if (!content_decode(buffer_bytes(&body), answer->type, true, &text))
         text.size = 0;
     pack_pair_string(out, "text", buffer_bytes(&text));
@@ -134,24 +134,25 @@ static const char *built_in_of(const struct call *call, const struct request *re
 }
 
 /* Returns the error of the resource's expression. */
-static enum pawl_error expressions_apply(const struct call *call, const struct request *request,
+static enum pawl_error expressions_apply(struct call *call, const struct request *request,
                                          const struct answer *answer, struct judgement *judgement,
                                          struct pawl_diag *diag)
 {
     const char *own = request->service != NULL ? request->service->classify : NULL;
     const char *built_in = built_in_of(call, request, answer);
-    struct buffer response = {0};
+    struct buffer response = {0}, failed_items = {0};
     if (own == NULL && built_in == NULL)
         return PAWL_OK;
 
     response_pack(call, request, answer, &response);
     enum pawl_error error = response.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
     if (own != NULL && !response.is_failed)
-        error = judgement_make(own, buffer_bytes(&response), judgement, diag);
+        error = judgement_make(own, buffer_bytes(&response), judgement, &failed_items, diag);
+    call->response.failed_items = arena_take(&call->arena, &failed_items);
 
     if (built_in != NULL && !response.is_failed && !judgement->is_stated &&
-        judgement_make(built_in, buffer_bytes(&response), judgement, &(struct pawl_diag){0}) ==
-            PAWL_E_NO_MEMORY)
+        judgement_make(built_in, buffer_bytes(&response), judgement, NULL,
+                       &(struct pawl_diag){0}) == PAWL_E_NO_MEMORY)
         error = PAWL_E_NO_MEMORY;
     buffer_done(&response);
     return error;

@@ -28,7 +28,6 @@ enum {
     UNINTERRUPTIBLE_MS = 30 * 1000,
     REDIRECTS_MAX = 10,
     HEADERS_BYTES_MAX = 64 << 10,
-    DOWNLOAD_BYTES_KEPT = 256 << 10,
     LOOK_MS = 60 * 1000,
 };
 

@@ -14,6 +14,9 @@
 
 #include "programs/connect/http/request.h"
 
+/* An answer has only about this much of a body that becomes a file. */
+enum { DOWNLOAD_BYTES_KEPT = 256 << 10 };
+
 /* Returns the start of the body for an error message, without secrets; "" if it is not text. */
 const char *answer_excerpt(struct call *call, const struct answer *answer);
 /* Returns the name of the body as a file, in the call's arena and without secrets. */

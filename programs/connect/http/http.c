@@ -190,6 +190,8 @@ static enum pawl_error request_send(struct call *call, struct request *request,
         return call_fail(call, "authentication", "%s %s is redirected to a login page",
                          request->method, request_place(call, request));
     }
+    if (request->download == NULL || !is_success || answer.body.size < DOWNLOAD_BYTES_KEPT)
+        call->response.answer = answer;
     TRY(response_classify(call, request, &answer, is_success));
     if (request->service != NULL)
         TRY(answer_mask(call, request->service, &answer));
@@ -240,6 +242,7 @@ enum pawl_error http_send(struct call *call, struct request *request, struct byt
         if (!rejected_token_drop(call, request->service, count))
             return error;
         call->acceptance = NULL;
+        call->response = (struct step_response){0};
         call->problem = (struct pawl_problem){0};
     }
 }

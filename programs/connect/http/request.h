@@ -42,7 +42,7 @@ struct named_service {
 struct request {
     struct named_service *service; /* NULL: the definition has the address and the login */
     const char *method;
-    const char *uri; /* with its query */
+    const char *uri;                /* with its query */
     struct bytes omitted_parameter; /* the name of one that is null or an empty list */
     struct header *headers;
     size_t header_count, header_capacity;

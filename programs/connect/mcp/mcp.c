@@ -325,6 +325,7 @@ static enum pawl_error converse(struct session *session, struct rpc rpc, struct 
         TRY(input_schema_find(session, name, &rpc.input_schema));
     if (rpc.input_schema.size > 0)
         TRY(request_send(session, rpc, &reply));
+    call->response.message = reply.message;
     TRY(result_take(session, rpc.method, &reply, result_out));
     const struct bytes type = value_map_string(*result_out, KEY("resultType"));
     if (!is_complete(*result_out))

@@ -219,6 +219,7 @@ static enum pawl_error response_reject(struct call *call, const struct provider 
         message.size == 0 ? exchange_refused(call, request, answer)
                           : call_fail(call, "communication", "%s failed with status %ld: %s",
                                       provider->type, status, call_quote(call, message));
+    call->response.answer = *answer;
     call->problem.status = status >= 300 ? (uint32_t)status : 0;
     call->problem.retry_after_ms = answer->retry_after_ms;
     call->problem.is_final =

@@ -196,6 +196,8 @@ def case_scripted_responses_over_http(test):
         error = shop.error(retried(task))
         assert kind(error) == expected and why in error['detail'], error
         assert len(shop.stub.asked) == attempts, error
+        if why == '32603':
+            assert error['data']['body']['error']['code'] == -32603
     respond(stream())
     assert kind(shop.error(retried(hurried))) == 'timeout' and len(shop.stub.asked) == 2
     assert kind(shop.error(only({**hurried, **ONCE}))) == 'outcome-unknown'

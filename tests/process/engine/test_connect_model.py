@@ -227,6 +227,8 @@ def case_a_failure_is_never_data(test):
         assert expected == kind(error) or (kind(error), error['status']) == (
             'communication', expected), error
         assert why in error['detail'] and len(provider.requests) == attempts, error
+        if why == 'pay':
+            assert error['data'] == {'status': 429, 'body': reply[2]}
     assert kind(shop.error(only(ask('down')))) == 'communication'
 
     provider.stub.asked.clear()

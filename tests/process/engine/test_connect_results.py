@@ -219,7 +219,7 @@ def case_a_single_column_with_nulls_is_read_again(test):
     assert shop.result(only(call('pawl.file.rows', file=file)))['rows'] == rows[1::2]
 
     titled = files.put('b.csv', b'Customers\n\nname\nAnn\n')
-    assert 'may not be the header' in shop.error(only(call('pawl.file.rows', file=titled)))['detail']
+    assert 'not be the header' in shop.error(only(call('pawl.file.rows', file=titled)))['detail']
 
 
 @pytest.mark.slow

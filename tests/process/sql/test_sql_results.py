@@ -107,10 +107,14 @@ def case_a_slow_upload_does_not_repeat_its_query(test, dialect):
     test.use_node()
     server.create_schema()
     server.script('create table items (sku varchar(20))')
+    uploads = []
     delays_s = [12, 7]  # above the limit of idle time, and above the short timeout
 
     def store(asked):
-        if asked.method == 'PUT':
+        if asked.path == '/':
+            return 200, {}, '<ListBucketResult><Name>b</Name></ListBucketResult>'
+        if asked.method == 'PUT' and '.' not in asked.path:
+            uploads.append(asked.path)
             time.sleep(delays_s.pop(0))
         return 200 if asked.method == 'PUT' else 404, {}, ''
 
@@ -124,5 +128,5 @@ def case_a_slow_upload_does_not_repeat_its_query(test, dialect):
 
     service.result(sql_task(*export))
     assert service.error(sql_task(*export, resource='short'))['type'] == 'timeout'
-    assert [asked.method for asked in bucket.asked].count('PUT') == 2
+    assert len(uploads) == 2
     assert len(server.query('select * from items')) == 1

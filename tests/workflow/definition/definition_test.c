@@ -446,6 +446,8 @@ static void test_call_that_is_wrong_is_refused_with_its_place(void **state)
         {HEAD "do:\n- a: { call: 'a b' }", PAWL_E_INVALID, 3, 14, "not a valid function name"},
         {HEAD "do:\n- a: { call: pawl.other }", PAWL_E_INVALID, 3, 14, "pawl.compensate"},
         {HEAD "do:\n- a: { call: x, with: [] }", PAWL_E_INVALID, 3, 23, "must be a map"},
+        {HEAD "do:\n- a: { call: x, with: '${ .b }' }", PAWL_E_INVALID, 3, 23,
+         "input: { from: '${ .b }' }"},
         {HEAD "do:\n- a: { call: pawl.commit, with: { scope: b } }", PAWL_E_INVALID, 3, 42,
          "not an enclosing task"},
         {HEAD "do:\n- a: { call: pawl.compensate, with: { scope: b } }", PAWL_E_INVALID, 3, 46,

@@ -48,7 +48,7 @@ def findings_of(pawl: pathlib.Path, definitions: dict[str, Any]) -> Any:
 
 
 def main() -> None:
-    pawl, source = pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(sys.argv[2])
+    pawl, source = pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(sys.argv[2]).resolve()
     definitions = {
         f'{page.parent.name}-{page.stem}-{number}': definition
         for page in (source / 'README.md', *source.glob('docs/**/*.md'))
@@ -60,6 +60,7 @@ def main() -> None:
     findings = findings_of(pawl, definitions | {'control': control})
     alarms = [each for each in findings if each['reason'] in REASONS]
     assert [each['file'] for each in alarms] == ['control'], alarms
+    assert "'| @uri'" in alarms[0]['message']
 
     # Lint follows the data only in a definition without errors.
     incomplete = {each['file'] for each in findings if each['severity'] == 'error'}

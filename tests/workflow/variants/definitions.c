@@ -58,7 +58,8 @@ static void lint_run(char *const *fields, FILE *out)
         const struct finding *finding = &found.finding[i];
         const char *message = finding->diag.text;
         const bool is_error = finding->error != PAWL_OK;
-        if (is_error || (finding->code != NULL && strstr(fields[0], finding->code) != NULL))
+        if (is_error || bytes_equal(finding->reason.name, bytes_string(fields[0])) ||
+            (finding->code != NULL && strstr(fields[0], finding->code) != NULL))
             fprintf(out, "%s%s%.*s", ftell(out) > 0 ? " | " : "", is_error ? "error: " : "",
                     (int)strcspn(message, ";"), message);
     }

@@ -1,0 +1,162 @@
+#include "programs/connect/response_data.h"
+
+#include <assert.h>
+
+#include "programs/connect/call/values.h"
+#include "programs/connect/http/classify.h"
+#include "programs/connect/http/content.h"
+#include "programs/connect/stream/upload.h"
+#include "proto/base/utf8.h"
+#include "proto/text/json.h"
+#include "proto/value/counted.h"
+#include "proto/value/error_data.h"
+
+/* A code or an ID is of no use in part, so short strings and small maps always stay whole. */
+enum { WHOLE_STRING_BYTES = 256, WHOLE_MAP_MEMBERS = 32, STRING_BYTES_PER_ITEM = 4 };
+
+/* ---- the whole body ---- */
+
+static void body_parse(const struct answer *answer, struct buffer *out)
+{
+    struct buffer text = {0};
+    response_body_pack(answer->body, answer->type, out);
+
+    if (answer->body.size > 0 && value_kind_of(buffer_bytes(out)) == VALUE_NULL &&
+        content_decode(answer->body, answer->type, true, &text)) {
+        buffer_reset(out);
+        pack_string(out, buffer_bytes(&text));
+    }
+    buffer_done(&text);
+}
+
+/* Masks the keys, the strings, and the numbers, because a secret can be a PIN. */
+static void value_mask(const struct masks *masks, struct bytes value, struct buffer *out)
+{
+    struct buffer text = {0}, masked = {0};
+    struct value_cursor rest = value_cursor_of(value);
+    struct value_head head;
+
+    for (const uint8_t *at = rest.at; value_next(&rest, &head) == PAWL_OK; at = rest.at) {
+        const struct bytes encoded = bytes_of(at, (size_t)(rest.at - at));
+        buffer_reset(&text);
+        buffer_reset(&masked);
+        if (head.kind == VALUE_STRING || head.kind == VALUE_INTEGER || head.kind == VALUE_UNSIGNED)
+            value_text_append(encoded, &text);
+        masks_write(masks, buffer_bytes(&text), &masked);
+
+        out->is_failed |= text.is_failed || masked.is_failed;
+        if (bytes_equal(buffer_bytes(&text), buffer_bytes(&masked)))
+            buffer_append(out, encoded.data, encoded.size);
+        else
+            pack_string(out, buffer_bytes(&masked));
+    }
+    buffer_done(&text);
+    buffer_done(&masked);
+}
+
+/* Returns the reference, or an empty view. The step's own failure matters more than this one. */
+static struct bytes body_store(struct call *call, struct bytes body)
+{
+    struct buffer json = {0}, packed = {0};
+    struct file_reference reference;
+    json_write(body, JSON_COMPACT, &json);
+
+    if (!json.is_failed &&
+        file_store_put(call->connector->store, upload_space(call), buffer_bytes(&json),
+                       KEY("response.json"), KEY("application/json"), &reference,
+                       &(struct pawl_diag){0}) == PAWL_OK)
+        file_reference_pack(&reference, &packed);
+    buffer_done(&json);
+    return arena_take(&call->arena, &packed);
+}
+
+/* ---- a part of it ---- */
+
+/* NOLINTNEXTLINE(misc-no-recursion): `depth` limits it */
+static void value_shorten(struct bytes value, size_t items_max, unsigned depth, struct buffer *out)
+{
+    struct bytes text, name, item;
+
+    if (value_string(value, &text)) {
+        pack_string(out, utf8_cut(text, WHOLE_STRING_BYTES + STRING_BYTES_PER_ITEM * items_max));
+    } else if (depth >= ERROR_DATA_DEPTH_MAX) {
+        pack_null(out);
+    } else if (value_kind_of(value) == VALUE_ARRAY) {
+        const struct counted list = counted_array(out);
+        struct value_cursor rest = elements_of(value);
+        for (size_t i = 0; i < items_max && !out->is_failed && element_next(&rest, &item); i++)
+            value_shorten(item, items_max, depth + 1, out);
+        counted_close(list);
+    } else if (value_kind_of(value) == VALUE_MAP) {
+        const struct counted map = counted_map(out);
+        struct value_cursor rest = members_of(value);
+        for (size_t left = WHOLE_MAP_MEMBERS + items_max;
+             left > 0 && !out->is_failed && member_next(&rest, &name, &item); left--) {
+            pack_string(out, name);
+            value_shorten(item, items_max, depth + 1, out);
+        }
+        counted_close(map);
+    } else {
+        pack_value(out, value);
+    }
+}
+
+/* Returns false if the data does not fit. With SIZE_MAX as `items_max`, the body stays whole. */
+static bool data_set(struct call *call, struct bytes body, size_t items_max, struct bytes file)
+{
+    struct buffer out = {.limit = ERROR_DATA_BYTES_MAX};
+    const struct counted map = counted_map(&out);
+    pack_optional_unsigned(&out, "status", (uint64_t)call->response.answer.status);
+    pack_optional_value(&out, "failedItems", call->response.failed_items);
+    pack_optional_flag(&out, "truncated", items_max != SIZE_MAX);
+    pack_optional_value(&out, "file", file);
+
+    pack_text(&out, "body");
+    if (items_max == SIZE_MAX)
+        pack_value(&out, body);
+    else
+        value_shorten(body, items_max, 1, &out);
+    counted_close(map);
+
+    const struct bytes data = arena_take(&call->arena, &out);
+    if (data.data == NULL || !error_data_fits(data))
+        return false;
+    call->problem.data_msgpack = data.data;
+    call->problem.data_msgpack_bytes = data.size;
+    return true;
+}
+
+static bool shortened_set(struct call *call, struct bytes body)
+{
+    const bool is_only_record =
+        call->problem.effect != PAWL_EFFECT_NONE && !call->problem.is_retryable;
+    const struct bytes file = is_only_record ? body_store(call, body) : bytes_of(NULL, 0);
+
+    for (size_t items_max = ERROR_DATA_BYTES_MAX / STRING_BYTES_PER_ITEM; items_max > 0;
+         items_max = items_max * 2 / 3)
+        if (data_set(call, body, items_max, file))
+            return true;
+    return data_set(call, value_null, 0, file);
+}
+
+void response_data_attach(struct call *call)
+{
+    const struct step_response *response = &call->response;
+    struct buffer parsed = {0}, masked = {0};
+    assert(call->problem.type != NULL && call->problem.data_msgpack == NULL);
+    if (response->answer.status == 0 && response->message.size == 0)
+        return;
+
+    if (response->message.size > 0)
+        pack_value(&parsed, response->message);
+    else
+        body_parse(&response->answer, &parsed);
+    value_mask(&call->masks, buffer_bytes(&parsed), &masked);
+
+    const struct bytes body = buffer_bytes(&masked);
+    call->problem.is_data_omitted =
+        parsed.is_failed || masked.is_failed ||
+        !(data_set(call, body, SIZE_MAX, bytes_of(NULL, 0)) || shortened_set(call, body));
+    buffer_done(&parsed);
+    buffer_done(&masked);
+}

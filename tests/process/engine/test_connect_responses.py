@@ -1,0 +1,119 @@
+"""The response that the error of a failed call carries."""
+
+import json
+import pathlib
+import re
+from typing import Any
+
+import pytest
+import yaml
+from cluster import Test, wait_until
+from connector import http, only
+from named_services import SECRET, call, connect, history, serve
+from stored_files import StoredFiles
+from stub import raw
+
+pytestmark = pytest.mark.shared
+
+GUIDE = pathlib.Path(__file__).parents[3] / 'docs/guides/connectors.md'
+EACH_ITEM = '.body[] | if .success then null else { effect: "none" } end'
+
+
+def batch(count: int) -> list[dict[str, Any]]:
+    items = [{'id': f'record-{at:011}', 'success': True, 'errors': []} for at in range(count)]
+    items[-2] = {'success': False, 'errors': ['DUPLICATE']}
+    return items
+
+
+def case_the_guide_catches_one_decline_code(test: Test) -> None:
+    codes = iter(('card_declined', 'other'))
+    stub = serve(test, {'*': lambda _: (402, {}, {'error': {'code': next(codes)}})})
+    shop = connect(test, {'billing': {'url': stub.at('')}})
+    [block] = re.findall('# Rejected calls\n.*?```yaml\n(.*?)```', GUIDE.read_text(), re.DOTALL)
+
+    assert shop.result(yaml.safe_load(block), {}) == {'paid': False}
+    error = shop.error(yaml.safe_load(block), {})
+    assert error['data'] == {'status': 402, 'body': {'error': {'code': 'other'}}}
+    assert 'answers 402: {' in error['detail']
+
+
+def case_a_response_is_parsed_and_masked(test: Test) -> None:
+    bodies = [
+        ({SECRET: [f'Bearer {SECRET}', 7]}, {'***': ['Bearer ***', 7]}),
+        (f'<key>&#{ord(SECRET[0])};{SECRET[1:]}</key>', {'key': '***'}),
+        ('{"id": 0.12345678901234567890123}', {'id': '0.12345678901234567890123'}),
+        (f'Bad {SECRET}', 'Bad ***'),
+        ('', None),
+    ]
+    answers = {
+        '*': lambda asked: (400, {}, bodies[int(asked.path[1:])][0]),
+        '/broken': raw(b'{"id": 7', 'application/json'),
+        '/oauth2/token': lambda _: (400, {}, {'error': 'invalid_client'}),
+    }
+    stub = serve(test, answers)
+    resource = {'url': stub.at(''), 'key': {'env': 'SECRET'}}
+    shop = connect(test, {'crm': resource}, '--allow', '127.0.0.1', types=('http',))
+
+    for at, (_, parsed) in enumerate(bodies):
+        assert shop.error(call('crm', 'get', f'/{at}'))['data'] == {'status': 400, 'body': parsed}
+
+    accepted = shop.error(only(http('post', stub.at('/broken'))))
+    assert accepted['data'] == {'status': 200, 'body': '{"id": 7'}
+
+    login = {'uri': stub.at('/0'), 'authentication': {'oauth2': {'authority': stub.at('')}}}
+    assert 'data' not in shop.error(only(http('get', login)))
+
+
+def case_a_large_response_keeps_its_codes(test: Test) -> None:
+    deep = json.loads('[' * 50 + ']' * 50)
+    fillers = ['é' * 50_000, list(range(50_000)), deep, {str(n): n for n in range(9000)}]
+    stub = serve(
+        test, {'*': lambda asked: (422, {}, {'a': fillers[int(asked.path[1:])], 'code': 'E7'})}
+    )
+    StoredFiles(test)
+    shop = connect(test, {'crm': {'url': stub.at('')}})
+
+    for at in range(len(fillers)):
+        data = shop.error(call('crm', 'post', f'/{at}'))['data']
+        assert (data['truncated'], data['body']['code'], 'file' in data) == (True, 'E7', False)
+        assert data['body']['a']
+
+
+@pytest.mark.parametrize('has_store', [False, True])
+def case_an_operator_sees_each_item_of_a_batch(test: Test, has_store: bool) -> None:
+    files = StoredFiles(test) if has_store else None
+    stub = serve(test, {'*': lambda asked: (200, {}, batch(int(asked.path[1:])))})
+    shop = connect(test, {'crm': {'url': stub.at(''), 'classify': EACH_ITEM}})
+
+    data = shop.error(call('crm', 'post', '/200'))['data']
+    assert data == {'status': 200, 'failedItems': [198], 'body': batch(200)}
+    assert "the service's response" in test.pawl_ok('wf', 'why', f'd{shop.count}').out
+
+    data = shop.error(call('crm', 'post', '/5000'))['data']
+    assert (data['failedItems'], data['truncated'], 'file' in data) == ([4998], True, has_store)
+    assert data['body'][:200] == batch(5000)[:200]
+    assert files is None or json.loads(files.read(data['file'])) == batch(5000)
+
+    name = 'sync'
+    head = {'dsl': '1.0.3', 'namespace': test.namespace, 'name': name, 'version': '1.0.0'}
+    safe = {'metadata': {'pawl': {'defaults': 'safe'}}}
+    definition = {'document': head | safe, 'do': call('crm', 'post', '/200')}
+    test.pawl_ok('def', 'deploy', test.write('sync.json', json.dumps(definition)))
+    test.pawl_ok('wf', 'start', name, '--id', name)
+    wait_until('the note', lambda: "the service's response" in test.pawl_ok('wf', 'why', name).out)
+    assert 'DUPLICATE' in test.pawl_ok('wf', 'history', name, '--wide').out
+
+    lists = [test.pawl_ok('-o', 'json', noun, 'ls').out for noun in ('wf', 'incident')]
+    assert 'DUPLICATE' not in ''.join(lists) + shop.connector.log()
+
+
+def case_a_failed_compensation_keeps_its_response(test: Test) -> None:
+    stub = serve(test, {'/add': lambda _: (200, {}, []), '/undo': lambda _: (200, {}, batch(200))})
+    shop = connect(test, {'crm': {'url': stub.at(''), 'classify': EACH_ITEM}})
+    add, undo = (call('crm', 'post', path)[0]['only'] for path in ('/add', '/undo'))
+    add['metadata'] = {'pawl': {'compensate': undo}}
+    name = shop.deploy([{'add': add}, {'undo': {'call': 'pawl.compensate'}}])
+
+    test.pawl_ok('wf', 'start', name, '--id', name)
+    wait_until('the failure', lambda: 'with an error' in history(shop))
+    assert 'DUPLICATE' in history(shop)
