@@ -37,9 +37,13 @@ var (
 
 	reserve = workflow.Step[string, workflow.None]{Type: "reserve", Compensate: release}
 	release = workflow.Step[Reservation, workflow.None]{Type: "release"}
-	charge  = workflow.Step[float64, string]{Type: "charge", Compensate: refund}
 	refund  = workflow.Step[Payment, workflow.None]{Type: "refund"}
 	ship    = workflow.Step[string, Receipt]{Type: "ship"}
+
+	// An attempt that hangs is retried. The wait for a free worker does not count.
+	charge = workflow.Step[float64, string]{
+		Type: "charge", Compensate: refund, AttemptTimeout: 30 * time.Second,
+	}
 )
 
 // runOrder is replayed, so effects, clocks and goroutines belong in steps.
