@@ -11,7 +11,7 @@ import (
 	"pawl.example/pawl/api"
 )
 
-// A wait for a result that reaches its deadline explains what the run is waiting for.
+// A wait for a result or a reply that reaches its deadline explains what the run is waiting for.
 
 const (
 	// explainTimeout is the longest time by which the explanation exceeds the caller's deadline.

@@ -153,7 +153,7 @@ func awaitReply[Reply any](
 	for {
 		receipt, err := do[api.EventReceipt](ctx, w.client, request)
 		if err != nil {
-			return reply, err
+			return reply, w.explained(ctx, err)
 		}
 		if !receipt.Replied {
 			pace.pause(ctx)

@@ -70,6 +70,7 @@ func TestADeadlineExplainsWhatTheRunWaitsFor(t *testing.T) {
 		want  string
 	}{
 		{func(ctx context.Context) (any, error) { return subject.Result(ctx, run) }, time.Second / 4, "none false"},
+		{func(ctx context.Context) (any, error) { return add.Send(ctx, run, 1) }, time.Second / 4, "unknown true"},
 		{execute(run.ID), time.Second / 4, "unknown true"},
 		{execute(""), 2 * time.Second, "unknown true"},
 	} {
