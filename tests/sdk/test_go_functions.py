@@ -26,15 +26,18 @@ func start[I, O any](t *testing.T, code func(*workflow.Context, I) (O, error), i
     f.Handle(worker, code)
     report.Handle(worker, runReport)
     welcome.Handle(worker, runWelcome)
+    writeAudit.Handle(worker, writeAuditLine)
+    debit.Handle(worker, debitAccount)
     price.Handle(worker, func(context.Context, pawl.Step[string]) (int, error) { return 7, nil })
     for _, name := range []string{reserve.Type, ask.Type, notify.Type, book.Type, unbook.Type,
-        create.Type, remove.Type, render.Type} {
+        create.Type, remove.Type, render.Type, printLabel.Type, sendMail.Type} {
         pawl.Handle(worker, name, func(ctx context.Context, step pawl.Step[any]) (any, error) {
             duration, _ := time.ParseDuration(fmt.Sprint(step.Input))
             return step.Input, workflowtest.Sleep(ctx, duration)
         })
     }
     box := workflowtest.New(t, worker)
+    box.Baggage = "tenant=acme"
     return box, workflowtest.Start(box, f, "main", input)
 }
 
@@ -48,6 +51,20 @@ func TestTheOtherExamples(t *testing.T) {
     expect("expired<nil>", fmt.Sprint(basket.Result()))
     _, fastest := start(t, runFastest, []string{"2s", "1s"})
     expect("1s<nil>", fmt.Sprint(fastest.Result()))
+
+    _, audit := start(t, runAudit, None{})
+    expect("acme: started by a client<nil>", fmt.Sprint(audit.Result()))
+    _, withdrawal := start(t, runWithdrawal, 25)
+    expect("low balance: add 15<nil>", fmt.Sprint(withdrawal.Result()))
+
+    box, label := start(t, runLabel, "31s")
+    box.Skip(time.Hour)
+    expect("paused 3", label.Status(), len(box.Calls))
+
+    box, mailing := start(t, runMailing, []string{"1m", "1m", "1m"})
+    box.Skip(90 * time.Second)
+    workflowtest.Signal(mailing, halt, None{})
+    expect("halted<nil> 2", fmt.Sprint(mailing.Result()), len(box.Calls))
 
     box, invoice := start(t, runInvoice, "1")
     box.Skip(30 * 24 * time.Hour)
