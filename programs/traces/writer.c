@@ -4,6 +4,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
+#include "proto/value/value_merge.h"
 
 enum { PAYLOAD_BYTES_MAX = 16 << 10 };
 
@@ -60,16 +61,40 @@ void span_source_add(const struct fold *fold)
                       (uint32_t)strtoul(colon + 1, NULL, 10));
 }
 
-void span_payload_add(const struct fold *fold, const char *key)
+static void payload_add(const struct fold *fold, const char *key, struct bytes value)
 {
     struct buffer json = {0}, kept = {0};
-    if (!fold->output->has_payloads || fold->event->value.size == 0)
+    if (!fold->output->has_payloads || value.size == 0)
         return;
-    json_write(fold->event->value, JSON_COMPACT, &json);
+    json_write(value, JSON_COMPACT, &json);
     utf8_keep_first(buffer_bytes(&json), PAYLOAD_BYTES_MAX, &kept);
     span_text_add(fold, key, buffer_bytes(&kept));
     buffer_done(&json);
     buffer_done(&kept);
+}
+
+void span_payload_add(const struct fold *fold, const char *key)
+{
+    payload_add(fold, key, fold->event->value);
+}
+
+/* The data of an error can be the whole response of a service, so no span has it. */
+static void error_add(const struct fold *fold)
+{
+    struct buffer removal = {0}, error = {0};
+    if (!fold->output->has_payloads || value_kind_of(fold->event->value) != VALUE_MAP)
+        return;
+
+    pack_map(&removal, 1);
+    pack_text(&removal, "data");
+    pack_null(&removal);
+    if (!removal.is_failed)
+        (void)value_map_merge(fold->event->value, buffer_bytes(&removal), false, &error);
+    if (!error.is_failed)
+        payload_add(fold, "pawl.error", buffer_bytes(&error));
+
+    buffer_done(&error);
+    buffer_done(&removal);
 }
 
 void span_outcome_add(const struct fold *fold, const char *outcome)
@@ -82,7 +107,7 @@ void span_outcome_add(const struct fold *fold, const char *outcome)
         /* The title and the detail of a problem can quote the workflow's data. */
         error = value_map_string(fold->event->value, BYTES_LITERAL("type"));
         error = error.size > 0 ? error : bytes_string(outcome);
-        span_payload_add(fold, "pawl.error");
+        error_add(fold);
     } else if (strcmp(outcome, "lease-lost") == 0 || strcmp(outcome, "timed-out") == 0) {
         error = bytes_string(outcome);
     }

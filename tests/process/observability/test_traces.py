@@ -375,11 +375,16 @@ def assert_handlers_saw_their_spans(test, spans, seen):
 def assert_payloads_are_sent_on_request(test, receiver):
     deploy(test, 'large', QUICK)
     test.pawl_ok('wf', 'start', 'large', '--wait', '-i', json.dumps('x' * 20_000))
+    error = {'type': 'runtime', 'status': 402, 'data': 'unexported'}
+    deploy(test, 'declined', [{'decline': {'raise': {'error': error}}}])
+    test.pawl_ok('wf', 'start', 'declined', '--baggage', 'tenant=unexported')
     Traces(test, f'{receiver.url}/payloads', '--payloads').start().catch_up()
     payloads = {span['name']: span['attributes'] for span in receiver.spans('/payloads')}
     assert json.loads(payloads['start saga']['pawl.input']) == {'card': SECRET}
     assert json.loads(payloads['slow']['pawl.output']) == {'card': SECRET}
     assert json.loads(payloads['run saga']['pawl.error'])['detail'] == SECRET
+    assert json.loads(payloads['run declined']['pawl.error'])['status'] == 402
+    assert 'unexported' not in json.dumps(payloads)
     assert len(payloads['start large']['pawl.input'].encode()) == 16 << 10
     assert receiver.requests('/payloads')[0]['path'] == '/payloads/v1/traces'
 
