@@ -183,5 +183,8 @@ enum exit_code workflow_signal(const struct arguments *arguments)
     if (arguments->values[OPTION_ON_REUSE] != NULL)
         return error_print_outcome(arguments, PAWL_E_INVALID, NO_REASON, "--on-reuse needs --start",
                                    NULL, "none");
+    if (arguments->values[OPTION_BAGGAGE] != NULL)
+        return error_print_outcome(arguments, PAWL_E_INVALID, NO_REASON, "--baggage needs --start",
+                                   NULL, "none");
     return with_target(arguments, signal_send);
 }

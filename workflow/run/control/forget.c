@@ -75,7 +75,7 @@ enum pawl_error wf_run_forget(struct decide *decide, struct id128 run, struct ru
         TRY(wf_signal_id_delete(decide, row, i));
     row->status = RUN_FORGOTTEN;
     row->input = row->result = row->context = 0;
-    row->request_outcome = bytes_of(NULL, 0);
+    row->request_outcome = row->baggage = row->parent_workflow_id = bytes_of(NULL, 0);
     row->values = row->tokens = row->undos = row->checkpoints = row->code = (struct list){NULL, 0};
     return wf_search_concerns(decide, run, row);
 }
