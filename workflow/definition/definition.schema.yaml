@@ -697,6 +697,7 @@ $defs:
       attemptTimeout:
         description: The limit for each attempt, counted from its dispatch to a worker.
         $ref: '#/$defs/duration'
+        not: { $ref: '#/$defs/computed' }
       harmless:
         description: No operator is needed if the outcome of the step stays unknown.
         type: boolean

@@ -228,7 +228,8 @@ static bool has_time_limit(const struct compile *compile, const struct task *tas
         const struct catch_spec *spec = task->catch_spec;
         const bool is_tried = inner != task && spec != NULL && spec->retry != NULL &&
                               (spec->first == 0 || inner->index < spec->first);
-        if (task->timeout.is_given || (is_tried && spec->retry->attempt_limit.is_given) ||
+        if (task->timeout.is_given || task->attempt_timeout_us != 0 ||
+            (is_tried && spec->retry->attempt_limit.is_given) ||
             (task->kind->has_branches && races_deadline(compile, task, inner)))
             return true;
         if (task->index == 0)

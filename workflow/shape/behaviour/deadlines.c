@@ -194,7 +194,7 @@ enum pawl_error late_writes_check(const struct review *review, const struct task
 {
     if (task->kind == &task_fork && ((const struct fork_spec *)task->spec)->is_competing)
         return race_check(review, task);
-    if (task->timeout.is_given && review_is_write(review, task))
+    if ((task->timeout.is_given || task->attempt_timeout_us != 0) && review_is_write(review, task))
         return timeout_check(review, task);
     return PAWL_OK;
 }
