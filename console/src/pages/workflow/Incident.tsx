@@ -46,7 +46,11 @@ function ChoiceButton({ workflow, wait, choice, onOperation }: IncidentProps & {
       disabledReason={denial}
       onClick={() => onOperation(operation, task, request)}
     >
-      {request.newKey ? 'Use a new key' : OPERATIONS[operation].label}
+      {request.newKey
+        ? 'Use a new key'
+        : request.acceptArguments
+          ? 'Accept the recorded arguments'
+          : OPERATIONS[operation].label}
     </Button>
   );
 }

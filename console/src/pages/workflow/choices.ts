@@ -12,6 +12,7 @@ const CONDITIONS: Partial<Record<string, string>> = {
   'wrong-definition': 'If the definition is wrong',
   corrected: 'After a correction',
   'corrected-code': 'After correcting the code',
+  'intended-change': 'If the change is intended',
 };
 
 /** The page of a workflow has a dialog for each of these operations. */

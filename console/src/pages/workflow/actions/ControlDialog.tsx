@@ -220,6 +220,8 @@ export function ControlDialog({
     newKey: newKey || undefined,
     visit: isAnywhere ? undefined : at.visit,
     version: isMigrate ? (form.version ?? versions[0]) : undefined,
+    // A later incident could list changes that the operator has not seen.
+    ...(preset?.acceptArguments && { acceptArguments: true, incident: preset.incident }),
   };
 
   let missing: string | undefined;
