@@ -14,6 +14,7 @@
 #include "programs/common/shell/print.h"
 #include "proto/base/limits.h"
 #include "proto/messages/remote_messages.h"
+#include "proto/messages/traceparent.h"
 #include "workflow/run/eval/text_cache.h"
 #include "workflow/run/storage/unknown_limit.h"
 
@@ -33,6 +34,9 @@ static const struct limit {
     {BYTES, INSTANCE_BYTES_MAX, "The current data of one run"},
     {BYTES, NAME_BYTES_MAX, "A workflow ID, step type or node name"},
     {BYTES, FAULT_TEXT_BYTES_MAX, "One string of an error"},
+    {BYTES, ERROR_DATA_BYTES_MAX, "The `data` of an error, as MessagePack; more is omitted"},
+    {BYTES, ERROR_MESSAGE_BYTES_MAX, "The `message` of an error; more is cut"},
+    {BYTES, BAGGAGE_BYTES_MAX, "The baggage of a run"},
     {BYTES, CONTROL_TEXT_BYTES_MAX, "A `--reason` or a task path"},
     {BYTES, QUERY_BYTES_MAX, "A search query"},
     {HEADING, 0, "Definitions"},
