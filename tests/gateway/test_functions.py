@@ -3,6 +3,7 @@
 import concurrent.futures
 import json
 import uuid
+from typing import Any
 
 from cluster import wait_until
 from gateway import Gateway
@@ -131,9 +132,81 @@ def check_the_note_on_a_signal_names_the_function(test, carts):
     assert '"add" is buffered until the function takes it' in awaited
 
 
+def check_a_fresh_read_waits_for_the_turn(carts: Carts, pool: concurrent.futures.Executor) -> None:
+    body = {'definition': 'cart', 'event': {'type': 'add'}, 'baggage': 'tenant=acme'}
+    carts.request('POST', 'workflows/f/signal-with-start', json=body)
+    late = carts.request('GET', 'workflows/f/state', headers={'Prefer': 'wait=1'})
+    assert (late.status, late.json['fresh'], late.json['reason']) == (202, False, 'no-worker')
+
+    # Its wait outlasts the test, so only the turn can end it.
+    read = pool.submit(carts.request, 'GET', 'workflows/f/state', headers={'Prefer': 'wait=300'})
+    carts.gateway.wait_parked(1)
+    assert carts.turn(carts.take(), START, signals=['add'], state=0) == 'accepted'
+    step = carts.take()
+    assert step['baggage'] == carts.request('GET', 'workflows/f').json['baggage'] == 'tenant=acme'
+    signal = {'input': 'signal', 'signal': step['input']['inputs'][0]['signal']}
+    assert carts.turn(step, signal, state=1) == 'accepted'
+    assert read.result(30).json == {'run': step['run'], 'fresh': True, 'state': 1}
+
+
+def check_a_rejection_has_data(carts: Carts, pool: concurrent.futures.Executor) -> None:
+    fitting = {'items': ['x' * 16000, nested(30)]}
+    for data, values in (fitting, {'data': fitting}), ('x' * 17000, {'dataOmitted': True}):
+        update = pool.submit(carts.request, 'POST', 'workflows/f/signals?reply=true',
+                             json={'type': 'add'}, headers=WAIT)
+        carts.answer(command='reject', message='sold out', data=data)
+        assert update.result().json['values'] == values
+        assert 'sold out' in update.result().json['detail']
+
+
+def check_unusable_data_does_not_lose_the_error(carts: Carts) -> None:
+    carts.request('POST', 'workflows', json={'definition': 'cart', 'workflowId': 'g'},
+                  headers={'baggage': 'unasked=1'})
+    usable = {'data': 'a\0b'}
+    for data in usable, 'x' * 17000, nested(40), nested(300), '\ud800', float('nan'):
+        step = carts.take()
+        assert 'baggage' not in step
+        error = {'detail': 'no: {', 'data': data, 'message': 'no', 'retryable': False}
+        carts.post('reports', reports=[{**held(step), 'outcome': 'failed', 'error': error}])
+
+        events = carts.request('GET', 'workflows/g/history').json['events']
+        stored = [event['value'] for event in events if event['event'] == 'step-failed'][-1]
+        assert (stored['message'], stored.get('data'), stored.get('dataOmitted')) == (
+            ('no', usable, None) if data is usable else ('no', None, True))
+        carts.request('POST', 'workflows/g/retry', json={})
+    assert carts.turn(carts.take(), START, {'command': 'return'}) == 'accepted'
+
+
+def check_changed_arguments_can_be_accepted(test: Any, carts: Carts) -> None:
+    def differ(digest: str) -> None:
+        error = {'retryable': False, 'data': {'changedArguments': [{'digest': digest}]}}
+        carts.post('reports', reports=[{**held(carts.take()), 'outcome': 'failed', 'error': error}])
+
+    carts.start('h')
+    differ('a' * 16)
+    why = test.pawl_ok('wf', 'why', 'h', namespace='shop').out
+    offer = next(line for line in why.splitlines() if '--accept-arguments' in line)
+    assert '--incident 1' in offer
+    test.pawl_ok(*offer.partition('pawl ')[2].split())
+
+    differ('b' * 16)
+    test.pawl_ok('batch', 'retry', '--query', '@workflowId = h', '--accept-arguments', '--yes',
+                 '--wait', namespace='shop')
+    differ('c' * 16)
+    assert carts.request('POST', 'workflows/h/retry', json={'acceptArguments': True}).status == 200
+
+    step = carts.take()
+    assert carts.post('turns', **held(step))['accepted'] == ['a' * 16, 'b' * 16, 'c' * 16]
+    assert carts.turn(step, START, {'command': 'return'}) == 'accepted'
+
+
 def test_functions(test):
     carts = Carts(test)
     with concurrent.futures.ThreadPoolExecutor() as pool:
+        check_a_fresh_read_waits_for_the_turn(carts, pool)
+        check_a_rejection_has_data(carts, pool)
+        check_unusable_data_does_not_lose_the_error(carts)
+        check_changed_arguments_can_be_accepted(test, carts)
         check_clients_follow_a_continuation(carts, pool)
         check_the_deepest_signal_can_be_refused(carts, pool)
     check_a_turn_that_cannot_be_stored_is_an_incident(carts)

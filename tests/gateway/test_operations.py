@@ -87,6 +87,8 @@ def queue_a_start(api):
     assert api.getRun(run=first['run'])['nextRun'] == second['run']
     assert api.getRun(run=second['run'])['queuedBehind'] == first['run']
     assert api.explainRun(run=second['run'])['waits'][0]['reason'] == 'queued'
+    assert api.getRunState(run=first['run']) == {'run': first['run'], 'fresh': True}
+    assert api.getWorkflowState(workflowId=first['workflowId'])['fresh']
     for started in (second, first):
         api.terminateRun({}, run=started['run'])
         api.deleteRun(run=started['run'])

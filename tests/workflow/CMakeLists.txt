@@ -97,9 +97,11 @@ pawl_test(workflow_renewal_test SOURCES recovery/renewal_test.c recovery/steps.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_consequences_test SOURCES shape/consequences_test.c recovery/steps.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_attempt_timeout_test SOURCES recovery/attempt_timeout_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overlap_test SOURCES recovery/overlap_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
-foreach(part turns operations entities cancel width)
+foreach(part turns operations entities cancel width context arguments fresh_state)
   pawl_test(workflow_code_${part}_test SOURCES code/${part}_test.c code/function.c support/driver.c
     ROOMS workflow LIBRARIES support_workflow)
 endforeach()

@@ -49,15 +49,15 @@ def case_source_attributes_and_trace_context(test):
     assert test.pawl_ok('-o', 'json', 'def', 'show', 'noted@1.0.0').json['source'] == source
     assert 'why' not in test.pawl_ok('def', 'show', 'noted').out
 
-    run = test.pawl_ok('-o', 'json', 'wf', 'start', 'noted', '--id', 'one',
+    run = test.pawl_ok('-o', 'json', 'wf', 'start', 'noted', '--id', 'one', '--baggage', 'a=1',
                        '--attributes', '{"customer": "ada"}').json['run']
     test.pawl_ok('def', 'deploy', test.write('next.yaml', SOURCE % '1.1.0'))
     test.pawl_ok('wf', 'migrate', 'one', '--to', '1.1.0')
-    script = 'printf \'["%s", "%s"]\' "$TRACEPARENT" "$PAWL_TRACEPARENT"'
+    script = 'printf \'["%s", "%s", "%s"]\' "$TRACEPARENT" "$PAWL_TRACEPARENT" "$PAWL_BAGGAGE"'
     test.spawn('worker', test.words('run', '--type', 'traced.work', '--', 'sh', '-c', script),
                dict(test.environment, TRACEPARENT='inherited'))
     traceparent = f'00-{run.replace("-", "")}-0000000100000001-01'
-    assert test.pawl_ok('-o', 'json', 'wf', 'result', 'one').json == [traceparent] * 2
+    assert test.pawl_ok('-o', 'json', 'wf', 'result', 'one').json == [traceparent] * 2 + ['a=1']
 
     [listed] = test.pawl_ok('-o', 'json', 'wf', 'ls').json['instances']
     feed = test.pawl_ok('-o', 'json', 'events', '--type', 'workflow-started,workflow-completed')

@@ -27,7 +27,7 @@ static enum request_kind pick_kind(struct random *random)
         REQUEST_SHOW,
         REQUEST_SHOW,
         REQUEST_SHOW,
-        REQUEST_SHOW,
+        REQUEST_STATE,
         REQUEST_RESULT,
         REQUEST_RESULT,
         REQUEST_HISTORY,

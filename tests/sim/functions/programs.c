@@ -111,6 +111,8 @@ static void step_add(struct program *program)
 
     operation_open(program, "step");
     say(program, ", \"name\": %s%s", steps[drawn / 2], option);
+    if (drawn % 4 == 2) /* half of the typed steps */
+        say(program, ", \"attemptTimeoutMs\": 400");
     arguments_add(program, option);
 }
 

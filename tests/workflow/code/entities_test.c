@@ -277,6 +277,29 @@ static void a_reply_follows_a_signal_with_start_to_the_next_run(void **state)
     assert_reply(first, "b", "2");
 }
 
+static void a_full_mailbox_says_what_the_function_is_doing(void **state)
+{
+    (void)state;
+    const struct command signal = {.kind = CMD_PUBLISH,
+                                   .publish = {.namespace_name = BYTES_LITERAL("test"),
+                                               .workflow_id = BYTES_LITERAL("w"),
+                                               .is_for_run = true,
+                                               .event = json("{'type': 'add'}")}};
+    turn("w", START WORK(1, ""), "");
+    for (int i = 0; i < ARRIVALS_MAX; i++)
+        assert_int_equal(driver_decide(signal), PAWL_OK);
+    assert_int_equal(driver_decide(signal), PAWL_E_QUOTA);
+    assert_non_null(strstr(driven.decision.diag.text, "is not waiting for this type"));
+    assert_non_null(strstr(driven.decision.diag.text, "into one signal"));
+
+    complete("w", 1);
+    turn("w", RESULT(1) WORK(2, ""), ACCEPTS_ADD);
+    assert_int_equal(driver_decide(signal), PAWL_E_QUOTA);
+    assert_non_null(strstr(driven.decision.diag.text, "has yet to take its turn"));
+    turn("w", answer("w", 0, "'reply'"), "");
+    assert_int_equal(driver_decide(signal), PAWL_OK);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -292,6 +315,7 @@ int main(void)
         FUNCTION_TEST(a_retry_reaches_a_child_that_has_continued),
         FUNCTION_TEST(a_schedule_waits_for_the_continuations_of_its_run),
         FUNCTION_TEST(a_reply_follows_a_signal_with_start_to_the_next_run),
+        FUNCTION_TEST(a_full_mailbox_says_what_the_function_is_doing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

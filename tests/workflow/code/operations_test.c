@@ -1,4 +1,5 @@
 /* The operations of a function have the retries, compensations and repairs of other tasks. */
+#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 
 static const struct msg_fault outage = {.status = 503, .effect = EFFECT_NONE};
@@ -552,6 +553,22 @@ static void a_fork_replays_a_clean_up(void **state)
     assert_json(driver_show("copy", "[.status]"), "['cancelled']");
 }
 
+static void an_attempt_timeout_spends_the_retries_of_its_step(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ", 'attemptTimeoutMs': 1000, 'retry': {'retries': 1}"), RULES_2);
+    driver_advance_ms(2499);
+    assert_int_equal(assigned("w", 1).handout.attempt, 2);
+    assert_string_equal(offered("w"), "none");
+    driver_advance_ms(1);
+    assert_string_equal(offered("w"), "error 1");
+
+    driven.level = LEVEL_ATTEMPT_TIMEOUTS - 1;
+    const struct bytes next = next_turn("w", ERROR(1) WORK(2, ", 'attemptTimeoutMs': 1"), "");
+    assert_string_equal(report(assigned("w", 0), (struct msg_report){.turn = next}), "stale");
+    assert_incident("w", "needs cluster version 15");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -585,6 +602,7 @@ int main(void)
         FUNCTION_TEST(only_the_code_decides_where_the_run_goes),
         FUNCTION_TEST(a_fork_replays_the_recorded_turns),
         FUNCTION_TEST(a_fork_replays_a_clean_up),
+        FUNCTION_TEST(an_attempt_timeout_spends_the_retries_of_its_step),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -127,6 +127,8 @@ static void call_write(struct author *author)
         say(author, ", compensateOn: [completed, unknown]");
     if (type % 2 == 0)
         say(author, ", failFast: true, priority: %u", 1 + type * 2 % 5);
+    if (author_adds_defaults && type % 2 == 1)
+        say(author, ", attemptTimeout: PT0.2S");
     say(author, ", atMostOnce: %s } }", chance(author, 25) ? "true" : "false");
 }
 

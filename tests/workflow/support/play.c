@@ -164,7 +164,7 @@ bool play_header(struct play *play, struct arena *arena, struct id128 run, struc
 static bool is_timer_at(const struct token_row *token, uint32_t number)
 {
     const struct task_frame *frames = token->frames.elements;
-    if (token->timer == number)
+    if (token->timer == number || token->awaited.attempt_timer == number)
         return true;
     for (size_t i = 0; i < token->frames.count; i++)
         if (frames[i].timeout_timer == number || frames[i].attempt_timer == number)

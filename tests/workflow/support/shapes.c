@@ -129,6 +129,8 @@ static void step_write(struct writer *writer)
     put(writer, " }, metadata: { pawl: { %s", compensation_choose(writer));
     if (draw(writer, writer->options.is_family ? 8 : 4) == 0)
         put(writer, ", compensateOn: [completed, unknown]");
+    if (writer->options.is_family && writer->task_count % 4 == 3)
+        put(writer, ", attemptTimeout: PT0.3S");
     put(writer, "%s } }", draw(writer, 12) == 0 ? ", atMostOnce: true" : "");
 }
 
