@@ -504,7 +504,10 @@ def run_a_function(api):
 do: [ { function: { call: pawl.code } } ]
 ''')
     worker = Worker(api, 'tally:1.0.0')
-    run = api.startWorkflow({'definition': 'tally', 'workflowId': 'tally'}, status=201)['run']
+    run = api.start('tally', 'tally', baggage='tenant=acme')
+    error = {'retryable': False, 'data': {'changedArguments': [{'digest': 'a' * 16}]}}
+    worker.report(worker.take(), outcome='failed', error=error)
+    api.retryRun({'acceptArguments': True}, run=run)
     first = worker.take()
     events = [{'input': 'start'}, {'command': 'step', 'id': 1, 'source': 'tally.py:3'}]
     turn = {'number': 1, 'events': events, 'state': PAYLOAD}
@@ -519,6 +522,7 @@ do: [ { function: { call: pawl.code } } ]
 
     shown = api.getRun(run=run)
     assert shown['state'] == PAYLOAD
+    assert (shown['baggage'], shown['acceptedArguments']) == ('tenant=acme', ['a' * 16])
     assert shown['continuedAs'] == api.getWorkflow(workflowId='tally')['run']
     turn = {'number': 1, 'events': [{'input': 'start'}], 'signals': ['add'], 'state': 'x' * 20_000}
     worker.report(worker.take(), turn=turn)
