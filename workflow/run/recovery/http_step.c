@@ -284,7 +284,7 @@ enum pawl_error wf_empty_segment_find(struct decide *decide, const struct task *
         const bool is_error = found == EMPTY_SEGMENT_LAST && word_is(method, "delete");
         if (!is_error && task_accepts_missing_values(task))
             found = EMPTY_SEGMENT_ACCEPTED;
-        else if (!is_certain(found))
+        else if (!is_certain(found) && !step_is_read(step->type, arguments))
             TRY(parameters_check(decide, with, arguments, &found));
     }
 

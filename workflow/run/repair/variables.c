@@ -152,9 +152,10 @@ static enum pawl_error arguments_find(struct decide *decide, struct run *run,
     /* A path that an operator sets is not checked for a missing value, so none is offered. */
     step.empty_segment = EMPTY_SEGMENT_NONE;
     if (arguments_out->size > 0 && value_kind_of(*arguments_out) == VALUE_MAP &&
-        wf_type_is_http(step.type))
-        TRY(wf_empty_segment_find(decide, with, *arguments_out, &step));
-    if (step.empty_segment != EMPTY_SEGMENT_NONE)
+        step_is_request(step.type))
+        TRY(wf_empty_segment_find(decide, wf_run_task(run, place.frame), with, *arguments_out,
+                                  &step));
+    if (step.empty_segment != EMPTY_SEGMENT_NONE && step.empty_segment != EMPTY_SEGMENT_ACCEPTED)
         *arguments_out = value_null;
     return PAWL_OK;
 }
