@@ -51,10 +51,27 @@ static void doubt_report(struct call *call)
     (void)pawl_task_fail_as(call->task, problem, NULL);
 }
 
+/* The errors of parsers and expressions quote their input too, so the whole message is replaced. */
+static void response_withhold(struct call *call)
+{
+    char status[40] = "";
+    if (call->response.answer.status != 0)
+        snprintf(status, sizeof status, " with status %ld", call->response.answer.status);
+
+    snprintf(call->detail, sizeof call->detail,
+             "%s has failed after a response%s; the step is 'sensitive', so the cause is not "
+             "recorded",
+             pawl_task_type(call->task), status);
+    call->acceptance = NULL;
+    call->response = (struct step_response){0};
+}
+
 void failure_report(struct call *call)
 {
     struct pawl_problem *problem = &call->problem;
     assert(problem->type != NULL && problem->detail == call->detail);
+    if (call->privacy == PRIVACY_ANSWERED)
+        response_withhold(call);
     if (call->is_unconfirmed) {
         doubt_report(call);
         return;

@@ -7,5 +7,7 @@
 #define FILES_GUARD "this step uses files, so upgrade its connector"
 /* The same for `store` and the other arguments that a connector of 0.5.0 would ignore. */
 #define RESULTS_GUARD "this step needs pawl 0.6, so upgrade its connector"
+/* The same for `sensitive`. A connector of 0.6.0 would record the whole response. */
+#define SENSITIVE_GUARD "this step needs pawl 0.7, so upgrade its connector"
 
 #endif

@@ -986,6 +986,7 @@ $defs:
       embedFiles: { description: 'If true, the JSON body can contain files.', type: boolean }
       store: { description: The path of a list in the result that becomes a file., type: string }
       localNames: { description: 'If true, XML names lose their prefixes.', type: boolean }
+      sensitive: { description: 'If true, only output.as is recorded.', type: boolean }
       file: { description: A file as the body., $ref: '#/$defs/computedMap' }
       files: { description: The files of a multipart form., $ref: '#/$defs/computedMap' }
   computedMap:
@@ -1042,6 +1043,7 @@ $defs:
       embedFiles: { description: 'If true, the JSON body can contain files.', type: boolean }
       store: { description: The path of a list in the result that becomes a file., type: string }
       localNames: { description: 'If true, XML names lose their prefixes.', type: boolean }
+      sensitive: { description: 'If true, only output.as is recorded.', type: boolean }
       file: { description: A file as the body., $ref: '#/$defs/computedMap' }
       files: { description: The files of a multipart form., $ref: '#/$defs/computedMap' }
   grpc:

@@ -48,9 +48,11 @@ enum pawl_error reduction_apply(struct bytes filter, struct buffer *result, stru
 {
     if (result->is_failed || value_check(buffer_bytes(result), NULL, diag) != PAWL_E_LIMIT)
         return PAWL_OK;
-    if (filter.size == 0)
-        return PAWL_E_LIMIT;
+    return filter.size > 0 ? reduction_force(filter, result, diag) : PAWL_E_LIMIT;
+}
 
+enum pawl_error reduction_force(struct bytes filter, struct buffer *result, struct pawl_diag *diag)
+{
     struct buffer reduced = {0};
     pack_map(&reduced, 2);
     pack_text(&reduced, "outputFilter");

@@ -17,5 +17,8 @@ MUST_USE enum pawl_error reduction_evaluate(struct bytes program, struct bytes i
  * PAWL_E_LIMIT if `filter` is empty, and PAWL_E_EXPRESSION if it fails or leaves too much. */
 MUST_USE enum pawl_error reduction_apply(struct bytes filter, struct buffer *result,
                                          struct pawl_diag *diag);
+/* The same for a result of any size. */
+MUST_USE enum pawl_error reduction_force(struct bytes filter, struct buffer *result,
+                                         struct pawl_diag *diag);
 
 #endif

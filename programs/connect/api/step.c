@@ -33,7 +33,7 @@ static enum pawl_error names_check(struct call *call)
     const bool is_operation = has_argument(call, "operation");
     const char *const *common =
         NAMES("headers", "body", "file", "files", "output", "redact", "redirect", "repeatable",
-              "embedFiles", "store", "localNames");
+              "embedFiles", "store", "localNames", "sensitive");
     const char *const *own =
         is_operation ? NAMES("operation", "parameters") : NAMES("method", "path", "query");
     struct bytes name, value;
@@ -43,7 +43,7 @@ static enum pawl_error names_check(struct call *call)
             return call_refuse(call, "configuration",
                                "unknown argument '%s'; the arguments are %s, headers, body, "
                                "file, files, embedFiles, output, store, localNames, redact, "
-                               "redirect and repeatable",
+                               "redirect, repeatable and sensitive",
                                call_quote(call, name),
                                is_operation ? "operation, parameters" : "method, path, query");
     return PAWL_OK;
@@ -75,6 +75,7 @@ static enum pawl_error arguments_check(struct call *call)
     TRY(kind_check(call, "redact", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "redirect", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "repeatable", VALUE_BOOL, "true or false"));
+    TRY(kind_check(call, "sensitive", VALUE_BOOL, "true or false"));
 
     const struct bytes form = value_map_string(call->arguments, KEY("output"));
     if (has_argument(call, "output") &&

@@ -81,6 +81,11 @@ struct call {
     struct effect effect;
     const struct answer *acceptance; /* the HTTP response by which the effect is done, or NULL */
     struct step_response response;
+    enum {
+        PRIVACY_NONE,
+        PRIVACY_UNANSWERED, /* the step is `sensitive`, and no error can quote its response yet */
+        PRIVACY_ANSWERED,
+    } privacy;
     struct pawl_problem problem;
     char detail[4096];
 };

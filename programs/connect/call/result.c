@@ -27,6 +27,36 @@ static const char *remedy_of(const char *type)
     return can_store ? ", or move a list into a file with 'store'" : "";
 }
 
+enum pawl_error result_privacy_read(struct call *call)
+{
+    if (!value_map_is_true(call->arguments, KEY("sensitive")))
+        return PAWL_OK;
+
+    call->privacy = PRIVACY_UNANSWERED;
+    if (assignment_callback_token(call->task) != NULL)
+        return call_refuse(call, "configuration",
+                           "'sensitive' cannot reduce the result of a callback; no request was "
+                           "sent");
+    if (result_filter(call).size == 0 && !assignment_is_compensation(call->task))
+        return call_refuse(call, "configuration",
+                           "'sensitive' needs an 'output.as' of up to 4 KiB that reads only '.' "
+                           "and names no time zone; no request was sent");
+    return PAWL_OK;
+}
+
+static enum pawl_error result_reduce(const struct call *call, struct buffer *result,
+                                     struct pawl_diag *diag)
+{
+    if (call->privacy == PRIVACY_NONE || result->is_failed)
+        return reduction_apply(result_filter(call), result, diag);
+    if (!assignment_is_compensation(call->task))
+        return reduction_force(result_filter(call), result, diag);
+
+    buffer_reset(result); /* nothing reads the result of a compensation */
+    pack_null(result);
+    return PAWL_OK;
+}
+
 enum pawl_error result_fit(struct call *call, struct buffer *result)
 {
     const char *type = pawl_task_type(call->task);
@@ -35,7 +65,7 @@ enum pawl_error result_fit(struct call *call, struct buffer *result)
     /* A service can return the URL of another step, which a filter could encode. */
     callback_tokens_mask(result);
 
-    const enum pawl_error error = reduction_apply(result_filter(call), result, &diag);
+    const enum pawl_error error = result_reduce(call, result, &diag);
     if (error == PAWL_E_EXPRESSION)
         return call_refuse(call, "expression", "'output.as' failed on the response: %s", diag.text);
     if (error != PAWL_E_LIMIT)

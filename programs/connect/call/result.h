@@ -6,6 +6,9 @@
 
 /* Returns the task's `output.as` as a jq program, or an empty view. */
 struct bytes result_filter(const struct call *call);
+/* Reads the argument `sensitive`, with which every result is reduced. Fails the call if it cannot
+ * be. */
+MUST_USE enum pawl_error result_privacy_read(struct call *call);
 /* Leaves a result that is within the limits of a value as it is. Fails the call if a larger one
  * has no filter, if the filter fails, or if its output is still too large. */
 MUST_USE enum pawl_error result_fit(struct call *call, struct buffer *result);

@@ -203,7 +203,8 @@ enum pawl_error response_classify(struct call *call, const struct request *reque
     }
     if (error != PAWL_OK) /* the error page of a proxy must not end the retries */
         call_warn(call, "'classify' of %s fails on a response with status %ld, and is ignored: %s",
-                  request->service->type, answer->status, diag.text);
+                  request->service->type, answer->status,
+                  call->privacy == PRIVACY_NONE ? diag.text : "the step is 'sensitive'");
 
     effect_state(call, request, answer, judgement.is_success ? PAWL_EFFECT_DONE : judgement.effect);
     call->has_succeeded |= judgement.is_success;

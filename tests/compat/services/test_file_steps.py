@@ -8,10 +8,10 @@ from cluster import Test
 from releases import RELEASES, WITH_SERVICES, Programs, Release
 from stub import Stub
 
-WITHOUT_STORE = [release for release in WITH_SERVICES if release in RELEASES[:5]]  # up to 0.5.0
+OUTDATED = [release for release in WITH_SERVICES if release in RELEASES[:6]]  # up to 0.6.0
 
 
-@pytest.mark.parametrize('release', WITHOUT_STORE, ids=str)
+@pytest.mark.parametrize('release', OUTDATED, ids=str)
 def test_a_released_connector_sends_nothing(test: Test, today: Programs, release: Release) -> None:
     stub, marker = Stub({'/': lambda _: (200, {}, {})}), Path(test.path('ran'))
     test.defer(stub.close)
@@ -31,6 +31,8 @@ def test_a_released_connector_sends_nothing(test: Test, today: Programs, release
                   'with': {'document': {'endpoint': stub.at('/')}, 'operationId': 'a', **file}},
                  *({'call': 'pawl.file.read', 'with': {**file, **more}}
                    for more in ({'format': 'base64'}, {'format': 'json', 'store': '.'}))]
+    if release.has_keyed_schedules:
+        tasks = [{'call': 'http', 'with': {**request, 'sensitive': True}, 'output': {'as': '.a'}}]
     test.cluster(1).form()
     release.programs().use(test)
     test.spawn('connector', test.words('connect', *types, '--allow', '127.0.0.1'))

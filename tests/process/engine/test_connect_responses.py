@@ -117,3 +117,43 @@ def case_a_failed_compensation_keeps_its_response(test: Test) -> None:
     test.pawl_ok('wf', 'start', name, '--id', name)
     wait_until('the failure', lambda: 'with an error' in history(shop))
     assert 'DUPLICATE' in history(shop)
+
+
+def case_a_sensitive_step_records_only_its_output(test: Test) -> None:
+    customer = {'plan': 'gold', 'card': 'VISA-42'}
+    answers = {
+        '/found': lambda _: (200, {}, customer),
+        '/declined': lambda _: (402, {}, customer),
+        '/broken': raw(b'{"card": VISA-42', 'application/json'),
+        '/moved': lambda _: (303, {'Location': '/VISA-42/login'}, ''),
+    }
+    stub = serve(test, answers)
+    services = {
+        'crm': {'url': stub.at('')},
+        'faulty': {'url': stub.at(''), 'classify': 'error(.text)'},
+    }
+    shop = connect(test, services, '--allow', '127.0.0.1', types=('http',))
+
+    def post(path: str, service: str = 'crm') -> Any:
+        return call(service, 'post', path, sensitive=True)[0]['only']
+
+    def outcome(task: dict[str, Any], program: str = '{ plan }', *later: Any) -> Any:
+        answer = shop.run([*only({**task, 'output': {'as': program}}), *later]).json
+        assert 'VISA' not in history(shop) + shop.connector.log()
+        return answer
+
+    assert 'no request was sent' in outcome(post('/found'), '$input')['detail']
+    assert not stub.asked
+
+    for task in (post('/found'), http('post', stub.at('/found'), sensitive=True)):
+        assert outcome(task) == {'plan': 'gold'}
+    assert outcome(post('/declined'))['status'] == 402
+    assert outcome(post('/found'), 'error(.card)')['type'].endswith('expression')
+    for place in (['/broken'], ['/moved'], ['/found', 'faulty'], ['/declined', 'faulty']):
+        assert "is 'sensitive'" in outcome(post(*place))['detail']
+
+    undo = post('/found')
+    undo['with']['body'] = '${ $output }'
+    undone = {**post('/found'), 'metadata': {'pawl': {'compensate': undo}}}
+    outcome(undone, '{ plan }', {'undo': {'call': 'pawl.compensate'}})
+    assert json.loads(stub.asked[-1].body) == {'plan': 'gold'}

@@ -134,7 +134,7 @@ SHAPE(http, .takes = SHAPE_MAP,
              MAYBE("body", anything), MAYBE("query", computed_texts), MAYBE("output", output),
              MAYBE("redirect", truth), MAYBE("exact", truth), MAYBE("file", computed_map),
              MAYBE("files", computed_map), MAYBE("embedFiles", truth), MAYBE("store", text),
-             MAYBE("localNames", truth)),
+             MAYBE("localNames", truth), MAYBE("sensitive", truth)),
       .check = http_check);
 
 SHAPE(openapi, .takes = SHAPE_MAP,
@@ -142,7 +142,7 @@ SHAPE(openapi, .takes = SHAPE_MAP,
              MAYBE("parameters", members), MAYBE("authentication", authentication),
              MAYBE("output", output), MAYBE("redirect", truth), MAYBE("file", computed_map),
              MAYBE("files", computed_map), MAYBE("embedFiles", truth), MAYBE("store", text),
-             MAYBE("localNames", truth)));
+             MAYBE("localNames", truth), MAYBE("sensitive", truth)));
 
 SHAPE(host, .takes = SHAPE_HOST);
 SHAPE(port, .takes = SHAPE_PORT);
@@ -355,6 +355,8 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
         compile_need_level(compile, LEVEL_EFFECTS);
     if (has_large_result_arguments(connector, node))
         compile_need_level(compile, LEVEL_LARGE_RESULTS);
+    if (value_map_part(node, BYTES_LITERAL("sensitive")).size > 0)
+        compile_need_level(compile, LEVEL_ERROR_DATA);
     (void)node_get(node, "store", &compile->result_path);
     compile->takes_secrets = !is_file_step; /* whoever can read the run can read its files */
     const enum pawl_error error =
@@ -364,8 +366,10 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
     TRY(error);
     if (connector->arguments == &shell || connector->arguments == &script)
         TRY(argument_map_translate(compile, type, node, arguments));
+    if (value_map_is_true(node, BYTES_LITERAL("sensitive")))
+        TRY(compile_files_guard(compile, BYTES_LITERAL(SENSITIVE_GUARD), arguments));
     /* Every release of pawl.file.write rejects an argument that it does not know. */
-    if (connector->arguments != &file_write && has_large_result_arguments(connector, node))
+    else if (connector->arguments != &file_write && has_large_result_arguments(connector, node))
         TRY(compile_files_guard(compile, BYTES_LITERAL(RESULTS_GUARD), arguments));
     else if (!is_file_step && has_file_arguments(node))
         TRY(compile_files_guard(compile, BYTES_LITERAL(FILES_GUARD), arguments));
