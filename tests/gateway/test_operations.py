@@ -747,7 +747,7 @@ def call_the_rest_with_examples(api):
 def correct_and_withdraw(api):
     api.deploy("""
 document: {dsl: '1.0.3', namespace: shop, name: plea, version: '1.0.0', title: Kind plea,
-  metadata: {pawl: {request: {fields: {n: {}}, decisions: true, withdraw: true}}}}
+  metadata: {pawl: {request: {fields: {n: {}}, decisions: true, withdraw: true, holders: true}}}}
 input: {schema: {document: {properties: {n: {}}}}}
 do: [{fix: {call: pawl.human, with: {title: Fix, users: ['${ $workflow.startedBy }']}, then: fix}}]
 """)
@@ -757,6 +757,7 @@ do: [{fix: {call: pawl.human, with: {title: Fix, users: ['${ $workflow.startedBy
     assert request['cancellable'] and request['fields'] == {'n': 1}
     assert [decision['title'] for decision in request['decisions']] == ['Fix']
 
+    assert request.pop('holders')[0]['users'] == [request['requestedBy']]
     [task], _ = request.pop('tasks'), request.pop('cancellable')
     assert api.getHumanTask(taskId=task['id'])['request'] == request
     assert api.getRun(run=own['id'])['request'] == request

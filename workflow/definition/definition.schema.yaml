@@ -183,6 +183,7 @@ $defs:
                     type: string
                     pattern: '^[^.$]'
                   decisions: { description: Show who has decided what., type: boolean }
+                  holders: { description: Show who has the open tasks., type: boolean }
                   withdraw: { description: The requester may cancel the request., type: boolean }
                 dependentRequired: { record: [fields] }
               limits:
@@ -409,7 +410,7 @@ $defs:
         description: >-
           A type of steps that workers serve, one of use.functions, a connector, or the built-in
           pawl.attributes, pawl.code, pawl.compensate, pawl.commit, pawl.file.read, pawl.file.rows,
-          pawl.file.write, pawl.human or pawl.reply.
+          pawl.file.write, pawl.human, pawl.people or pawl.reply.
         examples: [pawl.attributes, pawl.compensate, pawl.commit, pawl.human, pawl.reply]
         type: string
         minLength: 1
@@ -792,6 +793,16 @@ $defs:
             with:
               description: The search attributes to change; null removes one.
               additionalProperties: { type: [string, number, boolean, 'null'] }
+      - if: { properties: { call: { const: pawl.people } } }
+        then:
+          required: [with]
+          properties:
+            with:
+              additionalProperties: false
+              properties:
+                users: { description: The users to find., type: [array, string] }
+                groups: { description: The groups whose members to find., type: [array, string] }
+                except: { description: The users to leave out., type: [array, string] }
       - if: { properties: { call: { const: pawl.human } } }
         then: { required: [with], properties: { with: { $ref: '#/$defs/human' } } }
       - if: { properties: { call: { pattern: '^sql\.' } } }

@@ -1,6 +1,7 @@
 #include "workflow/shape/leaf.h"
 
 #include "workflow/tasks/kinds.h"
+#include "workflow/tasks/people.h"
 #include "workflow/tasks/specs.h"
 
 static const struct state unreached = {&shape_never, &shape_never};
@@ -80,6 +81,10 @@ struct state leaf_visit(const struct data_flow *flow, struct scope scope)
             return visitors[i].visit(flow, scope);
     if (kind == &task_set)
         return (struct state){scope_render(flow, scope, task->spec), scope.context};
+    if (kind == &task_people) {
+        (void)scope_render(flow, scope, task->spec);
+        return (struct state){&shape_any, scope.context};
+    }
     if (kind == &task_wait)
         (void)scope_render(flow, scope, ((const struct duration *)task->spec)->text);
     else if (kind == &task_reply || kind == &task_attributes)

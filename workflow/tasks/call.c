@@ -19,6 +19,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
+#include "workflow/tasks/people.h"
 
 static enum pawl_error call_read(struct compile *compile, struct bytes node, struct task *task)
 {
@@ -38,6 +39,10 @@ static enum pawl_error call_read(struct compile *compile, struct bytes node, str
     }
     if (bytes_equal(name, BYTES_LITERAL("pawl.attributes"))) {
         task->kind = &task_attributes;
+        return task->kind->read(compile, node, task);
+    }
+    if (bytes_equal(name, BYTES_LITERAL("pawl.people"))) {
+        task->kind = &task_people;
         return task->kind->read(compile, node, task);
     }
     if (bytes_equal(name, BYTES_LITERAL("pawl.code"))) {

@@ -232,6 +232,16 @@ components:
       example:
         {id: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42-3, namespace: shop, title: Correct your order,
          openedAt: '2026-12-01T10:00:00.000Z'}
+    RequestHolder:
+      type: object
+      description: The candidates of one open human task.
+      required: [users, groups, openedAt]
+      properties:
+        users: {type: array, items: {type: string}}
+        groups: {type: array, items: {type: string}}
+        claimedBy: {type: string}
+        openedAt: {type: string, format: date-time}
+      example: {users: [], groups: [finance], openedAt: '2026-12-01T10:00:00.000Z'}
     SubmittedRequest:
       type: object
       required: [id, namespace, definition, title, status, submittedAt]
@@ -242,6 +252,10 @@ components:
           type: array
           description: The open human tasks that name the caller, if there are any.
           items: {$ref: '#/components/schemas/RequestTask'}
+        holders:
+          type: array
+          description: Who has the open request, if the definition shows that. A list omits it.
+          items: {$ref: '#/components/schemas/RequestHolder'}
       example: &request
         {id: *id, namespace: shop, definition: laptop, title: Small laptop, status: running,
          submittedAt: '2026-12-01T09:00:00.000Z'}

@@ -412,6 +412,22 @@ static void test_a_request_is_found_by_title_requester_or_id(void **state)
     assert_string_equal(found("170"), "[]");
 }
 
+static void test_people_and_holders_need_cluster_version_15(void **state)
+{
+    (void)state;
+    const char *holders = DRIVER_HEAD("a", "1.0.0", OFFER("{ holders: true }")) REST;
+    const char *people =
+        DRIVER_HEAD("b", "1.0.0", "") "do: [ a: { call: pawl.people, with: { users: [ b ] } } ]";
+
+    driven.level = 14;
+    assert_int_equal(driver_try_deploy(holders), PAWL_E_VERSION);
+    assert_int_equal(driver_try_deploy(people), PAWL_E_VERSION);
+
+    driven.level = 15;
+    driver_deploy(holders);
+    driver_deploy(people);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -429,6 +445,7 @@ int main(void)
         TEST(test_a_fork_is_a_request_until_it_is_deleted_but_a_child_is_not),
         TEST(test_pages_cover_the_permitted_namespaces),
         TEST(test_wrong_forms_and_cluster_version_11_are_rejected),
+        TEST(test_people_and_holders_need_cluster_version_15),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

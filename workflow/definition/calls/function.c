@@ -94,7 +94,8 @@ static enum pawl_error built_in_reject(struct compile *compile, struct bytes nod
                                        struct bytes name)
 {
     static const char *const names[] = {"pawl.attributes", "pawl.code",  "pawl.compensate",
-                                        "pawl.commit",     "pawl.human", "pawl.reply"};
+                                        "pawl.commit",     "pawl.human", "pawl.people",
+                                        "pawl.reply"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
         if (bytes_equal(name, bytes_string(names[i])))
             return compile_fail(
@@ -107,7 +108,7 @@ static enum pawl_error built_in_reject(struct compile *compile, struct bytes nod
                         FINDING(compile, UNKNOWN_FUNCTION, named_text("name", name)),
                         "'%.*s' is not a built-in function; those are pawl.attributes, "
                         "pawl.code, pawl.compensate, pawl.commit, pawl.file.read, "
-                        "pawl.file.rows, pawl.file.write, pawl.human and pawl.reply",
+                        "pawl.file.rows, pawl.file.write, pawl.human, pawl.people and pawl.reply",
                         TEXT_OF(name));
 }
 

@@ -22,6 +22,7 @@ bool request_form_read(struct bytes definition, struct request_form *form_out)
         .fields = part_of(request, "fields"),
         .record = value_map_string(request, BYTES_LITERAL("record")),
         .shows_decisions = value_map_is_true(request, BYTES_LITERAL("decisions")),
+        .shows_holders = value_map_is_true(request, BYTES_LITERAL("holders")),
         .offers_withdrawal = value_map_is_true(request, BYTES_LITERAL("withdraw"))};
     return request.size > 0;
 }
@@ -98,14 +99,20 @@ static enum pawl_error page_read(struct compile *compile, struct bytes node)
             continue;
         compile_need_level(compile, LEVEL_RECORDS);
     }
+
+    struct bytes holders;
+    if (node_get(node, "holders", &holders)) {
+        CHECK(compile, node_want_bool(compile, holders, "'holders'", &flag));
+        compile_need_level(compile, LEVEL_FOLLOWED_RECORDS);
+    }
     return PAWL_OK;
 }
 
 enum pawl_error compile_request_form(struct compile *compile, struct bytes node)
 {
     static const struct key_rule rules[] = {
-        {"title", NULL},     {"outcome", NULL},  {"fields", NULL}, {"record", NULL},
-        {"decisions", NULL}, {"withdraw", NULL}, {NULL, NULL}};
+        {"title", NULL},     {"outcome", NULL},  {"fields", NULL},  {"record", NULL},
+        {"decisions", NULL}, {"withdraw", NULL}, {"holders", NULL}, {NULL, NULL}};
     const struct bytes schema = part_of(part_of(compile->document, "input"), "schema");
     struct bytes part, text;
     compile_need_level(compile, LEVEL_REQUESTS);

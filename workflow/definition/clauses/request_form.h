@@ -11,7 +11,7 @@ struct request_form {
     struct bytes outcome; /* an array: the fields of the output that the requester sees */
     struct bytes fields;  /* a map: the schema of each field that the request's page shows */
     struct bytes record;  /* the member of $context that has those fields; empty: the input */
-    bool shows_decisions, offers_withdrawal;
+    bool shows_decisions, shows_holders, offers_withdrawal;
 };
 
 /* Reads a whole definition. Returns false if it offers no form. */

@@ -8,11 +8,11 @@
 #include "workflow/run/forms/submission.h"
 #include "workflow/time/time.h"
 
-enum { FIELDS_BYTES_MAX = 128 << 10, TASKS_MAX = 8 };
+enum { FIELDS_BYTES_MAX = 128 << 10, TASKS_MAX = 8, HOLDERS_MAX = 16 };
 
 /* The optional members. Each is packed, or empty. */
 struct parts {
-    struct bytes outcome, fields, schemas, decisions, changes, tasks;
+    struct bytes outcome, fields, schemas, decisions, changes, tasks, holders;
     bool is_truncated, can_withdraw;
 };
 
@@ -221,6 +221,32 @@ static enum pawl_error tasks_find(struct query *query, const struct query_run *r
     return query_answer_take(query, begin, &parts->tasks);
 }
 
+/* A task's title is left out, because it may contain a field that the page hides. */
+static enum pawl_error holders_find(struct query *query, const struct run_row *row,
+                                    struct parts *parts)
+{
+    struct buffer *out = query->scratch;
+    const struct token_row *tokens = row->tokens.elements;
+    const struct counted holders = counted_array(out);
+    for (size_t i = 0, count = 0; i < row->tokens.count && count < HOLDERS_MAX; i++) {
+        struct human_task task;
+        if (tokens[i].awaited.human.size == 0)
+            continue;
+        TRY(codec_decode(&schema_human_task, tokens[i].awaited.human, query->arena, &task, NULL));
+
+        const struct counted holder = counted_map(out);
+        wf_human_names_pack(out, "users", task.users);
+        wf_human_names_pack(out, "groups", task.groups);
+        pack_optional_string(out, "claimedBy", task.by);
+        pack_text(out, "openedAt");
+        time_pack(task.opened_us, out);
+        counted_close(holder);
+        count++;
+    }
+    counted_close(holders);
+    return query_answer_take(query, holders.head, &parts->holders);
+}
+
 static void view_pack(struct buffer *out, const struct query_run *run, const struct parts *parts,
                       bool is_whole)
 {
@@ -231,7 +257,8 @@ static void view_pack(struct buffer *out, const struct query_run *run, const str
         struct bytes value;
     } optional[] = {{"outcome", parts->outcome},      {"fields", parts->fields},
                     {"fieldSchemas", parts->schemas}, {"decisions", parts->decisions},
-                    {"changes", parts->changes},      {"tasks", parts->tasks}};
+                    {"changes", parts->changes},      {"tasks", parts->tasks},
+                    {"holders", parts->holders}};
     const size_t optional_count = sizeof optional / sizeof optional[0];
     uint32_t count = 6u + is_finished + 2u * is_whole + parts->can_withdraw;
     for (size_t i = 0; i < optional_count; i++)
@@ -295,6 +322,10 @@ static enum pawl_error details_find(struct query *query, const struct query_run 
     if (history.changes != NULL)
         TRY(changes_pack(query, history.changes, form->fields, &parts->changes));
     parts->is_truncated |= history.is_truncated;
+
+    if (audience == AUDIENCE_REQUESTER && form->shows_holders &&
+        run_status_is_open(run->row.status))
+        TRY(holders_find(query, &run->row, parts));
 
     if (form->record.size > 0)
         TRY(query_value(query, run->id, &run->row.values, run->row.context, &context));

@@ -198,6 +198,13 @@ static bool is_refusal(const struct journal_event *event)
            problem_is(value_map_string(event->value, BYTES_LITERAL("type")), PROBLEM_CONFIGURATION);
 }
 
+/* The result depended on the credentials of that time. */
+static bool is_people_lookup(const struct journal_event *event)
+{
+    return event->kind == EV_TASK_COMPLETED &&
+           bytes_equal(event->detail, BYTES_LITERAL("pawl.people"));
+}
+
 /* Values of what only followed are not needed. */
 static enum pawl_error values_fill(struct search *search, struct journal_record *record)
 {
@@ -205,7 +212,7 @@ static enum pawl_error values_fill(struct search *search, struct journal_record 
     for (size_t i = 0; i < record->events.count; i++) {
         if (event_is_from_outside(&events[i]) || events[i].kind == EV_STEP_SKIPPED)
             TRY(query_event_value(search->query, search->run, &events[i]));
-        else if (!is_refusal(&events[i]))
+        else if (!is_refusal(&events[i]) && !is_people_lookup(&events[i]))
             events[i].value = bytes_of(NULL, 0);
         TRY(query_event_turn(search->query, search->run, &events[i]));
         events[i].value_number = 0;

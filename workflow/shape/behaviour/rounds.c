@@ -29,10 +29,11 @@ static uint32_t round_end(const struct review *review, const struct task *target
 static bool must_not_repeat(const struct review *review, const struct task *task)
 {
     const struct bytes block = review_block(review, task);
-    if (value_map_is_true(block, BYTES_LITERAL("mayRepeat")))
+    if (value_map_is_true(block, BYTES_LITERAL("mayRepeat")) ||
+        value_map_is_true(block, BYTES_LITERAL("harmless")))
         return false;
 
-    return review_is_write(review, task) || (block.size > 0 && task_is_mail(task));
+    return review_is_write(review, task);
 }
 
 static enum pawl_error round_check(const struct review *review, const struct task *target,

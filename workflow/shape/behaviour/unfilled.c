@@ -7,6 +7,7 @@
 #include "workflow/shape/behaviour/records.h"
 #include "workflow/shape/behaviour/support/paths.h"
 #include "workflow/shape/behaviour/support/route.h"
+#include "workflow/tasks/people.h"
 #include "workflow/tasks/specs.h"
 
 enum { INPUT_DEPTH_MAX = 32 };
@@ -173,6 +174,53 @@ static bool is_needed(const struct field_path *path, const void *user)
     return false;
 }
 
+/* Returns whether no task can change `control` or empty the field, except a form that has both. */
+static bool is_entered_with(const struct need *need, const struct field_path *control)
+{
+    const struct compile *compile = need->review->compile;
+    if (!shapes_charge(need->review->flow->shapes, compile->task_count))
+        return false;
+
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        struct template member;
+        const bool sets_field = set_member_find(task, &need->path, &member);
+        const bool sets_control = set_member_find(task, control, &member);
+        const bool has_both = sets_field && sets_control && compile->tasks[i - 1]->is_human;
+        if ((sets_field || sets_control) && !has_both && !set_fills(need, task, BYTES_LITERAL("")))
+            return false;
+    }
+    return true;
+}
+
+/* A form can require the field while another one, its control, has a certain value. If the field
+ * is empty, the control thus has another value. Returns whether that gives the test this result. */
+static bool asking_decides(const struct need *need, struct bytes test, bool result)
+{
+    const struct field_path tested = reference_path(text_member_of(test, "field"));
+    const struct bytes field = record_field(&need->record, need->path.name[1]);
+    const struct bytes ask_if = member_of(field, "askIf");
+    if (tested.count != 2 || !bytes_equal(tested.name[0], need->record.name) ||
+        !bytes_equal(tested.name[1], text_member_of(ask_if, "key")) ||
+        value_map_is_true(field, BYTES_LITERAL("optional")))
+        return false;
+
+    const struct bytes control = record_field(&need->record, tested.name[1]);
+    const bool is_later = value_map_is_true(control, BYTES_LITERAL("later"));
+    if (record_field_is_computed(control) ||
+        is_later != value_map_is_true(field, BYTES_LITERAL("later")))
+        return false;
+
+    /* Only a required boolean has no third value. */
+    const bool names_value =
+        bytes_equal(text_member_of(test, "value"), text_member_of(ask_if, "value"));
+    const bool has_two_values = is_word(text_member_of(control, "type"), "boolean") && !is_later &&
+                                !record_field_is_optional(control);
+    return (names_value || has_two_values) &&
+           is_word(text_member_of(test, "is"), names_value == result ? "!=" : "=") &&
+           is_entered_with(need, &tested);
+}
+
 /* Returns whether an empty field is enough to give the condition this result. */
 static bool emptiness_decides(const struct need *need, struct bytes when, bool result)
 {
@@ -185,6 +233,8 @@ static bool emptiness_decides(const struct need *need, struct bytes when, bool r
         const struct field_path path = reference_path(text_member_of(test, "field"));
         if (is_word(text_member_of(test, "is"), result ? "empty" : "filled") &&
             is_needed(&path, need))
+            return true;
+        if (asking_decides(need, test, result))
             return true;
     }
     return false;
@@ -299,6 +349,9 @@ static bool is_guarded(const struct need *need)
 
 static bool starts_empty(struct bytes field)
 {
+    if (value_map_is_true(field, BYTES_LITERAL("emptyIsZero")))
+        return false;
+
     /* An optional list has no items, but is not null. */
     return value_map_is_true(field, BYTES_LITERAL("later")) ||
            (record_field_is_optional(field) && !is_word(text_member_of(field, "type"), "list"));
@@ -447,7 +500,7 @@ static bool is_under(const struct expression_site *site, struct bytes map, const
 static enum demand argument_demand(const struct expression_site *site, struct bytes call)
 {
     const struct bytes with = member_of(call, "with"), type = text_member_of(call, "call");
-    if (site->task->is_human) {
+    if (site->task->is_human || site->task->kind == &task_people) {
         if (is_under(site, with, "users") || is_under(site, with, "groups"))
             return DEMAND_VALUE;
         return is_under(site, with, "title") ? DEMAND_IF_REQUIRED : DEMAND_NOTHING;
