@@ -4,9 +4,12 @@ import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { refresh, useApi } from '../api/queries';
+import { allows } from '../shell/permissions';
+import { useSession } from '../shell/session';
 import { Button, Card, Dialog, ErrorState, Loaded, Notice, toast } from '../ui';
 import { DecisionForm, useDecision } from './DecisionForm';
-import { Heading, TaskStatus } from './parts';
+import { Heading, TaskStatus, useDates } from './parts';
+import { isMissing, RequestLink } from './RequestLink';
 import { RequestView } from './RequestView';
 import { Shown } from './Shown';
 
@@ -67,6 +70,21 @@ function WithdrawDialog({ request, onClose }: { request: Request; onClose: () =>
   );
 }
 
+function Holders({ holders = [] }: Pick<Request, 'holders'>) {
+  const { name } = useSession();
+  const dates = useDates();
+  const lines = holders.flatMap(({ users, groups, claimedBy, openedAt }) => {
+    const all = claimedBy ? [claimedBy] : [...users, ...groups.map((each) => `the group ${each}`)];
+    const others = all.filter((each) => each !== name).join(', ');
+    return others ? `With ${others} since ${dates.format(Date.parse(openedAt))}` : [];
+  });
+  return [...new Set(lines)].map((line) => (
+    <p key={line} className="wrap">
+      {line}
+    </p>
+  ));
+}
+
 function Content({ request }: { request: Request }) {
   const [isWithdrawing, setWithdrawing] = useState(false);
   return (
@@ -75,6 +93,7 @@ function Content({ request }: { request: Request }) {
         <Heading>{request.title}</Heading>
         {request.cancellable && <Button onClick={() => setWithdrawing(true)}>Withdraw</Button>}
       </div>
+      <Holders holders={request.holders} />
       {request.tasks && (
         <Notice tone="warning" title="This request waits for you">
           Your task is at the end of this page.
@@ -93,5 +112,8 @@ function Content({ request }: { request: Request }) {
 
 export function OwnRequest({ path }: { path: { namespace: string; id: string } }) {
   const query = useApi('/v1/namespaces/{namespace}/requests/{id}', { path }, { pollMs: POLL_MS });
+  const mayWork = allows(useSession().permissions, 'work', path.namespace);
+  if (mayWork && isMissing(query.error)) return <RequestLink path={path} />;
+
   return <Loaded query={query}>{(request) => <Content request={request} />}</Loaded>;
 }

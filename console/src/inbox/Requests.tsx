@@ -4,11 +4,12 @@ import { Link, useSearchParams } from 'react-router-dom';
 import { api, type Schemas } from '../api/client';
 import { usePages } from '../api/pages';
 import { requestsLink } from '../shell/links';
-import { allowsSomewhere } from '../shell/permissions';
+import { allows, allowsSomewhere } from '../shell/permissions';
 import { useSession } from '../shell/session';
 import { Badge, Button, Empty, Icon, Loaded } from '../ui';
 import { OwnRequest } from './OwnRequest';
 import { Heading, useDates } from './parts';
+import { RequestLink } from './RequestLink';
 import { RequestPage } from './RequestPage';
 import { RequestStatus } from './RequestView';
 import { Shown } from './Shown';
@@ -145,6 +146,10 @@ export default function Requests() {
   const { name, permissions } = useSession();
   const [params] = useSearchParams();
   const [namespace, form, id] = ['namespace', 'form', 'request'].map((key) => params.get(key));
+  const wantsTask = params.get('view') === 'task';
+  if (namespace && id && (wantsTask || !allows(permissions, 'request', namespace)))
+    return <RequestLink key={id} path={{ namespace, id }} />;
+
   if (!allowsSomewhere(permissions, 'request'))
     return (
       <>
