@@ -81,6 +81,7 @@ test('a purchase order is built from blocks, corrected, approved twice and sent'
       'Reference',
       'Requester’s address',
       'Link to the request',
+      'Link to the reader’s task',
     ]);
     await button(page, 'Add “Send back”').click();
     await addNamed(page, 'Choice', 'Large order');

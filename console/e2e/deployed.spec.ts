@@ -324,3 +324,21 @@ do: [ { keep: { set: '\${ . }' } } ]`,
     },
   });
 });
+
+test('a waiting run migrates to a version with notices, and on to the next', async ({
+  cluster,
+}) => {
+  const version = (notify?: string, ...more: Branch[]): Process => {
+    const tasks = ['first', 'second'].map((id) => ({ ...approval(id, ...more), notify }));
+    return { ...kit.processOf([], tasks, 'Done'), origin: cluster.url };
+  };
+  const run = await started(cluster, 'notices', version(), {});
+
+  await run.migrate(version('mail.office'), '1.1.0');
+  await run.decide({ answer: 'Yes' });
+  await run.migrate(version('mail.office', kit.answer('Later', kit.finish('Put off'))), '1.2.0');
+  await run.decide({ answer: 'Later' });
+
+  const result = await cluster.api('GET', `/v1/namespaces/notices/runs/${run.run}/result`);
+  expect(result).toMatchObject({ output: { outcome: 'Put off' } });
+});

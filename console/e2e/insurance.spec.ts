@@ -111,7 +111,6 @@ test('a claim is checked again when the customer changes it', async ({ page }) =
   await type(page, 'Groups', 'clerks');
   await addTo(page, 'Answer Reject', 'Mail', 'Not covered');
   await mailCustomer(page, 'Your policy does not cover this');
-  await field(page, 'It may repeat when the request is sent back').check();
   await addInside(page, 'Checks, branch 2', 'Choice', 'Complexity');
   await choose(page, 'Add a condition on', 'Complex');
   await choose(page, 'Value', 'Yes');
@@ -122,7 +121,6 @@ test('a claim is checked again when the customer changes it', async ({ page }) =
   await type(page, 'Groups', 'assessors');
   await addTo(page, 'Answer Reject', 'Mail', 'Declined');
   await mailCustomer(page, 'We decline your claim');
-  await field(page, 'It may repeat when the request is sent back').check();
   await addInside(page, 'Handling, branch 1', 'Form', 'Call the garage');
   await type(page, 'Groups', 'clerks');
   await addInside(page, 'the process', 'Service', 'Pay');

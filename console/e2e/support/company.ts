@@ -8,6 +8,7 @@ import { choose } from './blocks';
 import { startOffice, type Office } from './office';
 import { button } from './pages';
 
+/** An email address as the name gives that address to the user before its @. */
 type Colleague = (name: string, permission: string, ...groups: string[]) => Promise<Page>;
 
 /** `replies` are those of the service `company`, by path. */
@@ -20,8 +21,10 @@ export const testIn = (namespace: string, replies: Record<string, unknown>) =>
     },
     colleague: async ({ browser, cluster }, use) => {
       const pages: Page[] = [];
-      await use(async (name, permission, ...groups) => {
-        const body = { name, permissions: [`${namespace}/${permission}`], groups };
+      await use(async (login, permission, ...groups) => {
+        const [name, domain] = login.split('@');
+        const email = domain && login;
+        const body = { name, email, permissions: [`${namespace}/${permission}`], groups };
         const made = await cluster.api<Schemas['NewCredential']>('POST', '/v1/credentials', body);
         const page = await browser.newPage({ baseURL: cluster.url });
         pages.push(page);
@@ -55,7 +58,14 @@ export async function begin(
   await choose(page, 'Started by', start);
 }
 
+/** Accepts that steps stay at the endings. Any other problem fails the test. */
 export async function deploy(page: Page, ...warnings: RegExp[]): Promise<void> {
+  const staying = problems(page).getByRole('listitem').filter({ hasText: 'Its effect stays' });
+  for (let count = await staying.count(); count > 0; count--) {
+    await button(staying.first(), 'Accept').click();
+    await expect(staying).toHaveCount(count - 1);
+  }
+
   await expect(problems(page)).toHaveText('No problems');
   await button(page, 'Deploy').click();
   await expect(page.getByRole('dialog').getByText(/: No /)).toHaveText(warnings);

@@ -65,11 +65,13 @@ export async function startOffice(
     void text(request).then((body) => {
       if (body) bodies.push(tryParseJson(body).value ?? body);
       const email = `employee-${/(\d+)\?/.exec(url)?.[1]}@example.com`;
+      const reply = replies?.[url] ?? { email };
+      const isDocument = reply instanceof Buffer;
       response
         .writeHead(headers.authorization === `Bearer ${TOKEN}` ? 200 : 401, {
-          'Content-Type': 'application/json',
+          'Content-Type': isDocument ? 'application/pdf' : 'application/json',
         })
-        .end(JSON.stringify(replies?.[url] ?? { email }));
+        .end(isDocument ? reply : JSON.stringify(reply));
     });
   });
   const url = `http://${await listen(directory)}`;

@@ -13,8 +13,9 @@ import { Findings, findingsOf } from '../pages/definitions/Findings';
 import { StartDialog } from '../pages/definitions/StartDialog';
 import { definitionLink } from '../shell/links';
 import { useDenial } from '../shell/session';
-import { Button, Dialog, ErrorState, Field, Input, Loading, Notice } from '../ui';
+import { Badge, Button, Dialog, ErrorState, Field, Input, Loading, Notice } from '../ui';
 import { EditingContext } from './blocks/context';
+import { Endings } from './blocks/Endings';
 import { Prerequisites } from './blocks/Prerequisites';
 import { useDesigner } from './context';
 import DefinitionDiff from './DefinitionDiff';
@@ -68,6 +69,7 @@ function Deployed(
   const { namespace, name, version, onClose } = props;
   const [isStarting, setStarting] = useState(false);
   const denial = useDenial('start', namespace);
+  const hasEndings = useContext(EditingContext) !== undefined && !props.isNew;
   if (isStarting)
     return <StartDialog namespace={namespace} name={name} version={version} onClose={onClose} />;
   const footer = (
@@ -86,13 +88,14 @@ function Deployed(
     </>
   );
   return (
-    <Dialog title={`Deploy ${name}`} onClose={onClose} footer={footer}>
+    <Dialog title={`Deploy ${name}`} wide={hasEndings} onClose={onClose} footer={footer}>
       <Notice tone="success" role="status">
         {props.isNew
           ? `Deployed ${name} ${version} to the namespace ${namespace}.`
           : `This draft is already deployed as ${name} ${version}.`}
       </Notice>
       <Findings findings={props.findings} />
+      {hasEndings && <Endings onLeave={onClose} />}
     </Dialog>
   );
 }
@@ -160,6 +163,9 @@ export function DeployDialog({
   const readError = versions.error ?? base.error;
   const footer = (
     <>
+      {problems.length > 0 && (
+        <Badge tone="warning">{plural(problems.length, 'open problem')}</Badge>
+      )}
       <Button onClick={onClose}>Cancel</Button>
       <Button
         type="submit"
@@ -174,7 +180,7 @@ export function DeployDialog({
   return (
     <Dialog
       title={`Deploy ${name}`}
-      wide={highest !== undefined}
+      wide={highest !== undefined || process !== undefined}
       onClose={onClose}
       onSubmit={() => candidate.text !== undefined && deploy.mutate(candidate.text)}
       footer={footer}
@@ -212,6 +218,7 @@ export function DeployDialog({
           onChange={(event) => setTyped(event.target.value)}
         />
       </Field>
+      {process && <Endings onLeave={onClose} />}
       {(isLoading || base.isLoading) && <Loading />}
       {readError && (
         <ErrorState error={readError} title="Cannot compare with the deployed versions" />

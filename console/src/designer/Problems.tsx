@@ -13,7 +13,13 @@ function summaryOf({ problems, error, isCurrent }: Lint): [tone: string, text: s
   return [errors > 0 ? 'danger' : 'warning', counts.filter(Boolean).join(', ')];
 }
 
-export function Problems({ lint, onShow }: { lint: Lint; onShow: (problem: Problem) => void }) {
+interface ProblemsProps {
+  lint: Lint;
+  onShow: (problem: Problem) => void;
+  onAccept?: (problem: Problem) => void;
+}
+
+export function Problems({ lint, onShow, onAccept }: ProblemsProps) {
   const [tone, summary] = summaryOf(lint);
   return (
     <section className="problems" aria-label="Problems" aria-busy={!lint.isCurrent && !lint.error}>
@@ -36,6 +42,11 @@ export function Problems({ lint, onShow }: { lint: Lint; onShow: (problem: Probl
               <strong className="nowrap">{problem.place}</strong>
               <span className="grow wrap">{problem.message}</span>
             </button>
+            {onAccept && problem.doubts && (
+              <button type="button" className="problem-accept" onClick={() => onAccept(problem)}>
+                Accept
+              </button>
+            )}
           </li>
         ))}
       </ul>

@@ -15,6 +15,7 @@ import { exitOf, waitingOf } from './edit/waiting';
 import type { Editor } from './editor';
 import { plainMessage } from './findings';
 import { isDesigned } from './model/marker';
+import type { Doubt } from './model/process';
 import { read } from './model/read';
 import { review } from './review';
 
@@ -33,6 +34,8 @@ export interface Problem extends Mark, Range {
   task?: string;
   reason?: string;
   values?: Record<string, unknown>;
+  /** Present if the analyst can accept it. */
+  doubts?: Doubt[];
 }
 
 export interface Lint {

@@ -13,16 +13,22 @@ export interface Change {
 
 /** The settings whose keys are not the words of the designer. */
 const WORDS: Partial<Record<string, string>> = {
+  accepted: 'accepted problems',
   askIf: 'when it is asked',
   atATime: 'items at a time',
   call: 'target',
   closing: 'when it runs',
   custom: 'YAML',
+  download: 'kind of response',
+  emptyIsZero: 'whether empty counts as 0',
   except: 'who may not answer',
+  findsPeople: 'how addresses are found',
   format: 'rules of the designer',
+  hides: 'hidden fields',
   later: 'when it is filled in',
   max: 'maximum',
   min: 'minimum',
+  notify: 'notice by mail',
   request: 'page of a request',
   show: 'shown fields',
   today: 'allowed dates',

@@ -50,6 +50,8 @@ export function titleOf(document: unknown, pointer: string): string {
   }
 
   const part = /[-_]correction\d/.test(name) ? 'Correction' : branchOf(block, name)?.label;
+  if (/-mail(\[|$)/.test(name)) return `${block.title}: Notice`;
+
   const items = [...name.matchAll(/\[(\d+)\]/g)].map(([, index]) => Number(index) + 1);
   const title = part ? `${block.title}: ${part}` : block.title;
   return items.length > 0 ? `${title}, item ${items.join('.')}` : title;
@@ -63,6 +65,10 @@ export function isGenerated(document: unknown, pointer: string): boolean {
   if (block.kind === 'choice') return !name.endsWith('-switch');
   return name.includes('-') && !/-(block|on\d+)$/.test(name);
 }
+
+/** Reports whether the task is the wait by which a sent notice outlasts its human task. */
+export const isSentNotice = (pointer = '') =>
+  mayBeInBlock(pointer) && /-notified(\[|$)/.test(taskName(pointer));
 
 /** Reports whether entering the task starts a block from its beginning. */
 export function startsBlock(document: unknown, pointer: string): boolean {

@@ -8,6 +8,7 @@ import {
   CheckList,
   Toggle,
   ChoiceField,
+  listOf,
   RemoveButton,
   TemplateField,
   TextField,
@@ -63,25 +64,39 @@ function ValuesEditor(props: { values: Values; nests: boolean; onChange: (next: 
   );
 }
 
-export function ActionEditor(props: { action: Action; onChange: (action: Action) => void }) {
+export function TargetField(
+  props: Pick<Action, 'type' | 'call'> & { onChange: (call: string) => void },
+) {
+  const [label, prefix] = TARGETS[props.type];
+  const known = callsFor(props.type, useEditing().stepTypes).map((call) =>
+    call.slice(prefix.length),
+  );
+  return (
+    <TextField
+      label={label}
+      hint={known.length === 0 && 'None is connected. Ask your administrator for its name.'}
+      suggestions={known}
+      value={props.call.slice(prefix.length)}
+      onChange={(name) => props.onChange(name.trim() && prefix + name.trim())}
+    />
+  );
+}
+
+export function ActionEditor(props: {
+  action: Action;
+  isUndo?: boolean;
+  onChange: (action: Action) => void;
+}) {
   const { action, onChange } = props;
-  const { stepTypes, records } = useEditing();
+  const { records } = useEditing();
   const offered = useOffered(
     ...(action.type === 'mail' ? [action.table, ...(action.attachments ?? [])] : []),
   );
   const change = (more: object) => onChange({ ...action, ...more });
-  const [label, prefix] = TARGETS[action.type];
-  const known = callsFor(action.type, stepTypes).map((call) => call.slice(prefix.length));
   const lists = offered.filter(({ field }) => field.type === 'list');
   return (
     <>
-      <TextField
-        label={label}
-        hint={known.length === 0 && 'None is connected. Ask your administrator for its name.'}
-        suggestions={known}
-        value={action.call.slice(prefix.length)}
-        onChange={(name) => change({ call: name.trim() && prefix + name.trim() })}
-      />
+      <TargetField type={action.type} call={action.call} onChange={(call) => change({ call })} />
       {action.type === 'service' && (
         <>
           <ChoiceField
@@ -147,6 +162,15 @@ export function ActionEditor(props: { action: Action; onChange: (action: Action)
       {action.type === 'mail' && (
         <>
           <TemplateField label="To" value={action.to} onChange={(to) => change({ to })} />
+          {!props.isUndo && (
+            <TemplateField
+              label="To groups"
+              value={action.groups?.join(', ') ?? ''}
+              onChange={(text) =>
+                change({ groups: listOf(text).length > 0 ? listOf(text) : undefined })
+              }
+            />
+          )}
           <TemplateField
             label="Subject"
             value={action.subject}

@@ -15,8 +15,10 @@ import {
   useTextSize,
   useUndoKeys,
 } from '../frame';
+import { accept } from '../model/acceptance';
 import { adopt } from '../model/adopt';
-import { LINK, usesFact } from '../model/facts';
+import { withLookups, withoutOrphans, withTitle } from '../model/defaults';
+import { hasLinks } from '../model/facts';
 import { newBlock, PALETTE, type Offered } from '../model/palette';
 import { isComputed, REQUEST, type Block, type Process } from '../model/process';
 import { remember } from '../model/read';
@@ -50,7 +52,7 @@ import './inspector.css';
 import { designProblems, hasErrors, withOwn, writeChecked } from './problems';
 import { ProcessInspector } from './ProcessInspector';
 import { trialOf } from './rounds';
-import { showDefaults, showingDefaults } from './shown';
+import { filledIn, showDefaults, showingDefaults, showNewEntries } from './shown';
 import { statesOf } from './states';
 import { outputFields } from './trial';
 import { TrialPanel } from './TrialPanel';
@@ -83,9 +85,12 @@ const slugOf = (title: string) =>
 
 /** The cluster does not know the address of its console, so the first link saves it. */
 const withOrigin = (process: Process): Process =>
-  process.origin === undefined && usesFact(process, LINK)
+  process.origin === undefined && hasLinks(process)
     ? { ...process, origin: location.origin }
     : process;
+
+const titleIn = (definition: unknown) =>
+  stringAt(definition, ['document', 'title']) ?? stringAt(definition, ['document', 'name']) ?? '';
 
 export function BlockBench(props: OpenDraft & { process: Process }) {
   const { editor, save, process: stored } = props;
@@ -109,6 +114,9 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
   useUndoKeys(editor);
 
   const design = useMemo(() => designOf(process), [process]);
+  const [deployed, setDeployed] = useState(() =>
+    draft.basedOn ? filledIn(design) : new Set<string>(),
+  );
   const own = useMemo(() => designProblems(design, stored), [design, stored]);
   const isComplete = !hasErrors(own);
   const lint = withOwn(useLint(editor, source), own, design);
@@ -123,9 +131,14 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
   };
   const edit = (edited: Process, base = good.value) =>
     attempts.attempt(() => {
-      // A deployed task shows no further field unless the analyst checks it.
+      let next = withLookups(withOrigin(withoutOrphans(process, edited)));
+      next = withTitle(process, titleIn(good.value), next, titleIn(base));
+
+      // A deployed task keeps its fields, and gains only the new entries that it approves.
       const isNew = (id: string) => !draft.basedOn || undeployed.current.has(id);
-      const next = showDefaults(withOrigin(edited), showingDefaults(design, edited, isNew));
+      next = showNewEntries(design, next, deployed);
+      next = showDefaults(next, showingDefaults(design, edited, isNew));
+
       const value = writeChecked(next, base);
       editor.replaceSource((old) => remember(rewrite(old, value), next));
     });
@@ -184,6 +197,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
     writable: fields.filter((field) => !isComputed(field) && !field.key.includes('.')),
     available: place ? points.get(place.block.id)?.before : end,
     edit,
+    select,
   };
   const designer = {
     source: good,
@@ -207,6 +221,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
             draft={draft}
             onDeployed={(basedOn) => {
               undeployed.current.clear();
+              setDeployed(filledIn(design));
               save({ basedOn });
             }}
             namespace={namespace}
@@ -234,7 +249,11 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
             {isTesting && isComplete && (
               <TestOutcome run={run} titlesOf={titlesOf} fields={outputFields(process)} />
             )}
-            <Problems lint={lint} onShow={({ task }) => select(task)} />
+            <Problems
+              lint={lint}
+              onShow={({ task }) => select(task)}
+              onAccept={({ doubts = [] }) => edit(accept(process, doubts))}
+            />
           </div>
           <div className="designer-panel">
             <Tabs
@@ -264,10 +283,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
                   onRemove={() => gestures.onRemove(place.block.id)}
                 />
               ) : (
-                <ProcessInspector
-                  title={stringAt(good.value, ['document', 'title']) ?? name}
-                  onRename={rename}
-                />
+                <ProcessInspector title={titleIn(good.value)} onRename={rename} />
               )}
             </Tabs>
           </div>

@@ -1,18 +1,23 @@
 import { KindIcon } from '../../diagram/KindIcon';
 import { Button, Notice } from '../../ui';
+import { mapValues } from '../model/calls';
+import { backExit } from '../model/decisions/corrections';
+import { TASK_LINK } from '../model/facts';
 import { BRANCHES, newAction, newBlock, offerOf, withBranch } from '../model/palette';
 import {
+  isDownload,
   REQUEST,
   type Action,
   type Ask,
   type Block,
   type Branch,
   type Each,
+  type Results,
   type Step,
 } from '../model/process';
 import { allBlocks, isClosing, replaceBlock, type Place, type Slot } from '../model/tree';
-import { ActionEditor, ResultsEditor } from './ActionEditor';
-import { backExit, BranchEditor, ConditionEditor, ValueField } from './BranchEditor';
+import { ActionEditor, ResultsEditor, TargetField } from './ActionEditor';
+import { BranchEditor, ConditionEditor, ValueField } from './BranchEditor';
 import { useEditing, useOffered, type Editing } from './context';
 import {
   CheckList,
@@ -44,7 +49,7 @@ function ShownFields({ block, change }: Props<Ask>) {
   const offered = useOffered(...block.show).filter(({ ref, field }) => {
     const isOnPage = onPage.some(({ key }) => ref === `${REQUEST}.${key}`);
     const isShowable = !field.key.includes('.') || field.key.endsWith('.reason') || field.source;
-    return block.show.includes(ref) || (isShowable && !isOnPage);
+    return block.show.includes(ref) || (isShowable && !isOnPage && field.key !== TASK_LINK.key);
   });
   return (
     <>
@@ -57,14 +62,19 @@ function ShownFields({ block, change }: Props<Ask>) {
         label={onPage.length > 0 ? 'The person also sees' : 'The person sees'}
         value={block.show}
         options={offered.map(({ ref, name }) => [ref, name])}
-        onChange={(show) => change({ show })}
+        onChange={(show) => {
+          const hides = [...(block.hides ?? []), ...block.show].filter(
+            (ref) => !show.includes(ref),
+          );
+          change({ show, hides: hides.length > 0 ? hides : undefined });
+        }}
       />
     </>
   );
 }
 
 function AskSettings({ block, change }: Props<Ask>) {
-  const { process, writable } = useEditing();
+  const { process, writable, stepTypes } = useEditing();
   const offered = useOffered();
   const earlier = allBlocks(process.blocks).filter(
     ({ id }) => block.except.includes(id) || offered.some(({ field }) => field.key === `${id}.by`),
@@ -98,6 +108,14 @@ function AskSettings({ block, change }: Props<Ask>) {
           }
         />
       )}
+      <Toggle
+        label="Notify them by mail, with a link to the task"
+        value={block.notify !== undefined}
+        onChange={(on) => change({ notify: on && newAction('mail', stepTypes).call })}
+      />
+      {block.notify !== undefined && (
+        <TargetField type="mail" call={block.notify} onChange={(notify) => change({ notify })} />
+      )}
       <CheckList
         label="Who may not answer"
         value={block.except.filter((who) => !process.schedule || who !== 'requester')}
@@ -119,9 +137,24 @@ function AskSettings({ block, change }: Props<Ask>) {
 }
 
 function StepSettings({ block, change }: Props<Step>) {
-  const { process, stepTypes, availability } = useEditing();
+  const { process, stepTypes, availability, writable } = useEditing();
   const { action, undo, closing } = block;
   const isLast = process.blocks.findLast((each) => !isClosing(each)) === block;
+  const hasFile = (results: Results) =>
+    action.type === 'service' &&
+    writable.some(({ key, type }) => type === 'file' && key in results);
+  const setDownload = (download: true | undefined, results = block.results) =>
+    action.type === 'service' &&
+    change({
+      action: { ...action, download },
+      results: download ? mapValues(results, () => '') : results,
+    });
+  const setResults = (results: Results) => {
+    const isOnlyFile = hasFile(results) && Object.keys(block.results).length === 0;
+    if (isOnlyFile) setDownload(true, results);
+    else if (isDownload(action) && !hasFile(results)) setDownload(undefined, results);
+    else change({ results });
+  };
   const chooseUndo = (type: Action['type'] | '') => {
     const own = type === action.type && { call: action.call };
     const removal = type === 'service' && { method: 'delete' };
@@ -152,8 +185,15 @@ function StepSettings({ block, change }: Props<Step>) {
           <ResultsEditor
             results={block.results}
             isSql={action.type === 'sql'}
-            onChange={(results) => change({ results })}
+            onChange={setResults}
           />
+          {(hasFile(block.results) || isDownload(action)) && (
+            <Toggle
+              label="The response is a document"
+              value={isDownload(action)}
+              onChange={setDownload}
+            />
+          )}
         </Section>
       )}
       {(!closing || undo) && (
@@ -172,14 +212,16 @@ function StepSettings({ block, change }: Props<Step>) {
           />
           {undo ? (
             <Offering available={availability.blocks.get(block.id)?.undo}>
-              <ActionEditor action={undo} onChange={(next) => change({ undo: next })} />
+              <ActionEditor isUndo action={undo} onChange={(next) => change({ undo: next })} />
             </Offering>
           ) : (
-            <Toggle
-              label="It may repeat when the request is sent back"
-              value={block.mayRepeat}
-              onChange={(mayRepeat) => change({ mayRepeat })}
-            />
+            action.type !== 'mail' && (
+              <Toggle
+                label="It may repeat when the request is sent back"
+                value={block.mayRepeat}
+                onChange={(mayRepeat) => change({ mayRepeat })}
+              />
+            )
           )}
         </Section>
       )}
@@ -261,14 +303,14 @@ function SetSettings({ block: { values }, change }: Props<{ values: Record<strin
 /** By the text of its button, each branch that the block can get. */
 function additionsTo(place: Place, editing: Editing): Record<string, Branch | false> {
   const { block } = place;
-  const { process, stepTypes, writable } = editing;
+  const { process, stepTypes } = editing;
   const has = (trigger: Branch['on']) => block.branches.some(({ on }) => on === trigger);
   const mail = { ...newBlock('Mail', process, stepTypes), title: 'Reminder' };
   const timers = {
     'Add a deadline': !has('time') && BRANCHES.deadline,
     'Add a reminder': !has('reminder') && { ...BRANCHES.reminder, blocks: [mail] },
   };
-  const exit = backExit(place, writable, process.request !== undefined);
+  const exit = backExit(place, editing);
   const sendBack: Branch = {
     on: 'answer',
     label: 'Send back',

@@ -2,11 +2,9 @@
 import type { ReactNode } from 'react';
 import { Button } from '../../ui';
 import { isAtMostOnce } from '../model/calls';
+import { defaultTarget } from '../model/decisions/corrections';
 import {
-  isAsked,
   isOrdered,
-  REQUEST,
-  type Block,
   type Branch,
   type Comparison,
   type Condition,
@@ -17,7 +15,7 @@ import {
 } from '../model/process';
 import { keysOf } from '../model/reversals';
 import { CORRECTION_DAYS } from '../model/stages';
-import { ownBlocks, type Place } from '../model/tree';
+import type { Place } from '../model/tree';
 import { ResultsEditor } from './ActionEditor';
 import { useEditing, useOffered } from './context';
 import {
@@ -180,30 +178,9 @@ interface ExitProps {
   onChange: (exit?: Exit) => void;
 }
 
-/** Returns the first block with an approval, so that by default no earlier answer counts. */
-function firstApproval({ targets, block }: Place): string {
-  const approves = ({ branches }: Block) => branches.some(({ on }) => on === 'answer');
-  return (targets.find((target) => ownBlocks([target]).some(approves)) ?? block).id;
-}
-
-/** Returns the last form before the first approval, or else that approval. */
-function formToRepeat(place: Place): string {
-  const approval = firstApproval(place);
-  const position = place.targets.findIndex(({ id }) => id === approval);
-  return place.targets.slice(0, position).findLast(({ kind }) => kind === 'ask')?.id ?? approval;
-}
-
-/** Starts with what the requester has entered or, without a requester, with an earlier form. */
-export function backExit(place: Place, writable: Field[], isRequest: boolean): Exit {
-  const isCorrected = isRequest && place.records.at(-1) === REQUEST;
-  if (!isCorrected) return { kind: 'back', to: formToRepeat(place) };
-
-  const correct = writable.filter(isAsked).map(({ key }) => key);
-  return { kind: 'back', to: firstApproval(place), correct };
-}
-
 function ExitEditor({ place, branch, onChange }: ExitProps) {
-  const { writable, process, availability, reversals } = useEditing();
+  const editing = useEditing();
+  const { writable, process, availability, reversals } = editing;
   const { id, branches } = place.block;
   const available = availability.blocks.get(id)?.exits[branches.indexOf(branch)];
   const { exit, label } = branch;
@@ -214,7 +191,7 @@ function ExitEditor({ place, branch, onChange }: ExitProps) {
   const restored = writable.filter(({ key }) => reversal && keysOf(reversal).includes(key));
   const choose = (kind: Exit['kind'] | 'next') => {
     const outcome = (exit && 'outcome' in exit && exit.outcome) || label;
-    if (kind === 'back') onChange({ kind, to: firstApproval(place) });
+    if (kind === 'back') onChange({ kind, to: defaultTarget(place, [], editing) });
     else onChange(kind === 'next' ? undefined : { kind, outcome, endsRequest });
   };
   return (
@@ -272,9 +249,12 @@ function ExitEditor({ place, branch, onChange }: ExitProps) {
               label={`The requester first corrects, within ${CORRECTION_DAYS} days`}
               value={exit.correct ?? []}
               options={writable.map((field) => [field.key, field.label])}
-              onChange={(keys) =>
-                onChange({ ...exit, correct: keys.length > 0 ? keys : undefined })
-              }
+              onChange={(keys) => {
+                // The target follows the fields until the analyst chooses another one.
+                const isDefault = exit.to === defaultTarget(place, exit.correct ?? [], editing);
+                const to = isDefault ? defaultTarget(place, keys, editing) : exit.to;
+                onChange({ ...exit, to, correct: keys.length > 0 ? keys : undefined });
+              }}
             />
           )}
         </>

@@ -246,6 +246,13 @@ function FormOptions({ field, others, change }: FieldProps) {
           value={field.optional}
           onChange={(optional) => change({ optional })}
         />
+        {isNumeric(field) && (
+          <Toggle
+            label="Count it as 0 while it is empty"
+            value={field.emptyIsZero}
+            onChange={(emptyIsZero) => change({ emptyIsZero })}
+          />
+        )}
         {hasLimits && (
           <div className="field-pair">
             <NumberField
@@ -302,6 +309,7 @@ function FieldEditor(props: FieldProps & { noun: Noun; buttons: ReactNode }) {
       compare: undefined,
       today: undefined,
       columns: type === 'list' ? [] : undefined,
+      emptyIsZero: undefined,
       min: undefined,
       max: undefined,
       ...(!isScalar({ ...field, type }) && {
@@ -316,6 +324,7 @@ function FieldEditor(props: FieldProps & { noun: Noun; buttons: ReactNode }) {
       ...((source === 'formula' || source === 'table') && {
         compare: undefined,
         today: undefined,
+        emptyIsZero: undefined,
         searchable: undefined,
       }),
       formula: source === 'formula' ? '' : undefined,

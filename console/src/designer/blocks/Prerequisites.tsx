@@ -5,7 +5,7 @@ import { allows } from '../../shell/permissions';
 import { useDenial } from '../../shell/session';
 import { Notice } from '../../ui';
 import { useStepTypes } from '../deployed';
-import type { Block, Process } from '../model/process';
+import type { Action, Block, Process } from '../model/process';
 import { allBlocks } from '../model/tree';
 import { refsIn } from '../model/values';
 import { TARGETS } from './words';
@@ -16,6 +16,8 @@ type Credential = Pick<Schemas['Credential'], 'permissions' | 'groups' | 'expire
 interface Present {
   stepTypes?: string[];
   groups?: string[];
+  /** The groups in which a member has an address. */
+  mailable?: string[];
 }
 
 const PAGE_MAX = 1000;
@@ -28,27 +30,47 @@ export function staffedGroups(credentials: Credential[], namespace: string, now:
     .flatMap(({ groups = [] }) => groups);
 }
 
-async function readGroups(namespace: string, signal: AbortSignal): Promise<string[]> {
-  const groups: string[] = [];
+async function readGroups(namespace: string, signal: AbortSignal): Promise<Present> {
+  const all: Schemas['Credential'][] = [];
   let after: string | undefined;
   do {
     const page = await api.get('/v1/credentials', { query: { limit: PAGE_MAX, after }, signal });
-    groups.push(...staffedGroups(page.credentials, namespace, Date.now()));
+    all.push(...page.credentials);
     after = page.next ?? undefined;
   } while (after);
-  return groups;
+
+  const groupsOf = (members: Credential[]) => staffedGroups(members, namespace, Date.now());
+  return { groups: groupsOf(all), mailable: groupsOf(all.filter(({ email }) => email)) };
 }
 
-function missingFor(block: Block, { stepTypes, groups }: Present): string[] {
-  if (block.custom) return [];
-  if (block.kind === 'ask' && groups) {
-    // Only a run knows a group that comes from a field.
-    const empty = block.groups.filter((name) => !refsIn(name).length && !groups.includes(name));
-    return empty.map((name) => `No credential with the permission work is in the group "${name}".`);
-  }
-  if (block.kind !== 'step' || !stepTypes) return [];
+/** Only a run knows a group that comes from a field. */
+const absent = (names: string[] = [], known?: string[]) =>
+  names.filter((name) => known && !refsIn(name).length && !known.includes(name));
 
-  const actions = block.undo ? [block.action, block.undo] : [block.action];
+function missingFor(block: Block, { stepTypes, groups, mailable }: Present): string[] {
+  if (block.custom) return [];
+
+  const unmailable = (names?: string[]) =>
+    absent(names, mailable).map((name) => `No member of "${name}" has an email address.`);
+  if (block.kind === 'step') {
+    const { action, undo } = block;
+    const servers = unserved(undo ? [action, undo] : [action], stepTypes);
+    return [...servers, ...unmailable(action.type === 'mail' ? action.groups : [])];
+  }
+  if (block.kind !== 'ask') return [];
+
+  const empty = absent(block.groups, groups);
+  const staffed = block.groups.filter((name) => !empty.includes(name));
+  const { notify: call } = block;
+  return [
+    ...empty.map((name) => `No credential with the permission work is in the group "${name}".`),
+    ...(call ? [...unserved([{ type: 'mail', call }], stepTypes), ...unmailable(staffed)] : []),
+  ];
+}
+
+function unserved(actions: Pick<Action, 'type' | 'call'>[], stepTypes?: string[]): string[] {
+  if (!stepTypes) return [];
+
   return actions
     .filter(({ call }) => !stepTypes.includes(call))
     .map(({ type, call }) => {
@@ -78,7 +100,7 @@ export function Prerequisites({ process, namespace }: { process: Process; namesp
     gcTime: 0,
   });
 
-  const missing = missingIn(process, { stepTypes: isKnown ? stepTypes : undefined, groups });
+  const missing = missingIn(process, { stepTypes: isKnown ? stepTypes : undefined, ...groups });
   if (missing.length === 0) return null;
   return (
     <Notice tone="warning" title="Workflows may wait at these blocks">

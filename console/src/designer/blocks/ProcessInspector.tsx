@@ -1,5 +1,6 @@
 // What belongs to the whole process: its name, its record, and how it starts.
 import { useMemo, useState } from 'react';
+import { revoke } from '../model/acceptance';
 import { isAsked, isComputed, isScalar, type Process, type Schedule } from '../model/process';
 import { MONTHS, nextTimes, WEEKDAYS } from '../model/schedule';
 import { ownBlocks } from '../model/tree';
@@ -8,6 +9,7 @@ import {
   CheckList,
   ChoiceField,
   Form,
+  RemoveButton,
   Section,
   TemplateField,
   TextField,
@@ -72,7 +74,7 @@ function ScheduleEditor(props: { schedule: Schedule; onChange: (schedule: Schedu
 }
 
 export function ProcessInspector(props: { title: string; onRename: (title: string) => void }) {
-  const { process, readable, edit } = useEditing();
+  const { process, places, readable, edit } = useEditing();
   const { fields, request, schedule, zone } = process;
   const change = (more: Partial<Process>) => edit({ ...process, ...more });
   const zones = useMemo(
@@ -85,7 +87,11 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
     change({
       request:
         next === 'request'
-          ? { title: '', sees: fields.filter(({ later }) => !later).map(({ key }) => key) }
+          ? {
+              title: '',
+              showsHolders: true,
+              sees: fields.filter(({ later }) => !later).map(({ key }) => key),
+            }
           : undefined,
       schedule: next === 'schedule' ? { every: 'week', day: 1, at: '08:00' } : undefined,
     });
@@ -142,6 +148,11 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
             onChange={(on) =>
               change({ request: { ...request, hidesDecisions: on ? undefined : true } })
             }
+          />
+          <Toggle
+            label="It shows who has the request"
+            value={request.showsHolders}
+            onChange={(showsHolders) => change({ request: { ...request, showsHolders } })}
           />
           <Toggle
             label="The requester can withdraw it, which undoes its steps"
@@ -202,6 +213,19 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
           onChange={(next) => change({ zone: next })}
         />
       </Section>
+      {process.accepted && (
+        <Section title="Accepted problems" isOpen={false}>
+          {process.accepted.map((doubt, at) => {
+            const text = `${places.get(doubt.id)?.block.title ?? 'Start'}: ${doubt.text}`;
+            return (
+              <div key={at} className="part-row">
+                <p className="grow small wrap">{text}</p>
+                <RemoveButton name={text} onClick={() => edit(revoke(process, [doubt]))} />
+              </div>
+            );
+          })}
+        </Section>
+      )}
     </Form>
   );
 }

@@ -1,7 +1,9 @@
 // The linter's findings in terms of blocks. The linter advises a change of the YAML, for which the
 // inspector has a control. Each sentence is built from the finding's reason and values.
-import { REQUEST, type Field } from '../model/process';
+import { inputsOf } from '../model/formula';
+import { isNumeric, REQUEST, type Field } from '../model/process';
 import { blockAt } from '../model/read';
+import { isRequired } from '../model/record';
 import { fieldAt } from '../model/tree';
 import type { Problem } from '../useLint';
 import type { Design } from './context';
@@ -19,6 +21,9 @@ export const FORBIDDEN = new Set([
   'unreachable-block',
   'write-in-round',
 ]);
+
+/** The linter cannot follow every condition, so the analyst may accept these errors. */
+export const DOUBTFUL = new Set(['racing-export', 'unfilled-field']);
 
 /** What replaces the finding's sentence, and its block. An undefined block is the start. */
 interface Advice {
@@ -48,7 +53,8 @@ const SENTENCES: Partial<Record<string, string>> = {
   'repeated-compensation':
     'It does the same as the undo of an earlier block, so a cancelled request would do it twice.',
   'write-in-round':
-    'It runs again after "Send back". Allow it to repeat if its work must stay, or add an undo.',
+    'It runs again after "Send back". Add an undo, allow it to repeat, or send back to a later ' +
+    'block with fewer corrections.',
 };
 
 const withColumns = (fields: Field[]): Field[] =>
@@ -67,6 +73,25 @@ function coveredRow({ field, position, earlierPosition }: Values, { process }: D
 function labelAt(path: string, { records }: Design): string {
   const ref = path.replace('$context.', '');
   return (fieldAt(records, ref) ?? fieldAt(records, `${ref}.answer`))?.label ?? path;
+}
+
+/** Testing a total for emptiness would skip its payment, so an optional amount gets other advice. */
+function unfilled(path: string, design: Design): Advice {
+  const ref = path.replace('$context.', '');
+  const fields = design.records.get(ref.split('.')[0] ?? '') ?? [];
+  const sources = new Set(fields.filter((field) => field === fieldAt(design.records, ref)));
+  for (const source of sources)
+    for (const field of fields)
+      if (inputsOf(source, fields).includes(field.key)) sources.add(field);
+
+  const optional = [...sources]
+    .filter((field) => isNumeric(field) && !isRequired(field) && !field.emptyIsZero)
+    .map(({ label }) => label);
+  const remedy =
+    optional.length > 0
+      ? `Check "Count it as 0 while it is empty" for ${optional.join(', ')}, or fill it earlier.`
+      : 'Fill it earlier, or test that it is not empty.';
+  return { message: `${labelAt(path, design)} may be empty here. ${remedy}` };
 }
 
 function secondWrite({ task, step, next }: Values, { places }: Design): Advice {
@@ -127,12 +152,8 @@ export function adviceFor(problem: Problem, design: Design): Advice {
       return {
         message: `One branch changes ${labelAt(values.path, design)} while another one uses it.`,
       };
-    case 'unfilled-field': {
-      const name = labelAt(values.field, design);
-      return {
-        message: `${name} may be empty here. Fill it earlier, or test that it is not empty.`,
-      };
-    }
+    case 'unfilled-field':
+      return unfilled(values.field, design);
     case 'unreachable-block':
       return neverReached(values, design);
     case 'write-after-deadline':

@@ -48,6 +48,7 @@ export interface Editing extends Design {
   /** The readable fields that can have a value at the point that is being edited. */
   available?: Available;
   edit: (process: Process) => void;
+  select: (id: string) => void;
 }
 
 export const EditingContext = createContext<Editing | undefined>(undefined);

@@ -1,5 +1,6 @@
 // What the editor derives from a process: menus, default fields, prerequisites and test runs.
 import { expect, test } from 'vitest';
+import { withTitle } from '../model/defaults';
 import {
   after,
   answer,
@@ -24,13 +25,13 @@ import {
   update,
   when,
 } from '../model/models/kit';
-import type { Block, Process } from '../model/process';
-import { definitionOf, verdictsOf } from '../model/proof/engine';
+import type { Ask, Block, Process } from '../model/process';
+import { definitionOf, problemsExcept, verdictsOf } from '../model/proof/engine';
 import { allBlocks } from '../model/tree';
 import { EMPTY_SETUP, type TestSetup } from '../testing/setup';
 import { designOf } from './context';
 import { missingIn, staffedGroups } from './Prerequisites';
-import { showDefaults, showingDefaults } from './shown';
+import { filledIn, showDefaults, showingDefaults, showNewEntries } from './shown';
 import { scenarioOf } from './trial';
 
 const FIELDS = [
@@ -105,6 +106,47 @@ test('a task shows a new field unless the analyst has chosen its fields', () => 
 
   const next = showDefaults(edited, showingDefaults(designOf(old), edited));
   expect(shownIn(next)).toEqual(['lines name', 'lines name', '']);
+});
+
+test.each<[Partial<Ask>, string, string[]]>([
+  [{ show: ['request.price'] }, 'price fee', []],
+  [{}, 'fee', ['request.price']],
+  [{ hides: ['request.price', 'request.fee'] }, '', []],
+])('a deployed approval gains a new entry, but no omitted one (%#)', (settings, shown, warned) => {
+  const version = (...fields: string[]) => {
+    const boss = person('boss', settings, answer('Yes'), answer('No', stop('No')));
+    const action = request('book', { price: '{request.price}', fee: '{request.fee}' });
+    const blocks = [person('quote', { fields }), boss, service('book', { action })];
+    return processOf([later('price'), later('fee')], blocks, 'Done');
+  };
+
+  // The analyst has cleared the form in between.
+  const deployed = filledIn(designOf(version('price')));
+  const next = showNewEntries(designOf(version()), version('price', 'fee'), deployed);
+  expect(shownIn(next)).toEqual(['', shown]);
+  expect(problemsExcept(next).flatMap(({ doubts }) => doubts?.[0]?.about)).toEqual(warned);
+});
+
+test('a title follows the visible fields until the analyst chooses one', () => {
+  const fields = [field('secret'), field('city'), field('day', 'date')];
+  const page = (title: string, ...sees: string[]) => ({
+    ...processOf(fields, [], 'Done'),
+    request: { title, sees },
+  });
+  const titleAfter = (title: string, ...sees: string[]) =>
+    withTitle(page(title, ...sees), 'Trip', page(title, 'city', 'day'), 'Travel').request?.title;
+
+  expect(titleAfter('')).toBe('Travel: {request.city}, {request.day}');
+  expect(titleAfter('Trip: {request.secret}', 'secret')).toBe(titleAfter(''));
+  expect([titleAfter('', 'city'), titleAfter('Mine')]).toEqual(['', 'Mine']);
+});
+
+test('a deployment names a notice that reaches no one', () => {
+  const present = { stepTypes: [], groups: ['staff'], mailable: [] };
+  expect(missingIn(withBlocks(person('a', { notify: 'mail.main' })), present)).toEqual([
+    'a: No connector serves the mail server "main".',
+    'a: No member of "staff" has an email address.',
+  ]);
 });
 
 test('a deployment names what is known to be missing', () => {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { buildGraph } from '../../diagram/graph';
 import { taskAt, tokenAt } from '../edit/positions';
 import { parseSource } from '../edit/source';
+import { accept } from '../model/acceptance';
 import {
   after,
   answer,
@@ -33,7 +34,7 @@ import {
   when,
 } from '../model/models/kit';
 import type { Block, Exit, Field, FieldType, Process } from '../model/process';
-import { definitionOf, findingsOf } from '../model/proof/engine';
+import { definitionOf, findingsOf, problemsExcept } from '../model/proof/engine';
 import { render } from '../model/text';
 import { obstacleOf } from '../obstacle';
 import type { Lint, Problem } from '../useLint';
@@ -42,7 +43,7 @@ import { designProblems, withOwn } from './problems';
 
 function problemsOf(process: Process): Problem[] {
   const design = designOf(process);
-  expect(designProblems(design)).toEqual([]);
+  expect(problemsExcept(process, 'stays', 'unseen')).toEqual([]);
 
   const definition = definitionOf(process);
   const problems = findingsOf([definition]).map(({ severity, reason, values, line, column }) => {
@@ -115,7 +116,7 @@ test.each<[string, Block[]]>([
   ['error at pay: It runs again after "Send back"', [PAY, approval('a', 'pay')]],
   [
     'error at m: It runs again',
-    [approval('a'), mail('m', 'Hi'), approval('b', 'm'), approval('c', 'a')],
+    [approval('a'), service('m'), approval('b', 'm'), approval('c', 'a')],
   ],
   [
     'error at e: Its items cannot be final',
@@ -166,6 +167,12 @@ test.each<[string, Block[]]>([
   ],
   ['a weekend extends the deadline', [reminded('6 days', '5 working days')]],
   ['a step may repeat', [service('s', { mayRepeat: true }), approval('a', 's')]],
+  ['a harmless step repeats', [service('s', { harmless: true }), approval('a', 's')]],
+  ['a reminder repeats', [reminded('1 days', '7 days'), approval('b', 'a')]],
+  [
+    'a mail announces "Send back"',
+    [person('a', {}, answer('Yes'), answer('No', mail('m', 'Hi'), back('a')))],
+  ],
   ['a repeated step only reads', [lookup('s', []), approval('a', 's')]],
   ['branches use other fields', [parallel('p', [setting('a')], [mail('m', 'Hi')])]],
 ])('there is no problem if %s', (_, blocks) => {
@@ -234,6 +241,49 @@ test.each<[string, Block[]]>([
   ],
 ])('a field can be used if %s', (_, blocks) => {
   expect(summaryOf(withBlocks(...blocks))).toEqual([]);
+});
+
+const ADVANCE = field('advance', 'money', { askIf: { key: 'needs', value: 'Yes' } });
+const ZERO = update('zero', { advance: '0' });
+const UNLESS_NEEDED = choice('c', when('needs = Yes', PAY), otherwise(ZERO));
+
+test.each<[boolean, Partial<Field>, Block[]]>([
+  [true, {}, []],
+  [false, { emptyIsZero: true }, []],
+  [false, {}, [UNLESS_NEEDED]],
+  [false, {}, [choice('c', when('needs = No', ZERO))]],
+  [false, {}, [choice('c', when('needs != Yes', ZERO))]],
+  [false, {}, [person('f', { fields: ['needs', 'advance'] }), UNLESS_NEEDED]],
+  [true, {}, [choice('c', when('needs = Yes', ZERO))]],
+  [true, { optional: true }, [UNLESS_NEEDED]],
+  [true, {}, [person('f', { fields: ['needs'] }), UNLESS_NEEDED]],
+  [true, {}, [person('f', { fields: ['advance'] }), UNLESS_NEEDED]],
+])('an advance can empty a balance: %s (%#)', (isEmpty, settings, blocks) => {
+  const fields = [
+    field('needs', 'boolean'),
+    { ...ADVANCE, ...settings },
+    field('balance', 'money', { formula: '800 - advance' }),
+  ];
+  const found = summaryOf(processOf(fields, [...blocks, sending('request.balance')], 'Done'));
+  expect(found).toEqual(isEmpty ? [expect.stringMatching(/balance may be.* for advance/)] : []);
+});
+
+test('an accepted doubt allows a deployment, but covers no other field', () => {
+  const process = withBlocks(mail('x', '{request.limit} {request.due}'));
+  const problems = problemsOf(process);
+  const obstacleAfter = (accepted: Problem[]) => {
+    const design = designOf(
+      accept(
+        process,
+        accepted.flatMap(({ doubts = [] }) => doubts),
+      ),
+    );
+    return obstacleOf(withOwn({ problems, isCurrent: true } as Lint, [], design));
+  };
+
+  expect(obstacleAfter(problems.slice(1))).toBeDefined();
+  expect(obstacleAfter(problems)).toBeUndefined();
+  expect(problemsOf(withBlocks(ENDING, PAY))).toMatchObject([{ doubts: undefined }]);
 });
 
 test('a block that a custom task cuts off is reported', () => {

@@ -1,17 +1,20 @@
 // The design errors and the linter's findings, each at its block.
 import { memoized } from '../../lib/memoized';
+import { doubtful, isAccepted } from '../model/acceptance';
 import { adoptionNotes } from '../model/adopt';
-import { mistakesOf, type Mistake } from '../model/check';
+import { doubtfulSteps, mistakesOf, type Mistake } from '../model/check';
 import { closingMistakes } from '../model/closing';
 import { approvalWarnings } from '../model/decisions/approvals';
-import { keptAfterWithdrawal, outdatedByCorrection } from '../model/decisions/effects';
+import { outdatedByCorrection } from '../model/decisions/corrections';
+import { doubtfulEndings } from '../model/decisions/endings';
 import { alwaysUndone, lostEntries } from '../model/decisions/futile';
+import { unseenEntries } from '../model/decisions/unseen';
 import { interruptedSteps } from '../model/decisions/votes';
 import type { Process } from '../model/process';
 import { blockAt } from '../model/read';
 import { write } from '../model/write';
 import type { Lint, Problem } from '../useLint';
-import { adviceFor, FORBIDDEN } from './advice';
+import { adviceFor, DOUBTFUL, FORBIDDEN } from './advice';
 import { designOf, type Design } from './context';
 
 const START = 'Start';
@@ -27,14 +30,20 @@ const warningsOf = memoized((design: Design) => [
   ...approvalWarnings(design),
   ...lostEntries(design),
   ...interruptedSteps(design),
-  ...keptAfterWithdrawal(design),
   ...outdatedByCorrection(design),
+  ...unseenEntries(design),
+  ...doubtfulSteps(design),
+  ...doubtfulEndings(design),
 ]);
+
+const isOpen = ({ doubts }: Pick<Mistake, 'doubts'>, { process }: Design) =>
+  !doubts?.every((doubt) => isAccepted(process, doubt));
 
 /** `stored` is the process as the text has it, which may be of an older format. */
 export function designProblems(design: Design, stored = design.process): Problem[] {
   const problems = (severity: Problem['severity'], mistakes: Mistake[]) =>
-    mistakes.map(({ block, message }) => ({
+    mistakes.map(({ block, message, doubts }) => ({
+      doubts,
       severity,
       message,
       detail: message,
@@ -48,7 +57,10 @@ export function designProblems(design: Design, stored = design.process): Problem
   if (errors.length > 0) return problems('error', errors);
 
   const outdated = adoptionNotes(stored).length > 0 ? [{ message: NOT_ADOPTED }] : [];
-  return problems('warning', [...outdated, ...warningsOf(design)]);
+  return problems('warning', [
+    ...outdated,
+    ...warningsOf(design).filter((each) => isOpen(each, design)),
+  ]);
 }
 
 /** Writes the process with its problems, so that every other way to deploy it shows them too. */
@@ -75,7 +87,12 @@ function atItsBlock(problem: Problem, design: Design): Problem {
 
   const isCustom = places.get(block ?? '')?.block.custom !== undefined;
   const severity = FORBIDDEN.has(problem.reason ?? '') && !isCustom ? 'error' : problem.severity;
-  return { ...problem, severity, task: block, message, place: titleOf(block) ?? START };
+
+  const { reason = '', values = {} } = problem;
+  const about = Object.values(values).filter((value) => typeof value === 'string');
+  const isDoubtful = severity === 'warning' || DOUBTFUL.has(reason);
+  const doubts = isDoubtful ? doubtful(block ?? '', reason, about, message).doubts : undefined;
+  return { ...problem, severity, doubts, task: block, message, place: titleOf(block) ?? START };
 }
 
 /** In the result, the `task` of a problem is the ID of its block. */
@@ -83,7 +100,8 @@ export function withOwn(lint: Lint, own: Problem[], design: Design): Lint {
   // What the linter says about an incomplete process only repeats its errors, in terms of YAML.
   if (hasErrors(own)) return { ...lint, problems: own, isCurrent: true };
 
-  const problems = [...lint.problems.map((problem) => atItsBlock(problem, design)), ...own];
+  const found = lint.problems.map((problem) => atItsBlock(problem, design));
+  const problems = [...found.filter((each) => isOpen(each, design)), ...own];
 
   // One card stands for several tasks, whose findings can have the same sentence.
   const distinct = new Map(problems.map((each) => [`${each.task} ${each.message}`, each]));

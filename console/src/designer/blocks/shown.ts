@@ -1,7 +1,8 @@
 // The fields that a task shows until the analyst chooses others.
 import { isEqual } from '../edit/changes';
+import { entriesBefore } from '../model/decisions/unseen';
 import { REQUEST, type Process, type Ref } from '../model/process';
-import { allBlocks, replaceBlock } from '../model/tree';
+import { allBlocks, isApproval, mapBlocks, replaceBlock } from '../model/tree';
 import { designOf, namedFields, type Design } from './context';
 
 /** Returns the fields of the task's request or item that can have a value by then. */
@@ -14,7 +15,8 @@ function defaultShown(id: string, design: Design): Ref[] {
 
   const shown = namedFields(design, [record]).filter(({ ref, field }) => {
     const isAnswer = field.key.includes('.');
-    if (isAnswer || !available?.has(ref)) return false;
+    const isHidden = block?.kind === 'ask' && block.hides?.includes(ref);
+    if (isAnswer || isHidden || !available?.has(ref)) return false;
 
     // The page has the other fields, unless the analyst has hidden them.
     if (!field.later) return !page;
@@ -51,7 +53,36 @@ export function showingDefaults(
     if (block.kind !== 'ask' || previous?.kind !== 'ask' || block.custom || !isNew(block.id))
       return [];
 
-    const isDefault = isEqual(previous.show, defaultShown(block.id, old));
+    const isDefault = !previous.hides && isEqual(previous.show, defaultShown(block.id, old));
     return isDefault && isEqual(block.show, previous.show) ? block.id : [];
+  });
+}
+
+/** Returns the fields that have a value somewhere in the process. */
+export const filledIn = ({ availability: { blocks, end } }: Design): ReadonlySet<Ref> =>
+  new Set([end, ...[...blocks.values()].map(({ before }) => before)].flatMap((refs) => [...refs]));
+
+/**
+ * Shows each approver the entries that the edit has put before the approval. A `deployed` field
+ * that a task omits may be confidential, so only the analyst can add it.
+ */
+export function showNewEntries(old: Design, next: Process, deployed: ReadonlySet<Ref>): Process {
+  const entriesAt = (id: string, design: Design) => {
+    const place = design.places.get(id);
+    return place ? entriesBefore(place, design).filter((ref) => !deployed.has(ref)) : [];
+  };
+
+  const design = designOf(next);
+  return mapBlocks(next, (block) => {
+    if (block.kind !== 'ask' || block.custom || !isApproval(block) || !old.places.has(block.id))
+      return block;
+
+    const [before, after] = [entriesAt(block.id, old), entriesAt(block.id, design)];
+    if (isEqual(before, after)) return block;
+
+    const showable = defaultShown(block.id, design);
+    const kept = block.show.filter((ref) => !before.includes(ref) || showable.includes(ref));
+    const added = after.filter((ref) => !before.includes(ref) && showable.includes(ref));
+    return { ...block, show: [...new Set([...kept, ...added])] };
   });
 }

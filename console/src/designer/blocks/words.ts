@@ -118,7 +118,10 @@ export function summaryOf(block: Block, { places, records }: Design, fields: Nam
     }
     case 'step': {
       const { action } = block;
-      if (action.type === 'mail') return action.to && `To ${plainText(action.to, fields)}`;
+      if (action.type === 'mail') {
+        const to = [action.to, ...(action.groups ?? [])].filter(Boolean).join(', ');
+        return to && `To ${plainText(to, fields)}`;
+      }
       return action.call.replace(/^(api|sql)\./, '') + (block.undo ? ' · can be undone' : '');
     }
     case 'each':

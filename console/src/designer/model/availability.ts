@@ -60,8 +60,10 @@ const union = (first: string[], ...others: string[][]) => [...new Set(first.conc
 function refsOf(keys: string[], scope: Scope): Available {
   const fields = fieldsOf(scope);
   const all = new Set(keys);
+  const hasValue = (key: string) =>
+    all.has(key) || fields.some((field) => field.key === key && field.emptyIsZero);
   for (const field of computedInOrder(fields))
-    if (inputsOf(field, fields).every((key) => all.has(key))) all.add(field.key);
+    if (inputsOf(field, fields).every(hasValue)) all.add(field.key);
 
   return new Set([...scope.outer, ...[...all].map((key) => `${scope.record}.${key}`)]);
 }

@@ -27,6 +27,7 @@ import {
   type Members,
   type Origin,
 } from './record';
+import { addressesJq } from './recipients';
 import type { Reversals } from './reversals';
 import { isCorrection } from './stages';
 import { fieldAt, ownBlocks, writtenBy, type Records } from './tree';
@@ -110,6 +111,7 @@ function argumentsOf(action: Action, reader: Reader, { format }: Process): Membe
           path: format === 1 ? textOf(path, reader, '@uri') : pathOf(path, reader),
         }),
         ...(hasBody(action) && format !== 1 ? bodyArguments(action, reader) : flat),
+        ...(action.download && { output: 'file' }),
       };
     }
     case 'sql': {
@@ -128,7 +130,9 @@ function argumentsOf(action: Action, reader: Reader, { format }: Process): Membe
           ...(currency && { currency }),
         }));
       return {
-        to: action.to.split(',').map((address) => text(address.trim())),
+        to: action.findsPeople
+          ? expression(addressesJq(action, reader))
+          : action.to.split(',').map((address) => text(address.trim())),
         subject: text(action.subject),
         text: text(action.text),
         ...(columns && { table: { rows: value(`{${action.table}}`), columns } }),
@@ -160,7 +164,10 @@ export function stepCall(block: Block & Step, scope: Scope): Members {
     ...reader,
     jq(ref) {
       const key = Object.keys(received).find((each) => ref === `${scope.record}.${each}`);
-      return key ? `(${withDefinitions(`$output | ${received[key]}`)})` : reader.jq(ref);
+      if (!key) return reader.jq(ref);
+
+      const zero = ownField(scope, key)?.emptyIsZero ? ' // 0' : '';
+      return `(${withDefinitions(`$output | ${received[key]}${zero}`)})`;
     },
   };
   const pawl = {
@@ -278,9 +285,10 @@ function titleOf(block: Block & Ask, scope: Scope): string {
 }
 
 /** Returns what a form starts with: the entry of the previous round, or else the current value. */
-function prefillJq(block: Block, { key, columns }: Field, scope: Scope): string {
+function prefillJq(block: Block, { key, columns, emptyIsZero }: Field, scope: Scope): string {
   const { record, records, reversals } = scope;
-  const current = readerOf(records).jq(`${record}.${key}`);
+  const ref = `${record}.${key}`;
+  const current = emptyIsZero ? `$context.${ref}` : readerOf(records).jq(ref);
   const isRepeated = reversals.repeated.has(block.id) || isCorrection(block);
   const value =
     isRepeated && reversals.prefilled.has(key)

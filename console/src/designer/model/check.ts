@@ -1,12 +1,14 @@
 // The mistakes in the designer's forms: a missing setting, or a field of the wrong type or scope.
 // What a process does is the linter's business.
+import { doubtful } from './acceptance';
 import { hasBody, hasFile, namesIn, sentField } from './bodies';
-import { LINK, REQUEST_OUTCOME, usesFact } from './facts';
+import { hasLinks, REQUEST_OUTCOME } from './facts';
 import { checkFormula, FormulaError } from './formula';
 import {
   DONE,
   isAsked,
   isComputed,
+  isDownload,
   isNumeric,
   isScalar,
   REQUEST,
@@ -14,12 +16,14 @@ import {
   type Block,
   type Branch,
   type Condition,
+  type Doubt,
   type Field,
   type Process,
   type Ref,
   type Template,
   type Time,
 } from './process';
+import { namesPeople, recipientsOf } from './recipients';
 import { computedInOrder } from './record';
 import { SEARCHABLE_MAX } from './tasks';
 import {
@@ -38,6 +42,8 @@ export interface Mistake {
   /** Undefined for the request's fields and settings. */
   block?: string;
   message: string;
+  /** The analyst can silence it by accepting all of these. */
+  doubts?: Doubt[];
 }
 
 type Report = (message: string) => void;
@@ -223,9 +229,10 @@ function checkTarget(undo: Action, at: At): void {
     at.report('Its undo has no target. Insert a field into its path, or send one.');
 }
 
+const STEP_TYPE = /^[\w-]+(\.[\w-]+)*$/;
+
 function checkAction(action: Action, at: At): void {
-  if (!/^[\w-]+(\.[\w-]+)*$/.test(action.call))
-    at.report(`Enter a valid name for the ${CALLED[action.type]}.`);
+  if (!STEP_TYPE.test(action.call)) at.report(`Enter a valid name for the ${CALLED[action.type]}.`);
 
   const values =
     action.type === 'sql' ? action.parameters : action.type === 'mail' ? [] : action.values;
@@ -238,11 +245,12 @@ function checkAction(action: Action, at: At): void {
   } else if (action.type === 'sql') {
     if (isBlank(action.sql)) at.report('Enter the statement.');
   } else if (action.type === 'mail') {
-    if (isBlank(action.to) || isBlank(action.subject))
+    if ((isBlank(action.to) && !action.groups) || isBlank(action.subject))
       at.report('Enter a recipient and a subject.');
-    else if (action.to.split(',').some((each) => !/@|\{/.test(each)))
+    else if (recipientsOf(action).some((each) => !/@|\{/.test(each)))
       at.report('A recipient is not an email address.');
-    for (const text of [action.to, action.subject, action.text]) checkTemplate(text, at);
+    for (const text of [action.to, ...(action.groups ?? []), action.subject, action.text])
+      checkTemplate(text, at);
     if (action.table) reach(action.table, at);
     if (action.attachments?.some((ref) => !hasFile(reach(ref, at))))
       at.report('An attachment is not a file.');
@@ -266,9 +274,15 @@ function checkSettings(block: Block, at: At): void {
       at.report('It excludes the person from a block that was removed.');
     for (const ref of [...block.groups, ...block.users].flatMap(refsIn)) reach(ref, at);
     checkTemplate(block.subject, at);
+    if (block.notify !== undefined && !STEP_TYPE.test(block.notify))
+      at.report('Enter a valid name for the mail server.');
     for (const ref of block.show) reach(ref, at);
   } else if (block.kind === 'step') {
     checkAction(block.action, at);
+    const isWholeFile = ([key, path]: [string, string]) =>
+      path === '' && fieldAt(records, `${record}.${key}`)?.type === 'file';
+    if (isDownload(block.action) && !Object.entries(block.results).every(isWholeFile))
+      at.report('Its response is a document, so the whole result can fill only a File field.');
     if (block.undo) checkAction(block.undo, at);
     if (block.undo) checkTarget(block.undo, at);
   } else if (block.kind === 'each' && block.until) {
@@ -326,7 +340,7 @@ export function mistakesOf(process: Process): Mistake[] {
     report(`At most ${SEARCHABLE_MAX} fields can be searchable.`);
   if (request?.withdrawUntil && checker.places.get(request.withdrawUntil)?.records.length !== 1)
     report('Withdrawal ends at a block that was removed or is inside a loop.');
-  if (usesFact(process, LINK) && !/^https?:\/\/[^\s?#]+$/.test(process.origin ?? ''))
+  if (hasLinks(process) && !/^https?:\/\/[^\s?#]+$/.test(process.origin ?? ''))
     report('Enter the address of the console, such as https://pawl.example.com.');
 
   for (const ref of refsIn(request?.title ?? ''))
@@ -338,4 +352,22 @@ export function mistakesOf(process: Process): Mistake[] {
   checkTemplate(process.outcome, at);
 
   return [...new Map(mistakes.map((each) => [`${each.block} ${each.message}`, each])).values()];
+}
+
+/** Returns the settings of steps that work only with an unusual service or unusual user names. */
+export function doubtfulSteps({ places, records }: Omit<Checker, 'mistakes'>): Mistake[] {
+  return [...places.values()].flatMap(({ block, records: names }) => {
+    if (block.kind !== 'step' || block.custom) return [];
+
+    const { id, action, undo, results } = block;
+    const found: Mistake[] = [];
+    for (const key of action.type === 'service' && !action.download ? Object.keys(results) : []) {
+      const field = fieldAt(records, `${names.at(-1)}.${key}`);
+      const message = `${field?.label} gets data instead of a file. Check "The response is a document".`;
+      if (field?.type === 'file') found.push(doubtful(id, 'no-document', [key], message));
+    }
+    if (undo?.type === 'mail' && namesPeople(undo, records))
+      found.push(doubtful(id, 'no-address', [], 'Its undo needs an address in To, not a person.'));
+    return found;
+  });
 }

@@ -21,9 +21,10 @@ export function closingMistakes(subject: Subject & { availability: Availability 
   // The linter finds empty fields too, but it does not follow an exit to the closing steps.
   const beforeExit = availability.blocks.get(deciding.find(hasExit)?.id ?? '')?.before;
   const skipped = process.fields.filter(
-    ({ key, optional }) =>
+    ({ key, optional, emptyIsZero }) =>
       beforeExit?.has(`${REQUEST}.${key}`) === false &&
       !optional &&
+      !emptyIsZero &&
       !closing.flatMap(writtenBy).includes(key),
   );
 

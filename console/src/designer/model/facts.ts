@@ -1,5 +1,5 @@
 // What pawl knows about every request. Blocks read it from the run, so no form can change it.
-import { isAsked, REQUEST, type Field, type Process } from './process';
+import { isAsked, REQUEST, type Block, type Field, type Process } from './process';
 
 const NAMESPACE = '$workflow.definition.document.namespace';
 
@@ -17,7 +17,7 @@ export const REQUESTER: Field = {
   type: 'person',
   source: '$workflow.startedBy',
 };
-const ADDRESS: Field = {
+export const ADDRESS: Field = {
   key: 'requester.email',
   name: 'requesterEmail',
   label: 'Requester’s address',
@@ -31,12 +31,19 @@ const REFERENCE: Field = {
   type: 'text',
   source: '$workflow.id',
 };
-export const LINK: Field = {
+const LINK: Field = {
   key: 'request.link',
   name: 'link',
   label: 'Link to the request',
   type: 'text',
 };
+export const TASK_LINK: Field = {
+  key: 'request.task',
+  name: 'taskLink',
+  label: 'Link to the reader’s task',
+  type: 'text',
+};
+export const LINKS = [LINK, TASK_LINK];
 
 export const REQUEST_OUTCOME: Field = {
   key: 'request.outcome',
@@ -48,12 +55,15 @@ export const REQUEST_OUTCOME: Field = {
 };
 
 export function factsOf({ fields, request, schedule, origin = '' }: Process): Field[] {
-  const page = JSON.stringify(`${origin}/inbox?view=requests&namespace=`);
-  const link = { ...LINK, source: `(${page} + ${NAMESPACE} + "&request=" + $workflow.id)` };
+  const link = (field: Field, view: string) => {
+    const page = JSON.stringify(`${origin}/inbox?view=${view}&namespace=`);
+    return { ...field, source: `(${page} + ${NAMESPACE} + "&request=" + $workflow.id)` };
+  };
   const facts = [
     ...(schedule ? [] : [REQUESTER]),
     REFERENCE,
-    ...(request ? [ADDRESS, link] : []),
+    ...(request ? [ADDRESS, link(LINK, 'requests')] : []),
+    link(TASK_LINK, 'task'),
     REQUEST_OUTCOME,
   ];
 
@@ -66,6 +76,13 @@ export function factsOf({ fields, request, schedule, origin = '' }: Process): Fi
 
 export const usesFact = ({ blocks, outcome }: Process, { key }: Field) =>
   JSON.stringify([blocks, outcome]).includes(`${REQUEST}.${key}`);
+
+const notifies = (block: Block): boolean =>
+  (block.kind === 'ask' && block.notify !== undefined) ||
+  block.branches.some(({ blocks }) => blocks.some(notifies));
+
+export const hasLinks = (process: Process) =>
+  LINKS.some((link) => usesFact(process, link)) || process.blocks.some(notifies);
 
 /** Returns the fields of the start form. */
 export const startFields = (process: Process): Field[] => [

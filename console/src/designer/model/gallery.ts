@@ -1,5 +1,7 @@
 // The business processes from which a draft can start. They name no people and no services, so
 // the designer asks for those before it deploys one.
+import { sentence } from '../../lib/format';
+import { defaultTitle } from './defaults';
 import { REQUESTER } from './facts';
 import { BRANCHES, PALETTE } from './palette';
 import { REQUEST, type Action, type Block, type Branch, type Field, type Process } from './process';
@@ -154,7 +156,9 @@ function onboarding(server: string): Entry {
 export function gallery(zone: string, server: string) {
   const entries = [complaint(server), expenseClaim(), leaveRequest(server), onboarding(server)];
   return entries.map(({ name, summary, ...parts }) => {
-    const request = { title: '', sees: parts.fields.map(({ key }) => key) };
-    return { name, summary, process: { ...parts, zone, request } satisfies Process };
+    const request = { title: '', sees: parts.fields.map(({ key }) => key), showsHolders: true };
+    const process = { ...parts, zone, request } satisfies Process;
+    request.title = defaultTitle(sentence(name), process);
+    return { name, summary, process };
   });
 }

@@ -1,6 +1,6 @@
 // The blocks that an analyst can add, as they start.
 import { DONE, type Action, type Block, type Branch, type Exit, type Process } from './process';
-import { newName } from './tree';
+import { allBlocks, newName } from './tree';
 
 const stop = (outcome: string): Exit => ({ kind: 'stop', outcome });
 const body = (label: string): Branch => ({ on: 'body', label, blocks: [] });
@@ -158,7 +158,12 @@ export type Offered = keyof typeof PALETTE;
 
 export function newBlock(name: Offered, process: Process, stepTypes: readonly string[]): Block {
   const offer: Offer = PALETTE[name];
-  return { id: newName(process, name), title: name, ...offer.settings(stepTypes) };
+  const block: Block = { id: newName(process, name), title: name, ...offer.settings(stepTypes) };
+
+  // People who get a mail for one task expect one for every task.
+  const tasks = allBlocks(process.blocks).filter((each) => each.kind === 'ask');
+  const notify = tasks.find((each) => each.notify)?.notify;
+  return block.kind === 'ask' && notify ? { ...block, notify } : block;
 }
 
 /** Returns the entry of the palette that a block is an instance of. */

@@ -50,6 +50,8 @@ export interface Field {
   /** The start form does not ask for it. */
   later?: boolean;
   optional?: boolean;
+  /** Formulas, comparisons and calls read an empty number as 0. */
+  emptyIsZero?: boolean;
   help?: string;
   /** Bounds a number, the length of a text, or the number of items. */
   min?: number;
@@ -100,7 +102,15 @@ export interface Time {
 export type Exit =
   | { kind: 'stop' | 'finish' | 'expire'; outcome: Template; endsRequest?: boolean }
   /** Restores the fields except `keeps`, and the requester corrects `correct`. Then `to` runs. */
-  | { kind: 'back'; to: string; correct?: string[]; keeps?: string[] };
+  | {
+      kind: 'back';
+      to: string;
+      correct?: string[];
+      keeps?: string[];
+      /** How the request ends without a correction, if the analyst has chosen that. */
+      ifGivenUp?: 'stop' | 'finish' | 'expire';
+      ifLate?: 'stop' | 'finish' | 'expire';
+    };
 
 /** By the key of a field in the block's own record, where its value is in a result. */
 export type Results = Record<string, string>;
@@ -125,12 +135,17 @@ export type Action = { call: string } & (
       path: Template;
       values: Record<string, Template>;
       multipart?: boolean;
+      /** The response is stored as a file. */
+      download?: boolean;
     }
   | { type: 'worker'; values: Record<string, Template> }
   | { type: 'sql'; sql: string; parameters: Template[] }
   | {
       type: 'mail';
       to: Template;
+      groups?: Template[];
+      /** The cluster finds the addresses of the groups, and of the people in `to`. */
+      findsPeople?: boolean;
       subject: Template;
       text: Template;
       table?: Ref;
@@ -148,6 +163,10 @@ export interface Ask {
   /** Who may not answer: `requester`, or the IDs of earlier blocks. */
   except: string[];
   show: Ref[];
+  /** The fields that the analyst has taken out of `show`. */
+  hides?: Ref[];
+  /** The step type of the mail server by which the candidates are notified. */
+  notify?: string;
   /** The keys of the fields that the person can change. */
   fields: string[];
 }
@@ -204,6 +223,16 @@ export interface Schedule {
   month?: number;
 }
 
+/** A finding that the analyst can accept. Its text is not part of its identity. */
+export interface Doubt {
+  /** The ID of its block, or empty. */
+  id: string;
+  topic: string;
+  /** The other blocks and the fields that it concerns. */
+  about: string[];
+  text: string;
+}
+
 export interface Process {
   /** Missing for the current format. `adopt` converts the old one. */
   format?: 1;
@@ -217,6 +246,7 @@ export interface Process {
     title: Template;
     sees: string[];
     hidesDecisions?: boolean;
+    showsHolders?: boolean;
     mayWithdraw?: boolean;
     /** The ID of the block at whose start withdrawal ends. */
     withdrawUntil?: string;
@@ -224,6 +254,7 @@ export interface Process {
   /** The address of the console, for links. */
   origin?: string;
   schedule?: Schedule;
+  accepted?: Doubt[];
 }
 
 /** The answer of a block that took none of its exits, and the outcome of such an item. */
@@ -249,3 +280,5 @@ export const isRead = (action: Action) =>
 
 /** Reports whether nobody has to find out if an attempt of the step has taken effect. */
 export const isHarmless = (step: Step) => step.harmless === true || isRead(step.action);
+
+export const isDownload = (action: Action) => action.type === 'service' && action.download === true;

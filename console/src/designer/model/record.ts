@@ -127,8 +127,14 @@ export function computedJq(field: Field, fields: Field[], zone: string): string 
     return `error(${JSON.stringify(`${field.label}: ${error.message}`)})`;
   }
   // In jq, null is less than every number, so a missing input must not reach a comparison.
-  const missing = inputsOf(field, fields).map((key) => `.${key} == null`);
-  return missing.length > 0 ? `if ${missing.join(' or ')} then null else ${jq} end` : jq;
+  const inputs = inputsOf(field, fields);
+  const missing = inputs.map((key) => `.${key} == null`);
+  const guarded = missing.length > 0 ? `if ${missing.join(' or ')} then null else ${jq} end` : jq;
+
+  const zeros = fields
+    .filter(({ key, emptyIsZero }) => emptyIsZero && inputs.includes(key))
+    .map(({ key }) => `${key}: (.${key} // 0)`);
+  return zeros.length > 0 ? `(. + {${zeros.join(', ')}} | ${guarded})` : guarded;
 }
 
 /** Returns the filters that follow a record to compute all of its fields, or those affected. */

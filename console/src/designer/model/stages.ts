@@ -83,8 +83,15 @@ export function correctionOf(
   const isBinding = all
     .slice(0, all.indexOf(block) + 1)
     .some(({ id }) => id === request?.withdrawUntil);
-  const givenUp = { kind: isBinding ? 'expire' : 'stop', outcome: GIVEN_UP } as const;
-  const late = { kind: format === 1 ? 'stop' : 'expire', outcome: NOT_CORRECTED } as const;
+  const { ifGivenUp, ifLate } = branch.exit?.kind === 'back' ? branch.exit : {};
+  const givenUp = {
+    kind: ifGivenUp ?? (isBinding ? 'expire' : 'stop'),
+    outcome: GIVEN_UP,
+  } as const;
+  const late = {
+    kind: ifLate ?? (format === 1 ? 'stop' : 'expire'),
+    outcome: NOT_CORRECTED,
+  } as const;
   const time = { amount: CORRECTION_DAYS, unit: 'days' } as const;
   return {
     kind: 'ask',
@@ -92,6 +99,7 @@ export function correctionOf(
     title: 'Correct your request',
     subject: '',
     requester: true,
+    notify: block.kind === 'ask' ? block.notify : undefined,
     users: [],
     groups: [],
     except: [],

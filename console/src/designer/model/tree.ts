@@ -60,6 +60,31 @@ export function placesOf(process: Process): Map<string, Place> {
   return places;
 }
 
+/** Like `allBlocks`, but without the branches whose exits leave the list. */
+export function continuing(blocks: Block[]): Block[] {
+  return blocks.flatMap((block) =>
+    block.kind === 'each'
+      ? allBlocks([block])
+      : [block, ...block.branches.flatMap((each) => (each.exit ? [] : continuing(each.blocks)))],
+  );
+}
+
+/** Returns the blocks of the place's request or item through which a path to it can lead. */
+export function blocksBefore({ block, targets }: Place): Block[] {
+  return targets
+    .slice(0, -1)
+    .flatMap((target) => (allBlocks([target]).includes(block) ? target : continuing([target])));
+}
+
+/** Returns the blocks in the other branches of each Parallel around the place. */
+export function blocksBeside({ block, targets }: Place): Block[] {
+  return targets.flatMap(({ kind, branches }) => {
+    const lists = kind === 'parallel' ? branches.map(({ blocks }) => allBlocks(blocks)) : [];
+    const others = lists.filter((list) => !list.includes(block));
+    return others.length < lists.length ? others.flat() : [];
+  });
+}
+
 /** The branches of which the block takes at most one after it has waited. */
 export const endingsOf = ({ branches }: Block): Branch[] =>
   branches.filter(({ on }) => ['answer', 'error', 'time', 'signal'].includes(on));
@@ -249,7 +274,8 @@ export function newName(process: Process, label: string, taken: string[] = []): 
   return name;
 }
 
-const REFERRING = 'id to except field from at show table attachments withdrawUntil'.split(' ');
+const REFERRING =
+  'id to except field from at show hides about table attachments withdrawUntil'.split(' ');
 
 /** Gives blocks other IDs, and updates what refers to them inside `value`. */
 export function withIds<T>(value: T, ids: Map<string, string>): T {

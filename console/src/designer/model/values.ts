@@ -62,6 +62,7 @@ export const readerOf = (records: Records, context = '$context'): Reader => ({
   records,
   jq(ref) {
     const field = fieldAt(records, ref);
+    if (field?.emptyIsZero) return `(${context}.${ref} // 0)`;
     return field?.source ?? countingJq(field, `${context}.${ref}`);
   },
 });
@@ -122,6 +123,7 @@ export function conditionJq({ any, tests }: Condition, { records, jq }: Reader):
       const hasItems = field?.type === 'list' || field?.type === 'choices';
       const blank = hasItems ? '[]' : foldsCase(field) ? '""' : undefined;
       const sign = is === 'empty' ? '==' : '!=';
+      if (field?.emptyIsZero) return `${jq(ref)} ${sign} 0`;
       return blank ? `(${jq(ref)} // ${blank}) ${sign} ${blank}` : `${jq(ref)} ${sign} null`;
     }
     const other = onlyRef(value);

@@ -18,6 +18,7 @@ import {
 } from './calls';
 import { onSetJq } from './decisions/edits';
 import { startFields } from './facts';
+import { noticeTasks } from './notices';
 import {
   DONE,
   isAsked,
@@ -29,6 +30,7 @@ import {
   type Field,
   type Process,
 } from './process';
+import { lookupCall } from './recipients';
 import { formSchema, recordJq, shownSchema, type Members } from './record';
 import { reversalsOf } from './reversals';
 import { cronOf } from './schedule';
@@ -156,6 +158,8 @@ function calling(block: Block, scope: Scope): Task[] {
   if (deadline) call.timeout = { after: durationOf(deadline.time, scope.process.zone) };
   const isRaced = block.branches.some(({ on }) => on === 'reminder');
   const tasks = [task(block.id, call)];
+  if (block.kind === 'step' && block.action.type === 'mail' && block.action.findsPeople)
+    tasks.unshift(task(`${block.id}-people`, lookupCall(block.action, readerOf(scope.records))));
   if (Object.keys(result).length > 0) tasks.push(task(`${block.id}-result`, { set: result }));
   else if (isRaced) tasks.push(task(`${block.id}-result`, { set: '${ {} }' }));
 
@@ -221,8 +225,10 @@ function waiting(block: Block, scope: Scope): Task[] {
     compete: true,
     branches: rivals.map((each, at) => task(`${id}-rival${at}`, { do: each })),
   };
+  if (block.kind === 'ask' && block.notify !== undefined)
+    fork.branches.push(task(`${id}-notice`, { do: noticeTasks(block, scope) }));
   const tasks =
-    rivals.length > 1 ? [task(`${id}-race`, { fork, metadata: SHARED })] : (rivals[0] ?? []);
+    fork.branches.length > 1 ? [task(`${id}-race`, { fork, metadata: SHARED })] : (rivals[0] ?? []);
 
   const written = writtenBy(block);
   if (hasAnswer(block) || written.length > 0)
@@ -451,6 +457,7 @@ function requestOf({ request, fields, blocks }: Process, scope: Scope): Members 
       fields: shownSchemas(seen, blocks),
     }),
     ...(!request.hidesDecisions && { decisions: true }),
+    ...(request.showsHolders && { holders: true }),
     ...(request.mayWithdraw && { withdraw: true }),
   };
 }

@@ -9,7 +9,7 @@ import { RequestView } from '../../inbox/RequestView';
 import { formatNumber } from '../../lib/format';
 import { useSearchParam } from '../../lib/hooks';
 import { BlocksContext } from '../../process/context';
-import { isGenerated, titleOf } from '../../process/names';
+import { isGenerated, isSentNotice, titleOf } from '../../process/names';
 import { ProcessDiagram } from '../../process/ProcessDiagram';
 import { Button, Loaded, Tabs } from '../../ui';
 import { isOpen } from '../common';
@@ -99,6 +99,7 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
       (tab === 'timeline' || tab === 'human' ? spansOf(aligned.events, aligned.current) : [])
         .filter(({ first }) => !selected || tab === 'human' || isWithin(first.task, selected))
         .filter(({ first }) => !hasCode || !isScaffolding(first))
+        .filter(({ first }) => !blocks || !isSentNotice(first.task))
         .filter(({ kind, first }) => kind !== 'task' || !isGenerated(blocks, first.task ?? '')),
     [tab, aligned, selected, hasCode, blocks],
   );

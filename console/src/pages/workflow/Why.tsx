@@ -3,6 +3,7 @@ import type { Schemas } from '../../api/client';
 import { Traceback } from '../../code/Traceback';
 import { capitalize, taskSelector } from '../../lib/format';
 import { useTaskName, useWithTitles } from '../../process/context';
+import { isSentNotice } from '../../process/names';
 import { inboxLink, pageLink, workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
 import { Button, Notice, type Tone } from '../../ui';
@@ -82,6 +83,7 @@ export function Why({ workflow, waits, line, onOperation, onSignal }: WhyProps) 
     // The pause of a run has its own notice.
     .filter(({ reason, step, values }) => reason !== 'paused' || !step || values?.isCluster)
     .filter(({ reason }) => reason !== 'unknown-outcomes') // So have these.
+    .filter(({ reason, task }) => reason !== 'timer' || !isSentNotice(task))
     .map((wait) => ({ wait, ...explain(wait) }))
     .sort((a, b) => Number(b.tone === 'danger') - Number(a.tone === 'danger'));
   const notices = explained.map(({ wait, title, tone, operations = [], page }, index) => {

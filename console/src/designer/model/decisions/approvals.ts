@@ -1,14 +1,13 @@
 // Finds the values that can reach a system although they were rejected, or changed after their
 // approval. It follows every path through the blocks, and repeats that until "Send back" brings
 // nothing new to its targets.
+import { doubtful, isAccepted } from '../acceptance';
 import type { Mistake } from '../check';
 import {
   REQUEST,
-  type Action,
   type Ask,
   type Block,
   type Branch,
-  type Condition,
   type Each,
   type Exit,
   type Process,
@@ -44,6 +43,7 @@ import {
   type Standing,
   type State,
 } from './standing';
+import { recordOf, releasedBy, seenIn, testedBy } from './uses';
 
 export interface Subject {
   process: Process;
@@ -65,8 +65,6 @@ interface Walk extends Subject {
   warnings: Map<string, Mistake>;
 }
 
-const recordOf = ({ id }: Block, { places }: Walk) => places.get(id)?.records.at(-1) ?? REQUEST;
-
 const cellsWritten = (block: Block, walk: Walk, keys = writtenBy(block)) =>
   keys.flatMap((key) => walk.cells.written(`${recordOf(block, walk)}.${key}`));
 
@@ -80,24 +78,6 @@ const pathsOf = ({ keys, lists }: Part): string[] => [
 
 // ---- what blocks read ----
 
-export function sentBy(action: Action): Ref[] {
-  if (action.type === 'mail') return [];
-  if (action.type === 'sql') return action.parameters.flatMap(refsIn);
-  return [action.type === 'service' ? action.path : '', ...Object.values(action.values)].flatMap(
-    refsIn,
-  );
-}
-
-const seenIn = (block: Block & Ask, walk: Walk): Ref[] => [
-  ...block.show,
-  ...refsIn(block.subject),
-  ...block.fields.map((key) => `${recordOf(block, walk)}.${key}`),
-  ...(walk.process.request?.sees ?? []).map((key) => `${REQUEST}.${key}`),
-];
-
-const testedBy = ({ tests }: Condition) =>
-  tests.flatMap(({ field, value }) => [field, ...refsIn(value)]);
-
 /** Notes that the votes in the lists on which these fields depend have an effect. */
 function reading(state: State, refs: Ref[], { cells }: Walk): State {
   const paths = refs.flatMap(cells.sent).map(({ stored }) => stored);
@@ -110,11 +90,14 @@ function reading(state: State, refs: Ref[], { cells }: Walk): State {
 
 // ---- steps ----
 
-function warn(standing: Standing, step: Block, label: string, walk: Walk): void {
+function warn(standing: Standing, step: Block, ref: Ref, walk: Walk): void {
+  const label = fieldAt(walk.records, ref)?.label ?? ref;
   const title = (id: string) => `"${walk.places.get(id)?.block.title}"`;
   const note = (block: string, message: string) => {
     const key = `${standing.is} ${block}`;
-    if (!walk.warnings.has(key)) walk.warnings.set(key, { block, message });
+    const warning = doubtful(block, standing.is, [step.id, ref], message);
+    const isOpen = warning.doubts.some((doubt) => !isAccepted(walk.process, doubt));
+    if (isOpen && !walk.warnings.has(key)) walk.warnings.set(key, warning);
   };
   if (standing.is === 'changed' && walk.places.get(standing.writer)?.block.kind === 'each')
     note(
@@ -144,10 +127,20 @@ function warn(standing: Standing, step: Block, label: string, walk: Walk): void 
     );
 }
 
-function checkSent(step: Block, action: Action, state: State, walk: Walk): void {
-  for (const ref of sentBy(action))
+function checkSent(step: Block, state: State, walk: Walk): void {
+  const refs = releasedBy(step, walk);
+
+  // A rejected applicant can be told. A mail that reports the decision may also name its subject.
+  const isReport = isClosing(step) || refs.some((ref) => ref.endsWith('.answer'));
+  const mayBeRejected = (ref: Ref) =>
+    step.kind === 'step' &&
+    step.action.type === 'mail' &&
+    (isReport || refsIn(step.action.to).includes(ref));
+
+  for (const ref of refs)
     for (const standing of walk.cells.sent(ref).flatMap((cell) => standingsOf(state, cell)))
-      warn(standing, step, fieldAt(walk.records, ref)?.label ?? ref, walk);
+      if (standing.is !== 'rejected' || !mayBeRejected(ref)) warn(standing, step, ref, walk);
+  if (!changesSystem(step)) return;
 
   for (const [key, standings] of state)
     if (typeof key === 'string') for (const standing of standings) warn(standing, step, '', walk);
@@ -241,7 +234,7 @@ function visitWaiting(block: Block, before: State, walk: Walk): State | undefine
   const reminded = (state: State) =>
     joined(state, ...reminders.map((branch) => visitBranch(block, branch, state, walk)));
 
-  if (kind === 'step' && changesSystem(block)) checkSent(block, block.action, before, walk);
+  if (kind === 'step') checkSent(block, before, walk);
   let state = reminded(before);
 
   let done: State | undefined;

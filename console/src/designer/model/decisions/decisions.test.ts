@@ -1,7 +1,7 @@
 // Exits and refusals apply to the record, and a design that evades a decision gets a problem.
 import { expect, test } from 'vitest';
 import { designOf } from '../../blocks/context';
-import { designProblems, writeChecked } from '../../blocks/problems';
+import { writeChecked } from '../../blocks/problems';
 import {
   after,
   answer,
@@ -31,9 +31,10 @@ import {
 } from '../models/kit';
 import { BRANCHES } from '../palette';
 import type { Block, Each, Exit, Field } from '../process';
-import { definitionOf, failuresOf, findingsOf } from '../proof/engine';
+import { definitionOf, failuresOf, findingsOf, problemsExcept } from '../proof/engine';
 import { read } from '../read';
 import { write } from '../write';
+import { processEndings } from './endings';
 
 const FIELDS = [
   field('nights', 'integer'),
@@ -70,7 +71,7 @@ const [YES, NO] = [gives({ answer: 'Yes' }), gives({ answer: 'No' })];
 const receiving = (sent: object) => ({ with: { body: sent }, output: {} });
 
 const problemsOf = (blocks: Block[], fields: Field[] = []) =>
-  designProblems(designOf(processOf([...FIELDS, ...fields], blocks, 'Done'))).map(
+  problemsExcept(processOf([...FIELDS, ...fields], blocks, 'Done'), 'stays', 'unseen').map(
     ({ severity, place, message }) => `${severity} at ${place}: ${message}`,
   );
 
@@ -422,7 +423,8 @@ test.each<[string | undefined, Block[], string[]]>([
 ])('withdrawal until %s must not leave an effect (%#)', (withdrawUntil, blocks, warned) => {
   const page = { title: '', sees: [], mayWithdraw: true, withdrawUntil };
   const design = designOf({ ...processOf(FIELDS, blocks, 'Done'), request: page });
-  expect(designProblems(design).map(({ task }) => task)).toEqual(warned);
+  const { effects = [] } = processEndings(design).at(-2) ?? {};
+  expect(effects.flatMap(({ doubt }) => doubt?.id ?? [])).toEqual(warned);
 });
 
 test('a percentage in a formula is explained', () => {

@@ -1,4 +1,5 @@
 // Work that an exit always takes back.
+import { doubtful } from '../acceptance';
 import type { Mistake } from '../check';
 import { inputsOf } from '../formula';
 import { REQUEST, type Block, type Branch, type Field } from '../process';
@@ -84,10 +85,10 @@ export function lostBy(place: Place, branch: Branch, subject: Subject): Field[] 
 export function lostEntries(subject: Subject): Mistake[] {
   return [...subject.places.values()].flatMap((place) =>
     place.block.branches.flatMap((branch) =>
-      lostBy(place, branch, subject).map(({ label }) => ({
-        block: place.block.id,
-        message: `"Send back" discards the new value of ${label}. Check "Keep ${label}".`,
-      })),
+      lostBy(place, branch, subject).map(({ key, label }) => {
+        const message = `"Send back" discards the new value of ${label}. Check "Keep ${label}".`;
+        return doubtful(place.block.id, 'discarded', [key], message);
+      }),
     ),
   );
 }

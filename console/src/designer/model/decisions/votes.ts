@@ -1,4 +1,5 @@
 // A loop that ends early while other items run stops them wherever they are.
+import { doubtful } from '../acceptance';
 import type { Mistake } from '../check';
 import { isRead, type Block } from '../process';
 import { allBlocks } from '../tree';
@@ -16,6 +17,6 @@ export function interruptedSteps({ places }: Subject): Mistake[] {
       'Move it to a later loop, or run one item at a time.';
     return allBlocks([loop])
       .filter(changesSystem)
-      .map(({ id }) => ({ block: id, message }));
+      .map(({ id }) => doubtful(id, 'interrupted', [loop.id], message));
   });
 }

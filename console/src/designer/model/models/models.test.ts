@@ -1,9 +1,8 @@
 // Twenty well-known processes need only the palette, pass lint, and run as their authors meant.
 import { describe, expect, test } from 'vitest';
-import { designOf } from '../../blocks/context';
-import { designProblems } from '../../blocks/problems';
+import { showDefaults } from '../../blocks/shown';
 import { parseSource } from '../../edit/source';
-import { definitionOf, findingsOf, verdictsOf } from '../proof/engine';
+import { definitionOf, findingsOf, problemsExcept, verdictsOf } from '../proof/engine';
 import { read } from '../read';
 import { render } from '../text';
 import { allBlocks } from '../tree';
@@ -47,8 +46,9 @@ test('one person cannot give both approvals of an expense', () => {
 describe.each(Object.entries(MODELS))('%s', (_, model) => {
   const definition = definitionOf(model.process);
 
-  test('has no problems, and opens as the same blocks', () => {
-    expect(designProblems(designOf(model.process))).toEqual([]);
+  test('has only endings to confirm, and opens as the same blocks', () => {
+    const ids = allBlocks(model.process.blocks).map(({ id }) => id);
+    expect(problemsExcept(showDefaults(model.process, ids), 'stays')).toEqual([]);
     expect(findingsOf([definition])).toEqual([]);
     expect(read(parseSource(render(definition)).value)).toEqual(model.process);
   });

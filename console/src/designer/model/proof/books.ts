@@ -20,12 +20,12 @@ interface Task {
 
 interface Response {
   error?: unknown;
-  answer?: { status?: string };
+  answer?: { status?: string; output?: { outcome?: string } };
   steps?: {
     fence: string;
     run: string;
     step: number;
-    input: { body: Record<string, number | { cost: number }[]> };
+    input: { path: string; body: Record<string, number | { cost: number }[]> };
   }[];
   tasks?: { id: string; arguments: Task }[];
 }

@@ -1,8 +1,6 @@
 // In a design without warnings, no service receives a value that was rejected, or changed after its
 // approval. The judge is the books of `audit`, not a second implementation of blocks.
 import { afterAll, expect, test } from 'vitest';
-import { designOf } from '../../blocks/context';
-import { designProblems } from '../../blocks/problems';
 import {
   answer,
   choice,
@@ -19,7 +17,7 @@ import {
 } from '../models/kit';
 import type { Block, Exit, Process } from '../process';
 import { audit, startSimulator } from './books';
-import { definitionOf, findingsOf } from './engine';
+import { definitionOf, findingsOf, problemsExcept } from './engine';
 import { diceOf, type Dice } from './random';
 
 const DESIGNS = Number(process.env.PAWL_DESIGNS ?? 80);
@@ -97,7 +95,8 @@ const simulator = startSimulator();
 afterAll(simulator.stop);
 
 const designs = diceOf(DESIGNS, SEED).map(randomDesign);
-const hasWarnings = (design: Process) => designProblems(designOf(design)).length > 0;
+// These books hold even if the analyst accepts the warnings that defaults.test.ts judges.
+const hasWarnings = (design: Process) => problemsExcept(design, 'stays', 'unseen').length > 0;
 
 /** Runs the designs in which the linter finds nothing, and returns the entries of their books. */
 async function entriesOf(label: string, chosen: Process[]): Promise<string[]> {

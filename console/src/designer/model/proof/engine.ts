@@ -4,6 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pawlProgram } from '../../../diagram/samples';
+import { designOf } from '../../blocks/context';
+import { designProblems } from '../../blocks/problems';
 import { isEqual } from '../../edit/changes';
 import type { Process } from '../process';
 import { read } from '../read';
@@ -70,3 +72,9 @@ export function failuresOf(process: Process, scenario: object): string[] {
   const isSame = isEqual(read(definition), process);
   return [...(isSame ? [] : ['it opens as other blocks']), ...findings.map(({ text }) => text)];
 }
+
+/** Returns the designer's problems, as if the analyst had accepted all those of these topics. */
+export const problemsExcept = (process: Process, ...topics: string[]) =>
+  designProblems(designOf(process)).filter(
+    ({ doubts }) => !doubts?.every(({ topic }) => topics.includes(topic)),
+  );

@@ -1,0 +1,49 @@
+// Tells the candidates of a task about it by mail.
+//
+// The notice must neither delay nor stop the request. It therefore runs beside the task, as a
+// reminder does, ignores every error, and then waits until the task's answer ends it.
+import { askCall, expression, type Scope } from './calls';
+import { ADDRESS, ADDRESS_INPUT, startFields, TASK_LINK } from './facts';
+import { REQUEST, type Ask, type Block } from './process';
+import type { Members } from './record';
+import { task, type Task } from './tasks';
+import { readerOf, textOf } from './values';
+
+const RECIPIENTS_MAX = 100;
+
+const MAILS =
+  `[range(0; .to | length; ${RECIPIENTS_MAX}) as $at | ` +
+  `{to: .to[$at:$at + ${RECIPIENTS_MAX}], subject: (.title | gsub("[[:cntrl:]]+"; " "))}]`;
+
+export function noticeTasks(block: Block & Ask, scope: Scope): Task[] {
+  const { id, notify, requester } = block;
+  const { title, users = [], groups = [], except = [] } = askCall(block, scope).with as Members;
+
+  // The start form has the address even if the requester is no longer signed in.
+  const isKnown = requester && startFields(scope.process).includes(ADDRESS_INPUT);
+  const to = expression(`map(.email)${isKnown ? ` + [${ADDRESS.source} | values]` : ''} | unique`);
+
+  const text = `A task waits for you:\n\n{${REQUEST}.${TASK_LINK.key}}\n`;
+  const mail = {
+    call: notify,
+    with: {
+      to: expression('$notice.to'),
+      subject: expression('$notice.subject'),
+      text: textOf(text, readerOf(scope.records)),
+    },
+    metadata: { pawl: { atMostOnce: false, harmless: true } },
+  };
+  const sending = [
+    task(`${id}-people`, { call: 'pawl.people', with: { users, groups, except } }),
+    task(`${id}-recipients`, { set: { to, title } }),
+    task(`${id}-mails`, {
+      for: { each: 'notice', at: 'notice_index', in: MAILS },
+      do: [task(`${id}-mail`, mail)],
+    }),
+  ];
+  const failed = task(`${id}-unnotified`, { set: expression('{}') });
+  return [
+    task(`${id}-notify`, { try: sending, catch: { do: [failed] } }),
+    task(`${id}-notified`, { wait: 'P36500D', then: `${id}-notified` }),
+  ];
+}
