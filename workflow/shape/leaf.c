@@ -1,7 +1,7 @@
 #include "workflow/shape/leaf.h"
 
 #include "workflow/tasks/kinds.h"
-#include "workflow/tasks/people.h"
+#include "workflow/tasks/people/people.h"
 #include "workflow/tasks/specs.h"
 
 static const struct state unreached = {&shape_never, &shape_never};

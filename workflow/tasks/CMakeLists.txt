@@ -1,4 +1,4 @@
 # A file for each kind of task.
 pawl_room(tasks
-  FOLDERS code .
+  FOLDERS code people .
   ROOMS run definition expression rows proto)

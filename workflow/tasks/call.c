@@ -19,7 +19,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
-#include "workflow/tasks/people.h"
+#include "workflow/tasks/people/people.h"
 
 static enum pawl_error call_read(struct compile *compile, struct bytes node, struct task *task)
 {

@@ -7,7 +7,7 @@
 #include "workflow/shape/behaviour/records.h"
 #include "workflow/shape/behaviour/support/paths.h"
 #include "workflow/shape/behaviour/support/route.h"
-#include "workflow/tasks/people.h"
+#include "workflow/tasks/people/people.h"
 #include "workflow/tasks/specs.h"
 
 enum { INPUT_DEPTH_MAX = 32 };

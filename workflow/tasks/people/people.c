@@ -6,7 +6,7 @@
  *
  * For example, `{ groups: [finance], except: [bob] }` gives `[{ name: ada, email: ADDRESS }]`.
  */
-#include "workflow/tasks/people.h"
+#include "workflow/tasks/people/people.h"
 
 #include <assert.h>
 
