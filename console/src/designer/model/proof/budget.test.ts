@@ -1,8 +1,6 @@
 // A claim reserves a budget, is approved as a whole and by line, and is paid. Each variant of that
 // design has a warning exactly if some request leaves wrong books.
 import { afterAll, expect, test } from 'vitest';
-import { designOf } from '../../blocks/context';
-import { designProblems } from '../../blocks/problems';
 import {
   answer,
   back,
@@ -18,7 +16,7 @@ import {
   when,
 } from '../models/kit';
 import { startSimulator } from './books';
-import { definitionOf } from './engine';
+import { definitionOf, problemsExcept } from './engine';
 
 const FORMULAS = [
   'min(5000, sum(lines.cost) * 2)',
@@ -97,5 +95,5 @@ test.each([...VARIANTS.entries()])('variant %i: %j', async (at, variant) => {
     await hasWrongBooks(name, linesOf(300, 100), [YES, NO, NO]),
     await hasWrongBooks(name, linesOf(300, 100), [NO, raised, YES, YES, YES]),
   ];
-  expect(designProblems(designOf(design)).length > 0).toBe(verdicts.includes(true));
+  expect(problemsExcept(design, 'stays').length > 0).toBe(verdicts.includes(true));
 });
