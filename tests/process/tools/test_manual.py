@@ -55,8 +55,13 @@ def run_shell(test, name, script):
 
 
 def start_dev(test):
-    test.environment['TMPDIR'] = test.directory
-    start_shell(test, 'dev', blocks('README.md', 'sh')[0])
+    script = blocks('README.md', 'sh')[0]
+    install = re.search(r'python3 -m venv .*', script)[0]
+    assert install in blocks('docs/start.md', 'sh')[0]  # it takes seconds, and the tutorial runs it
+
+    test.environment.update(TMPDIR=test.directory, PYTHONPATH=f'{ROOT}/sdk/python/src',
+                            TOOLS=f'{ROOT}/build/tools')
+    start_shell(test, 'dev', script.replace(install, 'ln -s "$TOOLS/venv" .venv'))
     wait_until('pawl dev to print its instructions',
                lambda: 'pawl wf start' in pathlib.Path(test.path('dev.log')).read_text())
 
@@ -64,13 +69,11 @@ def start_dev(test):
 def test_the_first_workflow_of_the_readme(test):
     assert blocks('README.md', 'python')[0] == example('hello/worker.py')
     start_dev(test)
-    banner = pathlib.Path(test.path('dev.log')).read_text()
-    exports = shlex.split(re.search(r'export (.*)', banner)[1])
-    test.environment.update((word.split('=', 1) for word in exports),
-                            PYTHONPATH=f'{ROOT}/sdk/python/src')
+    log = pathlib.Path(test.path('dev.log'))
+    exports = shlex.split(re.search(r'export (.*)', log.read_text())[1])
+    test.environment.update(word.split('=', 1) for word in exports)
     python = f'{ROOT}/build/tools/venv/bin/python'
     test.spawn('hello', [python, f'{ROOT}/examples/hello/worker.py'])
-    worker = test.spawn('orders', [python, test.path('orders/worker.py')])
     test.pawl_ok('def', 'deploy', f'{ROOT}/examples/hello/hello.yaml',
                  test.write('checkout.yaml', blocks('README.md', 'yaml')[0]))
     assert '{"said":"hello Ada"}' in test.pawl_ok('wf', 'start', 'hello', '-i', '{"name": "Ada"}',
@@ -78,7 +81,7 @@ def test_the_first_workflow_of_the_readme(test):
     assert test.pawl('wf', 'start', 'checkout', '--id', 'c', '-i', '{}', '--wait').code == 8
     test.pawl_ok('wf', 'cancel', 'c')
     wait_until('the compensations', lambda: re.search(r'refund \{.paid.: \{.paymentId.*c: release',
-                                                      worker.log(), re.S))
+                                                      log.read_text(), re.S))
 
 
 def test_the_worker_of_the_library_guide(test):
