@@ -46,6 +46,16 @@ def test_stay():
         box.start(stay, 2).cancel()
     assert [name for name, _ in box.calls[2:]] == ["guest.notify", "room.cancel", "payment.refund"]
 
+def test_label_mailing_audit_and_withdrawal():
+    mocks = {print_label: print, send_mail: print}
+    with Sandbox(label, mailing, audit, withdrawal, steps=[write_audit, debit], mocks=mocks) as box:
+        box.start(label, "a").result()
+        first, second = box.start(mailing, ["a", "b"]), box.start(mailing, ["a", "b"])
+        first.signal(halt)
+        assert (first.result(), second.result()) == ("halted", "sent")
+        assert box.start(audit, baggage={"tenant": "acme"}).result() == "acme: started by a client"
+        assert box.start(withdrawal, 25).result() == "low balance: add 15"
+
 def test_visits():
     with Sandbox(visits) as box:
         run = box.start(visits, 0)
@@ -106,7 +116,7 @@ def test_the_guide(test, programs):
     programs.post('workflows', definition='order', workflowId='open', input=6, onConflict='queue')
     text = '\n'.join([*blocks(GUIDE, 'python'), *blocks(RULES, 'python'), GUIDE_TESTS])
     test.write('guide.py', text)
-    assert '10 passed' in finished(test, programs.environment, *PYTEST, test.path('guide.py'))
+    assert '11 passed' in finished(test, programs.environment, *PYTEST, test.path('guide.py'))
 
     test.write('changed.py', text.replace('(total)', '(total + 1)'))
     check = test.spawn('check', [*PYTEST, test.path('changed.py'), '-k', 'open_runs'],

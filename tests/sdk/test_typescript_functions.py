@@ -26,6 +26,24 @@ test('a race and a clean-up', async (t) => {
   assert.deepEqual([box.calls.at(-1), box.elapsedMs], [['machine.delete', 'm'], 2003]);
 });
 
+test('a timeout, a poll, baggage and data', async (t) => {
+  const mocks = { 'label.print': () => box.sleep(HOUR), 'mail.send': () => box.sleep(1000) };
+  const workflows = [label, mailing, audit, withdrawal];
+  const box: Sandbox = new Sandbox({ workflows, steps: [writeAudit, debit], mocks });
+  t.after(() => box.close());
+  await assert.rejects((await box.start(label, 'a')).result(), { code: 'INCIDENT_OPEN' });
+  assert.deepEqual([box.calls.length, box.elapsedMs], [3, 91_500]);
+
+  const run = await box.start(mailing, ['a', 'b']);
+  await box.skip(500);
+  await run.signal(halt);
+  assert.equal(await run.result(), 'halted');
+
+  const audited = await box.start(audit, null, { baggage: { tenant: 'acme' } });
+  assert.equal(await audited.result(), 'acme: started by a client');
+  assert.equal(await (await box.start(withdrawal, 25)).result(), 'low balance: add 15');
+});
+
 test('the other examples', async (t) => {
   const names = ['stock.reserve', 'stock.pack', 'room.book', 'room.cancel', 'guest.notify'];
   const mocks = Object.fromEntries(names.map((name) => [name, () => null]));
@@ -90,6 +108,6 @@ def test_the_guide(test):
 
     programs.post('workflows', definition='order', workflowId='open', input=5)
     wait_until('the timer', lambda: 'wait-started' in str(programs.history('open')))
-    assert re.search(r'pass 5\n.*fail 0', run('node', test.path('guide.mjs')))
+    assert re.search(r'pass 6\n.*fail 0', run('node', test.path('guide.mjs')))
     checked = run('node', '--test-name-pattern=open runs', test.path('changed.mjs'), code=1)
     assert 'now does payment.charge(6)' in checked

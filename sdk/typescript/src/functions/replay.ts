@@ -25,7 +25,7 @@ async function recordingOf(
 ): Promise<Recording | undefined> {
   try {
     const handle = client.workflow(workflowId, run);
-    const shown: { run: string; acceptedArguments?: string[] } = await handle.show();
+    const shown = await handle.show();
     return { history: await handle.history(), accepted: shown.acceptedArguments ?? [] };
   } catch (error) {
     if (error instanceof PawlError && error.code === 'NOT_FOUND') return undefined;

@@ -23,7 +23,7 @@ import type { AnyFunction } from './workflow.js';
 /** Ends the wait for a run that never finishes, such as an endless loop with a sleep. */
 const ADVANCES_MAX = 10_000;
 
-type Assigned = News['steps'][number] & { baggage?: string };
+type Assigned = News['steps'][number];
 
 /** Declared as a method, so that a mock can state the type of its input. */
 type Mock = { mock(input: unknown, step: WorkerStep): unknown }['mock'];

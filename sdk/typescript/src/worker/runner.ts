@@ -36,7 +36,7 @@ const CANCEL_GRACE_MS = 1000;
 /** The shortest time between two updates of one step that pass to the session thread. */
 const PROGRESS_MS = 250;
 
-type AssignedStep = Schemas['AssignedStep'] & { baggage?: string };
+type AssignedStep = Schemas['AssignedStep'];
 export type RunnerOptions = Omit<ServiceOptions, 'token' | 'canRotate'> & { token: Token };
 
 /** What a worker serves. */
