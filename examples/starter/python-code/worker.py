@@ -17,7 +17,8 @@ def release(step: pawl.Step[Any]) -> None:
     record(step)
 
 
-@pawl.step("reserve", compensate=release)
+# An attempt that hangs for 30 seconds is retried. The wait for a worker does not count.
+@pawl.step("reserve", compensate=release, attempt_timeout=30)
 def reserve(step: pawl.Step[str]) -> None:
     record(step)
 
@@ -27,7 +28,7 @@ def refund(step: pawl.Step[Any]) -> None:
     record(step)  # a compensation receives the `input` and `output` of its step
 
 
-@pawl.step("charge", compensate=refund)
+@pawl.step("charge", compensate=refund, attempt_timeout=30)
 def charge(step: pawl.Step[float]) -> str:
     # A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
     # made from the order's ID, and it charges once.
@@ -37,7 +38,7 @@ def charge(step: pawl.Step[float]) -> str:
     return key
 
 
-@pawl.step("ship")
+@pawl.step("ship", attempt_timeout=30)
 def ship(step: pawl.Step[str]) -> dict[str, str]:
     record(step)
     return {"shippedTo": step.input}

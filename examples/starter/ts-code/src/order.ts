@@ -14,10 +14,13 @@ function record({ workflowId, type, input }: Step<unknown>): void {
   console.log(`${workflowId}: ${type} ${JSON.stringify(input)}`);
 }
 
+// An attempt that hangs for this long is retried. The wait for a worker does not count.
+const attemptTimeoutMs = 30_000;
+
 // A compensation receives the `input` and `output` of its step.
 const release = step('release', record);
 const refund = step('refund', record);
-const reserve = step<string, void>('reserve', record, { compensate: release });
+const reserve = step<string, void>('reserve', record, { compensate: release, attemptTimeoutMs });
 const charge = step(
   'charge',
   (payment: Step<number>) => {
@@ -28,12 +31,16 @@ const charge = step(
     record(payment);
     return key;
   },
-  { compensate: refund },
+  { compensate: refund, attemptTimeoutMs },
 );
-const ship = step('ship', (parcel: Step<string>) => {
-  record(parcel);
-  return { shippedTo: parcel.input };
-});
+const ship = step(
+  'ship',
+  (parcel: Step<string>) => {
+    record(parcel);
+    return { shippedTo: parcel.input };
+  },
+  { attemptTimeoutMs },
+);
 export const steps = [reserve, charge, ship];
 export const approved = signal('approved');
 
