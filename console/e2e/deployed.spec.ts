@@ -179,6 +179,7 @@ async function started(cluster: Cluster, namespace: string, process: Process, in
     cluster.api('POST', `${api}/runs/${run}/${name}`, body);
   return {
     run,
+    deploy,
     tasks,
     control,
     set: (request: object) => control('set', { variables: { request } }),
@@ -270,6 +271,103 @@ for (const [namespace, format] of [
     await run.decide({ answer: 'Submit again', length: 1 });
     expect(await run.serve('api.company')).toMatchObject({ body: { total: 500 } });
   });
+
+const beside = (page: Page) => page.locator('.dialog-foot');
+
+test('Edit data sends the failed block again, once its outcome is known', async ({
+  page,
+  cluster,
+}) => {
+  const design = kit.processOf(
+    rental().fields,
+    [
+      kit.choice('limit', kit.when('total > 9000', kit.stop('Too much'))),
+      { ...PAY, id: 'book', title: 'book' },
+      PAY,
+    ],
+    'Paid',
+  );
+  const run = await started(cluster, 'resent', design, RENTAL);
+  await run.serve('api.company');
+  const error = { type: 'outcome-unknown', effect: 'unknown', retryable: false };
+  await serve(cluster, '/v1/namespaces/resent', 'api.company', { outcome: 'failed', error });
+  const edit = async () => {
+    await page.goto(`/n/resent/workflow?run=${run.run}`);
+    await (await openAction(page, 'Edit data')).getByLabel('Daily rate').fill('150');
+  };
+
+  await page.setViewportSize(PHONE);
+  await edit();
+  await expect(beside(page).getByText('settle it first')).toBeInViewport({ ratio: 1 });
+  await expect(button(page, 'Save and retry')).toBeDisabled();
+  await look(page, 'edit-in-doubt');
+
+  await run.control('settle', { effect: 'none' });
+  await page.setViewportSize(DESK);
+  await edit();
+  await expect(beside(page)).toContainText('Saving runs “pay” again');
+  await expect(beside(page)).toContainText('not repeated: “limit”, “book”.');
+  await look(page, 'edit-resent');
+
+  // The connection fails after the record is saved.
+  await page.route('**/retry', (route) => route.abort());
+  await button(page, 'Save and retry').click();
+  await expect(beside(page)).toContainText('The data was saved');
+  await look(page, 'edit-interrupted');
+  await page.unroute('**/retry');
+  await submit(page, /^Save/);
+
+  expect(await run.serve('api.company')).toMatchObject({ body: { total: 450 } });
+  await expectStatus(page, 'Paid');
+});
+
+test('a migration asks about new fields, approved values and deadlines', async ({
+  page,
+  cluster,
+}) => {
+  const design = (rate: number, deadline: string, ...added: string[]) => {
+    const fields = [
+      kit.field('nights', 'integer'),
+      kit.field('total', 'integer', { label: 'Allowance', formula: `nights * ${rate}` }),
+      ...added.map((key) => kit.field(key, 'text', { label: 'Cost centre' })),
+    ];
+    const values = Object.fromEntries(['total', ...added].map((key) => [key, `{request.${key}}`]));
+    const filing = kit.person('filing', {}, kit.after(deadline, kit.stop('Late')));
+    return kit.processOf(
+      fields,
+      [approval('boss'), filing, kit.service('pay', { action: kit.request('pay', values) })],
+      'Paid',
+    );
+  };
+  const run = await started(cluster, 'followed', design(300, '9 days'), { nights: 4 });
+  await run.decide({ answer: 'Yes' });
+  const open = await run.tasks();
+  await run.deploy(design(30, '2 days', 'centre'), '1.1.0');
+  await page.goto('/n/followed/definition?name=rental&tab=diff');
+  await expect(page.getByRole('main')).toContainText('“filing” has another deadline');
+
+  await page.goto(`/n/followed/workflow?run=${run.run}`);
+  const dialog = await openAction(page, 'Migrate');
+  await expect(beside(page)).toContainText('Allowance has been approved');
+  await expect(button(dialog, 'Migrate')).toBeDisabled();
+  await dialog.getByLabel('If an approved value').selectOption('keep');
+  await expect(beside(page)).toContainText('“pay” reads Cost centre');
+  await dialog.getByLabel('Cost centre').fill('4711');
+  await expect(beside(page)).toContainText('Allowance keeps its approved value');
+
+  await dialog.getByLabel('If an approved value').selectOption('change');
+  await expect(beside(page)).toContainText('Allowance: 1200 → 120');
+  await expect(beside(page)).toContainText('“filing” keeps its old deadline');
+  await dialog.getByLabel('Apply the new deadlines').check();
+  await expect(beside(page)).toContainText('“filing” gets its new deadline');
+  await look(page, 'migration-choices');
+  await expectAccessible(page);
+  await submit(page, 'Migrate');
+
+  expect(await run.tasks()).toEqual(open);
+  await run.decide({});
+  expect(await run.serve('api.company')).toMatchObject({ body: { total: 120, centre: '4711' } });
+});
 
 test('a form has people, times, several choices and comparisons', async ({ page, cluster }) => {
   await cluster.api(

@@ -147,7 +147,7 @@ test('skip, edit, pause, migrate and cancel keep a 64-bit integer @first', async
   await expectStatus(page, 'Paused');
 
   await openAction(page, 'Migrate');
-  await expect(dialog.getByRole('region', { name: 'Dry run' })).toContainText('second');
+  await expect(dialog.locator('.dialog-foot')).toContainText('second');
   await expect(button(dialog, 'Migrate')).toBeDisabled();
   await dialog.getByLabel('second is now').selectOption({ label: 'renamed' });
   await submit(page, 'Migrate');

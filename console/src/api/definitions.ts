@@ -33,6 +33,15 @@ export function useDefinition(namespace: string, name: string, version: string) 
   });
 }
 
+/** Returns the document of a version once it has been chosen and read. */
+export function useDocument(namespace: string, name = '', version = ''): unknown {
+  return useApi(
+    '/v1/namespaces/{namespace}/definitions/{name}/versions/{version}',
+    { path: { namespace, name, version } },
+    { enabled: name !== '' && version !== '', immutable: true },
+  ).data?.definition;
+}
+
 const graphsOf = (results: { data?: Schemas['Definition'] }[]): Map<string, Graph> =>
   new Map(
     results.flatMap(({ data }) => (data ? [[data.version, buildGraph(data.definition)]] : [])),

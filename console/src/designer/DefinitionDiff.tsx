@@ -7,7 +7,8 @@ import { useEffect, useMemo, useRef, useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { capitalize, plural, taskName } from '../lib/format';
 import { processChanges, type Change } from '../process/comparison';
-import { isGenerated, titleOf, withTitles } from '../process/names';
+import { isGenerated, titleOf, withLabels, withTitles } from '../process/names';
+import { Consequences } from '../repairs/Consequences';
 import { Badge, Checkbox, Loaded, type Tone } from '../ui';
 import { editorAppearance } from '../ui/codemirror';
 import './diff.css';
@@ -69,8 +70,14 @@ function Changes({ noun, changes }: { noun: string; changes: Change[] }) {
   );
 }
 
-/** `blocks` is the old definition, if it is shown as blocks. */
-function Blockers({ diff, blocks }: { diff: Schemas['DefinitionDiff']; blocks?: unknown }) {
+interface BlockersProps {
+  diff: Schemas['DefinitionDiff'];
+  /** The old and the new definition, if they are shown as blocks. */
+  blocks?: unknown;
+  target?: unknown;
+}
+
+function Blockers({ diff, blocks, target }: BlockersProps) {
   const blockers = diff.migrationBlockers.filter(({ task }) => !isGenerated(blocks, task));
   if (blockers.length === 0) return null;
   return (
@@ -82,7 +89,8 @@ function Blockers({ diff, blocks }: { diff: Schemas['DefinitionDiff']; blocks?: 
       <ul>
         {blockers.map(({ task, reason }) => (
           <li key={task} className="wrap">
-            <strong>{titleOf(blocks, task)}</strong>: {withTitles(blocks, reason)}
+            <strong>{titleOf(blocks, task)}</strong>:{' '}
+            {withLabels(target, withTitles(blocks, reason))}
           </li>
         ))}
       </ul>
@@ -99,8 +107,9 @@ const taskChange = ({ change, task, parts = [] }: Schemas['TaskChange']): Change
 function compareDesigns(from: string, to: string) {
   const document = parseSource(normalize(from)).value;
   const before = read(document);
-  const after = before && read(parseSource(normalize(to)).value);
-  return before && after && { document, changes: processChanges(before, after) };
+  const target = before && parseSource(normalize(to)).value;
+  const after = read(target);
+  return before && after && { document, target, changes: processChanges(before, after) };
 }
 
 /** Compares two versions: their blocks, or their tasks and texts, and where runs cannot migrate. */
@@ -122,7 +131,8 @@ export default function DefinitionDiff({ from, to }: DiffProps) {
         {(diff) => (
           <>
             {!blocks && <Changes noun="tasks" changes={diff.changes.map(taskChange)} />}
-            <Blockers diff={diff} blocks={blocks?.document} />
+            <Consequences list={diff.consequences} blocks={blocks?.target} />
+            <Blockers diff={diff} blocks={blocks?.document} target={blocks?.target} />
           </>
         )}
       </Loaded>

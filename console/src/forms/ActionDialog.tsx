@@ -11,6 +11,8 @@ interface ActionDialogProps<Result> {
   disabledReason?: string;
   /** Warns that the subject has changed. It is hidden while the dialog's own change is under way. */
   warning?: ReactNode;
+  /** What the user must see before submitting. It stays beside the button while the form scrolls. */
+  notes?: ReactNode;
   /** Everything that the user can vary. A change of it makes the next submission a new request. */
   values?: unknown;
   send: (requestId: string) => Promise<Result>;
@@ -32,7 +34,8 @@ export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
     onSettled: () => void refresh(),
   });
   // A dry run may reject what has in fact been applied; the repetition then returns its answer.
-  const disabledReason = action.error && isUnsettled(values) ? undefined : props.disabledReason;
+  const repeats = Boolean(action.error) && isUnsettled(values);
+  const disabledReason = repeats ? undefined : props.disabledReason;
   return (
     <Dialog
       title={title}
@@ -40,6 +43,11 @@ export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
       onSubmit={() => disabledReason || action.isPending || action.mutate()}
       footer={
         <>
+          <div className="dialog-notes stack" aria-live="polite">
+            {!action.isPending && !repeats && props.warning}
+            {!action.isPending && props.notes}
+            {action.error && <ErrorState error={action.error} />}
+          </div>
           <Button onClick={onClose}>Close</Button>
           <Button
             type="submit"
@@ -52,9 +60,7 @@ export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
         </>
       }
     >
-      {!action.isPending && props.warning}
       {children}
-      {action.error && <ErrorState error={action.error} />}
     </Dialog>
   );
 }

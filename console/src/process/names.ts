@@ -104,6 +104,18 @@ export function fieldLabel(document: unknown, key: string): string {
   return typeof label === 'string' ? label : capitalize(key);
 }
 
+/** Like `withTitles`, and also replaces the paths of fields by their labels. */
+export function withLabels(document: unknown, message: string): string {
+  if (!isDesigned(document)) return message;
+  return withTitles(document, message).replace(
+    /\$context\.\w+\.(\w+)(\.\w+)*/g,
+    (_, key: string) =>
+      blocksOf(document).has(`${key}-block`)
+        ? `the answer of “${titleOf(document, key)}”`
+        : fieldLabel(document, key),
+  );
+}
+
 /** Returns the first text among the outcome fields of a request. */
 export const outcomeText = (outcome: unknown) =>
   Object.values(isObject(outcome) ? outcome : {}).find((value) => typeof value === 'string');

@@ -1,13 +1,15 @@
 import { useQuery } from '@tanstack/react-query';
-import { useVersions } from '../api/definitions';
+import { useDocument, useVersions } from '../api/definitions';
+import { valueAt } from '../lib/json';
 import { literal } from '../pages/search/completion';
 import { useCount } from '../pages/search/count';
 import { readMatches } from '../pages/search/list';
 import { useNamespace } from '../shell/session';
 import { Checkbox, Field, Notice, Select } from '../ui';
+import { ApprovedChoice, DeadlineChoice, type Choices } from './MigrationChoices';
 import { RenamedTasks, type TaskMap } from './RenamedTasks';
 
-export interface Migration {
+export interface Migration extends Choices {
   version: string;
   taskMap?: TaskMap;
   renewCompensations?: boolean;
@@ -30,6 +32,8 @@ export function BulkMigration({ query, value, onChange }: BulkMigrationProps) {
   const versions = useVersions(namespace, first?.definition, Boolean(first)).data ?? [];
   const same = `definition = ${literal(first?.definition)} and version = ${literal(first?.version)}`;
   const others = useCount(namespace, `${query} and not (${same})`, Boolean(first)).data;
+  const target = useDocument(namespace, first?.definition, value.version);
+  const choose = (changed: Choices) => onChange({ ...value, ...changed });
   return (
     <>
       <Field label="Target version">
@@ -49,6 +53,10 @@ export function BulkMigration({ query, value, onChange }: BulkMigrationProps) {
         checked={value.renewCompensations ?? false}
         onChange={(event) => onChange({ ...value, renewCompensations: event.target.checked })}
       />
+      <DeadlineChoice value={value} onChange={choose} />
+      {valueAt(target, 'document', 'metadata', 'pawl', 'onMigrate') !== undefined && (
+        <ApprovedChoice value={value} onChange={choose} />
+      )}
       {Boolean(others) && (
         <Notice>To choose renamed tasks, search for the runs of one version.</Notice>
       )}

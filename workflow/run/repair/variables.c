@@ -92,6 +92,13 @@ enum pawl_error wf_variables_compare(struct decide *decide, struct run *run, str
                                      struct bytes *value_out)
 {
     struct bytes kept[EXPRESSION_SLOTS_MAX] = {{0}}, results[2];
+    const bool needs_input =
+        template_uses_dot(template) || (template->slots & (uint64_t)1 << SLOT_INPUT) != 0;
+    if (needs_input && place.frame->input == 0) {
+        *value_out = value_null;
+        return PAWL_OK;
+    }
+
     place.kept = kept;
     place.dot = value_null;
     if (place.frame->input != 0)

@@ -14,7 +14,8 @@ MUST_USE enum pawl_error wf_variables_check(struct decide *decide, struct run *r
                                             const struct token *first, struct bytes given);
 
 /* Renders a template of the frame's task with the old and with the new $context. Sets `value_out`
- * to the new result if they differ, and otherwise to no bytes. A failure counts as null. */
+ * to the new result if they differ, and otherwise to no bytes. A failure counts as null.
+ * The result is also null if the template needs an input that the run no longer stores. */
 MUST_USE enum pawl_error wf_variables_compare(struct decide *decide, struct run *run,
                                               struct place place, const struct template *template,
                                               struct setting context, struct bytes *value_out);

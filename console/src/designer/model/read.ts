@@ -3,6 +3,7 @@
 import { isObject, valueAt } from '../../lib/json';
 import { isEqual } from '../edit/changes';
 import { isDesigned, settingsOf } from './marker';
+import { withoutOnMigrate } from './migration';
 import { REQUEST, type Block, type Process } from './process';
 import { BETWEEN_BLOCKS, type Task } from './tasks';
 import { allBlocks } from './tree';
@@ -82,7 +83,8 @@ function readOrThrow(definition: unknown): Process | undefined {
   // Each pass makes the innermost blocks that were changed by hand custom.
   for (;;) {
     const written = write(process, definition, problems);
-    if (isEqual(written, definition)) return isUsable(process) ? process : undefined;
+    if (isEqual(withoutOnMigrate(written), withoutOnMigrate(definition)))
+      return isUsable(process) ? process : undefined;
 
     const [actual, expected] = [tasksByName(definition), tasksByName(written)];
     const differs = ({ id, custom }: Block) =>

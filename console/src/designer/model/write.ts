@@ -16,6 +16,7 @@ import {
   stepCall,
   type Scope,
 } from './calls';
+import { onMigrateOf } from './migration';
 import { onSetJq } from './decisions/edits';
 import { startFields } from './facts';
 import { noticeTasks } from './notices';
@@ -487,6 +488,7 @@ export function write(process: Process, base: unknown, problems?: string[]): Mem
   const pawl = merged(valueAt(metadata, 'pawl'), {
     defaults: 'safe',
     onSet: process.format === 1 ? undefined : onSetJq(records, zone),
+    onMigrate: process.format === 1 ? undefined : onMigrateOf(process, records),
     request: requestOf(process, scope),
     schedule: schedule && { timeZone: zone, overlap: 'skip', catchUp: 'PT1H' },
   });

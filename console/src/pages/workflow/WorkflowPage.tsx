@@ -207,6 +207,7 @@ function RunView({ state }: { state: RunState }) {
             operation={dialog.operation}
             task={dialog.task}
             preset={dialog.preset}
+            events={history.data?.events}
             opened={dialog.opened}
             live={state}
             document={document}

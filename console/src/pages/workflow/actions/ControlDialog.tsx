@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, useContext, useState } from 'react';
 import { ApiError, type Schemas } from '../../../api/client';
-import { useVersions } from '../../../api/definitions';
+import { useDocument, useVersions } from '../../../api/definitions';
 import { isOutage } from '../../../api/queries';
 import { buildGraph } from '../../../diagram/graph';
 import { ActionDialog } from '../../../forms/ActionDialog';
@@ -10,7 +10,9 @@ import { capitalize, taskName, taskSelector } from '../../../lib/format';
 import { useDebounced } from '../../../lib/hooks';
 import { isObject, parseJson, stringifyJson, tryParseJson, valueAt } from '../../../lib/json';
 import { BlocksContext } from '../../../process/context';
-import { startsBlock, titleOf, withTitles } from '../../../process/names';
+import { startsBlock, titleOf, withLabels, withTitles } from '../../../process/names';
+import { Consequences } from '../../../repairs/Consequences';
+import { ApprovedChoice, DeadlineChoice, type Choices } from '../../../repairs/MigrationChoices';
 import { RenamedTasks, type TaskMap } from '../../../repairs/RenamedTasks';
 import { Checkbox, Field, Loading, Notice, Select, toast } from '../../../ui';
 import { ReasonField } from '../../common';
@@ -25,10 +27,13 @@ import {
   type ControlBody,
   type Operation,
 } from './operations';
+import { useRecordEdit } from './RecordEdit';
 import { moveTargets } from './targets';
 import { MovedOn, STALE_REASON, VisitFacts, visitOf } from './Visit';
 
 const RecordEditor = lazy(() => import('../../../process/RecordEditor'));
+const RecordChanges = lazy(() => import('../../../process/RecordChanges'));
+const NewFields = lazy(() => import('../../../process/NewFields'));
 
 type Workflow = Schemas['Workflow'];
 
@@ -42,6 +47,7 @@ interface ControlDialogProps {
   task?: string;
   /** The request of the repair that the user has chosen. */
   preset?: ControlBody;
+  events?: Schemas['HistoryEvent'][];
   onClose: () => void;
 }
 
@@ -115,6 +121,16 @@ const TASK_HINTS: Partial<Record<Operation, string>> = {
 
 const RECORD_EFFECT = 'The page of the request shows the change. Approvals are not repeated.';
 
+/** `target` is the version of a migration, if that is shown as blocks. */
+function rejectionText(error: Error, blocks: unknown, target: unknown): string {
+  const { reason, values = {} } = error instanceof ApiError ? error : {};
+  if (reason === 'migration-changes-approved')
+    return `${String(values.title)} has been approved, and this version computes another value. Choose which one applies.`;
+  if (reason === 'migration-lacks-data' && target && typeof values.reads === 'string')
+    return `${withLabels(target, values.reads)}, which this request does not have. Fill in any new fields, or let the request finish in its version.`;
+  return capitalize(withTitles(blocks, error.message));
+}
+
 interface TaskFieldProps {
   tasks: readonly string[];
   hint?: string;
@@ -147,6 +163,7 @@ export function ControlDialog({
   document,
   task,
   preset,
+  events = [],
   onClose,
 }: ControlDialogProps) {
   const { workflow, waits } = opened;
@@ -183,6 +200,8 @@ export function ControlDialog({
   const [renews, setRenews] = useState(false);
   const [newKey, setNewKey] = useState(preset?.newKey ?? false);
   const [taskMap, setTaskMap] = useState<TaskMap>();
+  const [choices, setChoices] = useState<Choices>({});
+  const [newFields, setNewFields] = useState<object>();
   const variables = workflow.variables ?? {};
   const at = visitOf(opened, live, isMove ? undefined : verdict ? task : form.task);
   const isStale = at.isStale && !isAnywhere;
@@ -209,9 +228,12 @@ export function ControlDialog({
     );
   const edited = fields.find(({ name }) => name === 'variables');
   const [isJson, setJson] = useState(false);
-  const hasRecord = isSet && blocks !== undefined && isObject(valueAt(variables, 'request'));
+  const record = blocks === undefined ? undefined : valueAt(variables, 'request');
+  const hasRecord = isSet && isObject(record);
   const body: ControlBody = {
     ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
+    ...choices,
+    ...(newFields && { variables: { request: newFields } }),
     task: form.task,
     taskMap,
     incident: verdict ? asked.incident : pointedAt,
@@ -239,24 +261,86 @@ export function ControlDialog({
     form.input !== undefined ||
     rejection.needsInput === true ||
     rejection.failsSchema === true;
+  const target = useDocument(
+    workflow.namespace,
+    workflow.definition,
+    blocks ? body.version : undefined,
+  );
+  const followsRecord = hasRecord && body.input === undefined;
+  const edit = useRecordEdit(workflow, (followsRecord && result?.outdatedSteps) || [], reason);
+
+  // The outdated steps say precisely what this warning says in general.
+  const warning =
+    followsRecord && result?.warning?.reason === 'arguments-computed' ? undefined : result?.warning;
+  const choose = (changed: Choices) => setChoices({ ...choices, ...changed });
+  const asksApproved =
+    'keepApproved' in choices ||
+    (dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-approved');
+  const notes = (
+    <>
+      {dryRun?.error && (
+        <Notice tone="warning">{rejectionText(dryRun.error, blocks, target)}</Notice>
+      )}
+      {warning && <Notice tone="warning">{capitalize(withTitles(blocks, warning.message))}</Notice>}
+      {edit.notes}
+      <Consequences list={result?.consequences} blocks={target} />
+      {blocks !== undefined && result?.variables && (
+        <Suspense>
+          <RecordChanges
+            document={blocks}
+            variables={result.variables}
+            events={events}
+            current={opened.current}
+          />
+        </Suspense>
+      )}
+      {asksApproved && <ApprovedChoice value={choices} onChange={choose} />}
+      {('renewDeadlines' in choices ||
+        result?.consequences?.some(({ renewable }) => renewable)) && (
+        <DeadlineChoice value={choices} onChange={choose} />
+      )}
+      {(operation === 'retry' || isMigrate) && (repeat || rejection.needsRepeat === true) && (
+        <Checkbox
+          label="Repeat the uncompensated work of steps and child workflows"
+          checked={repeat}
+          onChange={(event) => setRepeat(event.target.checked)}
+        />
+      )}
+      {(renews || result?.outdatedCompensations !== undefined) && (
+        <Checkbox
+          label="Renew the arguments of pending compensations, which differ in that version"
+          checked={renews}
+          onChange={(event) => setRenews(event.target.checked)}
+        />
+      )}
+    </>
+  );
 
   return (
     <ActionDialog
       title={`${label}: ${workflow.request?.title ?? workflow.workflowId}`}
-      submitLabel={isSet ? 'Save' : label}
+      submitLabel={edit.resends ? 'Save and retry' : isSet ? 'Save' : label}
       danger={danger}
-      disabledReason={missing ?? (result ? undefined : 'The dry run has not succeeded.')}
+      disabledReason={missing ?? (result ? edit.disabledReason : 'The dry run has not succeeded.')}
       warning={isStale && <MovedOn opened={opened} live={live} />}
+      notes={notes}
       values={[body, reason]}
       send={(requestId) =>
         andReload(
           workflow.run,
-          control(workflow, operation, { ...body, reason: reason || undefined }, requestId),
+          edit.save(requestId, (more) =>
+            control(
+              workflow,
+              operation,
+              { ...body, ...more, reason: reason || undefined },
+              requestId,
+            ),
+          ),
         )
       }
       onClose={onClose}
-      onDone={() => {
-        toast(done);
+      onDone={(isResent) => {
+        toast(isResent ? 'The data was changed, and the failed block runs again.' : done);
         onClose();
       }}
     >
@@ -291,6 +375,8 @@ export function ControlDialog({
             onChange={(event) => {
               setForm({ version: event.target.value });
               setTaskMap(undefined);
+              setChoices({});
+              setNewFields(undefined);
             }}
           >
             {versions.map((version) => (
@@ -306,6 +392,17 @@ export function ControlDialog({
           value={taskMap ?? {}}
           onChange={setTaskMap}
         />
+      )}
+      {target !== undefined && isObject(record) && (
+        <Suspense fallback={<Loading />}>
+          <NewFields
+            key={body.version}
+            document={target}
+            record={record}
+            value={newFields}
+            onChange={setNewFields}
+          />
+        </Suspense>
       )}
       {hasRecord && (
         <Checkbox
@@ -348,26 +445,10 @@ export function ControlDialog({
       <ReasonField value={reason} onChange={setReason} />
       <section className="dry-run stack" aria-label="Dry run" aria-live="polite">
         <h3>Dry run</h3>
-        {result && <DryRun workflow={live.workflow} result={result} />}
-        {dryRun?.error && (
-          <Notice tone="warning">{capitalize(withTitles(blocks, dryRun.error.message))}</Notice>
-        )}
+        {result && <DryRun workflow={live.workflow} result={result} target={target} />}
+        {dryRun?.error && <p className="muted">The change is not possible like this.</p>}
         {!result && !dryRun?.error && <p className="muted">{missing ?? 'Checking…'}</p>}
       </section>
-      {(operation === 'retry' || isMigrate) && (repeat || rejection.needsRepeat === true) && (
-        <Checkbox
-          label="Repeat the uncompensated work of steps and child workflows"
-          checked={repeat}
-          onChange={(event) => setRepeat(event.target.checked)}
-        />
-      )}
-      {(renews || result?.outdatedCompensations !== undefined) && (
-        <Checkbox
-          label="Renew the arguments of pending compensations, which differ in that version"
-          checked={renews}
-          onChange={(event) => setRenews(event.target.checked)}
-        />
-      )}
     </ActionDialog>
   );
 }

@@ -3,7 +3,7 @@ import type { Schemas } from '../../../api/client';
 import { plural, sentence } from '../../../lib/format';
 import { stringifyJson } from '../../../lib/json';
 import { BlocksContext } from '../../../process/context';
-import { fieldLabel, titleOf, withTitles } from '../../../process/names';
+import { fieldLabel, titleOf } from '../../../process/names';
 import { Facts, Time } from '../../../ui';
 import { StatusBadge } from '../../common';
 import { changesOf } from './changes';
@@ -13,9 +13,12 @@ import { collectedFacts } from '../history/loops';
 export function DryRun({
   workflow,
   result,
+  target,
 }: {
   workflow: Schemas['Workflow'];
   result: Schemas['ControlResult'];
+  /** The version after a migration, if it is shown as blocks. */
+  target?: unknown;
 }) {
   const blocks = useContext(BlocksContext);
   const changes = (['input', 'variables'] as const).flatMap((name) =>
@@ -23,6 +26,7 @@ export function DryRun({
   );
   const { pendingCompensations, affectedChildren, awaitedChildren = [], tasks = [] } = result;
   const unsettled = (result.unknownOutcomes ?? 0) - (result.noteCount ?? 0);
+  const shown = (value: unknown) => (blocks && value === null ? 'empty' : stringifyJson(value));
   const status = (
     <span className="row">
       <StatusBadge status={workflow.status} />
@@ -39,7 +43,6 @@ export function DryRun({
     <Facts
       items={[
         ['Status', status],
-        ['Warning', withTitles(blocks, result.warning?.message ?? '') || undefined],
         ['Version', result.version && `${workflow.version} → ${result.version}`],
         [
           'Compensations',
@@ -69,16 +72,16 @@ export function DryRun({
         ...changes.map(({ name, before, after }): [string, ReactNode] => [
           blocks
             ? name.replace(/^variables\.request\.(\w+)$/, (_, key: string) =>
-                fieldLabel(blocks, key),
+                fieldLabel(target ?? blocks, key),
               )
             : name,
           <code>
             {before !== undefined && (
               <>
-                <del>{stringifyJson(before)}</del> →{' '}
+                <del>{shown(before)}</del> →{' '}
               </>
             )}
-            {after === undefined ? <strong>removed</strong> : <ins>{stringifyJson(after)}</ins>}
+            {after === undefined ? <strong>removed</strong> : <ins>{shown(after)}</ins>}
           </code>,
         ]),
         ...tasks.map(({ before, after, effect }): [string, string] => [

@@ -1,0 +1,71 @@
+import type { Schemas } from '../api/client';
+import { usedBy } from '../designer/model/decisions/uses';
+import { isComputed, isScalar, REQUEST, type Block } from '../designer/model/process';
+import { read } from '../designer/model/read';
+import { allBlocks, isApproval, placesOf, recordsOf } from '../designer/model/tree';
+import { stringifyJson, valueAt } from '../lib/json';
+import { Notice } from '../ui';
+import { ownerOf } from './names';
+
+interface RecordChangesProps {
+  /** The version under which the request has run so far. */
+  document: unknown;
+  variables: Schemas['ValueChange'];
+  events: Schemas['HistoryEvent'][];
+  current: readonly string[];
+}
+
+const textOf = (value: unknown) => (value === null ? 'empty' : stringifyJson(value));
+
+/** A form only displays a value, and the blocks in a loop answer for themselves. */
+const actsOnValues = (block: Block) =>
+  block.kind === 'ask' ? isApproval(block) : block.kind !== 'each';
+
+/** Shows the computed values that change, and names the blocks that have used the old values. */
+export default function RecordChanges({
+  document,
+  variables,
+  events,
+  current,
+}: RecordChangesProps) {
+  const process = read(document);
+  if (!process) return null;
+
+  const changed = process.fields.flatMap((field) => {
+    const [before, after] = [variables.before, variables.after].map((all) =>
+      textOf(valueAt(all, REQUEST, field.key) ?? null),
+    );
+    return before === after ? [] : { field, text: `${field.label}: ${before} → ${after}` };
+  });
+  const computed = changed.filter(({ field }) => isComputed(field) && isScalar(field));
+
+  const around = { process, records: recordsOf(process), places: placesOf(process) };
+  const keyOf = (ref: string): string | undefined => {
+    const [record = '', key] = ref.split('.');
+    const loop = around.places.get(record);
+    return loop?.block.kind === 'each' ? keyOf(`${loop.records.at(-1)}.${loop.block.list}`) : key;
+  };
+  const passed = new Set(events.map(({ task }) => ownerOf(document, task ?? '')?.id));
+  for (const task of current) passed.delete(ownerOf(document, task)?.id);
+  const users = allBlocks(process.blocks).filter(
+    (block) =>
+      passed.has(block.id) &&
+      actsOnValues(block) &&
+      usedBy(block, around).some((ref) => changed.some(({ field }) => field.key === keyOf(ref))),
+  );
+
+  if (computed.length + users.length === 0) return null;
+  return (
+    <Notice tone={users.length > 0 ? 'warning' : 'neutral'}>
+      {computed.map(({ field, text }) => (
+        <p key={field.key}>{text}</p>
+      ))}
+      {users.length > 0 && (
+        <p>
+          Already done with the old values, and not repeated:{' '}
+          {users.map(({ title }) => `“${title}”`).join(', ')}.
+        </p>
+      )}
+    </Notice>
+  );
+}

@@ -1,0 +1,42 @@
+import type { Schemas } from '../api/client';
+import { Checkbox, Field, Select } from '../ui';
+
+export type Choices = Pick<
+  Schemas['MigrateRequest'],
+  'renewDeadlines' | 'keepApproved' | 'changeApproved'
+>;
+
+interface ChoiceProps {
+  value: Choices;
+  onChange: (changed: Choices) => void;
+}
+
+export function DeadlineChoice({ value, onChange }: ChoiceProps) {
+  return (
+    <Checkbox
+      label="Apply the new deadlines, counted from when each wait started"
+      checked={value.renewDeadlines ?? false}
+      onChange={({ target }) => onChange({ renewDeadlines: target.checked || undefined })}
+    />
+  );
+}
+
+export function ApprovedChoice({ value, onChange }: ChoiceProps) {
+  return (
+    <Field label="If an approved value would change">
+      <Select
+        value={value.keepApproved ? 'keep' : value.changeApproved ? 'change' : ''}
+        onChange={({ target }) =>
+          onChange({
+            keepApproved: target.value === 'keep' || undefined,
+            changeApproved: target.value === 'change' || undefined,
+          })
+        }
+      >
+        <option value="">Do not migrate</option>
+        <option value="keep">Keep the approved value</option>
+        <option value="change">Use the new value, without a new approval</option>
+      </Select>
+    </Field>
+  );
+}
