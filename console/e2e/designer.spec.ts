@@ -398,12 +398,13 @@ test('a picked field is escaped for a shell and for HTML, also beside an error',
 do:
   - greet: { run: { shell: { command: 'echo @' } } } # stays
   - notify: { call: mail.office, with: { to: a@example.com, subject: Hi, html: '<p>@' } }
+  - store: { call: api.company, with: { method: put, path: /a, body: <a>@ } }
   - broken: { if: amount > 500, wait: PT1S }
 `;
   await openPlainTasks(page, 'shop');
   await importFile(page, before);
   await expect(problems(page)).toContainText('1 error');
-  for (const [name, label] of Object.entries({ greet: 'Command', notify: 'HTML' })) {
+  for (const [name, label] of Object.entries({ greet: 'Command', notify: 'HTML', store: 'Body' })) {
     await task(page, name).click();
     await button(page, `Pick a field for ${label}`).click();
     await expect(page.getByRole('dialog')).toContainText('the definition has an error');
@@ -414,7 +415,8 @@ do:
   expect(await downloaded(page)).toBe(
     before
       .replace("@'", "@${ $workflow.startedBy | @sh }'")
-      .replace("@'", "@${ $workflow.startedBy | @html }'"),
+      .replace("@'", "@${ $workflow.startedBy | @html }'")
+      .replace('<a>@', "'<a>@${ $workflow.startedBy | @html }'"),
   );
 });
 

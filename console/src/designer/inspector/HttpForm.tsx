@@ -8,6 +8,7 @@ import { setValue, uniqueName, type Action } from '../edit/actions';
 import { applyToValue, type Change } from '../edit/changes';
 import { setMethod } from '../edit/repetition';
 import { EditError } from '../edit/source';
+import { inTextBody } from './escaping';
 import { ChoiceField, TextField, ValueField, type CallProps } from './fields';
 
 const METHODS = ['get', 'post', 'put', 'patch', 'delete', 'head'];
@@ -153,6 +154,7 @@ export function HttpForm({ task: { path, body }, place = 'task' }: CallProps) {
     type: 'string',
     changes: [],
   }));
+  const isText = stringAt(body, ['with', 'body'])?.startsWith('${') === false;
   const map = { base, place, picking: { extra } } as const;
   return (
     <>
@@ -187,9 +189,18 @@ export function HttpForm({ task: { path, body }, place = 'task' }: CallProps) {
       )}
       <MapField {...map} label="Query" path={['query']} entries="text" />
       <MapField {...map} label="Headers" path={['headers']} entries="text" />
-      {(!['get', 'head'].includes(method) || valueAt(body, ['with', 'body']) !== undefined) && (
-        <MapField {...map} label="Body" path={['body']} />
-      )}
+      {(!['get', 'head'].includes(method) || valueAt(body, ['with', 'body']) !== undefined) &&
+        (isText ? (
+          <ValueField
+            {...map}
+            label="Body"
+            path={['body']}
+            type="prose"
+            picking={{ extra, toExpression: inTextBody }}
+          />
+        ) : (
+          <MapField {...map} label="Body" path={['body']} />
+        ))}
       {!isNamed && <Authentication endpoint={[...base, 'endpoint']} />}
     </>
   );
