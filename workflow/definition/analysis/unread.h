@@ -5,7 +5,9 @@
 #include "workflow/definition/read/compile.h"
 
 /* Clears `may_discard` of each task whose output can reach an expression, a schema, a worker or the
- * workflow's result. A task that the analysis does not know counts as a reader. */
+ * workflow's result. A kind of task that the analysis does not know, and that has no `call_type`,
+ * is assumed to read its input only through its expressions, and otherwise to pass it on. Add a
+ * kind that uses its input in another way to `is_used_implicitly`. */
 void unread_outputs_find(struct compile *compile);
 
 #endif
