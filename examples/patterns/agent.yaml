@@ -8,7 +8,7 @@ input:
       required: [ question ]
       properties: { question: { type: string, minLength: 1, maxLength: 20000 } }
 use:
-  functions: # The model sees each function that has metadata.tool, with its input schema.
+  functions: # The model sees each reusable task that has metadata.tool, with its input schema.
     order_get:
       metadata: { tool: Look up an order, readOnly: true }
       input:
