@@ -369,6 +369,33 @@ test('a migration asks about new fields, approved values and deadlines', async (
   expect(await run.serve('api.company')).toMatchObject({ body: { total: 120, centre: '4711' } });
 });
 
+test('a field that a later task fills in is no obstacle in a comparison', async ({ cluster }) => {
+  const source = (...keys: string[]) => {
+    const values = Object.fromEntries(keys.map((key) => [key, `{request.${key}}`]));
+    const pay = kit.service('pay', { action: kit.request('pay', values) });
+    const blocks = [
+      kit.person('early'),
+      kit.person('entry', { fields: keys }),
+      kit.person('late'),
+      pay,
+    ];
+    return JSON.stringify(
+      definitionOf(
+        kit.processOf(
+          keys.map((key) => kit.later(key)),
+          blocks,
+          'Paid',
+        ),
+        'compared',
+      ),
+    );
+  };
+  const body = { from: source(), to: source('ledger') };
+  const diff = await cluster.api<Schemas['DefinitionDiff']>('POST', '/v1/authoring/diff', body);
+  const names = diff.migrationBlockers.flatMap(({ task }) => /\/(\w+)$/.exec(task)?.[1] ?? []);
+  expect(names).toEqual(['late', 'pay']);
+});
+
 test('a form has people, times, several choices and comparisons', async ({ page, cluster }) => {
   await cluster.api(
     'POST',

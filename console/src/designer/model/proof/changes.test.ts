@@ -320,6 +320,13 @@ test('a failed mail to a person looks up the corrected one', async () => {
   expect(each.steps).toMatchObject([{ input: { to: ['ada@example.com'] } }]);
 });
 
+test('a request with a long list migrates', async () => {
+  const lines = Array.from({ length: 3000 }, () => ({ nights: 1 }));
+  const migrate = await waiting('long', designOf([], 0), { centre: 1, lines });
+  const { variables } = await migrate(designOf([], 1));
+  expect(variables?.after).toMatchObject({ request: { total: 90_000 } });
+});
+
 test('a computed value neither becomes empty nor moves with the date', async () => {
   const design = (date: string, total: string) =>
     kit.processOf(
