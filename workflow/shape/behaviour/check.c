@@ -16,6 +16,7 @@
 #include "workflow/shape/behaviour/texts.h"
 #include "workflow/shape/behaviour/unfilled.h"
 #include "workflow/shape/walk.h"
+#include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
 static void read_log(void *user, const struct scope *scope, const struct field_read *read)
@@ -128,6 +129,8 @@ enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
         }
         if (review.has_blocks)
             TRY(item_results_check(&review, task));
+        if (task->kind == &task_compensate)
+            TRY(caught_failure_check(&review, task));
         if (task->shares_context)
             TRY(races_check(&review, task));
         if (is_timed_listen(task))

@@ -2,10 +2,11 @@
  *
  * An *exit* is a way out of a wait other than success: a person rejects, or a deadline passes. The
  * language has no construct for a rejection, so this file looks for later conditions that read the
- * answer, among the reads that the analysis of the data flow has logged. It reports four mistakes:
+ * answer, among the reads that the analysis of the data flow has logged. It reports five mistakes:
  *
  * - A caught deadline continues as if the answer had arrived.
  * - An exit ends the run or the item without compensating an earlier step.
+ * - A `catch` compensates only its own `try`, and then ends the run.
  * - The exit of one item ends all items of a loop.
  * - A task that seems meant for the rejection also runs after an approval.
  *
@@ -102,11 +103,16 @@ static enum pawl_error deadline_check(const struct review *review, const struct 
 static const struct task *stored_step(const struct review *review, uint32_t first,
                                       const struct task *waiting)
 {
+    uint32_t covered_from = waiting->index; /* by a pawl.compensate */
     for (uint32_t i = waiting->index; i-- > first;) {
         const struct task *task = review->compile->tasks[i];
-        if (task->is_commit || task->kind == &task_compensate)
+        const bool compensates = task->kind == &task_compensate;
+        if (task->is_commit || (compensates && review->has_blocks))
             return NULL;
-        if (task->compensation != NULL && !task_contains(task, waiting->index))
+
+        if (compensates && task->scope < covered_from)
+            covered_from = task->scope;
+        if (i < covered_from && task->compensation != NULL && !task_contains(task, waiting->index))
             return task;
     }
     return NULL;
@@ -163,6 +169,42 @@ static bool ends_run(const struct review *review, const struct task *task)
         if (has_flow(review->compile->tasks[i], FLOW_END))
             return true;
     return false;
+}
+
+/* Returns whether the `catch` around `undo` ends the run without another pawl.compensate. */
+static bool catch_ends_run(const struct review *review, const struct task *handler,
+                           const struct task *undo)
+{
+    bool ends = handler->catch_spec->has_flow && task_flow_caught(handler)->kind == FLOW_END;
+    for (uint32_t i = undo->index; i <= handler->last; i++) {
+        const struct task *task = review->compile->tasks[i];
+        if (task != undo && task->kind == &task_compensate)
+            return false;
+        ends |= has_flow(task, FLOW_END);
+    }
+    return ends;
+}
+
+enum pawl_error caught_failure_check(const struct review *review, const struct task *undo)
+{
+    const struct task *handler = review->compile->tasks[undo->scope];
+    const bool is_scope_stated = member_of(member_of(undo->source, "with"), "scope").size > 0;
+    if (review->has_blocks || is_scope_stated || handler->catch_spec == NULL ||
+        !catch_ends_run(review, handler, undo))
+        return PAWL_OK;
+
+    /* A `try` without a compensation gets the warning empty-compensation-scope. */
+    const struct task *step = stored_step(review, 1, handler);
+    if (step == NULL || stored_step(review, handler->index, undo) == NULL)
+        return PAWL_OK;
+
+    return REVIEW_WARN(
+        review, undo->name,
+        FINDING(review->compile, UNCOMPENSATED_EXIT, named_text("task", handler->name),
+                named_text("step", step->name), named_string("exit", "failure")),
+        "the run ends without compensating '%.*s', because '%.*s' covers only '%.*s'; move the "
+        "step into that 'try', or give '%.*s' a 'scope'",
+        TEXT_OF(step->name), TEXT_OF(undo->name), TEXT_OF(handler->name), TEXT_OF(undo->name));
 }
 
 /* `test` is a task whose condition depends on the answer. */
