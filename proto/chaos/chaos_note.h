@@ -38,8 +38,9 @@ struct chaos_note {
     /* Of a held step. */
     uint64_t look; /* the same in all notes of one look */
     struct id128 session;
-    uint32_t pid, slot_count; /* as the worker states them; 0: this leader has not heard from it */
+    uint32_t pid; /* as the worker states it; 0: this leader has not heard from it */
     bool is_received;
+    bool has_free_slot; /* some worker could start a second attempt now */
 };
 
 enum report_fate {

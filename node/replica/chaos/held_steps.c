@@ -36,10 +36,16 @@ static enum report_fate fate_ask(struct partition *partition, const struct clien
     struct msg_attach card;
     if (session->worker.card.size > 0 &&
         codec_decode(&schema_attach, buffer_bytes(&session->worker.card), &replica->scratch, &card,
-                     NULL) == PAWL_OK) {
+                     NULL) == PAWL_OK)
         note.pid = card.pid;
-        note.slot_count = card.credit;
-    }
+
+    /* The draft is discarded, so the pick takes no slot. */
+    struct dispatch_draft draft = {.arena = &replica->scratch};
+    struct id128 picked;
+    uint8_t name[STEP_TYPE_NAME_BYTES_MAX];
+    const struct bytes type = step_type_name(step->namespace_name, step->type, name);
+    note.has_free_slot = dispatch_pick(partition->dispatch, type, &draft, &picked);
+
     return replica->options.chaos.ask(replica->options.chaos.self, &note);
 }
 

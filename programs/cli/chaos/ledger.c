@@ -276,16 +276,20 @@ bool ledger_step_owes_report(const struct ledger_step *step)
     return step->fate == FATE_LOST || step->revoked_delivery > step->delivery;
 }
 
+/* What a fault has done to a task. A step type has the highest value among its tasks. */
+enum coverage { COVERAGE_UNKNOWN, COVERAGE_MISSED, COVERAGE_TESTED };
+
 /* The tasks of one type are neighbours in their tree. */
 struct type_walk {
     struct buffer *out;
+    enum coverage (*coverage_of)(const struct ledger_task *task);
     const char *type;
-    bool is_repeated;
+    enum coverage coverage;
 };
 
 static void type_finish(const struct type_walk *walk)
 {
-    if (walk->type != NULL && !walk->is_repeated)
+    if (walk->coverage == COVERAGE_MISSED)
         pack_text(walk->out, walk->type);
 }
 
@@ -298,16 +302,41 @@ static void task_visit(const void *node, VISIT visit, void *self)
 
     if (walk->type == NULL || strcmp(walk->type, task->type) != 0) {
         type_finish(walk);
-        *walk = (struct type_walk){.out = walk->out, .type = task->type};
+        walk->type = task->type;
+        walk->coverage = COVERAGE_UNKNOWN;
     }
-    walk->is_repeated |= task->is_repeated;
+
+    const enum coverage coverage = walk->coverage_of(task);
+    if (coverage > walk->coverage)
+        walk->coverage = coverage;
+}
+
+static void missed_types_pack(const struct ledger *ledger, struct type_walk walk)
+{
+    const struct counted array = counted_array(walk.out);
+    twalk_r(ledger->task_tree, task_visit, &walk);
+    type_finish(&walk);
+    counted_close(array);
+}
+
+static enum coverage repeat_coverage(const struct ledger_task *task)
+{
+    return task->is_repeated ? COVERAGE_TESTED : COVERAGE_MISSED;
 }
 
 void ledger_pack_unrepeated(const struct ledger *ledger, struct buffer *out)
 {
-    struct type_walk walk = {.out = out};
-    const struct counted array = counted_array(out);
-    twalk_r(ledger->task_tree, task_visit, &walk);
-    type_finish(&walk);
-    counted_close(array);
+    missed_types_pack(ledger, (struct type_walk){.out = out, .coverage_of = repeat_coverage});
+}
+
+static enum coverage overlap_coverage(const struct ledger_task *task)
+{
+    if (task->overlap == OVERLAP_UNTRIED)
+        return COVERAGE_UNKNOWN;
+    return task->overlap == OVERLAP_HAD_SLOT ? COVERAGE_TESTED : COVERAGE_MISSED;
+}
+
+void ledger_pack_without_overlap(const struct ledger *ledger, struct buffer *out)
+{
+    missed_types_pack(ledger, (struct type_walk){.out = out, .coverage_of = overlap_coverage});
 }

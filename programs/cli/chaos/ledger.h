@@ -37,6 +37,11 @@ struct ledger_task {
     struct bytes pointer;
     bool is_compensation, is_turn;
     bool has_reported, is_repeated;
+    enum {
+        OVERLAP_UNTRIED,
+        OVERLAP_NO_SLOT, /* each of its steps has started while the workers were full */
+        OVERLAP_HAD_SLOT,
+    } overlap;
     uint32_t deferral_count, interruption_count, kill_count;
     uint64_t duration_ms; /* of a recent first attempt; 0: unknown */
 };
@@ -104,5 +109,7 @@ struct ledger_step *ledger_ensure_step(struct ledger *ledger, const struct chaos
 bool ledger_step_owes_report(const struct ledger_step *step);
 /* Packs the sorted array of the step types that have reported, but never after a repetition. */
 void ledger_pack_unrepeated(const struct ledger *ledger, struct buffer *out);
+/* Packs the sorted array of the step types whose attempts could not overlap for lack of a slot. */
+void ledger_pack_without_overlap(const struct ledger *ledger, struct buffer *out);
 
 #endif

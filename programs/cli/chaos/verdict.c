@@ -87,6 +87,8 @@ static void coverage_pack(const struct chaos_verdict *verdict, struct buffer *ou
     pack_optional_value(out, "unawaited", buffer_bytes(&unfinished->unawaited));
     pack_text(out, "unrepeated");
     ledger_pack_unrepeated(&verdict->injector->ledger, out);
+    pack_text(out, "noOverlap");
+    ledger_pack_without_overlap(&verdict->injector->ledger, out);
 
     pack_text(out, "undisturbed");
     pack_array(out, (uint32_t)verdict->undisturbed.count);
@@ -185,6 +187,12 @@ static void worker_print(struct bytes name)
     fputs(" was never killed or frozen", stdout);
 }
 
+static void no_overlap_print(struct bytes type)
+{
+    string_print("", type);
+    fputs(" had no free slot for a second attempt; raise the worker's concurrency", stdout);
+}
+
 static void name_print(struct bytes name)
 {
     string_print("", name);
@@ -204,6 +212,7 @@ static void lists_print(struct bytes verdict)
                  {"Differing:", "differing", false, difference_print},
                  {"Not awaited:", "unawaited", false, step_print},
                  {"Unrepeated:", "unrepeated", false, name_print},
+                 {"No overlap:", "noOverlap", false, no_overlap_print},
                  {"Undisturbed:", "undisturbed", false, worker_print},
                  {"Blocked:", "blocked", false, name_print}};
 

@@ -125,14 +125,24 @@ static enum report_fate reported_strike(struct worker_faults *faults, const stru
 
 /* ---- while the handler runs ---- */
 
-/* The first step of a task overlaps with itself, unless its worker has only one slot. The second
- * step loses its worker, the third is frozen with it, and the following ones overlap again. */
+/* Returns whether this is the first step of its task that has room for a second attempt. */
+static bool first_overlap_claim(const struct sighting *seen)
+{
+    struct ledger_task *task = seen->step->task;
+    if (task->overlap == OVERLAP_HAD_SLOT)
+        return false;
+
+    task->overlap = seen->note->has_free_slot ? OVERLAP_HAD_SLOT : OVERLAP_NO_SLOT;
+    return seen->note->has_free_slot;
+}
+
+/* The first step of a task that finds a free slot overlaps with itself. Apart from that, the first
+ * two steps lose their worker, the third is frozen with it, and the following ones overlap. */
 static void interruption_plan(struct worker_faults *faults, const struct sighting *seen)
 {
     struct ledger_step *step = seen->step;
     const bool *has = faults->ledger->faults.has;
     const bool is_own = seen->session->life.start != 0;
-    const bool can_overlap = has[CHAOS_OVERLAP] && seen->note->slot_count > 1;
     const uint32_t number = ++step->task->interruption_count;
     assert(step->interruption.state == INTERRUPTION_UNPLANNED);
 
@@ -142,7 +152,13 @@ static void interruption_plan(struct worker_faults *faults, const struct sightin
     const uint64_t midway_ms = duration_ms * (30 + random_next(&faults->random) % 60) / 100;
     struct interruption plan = {INTERRUPTION_PLANNED, CHAOS_OVERLAP, seen->now_ms + midway_ms};
 
-    if (is_own && has_kills_left(faults->ledger) && (number == 2 || (number == 1 && !can_overlap)))
+    if (has[CHAOS_OVERLAP] && first_overlap_claim(seen)) {
+        plan.due_ms = seen->now_ms + OVERLAP_AFTER_MS;
+        step->interruption = plan;
+        return;
+    }
+
+    if (is_own && has_kills_left(faults->ledger) && number <= 2)
         plan.kind = CHAOS_WORKER_KILL;
     else if (is_own && has[CHAOS_WORKER_FREEZE] && number == 3)
         plan.kind = CHAOS_WORKER_FREEZE;

@@ -23,10 +23,10 @@ def set_workers(test: Any, **workers: Any) -> None:
     Path(test.write('next.json', json.dumps(settings))).replace(file)
 
 
-def serve(handler: str, types: str = 'charge') -> str:
+def serve(handler: str, types: str = 'charge', slots: int = 4) -> str:
     """Return a command whose serving process is a grandchild, in another session."""
     script = shlex.quote(f'{handler}; echo {{}}')
-    return f'setsid -fw pawl run --type {types} --concurrency 4 -- sh -c {script}; exit'
+    return f'setsid -fw pawl run --type {types} --concurrency {slots} -- sh -c {script}; exit'
 
 
 def start_dev(test: Any) -> Any:
@@ -130,6 +130,17 @@ def test_attempts_overlap_without_using_a_retry(test: Any) -> None:
 
     assert verdict['passed']
     assert lines_of(test, 'books') == ['1', '1']
+    assert verdict['noOverlap'] == []
+
+
+def test_the_verdict_names_a_step_without_room_to_overlap(test: Any) -> None:
+    project(test, CHARGE)
+    until_revoked = '[ -e started ] || { touch started; sleep 300; }'
+    script = f'({serve(until_revoked, slots=1)}) & {ORDER}'
+    verdict = chaos(test, script, '--faults', 'overlap')
+
+    assert verdict['passed']
+    assert verdict['noOverlap'] == ['charge']
 
 
 def test_a_declined_step_is_still_caught_after_an_overlap(test: Any) -> None:
