@@ -206,6 +206,17 @@ enum pawl_error pawl_retention_set(struct pawl *pawl, const struct pawl_retentio
     return question_wait(pawl, &question, answer_out, diag);
 }
 
+enum pawl_error retention_suspend_ask(struct pawl *pawl, const char *namespace_name, bool suspends,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    const struct msg_retention message = {.namespace_name = bytes_string(namespace_name),
+                                          .change =
+                                              suspends ? RETENTION_SUSPEND : RETENTION_RESUME};
+    const struct question question = {
+        .kind = REQUEST_RETENTION_SUSPEND, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
 enum pawl_error pawl_retention(struct pawl *pawl, struct pawl_answer **answer_out,
                                struct pawl_diag *diag)
 {

@@ -32,6 +32,11 @@ enum pawl_error serve_record_ask(struct pawl *pawl, uint64_t version, struct byt
 enum pawl_error credential_extend_ask(struct pawl *pawl, const struct pawl_credential *credential,
                                       struct pawl_diag *diag);
 
+/* Suspends or resumes all retention rules of a namespace. Answer: as of pawl_retention. It needs
+ * cluster version 15. */
+enum pawl_error retention_suspend_ask(struct pawl *pawl, const char *namespace_name, bool suspends,
+                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
+
 struct msg_serve_record;
 /* Reads or replaces a login record of the handle's namespace, with a short timeout. Answer:
  * version, ageMs, value. It has the errors of serve_record_ask, and needs cluster version 14. */

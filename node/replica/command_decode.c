@@ -164,6 +164,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
         return stored_value_decode(request, arena, out);
     case REQUEST_RETENTION_SET:
     case REQUEST_RETENTION_SET_FAILED:
+    case REQUEST_RETENTION_SUSPEND:
         out->kind = CMD_RETAIN;
         return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
     case REQUEST_PUBLISH:

@@ -347,6 +347,8 @@ static const struct field retention_fields[] = {
     FIELD(struct msg_retention, keep_s, 3, FIELD_U64, .meaning = "seconds; 0: for ever"),
     FIELD(struct msg_retention, is_removed, 4, FIELD_BOOL, .meaning = "there is no such rule"),
     FIELD(struct msg_retention, keep_failed_s, 11, FIELD_U64, .meaning = "0: keep_s"),
+    FIELD(struct msg_retention, change, 12, FIELD_U8, .max = RETENTION_RESUME,
+          .meaning = "0: the rule; 1: suspend all rules; 2: resume them"),
 };
 const struct schema schema_retention = SCHEMA("retention", struct msg_retention, retention_fields);
 

@@ -358,6 +358,8 @@ struct msg_publish {
     struct bytes baggage; /* likewise */
 };
 
+enum retention_change { RETENTION_RULE, RETENTION_SUSPEND, RETENTION_RESUME };
+
 /* How long runs are kept that have ended. */
 struct msg_retention {
     struct bytes namespace_name;
@@ -365,6 +367,7 @@ struct msg_retention {
     uint64_t keep_s;         /* 0: for ever */
     bool is_removed;         /* there is to be no such rule */
     uint64_t keep_failed_s;  /* for failed runs; 0: keep_s; UINT64_MAX: forever */
+    uint8_t change;          /* enum retention_change; only the first uses the rule above */
 };
 
 /* What is asked of the schedule of a definition. */

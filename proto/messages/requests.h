@@ -51,6 +51,8 @@
     X(DECIDED, LOGIN_RECORD, 172, &schema_serve, RANDOM, SERVE)                                    \
     /* RETENTION_SET with `keep_failed_s`, a field that an older node would skip. */               \
     X(DECIDED, RETENTION_SET_FAILED, 207, &schema_retention, TIMED, CONTROL)                       \
+    /* RETENTION_SET with `change`, likewise. */                                                   \
+    X(DECIDED, RETENTION_SUSPEND, 209, &schema_retention, TIMED, CONTROL)                          \
     /* CONTROL with `renews_compensations`, likewise. */                                           \
     X(DECIDED, CONTROL_RENEW, 230, &schema_control, TIMED, CONTROL)                                \
     /* SIGNAL with `on_reuse`, likewise. */                                                        \

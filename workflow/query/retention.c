@@ -1,6 +1,8 @@
 /* How long runs are kept that have ended: the rules of a namespace, or those of all. */
 #include "workflow/run/state/retention.h"
 
+#include "proto/base/array.h"
+#include "proto/value/counted.h"
 #include "workflow/query/scan/answer.h"
 
 enum { RULES_MAX = 10000 }; /* of all namespaces; then there are more */
@@ -21,6 +23,8 @@ static enum pawl_error one_pack(struct query *query, struct bytes namespace_name
 struct found {
     uint32_t count;
     bool is_in_force, are_more;
+    struct bytes *suspended; /* namespaces */
+    size_t suspended_count, suspended_capacity;
 };
 
 static enum pawl_error row_pack(struct query *query, const struct row *stored, struct found *found)
@@ -33,6 +37,14 @@ static enum pawl_error row_pack(struct query *query, const struct row *stored, s
         wf_retention_rule_pack(query->scratch, stored->key, &rules[i]);
     found->count += (uint32_t)row.rules.count;
     found->is_in_force &= row.is_in_force;
+    if (!row.is_suspended)
+        return PAWL_OK;
+
+    const struct bytes name = arena_copy(query->arena, stored->key);
+    if (name.data == NULL || !ARENA_RESERVE(query->arena, &found->suspended,
+                                            &found->suspended_capacity, found->suspended_count + 1))
+        return PAWL_E_NO_MEMORY;
+    found->suspended[found->suspended_count++] = name;
     return PAWL_OK;
 }
 
@@ -66,7 +78,7 @@ static enum pawl_error all_pack(struct query *query)
     TRY(rules_pack(query, &found));
     if (out->size > begin)
         TRY(query_answer_take(query, begin, &rules));
-    pack_map(out, 4);
+    const struct counted answer = counted_map(out);
     pack_text(out, "namespace");
     pack_null(out);
     pack_text(out, "rules");
@@ -76,6 +88,13 @@ static enum pawl_error all_pack(struct query *query)
     pack_bool(out, found.is_in_force);
     pack_text(out, "areMore");
     pack_bool(out, found.are_more);
+    if (found.suspended_count > 0) {
+        pack_text(out, "suspended");
+        pack_array(out, (uint32_t)found.suspended_count);
+        for (size_t i = 0; i < found.suspended_count; i++)
+            pack_string(out, found.suspended[i]);
+    }
+    counted_close(answer);
     return PAWL_OK;
 }
 

@@ -571,6 +571,7 @@ struct retention_row {
     struct id128 seen;        /* runs before it that had ended earlier have them by now */
     bool is_in_force;         /* so have all */
     uint64_t forgotten_index; /* the newest entry that told of a run that was deleted since */
+    bool is_suspended;        /* no rule applies, because the runs are to be archived */
 };
 
 /* Consecutive scheduled times that have all had their run. */

@@ -216,5 +216,9 @@ components:
           type: boolean
           description: The rules also cover the workflows that finished before the last change.
           x-from: inForce
+        suspended:
+          type: array
+          items: {type: string}
+          description: The namespaces whose rules are suspended for archiving, if there are any.
         hasMore: *hasMore
       example: {namespace: shop, rules: [{definition: null, keepMs: 2592000000}], applied: true}

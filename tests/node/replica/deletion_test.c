@@ -317,6 +317,34 @@ static void test_each_run_that_expires_with_work_is_counted_once(void **state)
     assert_int_equal(fixture->single.replica->partition.tally.runs_expired_with_work, 2);
 }
 
+static void test_suspended_retention_deletes_nothing_until_it_resumes(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct msg_retention usual = {.keep_s = 10};
+    const struct msg_retention own = {.definition = BYTES_LITERAL("job"), .keep_s = 20};
+    const struct msg_retention suspend = {.change = RETENTION_SUSPEND};
+    const struct msg_retention resume = {.change = RETENTION_RESUME};
+    assert_int_equal(deploy(fixture, "job", "1.0.0", DONE), PAWL_OK);
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SET, &usual), PAWL_OK);
+    assert_int_equal(start(fixture, "job", "", "earlier"), PAWL_OK);
+
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SUSPEND, &suspend), PAWL_OK);
+    assert_int_equal(start(fixture, "job", "", "later"), PAWL_OK);
+    assert_int_equal(start(fixture, "job", "", "erased"), PAWL_OK);
+    assert_int_equal(control(fixture, "erased", CONTROL_DELETE, ""), PAWL_OK);
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SET, &own), PAWL_OK);
+    pass_seconds(fixture, 90);
+    assert_true(has_count(fixture, "status = completed", "2"));
+
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SUSPEND, &resume), PAWL_OK);
+    pass_seconds(fixture, 90);
+    assert_true(has_count(fixture, "status = completed", "0"));
+
+    fixture->single.replica->options.level = LEVEL_ARCHIVED_RETENTION - 1;
+    fixture->single.replica->partition.members.latest.is.level = LEVEL_ARCHIVED_RETENTION - 1;
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SUSPEND, &suspend), PAWL_E_VERSION);
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, setup_assertion, teardown)
 
 int main(void)
@@ -327,6 +355,7 @@ int main(void)
         TEST(test_expired_watch_rejects_the_deletion),
         TEST(test_scan_continues_to_the_last_row),
         TEST(test_child_that_is_about_to_start_keeps_its_version),
+        TEST(test_suspended_retention_deletes_nothing_until_it_resumes),
         TEST(test_deletions_wait_for_the_cluster_version),
         TEST(test_no_run_loses_its_version_in_random_histories),
         TEST(test_all_generations_are_deleted),

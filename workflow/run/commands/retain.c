@@ -18,6 +18,10 @@ static enum pawl_error wanted_check(struct decide *decide)
 {
     const struct msg_retention *wanted = &decide->command->retention;
     struct pawl_diag *diag = &decide->decision->diag;
+    if (wanted->change != RETENTION_RULE && decide->context->level < LEVEL_ARCHIVED_RETENTION)
+        return diag_fail(diag, PAWL_E_VERSION,
+                         "suspending retention needs cluster version %d; upgrade all nodes first",
+                         LEVEL_ARCHIVED_RETENTION);
     if (wanted->keep_s != 0 && (wanted->keep_s < KEEP_S_MIN || wanted->keep_s > KEEP_S_MAX))
         return diag_fail(
             diag, PAWL_E_INVALID,
@@ -63,6 +67,29 @@ static enum pawl_error rules_make(struct decide *decide, const struct list *befo
     return PAWL_OK;
 }
 
+static enum pawl_error row_change(struct decide *decide, struct bytes namespace_name,
+                                  struct retention_row *row)
+{
+    const enum retention_change change = decide->command->retention.change;
+    const bool suspends = change == RETENTION_SUSPEND;
+    const char *reason = "";
+    if (change == RETENTION_RULE) {
+        TRY(rules_make(decide, &row->rules, &row->rules));
+    } else if (row->is_suspended != suspends) {
+        row->is_suspended = suspends;
+        reason = suspends ? "suspended" : "resumed";
+    } else {
+        return PAWL_OK; /* a timer may repeat the request */
+    }
+
+    /* Runs lose their expiry during a suspension, so resuming visits them as a new rule does. */
+    row->set_us = decide->context->now_us;
+    row->seen = (struct id128){{0}};
+    row->is_in_force = row->is_suspended;
+    return wf_audit_with_reason(decide, namespace_name, "retention-changed", namespace_name,
+                                bytes_string(reason));
+}
+
 enum pawl_error wf_retain(struct decide *decide)
 {
     struct retention_row row;
@@ -76,11 +103,7 @@ enum pawl_error wf_retain(struct decide *decide)
     if (is_answered)
         return PAWL_OK; /* others may have changed the rules since */
     TRY(wf_retention_get(decide, namespace_name, &row));
-    TRY(rules_make(decide, &row.rules, &row.rules));
-    TRY(wf_audit_in(decide, namespace_name, "retention-changed", namespace_name));
-    row.set_us = decide->context->now_us;
-    row.seen = (struct id128){{0}};
-    row.is_in_force = false;
+    TRY(row_change(decide, namespace_name, &row));
     const size_t begin = decide->scratch->size;
     wf_retention_pack(decide->scratch, namespace_name, &row);
     TRY(wf_scratch_take(decide, begin, &decide->decision->answer));

@@ -1,6 +1,7 @@
 #include "workflow/run/state/retention.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/value/counted.h"
 #include "workflow/rows/derived/attention.h"
 
 struct owed_work wf_owed_work(const struct run_row *row)
@@ -20,6 +21,9 @@ static const struct retention_rule *rule_of(const struct retention_row *row,
                                             struct bytes definition)
 {
     const struct retention_rule *rules = row->rules.elements, *usual = NULL;
+    if (row->is_suspended)
+        return NULL;
+
     for (size_t i = 0; i < row->rules.count; i++) {
         if (bytes_equal(rules[i].definition, definition))
             return &rules[i];
@@ -134,7 +138,7 @@ void wf_retention_pack(struct buffer *out, struct bytes namespace_name,
                        const struct retention_row *row)
 {
     const struct retention_rule *rules = row->rules.elements;
-    pack_map(out, 3);
+    const struct counted answer = counted_map(out);
     pack_pair_string(out, "namespace", namespace_name);
     pack_text(out, "rules");
     pack_array(out, (uint32_t)row->rules.count);
@@ -142,4 +146,10 @@ void wf_retention_pack(struct buffer *out, struct bytes namespace_name,
         wf_retention_rule_pack(out, bytes_of(NULL, 0), &rules[i]);
     pack_text(out, "inForce");
     pack_bool(out, row->is_in_force);
+    if (row->is_suspended) {
+        pack_text(out, "suspended");
+        pack_array(out, 1);
+        pack_string(out, namespace_name);
+    }
+    counted_close(answer);
 }
