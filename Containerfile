@@ -71,7 +71,7 @@ RUN groupadd --gid 10001 pawl \
     && useradd --uid 10001 --gid pawl --home-dir /var/lib/pawl --shell /usr/sbin/nologin \
         --no-log-init pawl \
     && install -d -o pawl -g pawl -m 700 /var/lib/pawl /etc/pawl/secrets /mnt/pawl-files \
-        /var/backups/pawl
+        /var/backups/pawl /mnt/pawl-archive
 COPY --from=programs /install/usr /usr
 
 LABEL org.opencontainers.image.title=pawl \

@@ -36,6 +36,7 @@ x-node: &node
 x-settings: &settings '${PAWL_FILE:-./packaging/compose/pawl.yaml}:/etc/pawl/pawl.yaml:ro,z'
 x-files: &files 'files:/mnt/pawl-files'
 x-backups: &backups 'backups:/var/backups/pawl'
+x-archive: &archive 'archive:/mnt/pawl-archive'
 
 x-node-environment: &node-environment
   PAWL_CONNECTION: /etc/pawl/secrets/admin.pawl # for docker compose exec
@@ -82,18 +83,21 @@ services:
   n1:
     <<: *node
     environment: { <<: *node-environment, PAWL_SERVE_NAME: n1 }
-    volumes: ['n1:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups]
+    volumes:
+      ['n1:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups, *archive]
     ports: ['127.0.0.1:${WEBHOOKS_PORT:-4795}:4785']
 
   n2:
     <<: *node
     environment: { <<: *node-environment, PAWL_SERVE_NAME: n2 }
-    volumes: ['n2:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups]
+    volumes:
+      ['n2:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups, *archive]
 
   n3:
     <<: *node
     environment: { <<: *node-environment, PAWL_SERVE_NAME: n3 }
-    volumes: ['n3:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups]
+    volumes:
+      ['n3:/var/lib/pawl', 'secrets:/etc/pawl/secrets:ro', *settings, *files, *backups, *archive]
 
   # In place of a balancer: one address that outlasts any node.
   gateway:
@@ -185,5 +189,6 @@ volumes:
   n3:
   files:
   backups:
+  archive:
   stats:
   prometheus:

@@ -356,7 +356,7 @@ guides/rate-limits.html:
   retention: How long the history of completed workflows is kept; purge or clean up old executions
     automatically; history time to live; the database keeps growing; delete an instance; remove
     finished runs after some days to save space; an old execution has disappeared
-  archiving: Export closed histories to S3 or long-term storage for compliance
+  archiving: Export closed histories to S3 or long-term storage for compliance; read a deleted run
   quotas: Cap the number of running workflows of a tenant; a noisy neighbour; resource isolation
 
 reference/rate-limits.html:

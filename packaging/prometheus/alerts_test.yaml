@@ -477,6 +477,8 @@ tests:
       - {series: 'pawl_part_up{part="good"}', values: 1x23 0 0 1x5}
       - {series: 'pawl_part_ready{part="files"}', values: 0x30}
       - {series: 'pawl_part_ready{part="gateway"}', values: 1x22 0x8}
+      - {series: 'pawl_part_ready{part="archive/bad"}', values: 0x30}
+      - {series: 'pawl_part_ready{part="archive"}', values: 1x14 0x16}
       - {series: 'pawl_part_restarts_total{part="bad"}', values: 0+1x30}
       - {series: 'pawl_part_restarts_total{part="good"}', values: 0x20 2x10}
       - {series: 'pawl_serve_reload_rejected{part="bad"}', values: 1x30}
@@ -491,6 +493,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="PawlPartDown", part="bad"}', value: 1}
           - {labels: '{alertname="PawlPartNotReady", part="files"}', value: 1}
+          - {labels: '{alertname="PawlArchiveFailing", part="archive/bad"}', value: 1}
           - {labels: '{alertname="PawlPartRestarting", part="bad"}', value: 1}
           - {labels: '{alertname="PawlReloadRejected", part="bad"}', value: 1}
           - {labels: '{alertname="PawlFilesDiffer", part="bad"}', value: 1}

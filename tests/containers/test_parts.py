@@ -41,14 +41,14 @@ def schema_keys(*path: str) -> set[str]:
 def test_the_chart_has_every_part_and_step_type(tmp_path: Path) -> None:
     parts = set(re.findall(r'\[ROLE_\w+\] = \{"(\w+)"', read('programs/cli/serve/plan.c')))
     objects = render('--values', ALL_VALUES, '--values', chart_values(tmp_path / 'values'),
-                     '--set=files.claim=store')
+                     '--set=files.claim=store,archive.enabled=true,archive.claim=archive')
     components = {pod['metadata']['labels']['app.kubernetes.io/component'].split('-')[0]
                   for pod in pods(objects).values()}
     assert components == parts - {'scripts'}, 'only pawl serve isolates scripts'
 
     users = {name for name, pod in pods(objects).items() if 'PAWL_FILES' in json.dumps(pod)}
     assert users == {f'pawl-{name}' for name in ('gateway', 'hooks', 'connect-web', 'backup',
-                                                 'files', 'sql-shop')}
+                                                 'files', 'sql-shop', 'archive')}
     assert {kind for kind, name in objects if name == 'pawl-files'} == {
         'Deployment', 'Service', 'ServiceMonitor', 'NetworkPolicy'}
     assert '100m' in objects['Ingress', 'pawl-gateway']['metadata']['annotations'].values()
@@ -66,12 +66,13 @@ def test_compose_provides_for_every_section() -> None:
     provided = {
         'files': 'files:/mnt/pawl-files' in node and 'files:/mnt/pawl-files' in gateway,
         'backup': 'backups:/var/backups/pawl' in node,
+        'archive': 'archive:/mnt/pawl-archive' in node,
         'http': ':4780' in gateway, 'webhooks': ':4785' in node,
         'stats': 'PAWL_GATEWAY_STATS' in gateway,
         'sso': 'PAWL_GATEWAY_SSO' in read('packaging/compose/sso.yaml')}
     within_nodes = {'nodes', 'node', 'listen', 'ports', 'tls', 'shutdownDelay', 'traces',
                     'namespaces'}
-    assert provided == dict.fromkeys(schema_keys() - within_nodes, True)
+    assert provided == dict.fromkeys(schema_keys() - within_nodes - {'dev'}, True)
 
     overlays = read('packaging/compose/connector.yaml') + read('packaging/compose/sql.yaml')
     for kind in schema_keys('namespace', 'resources') - {'http'}:  # that one serves no steps
@@ -80,10 +81,11 @@ def test_compose_provides_for_every_section() -> None:
 
 def test_a_paused_release_reads_no_source_and_takes_no_backup(tmp_path: Path) -> None:
     objects = render('--values', ALL_VALUES, '--values', chart_values(tmp_path / 'values'),
-                     '--set=backup.paused=true')
+                     '--set=backup.paused=true,archive.enabled=true,archive.claim=archive')
     assert {name for (_, name), found in objects.items()
             if found.get('spec', {}).get('replicas') == 0} == {'pawl-kafka', 'pawl-sql-shop'}
     assert objects['CronJob', 'pawl-backup']['spec']['suspend']
+    assert objects['CronJob', 'pawl-archive']['spec']['suspend']
 
 
 def archive_start(test: Any) -> Stub:
@@ -106,6 +108,25 @@ def release_open(test: Any) -> Release:
         test.pawl_ok('auth', 'create', path.name, '--can', can, '--out', path, namespace='shop')
         secrets[f'{name}.pawl'] = path.read_text()
     return Release(test, secrets)
+
+
+def test_the_chart_archives_a_run_with_its_file(test: Any) -> None:
+    release = release_open(test)
+    objects = render('--set=stats.enabled=false,files.claim=store,archive.enabled=true',
+                     '--set=archive.claim=archive,archive.after.shop=0s')
+    release.start(objects, 'pawl-gateway')
+    token = test.pawl_ok('auth', 'token', '--connection', test.path('chart-admin')).out
+    file = upload(release.wait_ready('PAWL_GATEWAY_LISTEN'), token)
+    test.pawl_ok('def', 'deploy', test.write('archive.yaml', ARCHIVE))
+    test.pawl_ok('wf', 'start', 'archive', '--id', 'old', '-i', json.dumps(file), namespace='shop')
+    test.pawl_ok('wf', 'terminate', 'old', namespace='shop')
+
+    job, folder = release.start(objects, 'pawl-archive'), release.volume('archive')
+    assert job.wait() == 0, job.log()
+    assert 'suspended in shop' in test.pawl_ok('retention', 'ls').out
+    test.pawl_ok('wf', 'show', 'old', '--archive', folder, namespace='shop')
+    assert json.loads((folder / 'shop/files' / file['$file']).read_text()) == SCAN
+    assert list(folder.glob('_audit/*.jsonl'))
 
 
 def test_the_chart_stores_sends_and_restores_a_file(test: Any) -> None:

@@ -4,6 +4,8 @@ pawl_test(client_help_test SOURCES help_test.c ROOMS cli)
 pawl_test(client_settings_test SOURCES settings_test.c ROOMS cli)
 pawl_test(client_archive_file_test SOURCES archive_file_test.c ROOMS cli)
 target_link_options(client_archive_file_test PRIVATE -Wl,--wrap=fsync)
+pawl_test(client_archive_search_test SOURCES archive_search_test.c ROOMS cli)
+target_link_options(client_archive_search_test PRIVATE -Wl,--wrap=ZSTD_decompressStream)
 pawl_test(client_context_files_test SOURCES context_files_test.c
   ${PROJECT_SOURCE_DIR}/tests/node/killed.c ROOMS cli client)
 foreach(call pwrite write renameat mkdir mkdirat fsync unlinkat linkat symlink rename unlink)

@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -75,10 +76,32 @@ static void test_no_flipped_bit_changes_an_archive_unnoticed(void **state)
     assert_int_equal(rmdir(folder), 0);
 }
 
+/* As between two machines on NFS, the lock does not keep the second writer out. */
+static void test_a_writer_whose_draft_was_taken_does_not_finish(void **state)
+{
+    char folder[] = "/tmp/pawl-archive.XXXXXX";
+    struct archive_file files[2];
+    (void)state;
+    assert_non_null(mkdtemp(folder));
+    for (size_t i = 0; i < 2; i++) {
+        assert_int_equal(archive_open(folder, &files[i], NULL), PAWL_OK);
+        assert_int_equal(flock(files[i].folder_fd, LOCK_UN), 0);
+        assert_int_equal(archive_write(&files[i], BYTES_LITERAL("{}\n"), NULL), PAWL_OK);
+    }
+
+    assert_int_equal(archive_finish(&files[0], NULL), PAWL_E_IO);
+    archive_close(&files[0]);
+    assert_int_equal(archive_finish(&files[1], NULL), PAWL_OK);
+    assert_int_equal(unlinkat(files[1].folder_fd, files[1].name, 0), 0);
+    archive_close(&files[1]);
+    assert_int_equal(rmdir(folder), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_folder_is_there_for_good_before_anything_is_in_it),
+        cmocka_unit_test(test_a_writer_whose_draft_was_taken_does_not_finish),
         cmocka_unit_test(test_no_flipped_bit_changes_an_archive_unnoticed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

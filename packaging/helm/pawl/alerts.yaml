@@ -310,6 +310,14 @@ groups:
         annotations:
           summary: The part {{ $labels.part }} on {{ $labels.instance }} is not ready
           runbook: docs/operating/alerts.md#pawlpartnotready
+      - alert: PawlArchiveFailing
+        expr: |
+          pawl_part_ready{part=~"archive(/.*)?"} == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The part {{ $labels.part }} fails or does not finish
+          runbook: docs/operating/alerts.md#pawlarchivefailing
       - alert: PawlPartRestarting
         expr: |
           increase(pawl_part_restarts_total[15m]) > 3

@@ -147,6 +147,16 @@ backup:
   paused: false # restores paused, and stops backups, sql and kafka; unset it after resuming
   resources: { requests: { cpu: 100m, memory: 128Mi } }
 
+archive:
+  enabled: false
+  claim: '' # an existing PersistentVolumeClaim
+  after: {} # the age at which each pawl namespace is archived, such as { shop: 30d }
+  schedule: '0 * * * *' # in UTC
+  deadlineHours: 12 # a job that takes longer fails, and the next one continues
+  maxAgeHours: 3 # PawlArchiveFailing fires if no job has succeeded for this long
+  credential: { key: admin.pawl } # needs admin
+  resources: { requests: { cpu: 100m, memory: 256Mi } }
+
 # Only nodes can reach the peer port, and nothing can reach a connector or a backup job. The lists
 # hold the `from` entries of a NetworkPolicy. An empty list admits every source.
 networkPolicy:

@@ -6,6 +6,7 @@
 
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/admin/credential.h"
+#include "programs/cli/archive/audit_copy.h"
 #include "programs/common/shell/context_files.h"
 #include "proto/base/failpoint.h"
 #include "proto/messages/rights.h"
@@ -289,5 +290,7 @@ static void acts_print(struct bytes answer)
 
 enum exit_code audit_ls(const struct arguments *arguments)
 {
+    if (arguments->values[OPTION_ARCHIVE] != NULL)
+        return audit_copy(arguments);
     return session_list(arguments, pawl_audit, acts_print);
 }

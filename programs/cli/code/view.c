@@ -295,6 +295,12 @@ bool code_show_pack(const struct session *session, struct buffer *out)
     return view_pack(&view, out);
 }
 
+bool code_archived_pack(struct bytes workflow, struct buffer *out)
+{
+    const struct view view = {.answer = workflow, .position = position_of(workflow)};
+    return view.position.is_code ? view_pack(&view, out) : turns_show_pack(workflow, out);
+}
+
 bool code_fork_pack(const struct session *session, struct buffer *out)
 {
     struct view view = {.answer = session_value(session)};

@@ -16,6 +16,8 @@ void code_task_print(struct bytes events, struct bytes task);
 typedef bool code_packer(const struct session *session, struct buffer *out);
 bool code_why_pack(const struct session *session, struct buffer *out);
 bool code_show_pack(const struct session *session, struct buffer *out);
+/* Like code_show_pack, but without a cluster. */
+bool code_archived_pack(struct bytes workflow, struct buffer *out);
 /* Accepts any answer of pawl_control, and changes only that of a fork. */
 bool code_fork_pack(const struct session *session, struct buffer *out);
 bool code_causes_pack(const struct session *session, struct buffer *out);

@@ -158,10 +158,12 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
     sandbox_list_system_paths(&arena, &readable);
     sandbox_list_variable_paths(&arena, &readable);
     read_allow(&ruleset, program);
-    if (sandbox->is_trusted) { /* a backup asks it which files it mentions */
-        char pawld[SIBLING_PATH_BYTES];
-        sibling_find("pawld", pawld);
-        read_allow(&ruleset, pawld);
+    if (sandbox->is_trusted) {
+        char sibling[SIBLING_PATH_BYTES];
+        sibling_find("pawld", sibling); /* a backup asks it which files it mentions */
+        read_allow(&ruleset, sibling);
+        sibling_find("pawl-connect", sibling); /* copies the files of an archive */
+        read_allow(&ruleset, sibling);
     }
     rule_add(&ruleset, "/dev/null", all, 0);
     for (size_t i = 0; i < readable.count; i++)

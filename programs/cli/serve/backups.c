@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 #include <unistd.h>
 
 #include "programs/cli/files/layout.h"
+#include "programs/cli/files/mount_note.h"
 #include "programs/cli/process/thread.h"
 #include "programs/common/shell/session.h"
 #include "runtime/clock.h"
@@ -34,59 +34,6 @@ static uint64_t name_read(const char *name, const char *cluster, const char **re
         return 0;
     *rest_out = rank + 1;
     return (uint64_t)timegm(&civil);
-}
-
-/* ---- the mount ---- */
-
-static dev_t device_of(const char *path)
-{
-    struct stat file;
-    return stat(path, &file) == 0 ? file.st_dev : 0;
-}
-
-/* Shortens a resolved path to the top of its file system. */
-static void mount_point_find(char path[PATH_MAX])
-{
-    const dev_t device = device_of(path);
-    for (char *slash; (slash = strrchr(path, '/')) != NULL;) {
-        *slash = '\0';
-        if (device_of(slash == path ? "/" : path) != device) {
-            *slash = '/';
-            return;
-        }
-    }
-}
-
-/* Without its mount, the directory is an ordinary one on the local disk. So the machine notes the
- * mount on which it has seen backups. */
-static void mount_note(const struct backup_settings *settings, const char *mount)
-{
-    char own[sizeof settings->mount_note];
-    memcpy(own, settings->mount_note, sizeof own);
-    if (mount[0] == '\0' || device_of(mount) == device_of(dirname(own)))
-        return;
-
-    (void)unlink(settings->mount_note);
-    const int ignored = symlink(mount, settings->mount_note); /* the next scan tries again */
-    (void)ignored;
-}
-
-enum mount_state { MOUNT_UNCHANGED, MOUNT_NEW, MOUNT_MISSING };
-
-static enum mount_state mount_inspect(const struct backup_settings *settings,
-                                      char mount_out[PATH_MAX])
-{
-    char noted[PATH_MAX] = "";
-    if (realpath(settings->directory, mount_out) == NULL)
-        return MOUNT_UNCHANGED; /* the backup itself reports that */
-
-    /* The note may be about an earlier directory. */
-    const bool applies = readlink(settings->mount_note, noted, sizeof noted - 1) > 0 &&
-                         (strcmp(mount_out, noted) == 0 || path_is_below(mount_out, noted));
-    mount_point_find(mount_out);
-    if (!applies || strlen(mount_out) > strlen(noted))
-        return MOUNT_NEW;
-    return strcmp(mount_out, noted) == 0 ? MOUNT_UNCHANGED : MOUNT_MISSING;
 }
 
 /* ---- the directory ---- */
@@ -170,13 +117,13 @@ static struct scan directory_prune(const struct backup_settings *settings, bool 
 static struct scan directory_scan(const struct backup_settings *settings, bool may_warn)
 {
     char mount[PATH_MAX];
-    const enum mount_state state = mount_inspect(settings, mount);
+    const enum mount_state state = mount_inspect(settings->mount_note, settings->directory, mount);
     if (state == MOUNT_MISSING)
         return (struct scan){.is_unmounted = true};
 
     const struct scan scan = directory_prune(settings, may_warn);
     if (state == MOUNT_NEW && scan.all.count > 0)
-        mount_note(settings, mount);
+        mount_note(settings->mount_note, mount);
     return scan;
 }
 

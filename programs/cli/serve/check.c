@@ -80,7 +80,7 @@ static enum pawl_error inquiry_start(struct inquiry *inquiry, const struct plan 
     assert(inquiry->state == INQUIRY_NONE);
 
     if (spec->role == ROLE_STATS || spec->role == ROLE_TRACES || spec->role == ROLE_BACKUP ||
-        spec->role == ROLE_SCRIPTS || spec->role == ROLE_FILES)
+        spec->role == ROLE_SCRIPTS || spec->role == ROLE_FILES || spec->role == ROLE_ARCHIVE)
         return PAWL_OK; /* the schema covers all of their settings */
     if (spec->own_log != NULL || spec_find_hung_path(plan, spec) != NULL)
         return PAWL_OK;

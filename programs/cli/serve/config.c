@@ -148,6 +148,7 @@ void config_warn(const struct config *config, bool is_log)
     struct node_pair pair;
     EACH_PAIR (pair, config_get(config, "namespaces")) {
         const struct bytes retention = member_of(pair.value, "retention");
+        minutes_warn(config, member_of(pair.value, "archiveAfter"), is_log);
         minutes_warn(config, retention, is_log);
         minutes_warn(config, member_of(retention, "keep"), is_log);
         minutes_warn(config, member_of(retention, "failed"), is_log);
@@ -342,6 +343,10 @@ static void rules_check(struct config *config, struct bytes settings)
         REJECT(config, keep, "the retention must be at least 10s");
     if (failed_ms > 0 && (failed_ms < keep_ms || is_word(keep, "forever")))
         REJECT(config, failed, "'failed' cannot be shorter than 'keep'");
+    if (member_of(settings, "archiveAfter").size > 0 &&
+        member_of(config->document.root, "archive").size == 0)
+        REJECT(config, node_key(settings, "archiveAfter"),
+               "'archiveAfter' needs a directory; add 'archive: { to: DIR }' at the top level");
     if (member_of(quota, "burst").size > 0 && member_of(quota, "starts").size == 0)
         REJECT(config, member_of(quota, "burst"), "'burst' requires 'starts'");
     EACH_PAIR (pair, member_of(settings, "limits")) {

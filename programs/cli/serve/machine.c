@@ -19,10 +19,18 @@
 #include "runtime/log.h"
 
 enum { GRACE_MS = 30000, CALL_MS = 3000, RETRY_MS = 200, AUDIT_MS = 10000, INSPECTION_MS = 1000 };
+enum { ARCHIVE_EVERY_MS = 3600000, ARCHIVE_OVERDUE_MS = 3600000, ARCHIVE_RETRY_MS = 60000 };
 
 #define EACH_PART(item, machine)                                                                   \
     for (struct part * (item) = (machine)->parts; (item) < (machine)->parts + 2 * PARTS_MAX;       \
          (item)++)
+
+/* A job runs on a schedule, and exits when it is done. */
+static bool runs_as_job(const struct part *part)
+{
+    return part->spec != NULL &&
+           (part->spec->role == ROLE_BACKUP || part->spec->role == ROLE_ARCHIVE);
+}
 
 static bool is_in_maintenance(const struct machine *machine, const struct part *part)
 {
@@ -405,11 +413,12 @@ static void retirees_keep(struct machine *machine, bool must_stop)
 static void part_reap(struct machine *machine, struct part *part)
 {
     const bool was_running = part->child.pid != 0, has_exited = child_has_exited(&part->child);
-    const bool is_job = part->spec != NULL && part->spec->role == ROLE_BACKUP;
+    const bool is_job = runs_as_job(part);
     const int code = child_exit_code(&part->child);
     if (!was_running || part->child.pid != 0)
         return;
     part->failure.text[0] = '\0';
+    part->completed_ms = is_job && has_exited && code == 0 ? clock_monotonic_ms() : 0;
     if (!has_exited || code == EXIT_DENIED)
         machine->provision_ms = 0;
     if (!has_exited || (is_job && code == 0))
@@ -469,6 +478,33 @@ static bool backup_is_wanted(const struct machine *machine, struct part *part)
     return is_due;
 }
 
+/* Returns whether to start the job. Only the leader's machine archives, which avoids duplicates;
+ * safety does not depend on that. The job deletes runs, so outdated settings stop it. */
+static bool archive_keep(const struct machine *machine, struct part *part)
+{
+    const uint64_t given_ms =
+        config_duration_ms(member_of(config_get(&machine->plan->config, "archive"), "every"));
+    const uint64_t every_ms = given_ms != 0 ? given_ms : ARCHIVE_EVERY_MS;
+    const bool has_new_settings = part->running.settings != part->wanted.settings;
+    const bool is_responsible = machine->standing.is_leader && !machine->status.is_file_outdated;
+    if (!is_responsible || has_new_settings)
+        process_stop(machine, &part->child);
+    if (!is_responsible)
+        part->failure.text[0] = '\0';
+    if (!is_responsible || !machine->are_rules_stored)
+        return false;
+
+    if (has_new_settings)
+        return true;
+
+    /* A pass that fails for one run still writes a file of the others, so retries are slow. */
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (part->failure.text[0] != '\0')
+        return now_ms - part->failed_ms >=
+               (every_ms < ARCHIVE_RETRY_MS ? every_ms : ARCHIVE_RETRY_MS);
+    return part->completed_ms == 0 || now_ms - part->completed_ms >= every_ms;
+}
+
 static void part_keep(struct machine *machine, struct part *part)
 {
     struct child *child = &part->child;
@@ -491,8 +527,10 @@ static void part_keep(struct machine *machine, struct part *part)
         return;
     }
 
-    const bool is_job = part->spec->role == ROLE_BACKUP;
-    if (!part->has_access || (is_job && !backup_is_wanted(machine, part)))
+    const bool is_job = runs_as_job(part);
+    if (!part->has_access || (part->spec->role == ROLE_BACKUP && !backup_is_wanted(machine, part)))
+        return;
+    if (part->spec->role == ROLE_ARCHIVE && !archive_keep(machine, part))
         return;
     if (awaits_store(machine, part) || machine->plan->survey.is_pending ||
         spec_inspect_store(machine->plan, part->spec).state == PATH_PENDING)
@@ -509,16 +547,33 @@ static void part_keep(struct machine *machine, struct part *part)
     arena_done(&arena);
 }
 
+/* Returns NULL unless the part is an archive job that may never exit. */
+static const char *archive_stall_describe(const struct machine *machine, const struct part *part)
+{
+    if (part->spec->role != ROLE_ARCHIVE || part->child.pid == 0)
+        return NULL;
+    if (spec_find_hung_path(machine->plan, part->spec) != NULL)
+        return "its mount does not respond";
+    return clock_monotonic_ms() - part->child.started_ms > ARCHIVE_OVERDUE_MS
+               ? "it has been running for over an hour"
+               : NULL;
+}
+
 static struct part_status part_describe(const struct machine *machine, const struct part *part)
 {
-    const bool is_job = part->spec->role == ROLE_BACKUP;
+    const bool is_job = runs_as_job(part);
+    const char *stall = archive_stall_describe(machine, part);
     struct part_status status = {
         .pid = part->child.pid, .restarts = part->restarts, .started_ms = part->child.started_ms};
     memcpy(status.name, part->name, sizeof status.name);
     snprintf(status.address, sizeof status.address, "%.23s", part_address(machine, part));
     if (status.pid != 0 && part->child.kill_ms != 0) {
         status.state = PART_STOPPING;
-    } else if (is_job &&
+    } else if (stall != NULL) {
+        status.state = PART_UNREADY;
+        snprintf(status.problem, sizeof status.problem, "%s; check the storage of 'archive.to'",
+                 stall);
+    } else if (part->spec->role == ROLE_BACKUP &&
                backups_problem(&machine->backups, status.problem, sizeof status.problem)) {
         status.state = PART_UNREADY;
     } else if (part->failure.text[0] != '\0' && (status.pid == 0 || is_job)) {
@@ -637,7 +692,7 @@ static void parts_inspect(struct machine *machine)
             continue;
         }
         part->wanted = part_fingerprint(machine, part);
-        part->is_changing |= part->spec->role != ROLE_BACKUP && !is_current(part);
+        part->is_changing |= !runs_as_job(part) && !is_current(part);
         if (part->spec->role != ROLE_BACKUP || !value_integer(member_of(backup, "keep"), &keep))
             continue;
         snprintf(settings.directory, sizeof settings.directory, "%s",

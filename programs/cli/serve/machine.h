@@ -42,6 +42,7 @@ struct part {
     uint32_t restarts;
     struct pawl_diag failure; /* of its last process */
     uint64_t failed_ms;
+    uint64_t completed_ms; /* when a job last succeeded; 0: its last process has not */
 };
 
 /* Starts zeroed, and must live until the process exits. */

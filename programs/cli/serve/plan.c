@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "programs/cli/archive/place.h"
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/resources/excerpt.h"
 #include "programs/common/shell/arguments.h"
@@ -30,6 +31,7 @@ static const struct program {
     [ROLE_HOOKS] = {"hooks", {"pawl-hooks", "hooks"}, "monitor"},
     [ROLE_TRACES] = {"traces", {"pawl-traces", "traces"}, "listen"},
     [ROLE_BACKUP] = {"backup", {"pawl", "backup", "create"}, NULL},
+    [ROLE_ARCHIVE] = {"archive", {"pawl"}, NULL},
     [ROLE_CONNECT] = {"connect", {"pawl-connect", "connect"}, "listen"},
     [ROLE_SQL] = {"sql", {"pawl-sql", "sql", "serve"}, "listen"},
     [ROLE_KAFKA] = {"kafka", {"pawl-kafka", "kafka"}, "listen"},
@@ -430,11 +432,10 @@ static void traces_add(struct plan *plan)
     permit(plan, spec, "*", "read");
 }
 
-/* A missing directory fails only the backups: a mount that is down must not stop the node. */
-static void backup_add(struct plan *plan)
+/* A missing directory fails only the job: a mount that is down must not stop the node. */
+static struct spec *job_add(struct plan *plan, enum role role, const char *space, struct bytes to)
 {
-    const struct bytes to = member_of(SETTING("backup"), "to");
-    struct spec *spec = spec_add(plan, ROLE_BACKUP, NULL, to);
+    struct spec *spec = spec_add(plan, role, space, to);
     char *path = config_path(&plan->config, to);
     if (path_is_known_within(plan->data, path) || path_is_known_within(plan->secret.path, path) ||
         path_is_known_within(plan->config.directory, path))
@@ -444,6 +445,36 @@ static void backup_add(struct plan *plan)
     ADD(sandbox.writable, "%s", path);
     texts_append(&plan->config.arena, &plan->hidden, path);
     spec->sandbox.is_trusted = true;
+    return spec;
+}
+
+/* Archives the runs of a namespace, or the audit log if `space` is NULL. */
+static void archive_add(struct plan *plan, const char *space, struct bytes age)
+{
+    const struct bytes to = member_of(SETTING("archive"), "to");
+    struct spec *spec = job_add(plan, ROLE_ARCHIVE, space, to);
+    const char *path = config_path(&plan->config, to);
+    ADD(environment, ARCHIVE_NOTE_VARIABLE "=%s/mount", state_grant(plan, spec, "archive"));
+    if (space == NULL) {
+        ADD(words, "audit");
+        ADD(words, "--archive=%s/_audit", path); /* no namespace has an underscore */
+        return;
+    }
+
+    ADD(words, "archive");
+    ADD(words, "%s/%s", path, space);
+    ADD(words, "--older-than=%s", TEXT(age));
+    ADD(words, "--with-files");
+    ADD(words, "--names=standard");
+}
+
+static void archives_add(struct plan *plan)
+{
+    struct node_pair pair;
+    archive_add(plan, NULL, bytes_of(NULL, 0));
+    EACH_PAIR (pair, SETTING("namespaces"))
+        if (member_of(pair.value, "archiveAfter").size > 0)
+            archive_add(plan, TEXT(pair.key_node), member_of(pair.value, "archiveAfter"));
 }
 
 /* One process serves all namespaces, because they share a port. */
@@ -599,23 +630,32 @@ static void scripts_add(struct plan *plan, const char *space, struct bytes setti
 
 /* ---- files ---- */
 
+/* Only the names can be compared while a mount is missing. */
+static bool is_within(const char *inner, const char *outer)
+{
+    return path_is_known_within(inner, outer) || path_is_below(inner, outer) ||
+           strcmp(inner, outer) == 0;
+}
+
 static void shared_directory_check(struct plan *plan, struct bytes node)
 {
     const char *path = plan->files.directory;
     const struct bytes to = member_of(SETTING("backup"), "to");
     const char *backups = to.size > 0 ? config_path(&plan->config, to) : plan->data;
 
-    /* Only the names can be compared while a mount is missing. */
     bool is_exposed = false;
     for (const char *const *inner =
              NAMES(plan->data, plan->secret.path, plan->config.directory, backups);
          *inner != NULL; inner++)
-        is_exposed |= path_is_known_within(*inner, path) || path_is_below(*inner, path) ||
-                      strcmp(*inner, path) == 0;
+        is_exposed |= is_within(*inner, path);
     if (is_exposed)
         REJECT(&plan->config, node,
                "'directory' must not contain this file, the secret, the data directory or the "
                "backups");
+
+    const struct bytes archive = member_of(SETTING("archive"), "to");
+    if (archive.size > 0 && is_within(config_path(&plan->config, archive), path))
+        REJECT(&plan->config, archive, "'to' must not be inside 'files.directory'");
     TEXTS_ADD(&plan->config.arena, &plan->hidden, "%s", path);
 }
 
@@ -623,7 +663,8 @@ static void files_grant(struct plan *plan, struct spec *spec)
 {
     struct arena *arena = &plan->config.arena;
     const struct bytes s3 = member_of(SETTING("files"), "s3");
-    const char *slash = strchr(spec->name, '/');
+    /* An archived run may refer to the file of a child in another namespace. */
+    const char *slash = spec->role != ROLE_ARCHIVE ? strchr(spec->name, '/') : NULL;
 
     /* A script can read whatever its part can, and the bucket's keys reach every namespace. */
     if (s3.size > 0 && spec->role == ROLE_SCRIPTS &&
@@ -666,7 +707,7 @@ static void files_add(struct plan *plan)
     for (struct spec *spec = plan->specs; spec < plan->specs + plan->spec_count; spec++)
         if (spec->role == ROLE_GATEWAY || spec->role == ROLE_HOOKS || spec->role == ROLE_BACKUP ||
             spec->role == ROLE_CONNECT || spec->role == ROLE_SQL || spec->role == ROLE_SCRIPTS ||
-            spec->role == ROLE_FILES)
+            spec->role == ROLE_FILES || spec->role == ROLE_ARCHIVE)
             files_grant(plan, spec);
 }
 
@@ -688,7 +729,9 @@ void plan_make(struct plan *plan)
     if (SETTING("traces").size > 0)
         traces_add(plan);
     if (member_of(SETTING("backup"), "to").size > 0)
-        backup_add(plan);
+        (void)job_add(plan, ROLE_BACKUP, NULL, member_of(SETTING("backup"), "to"));
+    if (member_of(SETTING("archive"), "to").size > 0)
+        archives_add(plan);
     if (config->is_dev && member_of(SETTING("namespaces"), "default").size == 0)
         connect_add(plan, "default", bytes_of(NULL, 0));
     hooks_add(plan);

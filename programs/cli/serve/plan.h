@@ -19,6 +19,7 @@ enum role {
     ROLE_HOOKS,
     ROLE_TRACES,
     ROLE_BACKUP,
+    ROLE_ARCHIVE,
     ROLE_CONNECT,
     ROLE_SQL,
     ROLE_KAFKA,

@@ -252,7 +252,7 @@ static enum pawl_error retention_apply(struct provision *provision, struct pawl 
 }
 
 struct rule {
-    enum { RULE_RETENTION, RULE_QUOTA, RULE_LIMIT } kind;
+    enum { RULE_RETENTION, RULE_QUOTA, RULE_LIMIT, RULE_ARCHIVE } kind;
     const char *space, *type;
     struct bytes node;
     struct recorded_rule digests;
@@ -264,15 +264,19 @@ struct rules {
     size_t count, capacity;
 };
 
+static uint64_t rule_key(struct provision *provision, const struct rule *rule)
+{
+    return record_digest(bytes_string(
+        texts_format(&provision->arena, "%s %d %s", rule->space, (int)rule->kind, rule->type)));
+}
+
 static void rule_add(struct provision *provision, struct rules *rules, struct rule rule)
 {
     if (rule.node.size == 0)
         return;
 
-    const char *key =
-        texts_format(&provision->arena, "%s %d %s", rule.space, (int)rule.kind, rule.type);
-    rule.digests = (struct recorded_rule){record_digest(bytes_string(key)),
-                                          record_digest(rule.node), provision->record.revision};
+    rule.digests = (struct recorded_rule){rule_key(provision, &rule), record_digest(rule.node),
+                                          provision->record.revision};
     memory_require(
         ARENA_RESERVE(&provision->arena, &rules->at, &rules->capacity, rules->count + 1));
     rules->at[rules->count++] = rule;
@@ -284,6 +288,12 @@ static struct rules rules_list(struct provision *provision)
     struct node_pair space, limit;
     EACH_PAIR (space, config_get(&provision->plan->config, "namespaces")) {
         const char *name = STRING(space.key);
+
+        /* This comes first, so that a new retention rule deletes nothing in between. */
+        if (!provision->plan->config.is_dev)
+            rule_add(provision, &rules,
+                     (struct rule){RULE_ARCHIVE, name, "",
+                                   .node = member_of(space.value, "archiveAfter")});
         rule_add(
             provision, &rules,
             (struct rule){RULE_RETENTION, name, "", .node = member_of(space.value, "retention")});
@@ -301,6 +311,8 @@ static enum pawl_error rule_send(struct provision *provision, struct pawl *pawl,
 {
     if (rule->kind == RULE_RETENTION)
         return retention_apply(provision, pawl, rule->node);
+    if (rule->kind == RULE_ARCHIVE)
+        return retention_suspend_ask(pawl, rule->space, true, NULL, &provision->diag);
 
     const char *json = json_of(provision, rule->node);
     const struct pawl_quota quota = {.size = sizeof quota, .quota_json = json};
@@ -315,11 +327,14 @@ static enum pawl_error rules_send(struct provision *provision, struct rules *rul
 {
     struct pawl_options options = provision->options;
     struct pawl *pawl = NULL;
+    const char *unprotected = NULL; /* a namespace whose retention could not be suspended */
     enum pawl_error error = PAWL_OK;
     for (size_t i = 0; i < rules->count && error == PAWL_OK; i++) {
         struct rule *rule = &rules->at[i];
         const struct recorded_rule *last = record_find_rule(&provision->record, rule->digests.key);
         if (last != NULL && last->value == rule->digests.value)
+            continue;
+        if (rule->kind == RULE_RETENTION && rule->space == unprotected)
             continue;
 
         if (options.namespace_name != rule->space) {
@@ -329,10 +344,51 @@ static enum pawl_error rules_send(struct provision *provision, struct rules *rul
         }
         error = rule_send(provision, pawl, rule);
         rule->is_set = error == PAWL_OK;
+        if (rule->kind == RULE_ARCHIVE && !rule->is_set)
+            unprotected = rule->space;
         error = outcome_note(provision, error, rule->node, rejection);
     }
     pawl_close(pawl);
     return error;
+}
+
+/* Returns whether an earlier file has set the rule, and this one omits it. */
+static bool is_omitted(const struct provision *provision, const struct rules *rules, uint64_t key)
+{
+    for (size_t i = 0; i < rules->count; i++)
+        if (rules->at[i].digests.key == key)
+            return false;
+    return record_find_rule(&provision->record, key) != NULL;
+}
+
+/* Other rules stay when the file omits them. A suspension must not, or the runs would pile up. */
+static enum pawl_error suspensions_end(struct provision *provision, const struct rules *rules)
+{
+    struct pawl_answer *answer = NULL;
+    struct bytes name;
+    bool is_any_omitted = false;
+    for (size_t i = 0; i < provision->record.rule_count; i++)
+        is_any_omitted |= is_omitted(provision, rules, provision->record.rules[i].key);
+    if (!is_any_omitted)
+        return PAWL_OK;
+
+    const enum pawl_error error = pawl_retention(provision->admin, &answer, &provision->diag);
+    if (error != PAWL_OK) {
+        pawl_answer_free(answer);
+        return error;
+    }
+
+    EACH_ELEMENT (name, member_of(answer_take(provision, answer), "suspended")) {
+        const struct rule rule = {
+            .kind = RULE_ARCHIVE, .space = config_text(&provision->plan->config, name), .type = ""};
+        if (!is_omitted(provision, rules, rule_key(provision, &rule)))
+            continue;
+
+        TRY(retention_suspend_ask(provision->admin, rule.space, false, NULL, &provision->diag));
+        log_print("warn", "%s is no longer archived, so its retention rules apply again",
+                  rule.space);
+    }
+    return PAWL_OK;
 }
 
 /* ---- the record ---- */
@@ -455,6 +511,7 @@ enum pawl_error provision_rules(struct provision *provision, struct pawl_diag *r
     if (provision->is_outdated)
         return PAWL_OK;
     TRY(rules_send(provision, &rules, rejection_out));
+    TRY(suspensions_end(provision, &rules));
 
     /* Each conflict means that another machine has finished, so this ends. */
     while (provision->has_record) {

@@ -79,6 +79,7 @@ bool standing_holds(const struct standing *standing, enum role role)
         return standing->state == STANDING_STOPPED || standing->state == STANDING_STANDBY;
     case ROLE_TRACES:
     case ROLE_BACKUP:
+    case ROLE_ARCHIVE:
     case ROLE_CONNECT:
     case ROLE_SQL:
     case ROLE_KAFKA:

@@ -7,12 +7,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "programs/cli/archive/place.h"
+#include "programs/cli/archive/stored_files.h"
 #include "programs/cli/workflow/archive_file.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
+#include "programs/common/admin/credentials.h"
 #include "programs/common/resources/document.h"
 #include "proto/base/array.h"
 #include "proto/base/failpoint.h"
+#include "proto/text/file_id.h"
 #include "proto/text/json.h"
 #include "workflow/time/duration.h"
 
@@ -22,6 +26,7 @@ enum {
     FILE_BYTES = 256 << 20,
     AGAIN_MS = 60000,
     HANDS = 32,
+    COPY_FAILURES_MAX = 100, /* of one pass; the store or the disk has then failed */
     LINE_BYTES_KEPT = 1 << 20,
 };
 
@@ -35,28 +40,33 @@ struct archive {
     struct session session;
     char query[96], by[NAME_BYTES_MAX];
     int64_t age_s;
-    bool has_warned;       /* of a retention rule that still comes first */
-    pthread_mutex_t mutex; /* for all that follows, while hands are at work */
+    bool copies_files;
+    _Atomic size_t uncopied_count; /* of this pass: runs that stay because of a stored file */
+    bool has_warned;               /* of a retention rule that still comes first */
+    pthread_mutex_t mutex;         /* for all that follows, while hands are at work */
     struct archive_file file;
     struct archived *runs;
     size_t count, capacity;
     char found[PAGE_RUNS][37]; /* runs that are to be written */
     size_t found_count, next;  /* of them, or of `runs`: whose turn it is */
     size_t deleted;
-    size_t staying_count;    /* of this pass: they cannot be deleted now */
-    char staying[37];        /* the first of them, */
-    struct pawl_diag reason; /* and why */
-    size_t unsettled_count;  /* of this pass: they stay until an operator settles them */
-    enum pawl_error error;   /* the first one; its text is the session's */
+    size_t staying_count;          /* of this pass: they cannot be deleted now */
+    char staying[37];              /* the first of them, */
+    struct pawl_diag reason;       /* and why */
+    size_t unsettled_count;        /* of this pass: they stay until an operator settles them */
+    struct pawl_diag copy_failure; /* the first cause of `uncopied_count` */
+    enum pawl_error error;         /* the first one; its text is the session's */
 };
 
 /* Each asks the cluster about one run after the other, so that many questions are on their way. */
 struct hand {
     struct archive *archive;
-    struct session session; /* with an answer and a text of its own */
-    struct buffer line;     /* what is not in the file yet of the run at hand */
-    bool has_file;          /* its line is long, and the others wait until it has ended */
-    enum pawl_error error;  /* of writing inside of a history */
+    struct session session;        /* with an answer and a text of its own */
+    struct buffer line;            /* what is not in the file yet of the run at hand */
+    bool has_file;                 /* its line is long, and the others wait until it has ended */
+    enum pawl_error error;         /* of writing inside of a history */
+    struct buffer file_keys;       /* of the run's stored files that were handled lately */
+    struct pawl_diag copy_failure; /* of this run; empty if there is none */
     pthread_t thread;
 };
 
@@ -79,6 +89,7 @@ static enum pawl_error hands_work(struct archive *archive, void *(*work)(void *h
             (void)pthread_join(hands[i].thread, NULL);
         pawl_answer_free(hands[i].session.answer);
         buffer_done(&hands[i].line);
+        buffer_done(&hands[i].file_keys);
     }
     return archive->error;
 }
@@ -103,6 +114,46 @@ static void refusal_keep(struct hand *hand, const char *run, enum pawl_error err
         return;
     snprintf(archive->staying, sizeof archive->staying, "%s", run);
     archive->reason = hand->session.diag;
+}
+
+/* ---- stored files ---- */
+
+/* A history repeats a reference in many events. */
+static bool is_repeated(struct hand *hand, struct bytes key)
+{
+    enum { RECENT_BYTES = 64 << 10 };
+    struct buffer *keys = &hand->file_keys;
+    for (size_t at = 0; at < keys->size && !keys->is_failed;) {
+        const struct bytes earlier = bytes_string((const char *)keys->data + at);
+        if (bytes_equal(earlier, key))
+            return true;
+        at += earlier.size + 1;
+    }
+
+    if (keys->size > RECENT_BYTES)
+        buffer_reset(keys);
+    buffer_append(keys, key.data, key.size);
+    buffer_append(keys, "", 1);
+    return false;
+}
+
+/* Any caller can send a reference that the store does not have, so that must not keep a run. */
+static void files_copy(struct hand *hand, const char *run, struct bytes value)
+{
+    const struct archive *archive = hand->archive;
+    struct bytes key;
+    while (archive->copies_files && hand->copy_failure.text[0] == '\0' &&
+           file_path_next(&value, &key)) {
+        if (archive->uncopied_count >= COPY_FAILURES_MAX)
+            (void)diag_fail(&hand->copy_failure, PAWL_E_IO, "too many copies have failed");
+        else if (!is_repeated(hand, key) &&
+                 stored_file_copy(archive->file.folder, key, &hand->copy_failure) ==
+                     PAWL_E_NOT_FOUND)
+            fprintf(
+                stderr,
+                "warning: run %s is archived without the file %.*s, which is not in the store\n",
+                run, (int)key.size, (const char *)key.data);
+    }
 }
 
 /* ---- writing ---- */
@@ -143,6 +194,7 @@ static void page_put(struct history_pages *pages, const struct pawl_answer *page
 {
     struct hand *hand = pages->user;
     struct buffer text = {0};
+    files_copy(hand, pages->run_id, history_events(page));
     answer_write(hand, API_HistoryEvent, history_events(page), &text);
     if (text.is_failed)
         hand->error = PAWL_E_NO_MEMORY;
@@ -168,6 +220,7 @@ static enum pawl_error workflow_put(struct hand *hand, const struct pawl_target 
     if (error == PAWL_E_NOT_FOUND)
         return put(hand, "null");
     TRY(error);
+    files_copy(hand, target->run, session_value(session));
     answer_write(hand, API_Workflow, session_value(session), &hand->line);
     return PAWL_OK;
 }
@@ -193,11 +246,19 @@ static enum pawl_error line_write(struct hand *hand, const char *run, struct arc
         error = put(hand, "],\"workflow\":");
     if (error == PAWL_OK)
         error = workflow_put(hand, &target, &has_ended);
-    const bool is_whole = has_ended && pages.told[0] != '\0';
+    const bool has_files = hand->copy_failure.text[0] == '\0';
+    const bool is_whole = has_ended && pages.told[0] != '\0' && has_files;
+    if (error == PAWL_OK && pages.is_truncated)
+        error = put(hand, ",\"truncated\":true");
     if (error == PAWL_OK)
         error = put(hand, is_whole ? ",\"isWhole\":true}\n" : ",\"isWhole\":false}\n");
-    if (error == PAWL_OK)
+
+    /* A run whose files are missing is left out, unless a part of its line is written already. */
+    if (error == PAWL_OK && (has_files || hand->has_file))
         error = line_flush(hand);
+    if (error == PAWL_OK && hand->has_file && hand->session.answer != NULL)
+        index_add(&hand->archive->file.index, session_value(&hand->session));
+    buffer_reset(&hand->line);
     if (is_whole) {
         snprintf(archived->run, sizeof archived->run, "%s", run);
         memcpy(archived->told, pages.told, sizeof archived->told);
@@ -249,11 +310,15 @@ static void run_write(struct hand *hand, const char *run)
     struct archived archived = {.run = ""};
     if (!can_go(hand, run))
         return;
+    buffer_reset(&hand->file_keys);
+    hand->copy_failure = (struct pawl_diag){0};
     enum pawl_error error = line_write(hand, run, &archived);
     if (!hand->has_file)
         pthread_mutex_lock(&hand->archive->mutex);
     if (error == PAWL_OK)
         error = archived_keep(hand, &archived);
+    if (hand->copy_failure.text[0] != '\0' && hand->archive->uncopied_count++ == 0)
+        hand->archive->copy_failure = hand->copy_failure;
     failure_keep(hand, error);
     hand->has_file = false;
     pthread_mutex_unlock(&hand->archive->mutex);
@@ -382,15 +447,16 @@ static enum pawl_error retention_check(struct archive *archive)
 
     const struct bytes rule = shortest_rule(member_of(session_value(session), "rules"),
                                             values[OPTION_DEFINITION], &keep_s);
-    const bool comes_first = keep_s <= archive->age_s + (follows ? AGAIN_MS / 1000 : 0);
+    const bool comes_first = member_of(session_value(session), "suspended").size == 0 &&
+                             keep_s <= archive->age_s + (follows ? AGAIN_MS / 1000 : 0);
     if (comes_first && !archive->has_warned) {
         const struct bytes name = value_map_string(rule, BYTES_LITERAL("definition"));
         FILE *out = follows ? stderr : warning_stream(session->arguments);
         fputs("warning: the retention rule of ", out);
         text_print(out, name.size > 0 ? name : BYTES_LITERAL("the namespace"));
         fprintf(out,
-                " deletes workflows before --older-than %s can archive them; lower that age, or "
-                "lengthen the rule, which pawl retention ls shows\n",
+                " deletes workflows before --older-than %s can archive them; lower that age, "
+                "lengthen the rule, which pawl retention ls shows, or run pawl retention suspend\n",
                 values[OPTION_OLDER_THAN]);
     }
     archive->has_warned = comes_first;
@@ -447,6 +513,15 @@ static void staying_tell(const struct archive *archive)
     fputc('\n', stderr);
 }
 
+/* A caller that may see runs, but not their payloads, would write useless lines. */
+static enum pawl_error permission_check(struct session *session)
+{
+    session_answer_take(session, NULL);
+    TRY(pawl_whoami(session->pawl, &session->answer, &session->diag));
+    return credential_require(session_value(session), "read", pawl_namespace(session->pawl),
+                              &session->diag);
+}
+
 /* What is left of a file that could not be finished is dropped: nothing in it was deleted. */
 static enum pawl_error archive_all(struct archive *archive)
 {
@@ -455,9 +530,11 @@ static enum pawl_error archive_all(struct archive *archive)
     enum pawl_error error;
     const char *next = NULL;
     TRY(retention_check(archive));
+    TRY(permission_check(session));
 
     archive->error = PAWL_OK;
     archive->staying_count = archive->unsettled_count = 0;
+    archive->uncopied_count = 0;
     do {
         const struct pawl_list list = {.size = sizeof list,
                                        .query = archive->query,
@@ -478,6 +555,9 @@ static enum pawl_error archive_all(struct archive *archive)
     } while (next != NULL);
     if (error == PAWL_OK)
         error = file_finish(archive);
+    if (error == PAWL_OK && archive->uncopied_count > 0)
+        error = diag_fail(&session->diag, PAWL_E_IO, "%zu run(s) stay in the cluster: %s",
+                          (size_t)archive->uncopied_count, archive->copy_failure.text);
     staying_tell(archive);
     pawl_answer_free(page);
     archive_drop(&archive->file);
@@ -521,7 +601,9 @@ enum exit_code archive_make(const struct arguments *arguments)
     struct archive archive = {.mutex = PTHREAD_MUTEX_INITIALIZER};
     struct pawl_diag diag = {0};
     int64_t age_us = 0;
-    if (arguments_check(arguments, &age_us, &diag) != PAWL_OK) {
+    if (arguments_check(arguments, &age_us, &diag) != PAWL_OK ||
+        (arguments->values[OPTION_WITH_FILES] != NULL &&
+         stored_files_find(arguments, &archive.copies_files, &diag) != PAWL_OK)) {
         (void)error_print(arguments, PAWL_E_INVALID, diag.text, NULL);
         return EXIT_USAGE;
     }
@@ -536,8 +618,9 @@ enum exit_code archive_make(const struct arguments *arguments)
     enum exit_code code = session_open(&archive.session, arguments);
     if (code != EXIT_OK)
         return code;
-    const enum pawl_error error =
-        archive_open(arguments->words[0], &archive.file, &archive.session.diag);
+    enum pawl_error error = place_check_mount(arguments->words[0], &archive.session.diag);
+    if (error == PAWL_OK)
+        error = archive_open(arguments->words[0], &archive.file, &archive.session.diag);
     if (error == PAWL_OK) {
         code = archive_until_told(&archive);
         archive_close(&archive.file);

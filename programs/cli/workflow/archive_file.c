@@ -1,8 +1,11 @@
 #include "programs/cli/workflow/archive_file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/random.h>
@@ -11,9 +14,6 @@
 #include <unistd.h>
 
 #include <zstd.h>
-
-/* Under this one a file is written; what a killed program has left of one is written over. */
-static const char unfinished[] = "unfinished.jsonl.zst";
 
 static enum pawl_error fail(const struct archive_file *file, const char *what,
                             struct pawl_diag *diag)
@@ -35,6 +35,21 @@ static enum pawl_error parent_sync(const struct archive_file *file, bool is_made
     if (fd >= 0)
         close(fd);
     return error;
+}
+
+static int is_draft(const struct dirent *entry)
+{
+    return fnmatch("unfinished*.jsonl.zst", entry->d_name, 0) == 0;
+}
+
+/* Deletes what killed commands have left. On NFS, the lock of a directory does not reach other
+ * machines, so a draft may be in use. Its writer then fails to rename it, and deletes no run. */
+static void drafts_delete(const struct archive_file *file)
+{
+    struct dirent **entries = NULL;
+    for (int i = scandir(file->folder, &entries, is_draft, NULL); i-- > 0; free(entries[i]))
+        (void)unlinkat(file->folder_fd, entries[i]->d_name, 0);
+    free((void *)entries);
 }
 
 enum pawl_error archive_open(const char *folder, struct archive_file *file_out,
@@ -66,10 +81,17 @@ enum pawl_error archive_open(const char *folder, struct archive_file *file_out,
 
 static enum pawl_error begin(struct archive_file *file, struct pawl_diag *diag)
 {
-    file->fd = openat(file->folder_fd, unfinished, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    unsigned long long random;
+    if (getrandom(&random, sizeof random, 0) != sizeof random)
+        return fail(file, "name a file in", diag);
+
+    drafts_delete(file);
+    snprintf(file->draft, sizeof file->draft, "unfinished-%016llx.jsonl.zst", random);
+    file->fd = openat(file->folder_fd, file->draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file->fd < 0)
         return fail(file, "create a file in", diag);
     file->bytes = 0;
+    index_done(&file->index);
     (void)ZSTD_CCtx_reset(file->zstd, ZSTD_reset_session_only);
     /* The file becomes the only copy of its runs. This cannot fail directly after a reset. */
     (void)ZSTD_CCtx_setParameter(file->zstd, ZSTD_c_checksumFlag, 1);
@@ -130,13 +152,27 @@ static bool name_draw(char name_out[ARCHIVE_NAME_BYTES])
     return true;
 }
 
+static enum pawl_error index_write(struct archive_file *file, struct pawl_diag *diag)
+{
+    struct buffer frame = {0};
+    file->index.data_bytes = (uint64_t)lseek(file->fd, 0, SEEK_CUR);
+    index_pack(&file->index, &frame);
+
+    const enum pawl_error error = frame.is_failed
+                                      ? diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the index")
+                                      : write_all(file, frame.data, frame.size, diag);
+    buffer_done(&frame);
+    return error;
+}
+
 enum pawl_error archive_finish(struct archive_file *file, struct pawl_diag *diag)
 {
     TRY(compress(file, bytes_of(NULL, 0), ZSTD_e_end, diag));
+    TRY(index_write(file, diag));
     if (fsync(file->fd) != 0)
         return fail(file, "sync a file in", diag);
     if (!name_draw(file->name) ||
-        renameat(file->folder_fd, unfinished, file->folder_fd, file->name) != 0)
+        renameat(file->folder_fd, file->draft, file->folder_fd, file->name) != 0)
         return fail(file, "rename a file in", diag);
     if (fsync(file->folder_fd) != 0)
         return fail(file, "sync", diag);
@@ -151,7 +187,7 @@ void archive_drop(struct archive_file *file)
         return;
     close(file->fd);
     file->fd = -1;
-    (void)unlinkat(file->folder_fd, unfinished, 0);
+    (void)unlinkat(file->folder_fd, file->draft, 0);
 }
 
 void archive_close(struct archive_file *file)
@@ -160,4 +196,5 @@ void archive_close(struct archive_file *file)
     if (file->folder_fd >= 0)
         close(file->folder_fd);
     ZSTD_freeCCtx(file->zstd);
+    index_done(&file->index);
 }

@@ -3,6 +3,7 @@
 #ifndef PAWL_CLI_ARCHIVE_FILE_H
 #define PAWL_CLI_ARCHIVE_FILE_H
 
+#include "programs/cli/archive/index.h"
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
 
@@ -15,6 +16,8 @@ struct archive_file {
     struct ZSTD_CCtx_s *zstd;
     uint64_t bytes; /* written, before they were compressed */
     char name[ARCHIVE_NAME_BYTES];
+    char draft[ARCHIVE_NAME_BYTES]; /* its name until it is finished */
+    struct archive_index index;     /* the caller adds the run of each line */
 };
 
 /* Make the folder if need be, and take it. PAWL_E_LOCKED: somebody else writes there; PAWL_E_IO,

@@ -26,6 +26,8 @@ enum exit_code batch_ls(const struct arguments *arguments);
 enum exit_code batch_show(const struct arguments *arguments);
 enum exit_code retention_set(const struct arguments *arguments);
 enum exit_code retention_unset(const struct arguments *arguments);
+enum exit_code retention_suspend(const struct arguments *arguments);
+enum exit_code retention_resume(const struct arguments *arguments);
 enum exit_code retention_ls(const struct arguments *arguments);
 enum exit_code schedule_ls(const struct arguments *arguments);
 enum exit_code schedule_set(const struct arguments *arguments);

@@ -7,12 +7,15 @@
  */
 #include <stdio.h>
 
+#include "programs/cli/archive/target.h"
 #include "programs/cli/code/view.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
 #include "programs/cli/workflow/history_table.h"
+#include "programs/common/resources/document.h"
 #include "programs/common/shell/target.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 
 enum { FOLLOW_MS = 500 };
 
@@ -62,15 +65,21 @@ struct bytes history_events(const struct pawl_answer *answer)
 
 /* The first page as a table or a JSON text that is still open; later ones go on with it. */
 
+static void events_print(const struct arguments *arguments, struct history_pages *pages,
+                         struct bytes events)
+{
+    const bool is_wide = arguments->values[OPTION_WIDE] != NULL;
+    struct buffer shown = {0};
+    code_history_pack(&pages->code, events, &shown);
+    history_table_print(is_wide || shown.is_failed ? events : buffer_bytes(&shown),
+                        !pages->has_begun, is_wide);
+    buffer_done(&shown);
+}
+
 static void rows_begin(struct history_pages *pages, const struct pawl_answer *page)
 {
     const struct session *session = pages->user;
-    const bool is_wide = session->arguments->values[OPTION_WIDE] != NULL;
-    struct buffer shown = {0};
-    code_history_pack(&pages->code, history_events(page), &shown);
-    history_table_print(is_wide || shown.is_failed ? history_events(page) : buffer_bytes(&shown),
-                        !pages->has_begun, is_wide);
-    buffer_done(&shown);
+    events_print(session->arguments, pages, history_events(page));
 }
 
 static void json_begin(struct history_pages *pages, const struct pawl_answer *page)
@@ -132,12 +141,13 @@ static enum pawl_error walk_forward(struct session *session, struct history_page
     return PAWL_OK;
 }
 
-static void truncation_tell(const struct session *session, const struct history_pages *pages)
+static void truncation_tell(const struct session *session, struct history_pages *pages)
 {
     const struct pawl_answer *oldest = session->answer != NULL ? session->answer : pages->newest;
     size_t size;
     const void *data = pawl_answer_msgpack(oldest, &size);
-    if (value_map_is_true(bytes_of(data, size), BYTES_LITERAL("truncated")))
+    pages->is_truncated = value_map_is_true(bytes_of(data, size), BYTES_LITERAL("truncated"));
+    if (pages->is_truncated)
         fprintf(stderr, "the oldest events are no longer retained\n");
 }
 
@@ -220,8 +230,64 @@ static enum exit_code history_follow(struct session *session, const struct pawl_
     return error == PAWL_OK ? EXIT_OK : session_fail(session, error, NULL);
 }
 
+/* ---- from an archive ---- */
+
+static void json_part_print(const char *before, struct bytes value)
+{
+    struct buffer json = {0};
+    json_write(value.size > 0 ? value : value_null, JSON_COMPACT, &json);
+    fputs(before, stdout);
+    json_text_print(stdout, buffer_bytes(&json));
+    buffer_done(&json);
+}
+
+static void archived_json_print(const struct archived_run *run)
+{
+    struct bytes event;
+    size_t count = 0;
+    json_part_print("{\"workflowId\":", member_of(run->workflow, "workflowId"));
+    json_part_print(",\"run\":", member_of(run->workflow, "run"));
+    json_part_print(",\"status\":", member_of(run->workflow, "status"));
+
+    printf(",\"truncated\":%s,\"events\":[", run->is_truncated ? "true" : "false");
+    EACH_ELEMENT (event, run->events)
+        json_part_print(count++ > 0 ? "," : "", event);
+    fputs("]}\n", stdout);
+}
+
+/* A whole history can exceed the buffers of the table, so it is printed in pages. */
+static void archived_rows_print(const struct arguments *arguments, const struct archived_run *run)
+{
+    enum { PAGE_BYTES = 1 << 20 };
+    struct history_pages pages = {0};
+    struct buffer page = {0};
+    for (struct node_elements events = node_elements_of(run->events); events.left > 0;) {
+        const struct counted array = counted_array(&page);
+        for (struct bytes event; page.size < PAGE_BYTES && node_element_next(&events, &event);)
+            pack_value(&page, event);
+        counted_close(array);
+
+        events_print(arguments, &pages, buffer_bytes(&page));
+        pages.has_begun = true;
+        buffer_reset(&page);
+    }
+    buffer_done(&page);
+}
+
+static void archived_print(const struct arguments *arguments, const struct archived_run *run)
+{
+    if (run->is_truncated)
+        fputs("the oldest events were no longer retained when the run was archived\n", stderr);
+    if (wants_json(arguments))
+        archived_json_print(run);
+    else
+        archived_rows_print(arguments, run);
+}
+
 enum exit_code workflow_history(const struct arguments *arguments)
 {
+    if (arguments->values[OPTION_ARCHIVE] != NULL)
+        return with_archived_run(arguments, archived_print);
     return with_target(arguments,
                        arguments->values[OPTION_FOLLOW] != NULL ? history_follow : history_show);
 }

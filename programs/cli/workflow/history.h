@@ -12,6 +12,7 @@ struct history_pages {
     void (*tell)(struct history_pages *pages, const struct pawl_answer *page);
     void *user;
     struct code_position code;
+    bool is_truncated;
     bool has_begun; /* a page was told */
     char
         told[HISTORY_PLACE_BYTES]; /* `next` of the last one; "": it came from an earlier release */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/lib/receipts.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/settings.h"
@@ -87,9 +88,20 @@ static void rules_print(struct bytes answer)
     } else {
         fputs("no retention rules in ", stdout);
         text_print(stdout, space.size > 0 ? space : BYTES_LITERAL("any namespace"));
-        puts("; finished workflows are kept forever");
+        puts(value_map_part(answer, BYTES_LITERAL("suspended")).size > 0
+                 ? ""
+                 : "; finished workflows are kept forever");
     }
     buffer_done(&lines);
+
+    struct node_elements suspended =
+        node_elements_of(value_map_part(answer, BYTES_LITERAL("suspended")));
+    for (struct bytes node, name;
+         node_element_next(&suspended, &node) && value_string(node, &name);) {
+        fputs("(retention is suspended in ", stdout);
+        text_print(stdout, name);
+        puts(", whose workflows stay until they are archived)");
+    }
     if (!value_map_is_true(answer, BYTES_LITERAL("inForce")))
         puts("(the rules are still being applied to workflows that finished earlier)");
 }
@@ -160,6 +172,30 @@ enum exit_code retention_set(const struct arguments *arguments)
 enum exit_code retention_unset(const struct arguments *arguments)
 {
     return change(arguments, NULL, true);
+}
+
+static enum exit_code suspension_set(const struct arguments *arguments, bool suspends)
+{
+    struct session session;
+    enum exit_code code = session_open(&session, arguments);
+    if (code != EXIT_OK)
+        return code;
+
+    const enum pawl_error error = retention_suspend_ask(session.pawl, pawl_namespace(session.pawl),
+                                                        suspends, &session.answer, &session.diag);
+    code = session_answered(&session, error, rules_print);
+    session_close(&session);
+    return code;
+}
+
+enum exit_code retention_suspend(const struct arguments *arguments)
+{
+    return suspension_set(arguments, true);
+}
+
+enum exit_code retention_resume(const struct arguments *arguments)
+{
+    return suspension_set(arguments, false);
 }
 
 enum exit_code retention_ls(const struct arguments *arguments)

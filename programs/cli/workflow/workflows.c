@@ -1,6 +1,7 @@
 /* pawl wf ... */
 #include <stdio.h>
 
+#include "programs/cli/archive/target.h"
 #include "programs/cli/code/view.h"
 #include "programs/cli/repair/outcomes.h"
 #include "programs/cli/workflow/commands.h"
@@ -184,7 +185,25 @@ static enum exit_code instance_show(struct session *session, const struct pawl_t
                                      : code_answered(session, error, code_show_pack, show_print);
 }
 
+static void archived_print(const struct arguments *arguments, const struct archived_run *run)
+{
+    struct buffer labelled = {0}, converted = {0};
+    if (wants_json(arguments)) {
+        json_print(run->workflow);
+        return;
+    }
+
+    const bool is_labelled = code_archived_pack(run->workflow, &labelled) && !labelled.is_failed;
+    names_convert_values(API_Workflow, is_labelled ? buffer_bytes(&labelled) : run->workflow,
+                         &converted);
+    show_print(buffer_bytes(&converted));
+    buffer_done(&converted);
+    buffer_done(&labelled);
+}
+
 enum exit_code workflow_show(const struct arguments *arguments)
 {
+    if (arguments->values[OPTION_ARCHIVE] != NULL)
+        return with_archived_run(arguments, archived_print);
     return with_target(arguments, instance_show);
 }

@@ -67,6 +67,8 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_FOLLOW] = {"follow", 'f', KIND_FLAG, 0, NULL},
     [OPTION_WIDE] = {"wide", 0, KIND_FLAG, 0, NULL},
     [OPTION_OLDER_THAN] = {"older-than", 0, KIND_TEXT, 0, "DURATION"},
+    [OPTION_ARCHIVE] = {"archive", 0, KIND_TEXT, 0, "DIR"},
+    [OPTION_WITH_FILES] = {"with-files", 0, KIND_FLAG, 0, NULL},
     [OPTION_MAP] = {"map", 0, KIND_PAIR, 0, "TASK=TASK"},
     [OPTION_ARG] = {"arg", 0, KIND_NAMED, 0, "NAME VALUE"},
     [OPTION_ARGJSON] = {"argjson", 0, KIND_NAMED, 0, "NAME JSON"},

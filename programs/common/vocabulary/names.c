@@ -102,12 +102,14 @@ static uint32_t field_convert(const struct name *field, struct bytes value, stru
     struct value_cursor cursor = value_cursor_of(value);
     struct value_head head;
     char digits[24];
+    const bool has_fence_parts =
+        (field->flags & FENCE) != 0 && value_kind_of(value) != VALUE_STRING; /* see names_revert */
     if (value_next(&cursor, &head) != PAWL_OK ||
         ((field->flags & OMIT_NULL) != 0 && head.kind == VALUE_NULL) ||
-        ((field->flags & FENCE) != 0 && number_of(value, "index") == 0))
+        (has_fence_parts && number_of(value, "index") == 0))
         return 0;
     pack_text(out, field->standard);
-    if ((field->flags & FENCE) != 0) {
+    if (has_fence_parts) {
         fence_pack(value, out);
     } else if ((field->flags & SECONDS) != 0 && head.kind == VALUE_INTEGER) {
         pack_unsigned(out, (uint64_t)head.integer * 1000);
@@ -180,4 +182,48 @@ void names_convert(enum api_schema schema, struct bytes value, struct buffer *ou
 void names_convert_values(enum api_schema schema, struct bytes value, struct buffer *out)
 {
     convert(schema, value, false, out);
+}
+
+/* ---- back to the legacy names ---- */
+
+static const struct name *legacy_name_pack(enum api_schema schema, struct bytes name,
+                                           struct buffer *out)
+{
+    for (const struct name *at = schemas[schema]; at != NULL && at->legacy != NULL; at++)
+        if ((at->flags & FENCE) == 0 && bytes_equal(bytes_string(at->standard), name)) {
+            pack_text(out, at->legacy);
+            return at;
+        }
+
+    pack_string(out, name);
+    return NULL;
+}
+
+void names_revert(enum api_schema schema, struct bytes value, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head head, key;
+    struct bytes member;
+    int64_t ms;
+    if (schema == API_NONE || value.size == 0 || value_next(&cursor, &head) != PAWL_OK)
+        head.kind = VALUE_NULL;
+
+    if (head.kind == VALUE_STRING) {
+        (void)legacy_name_pack(schema, head.bytes, out);
+    } else if (head.kind == VALUE_ARRAY) {
+        pack_array(out, head.count);
+        for (uint32_t i = 0; i < head.count && value_take(&cursor, &member) == PAWL_OK; i++)
+            names_revert(schema, member, out);
+    } else if (head.kind == VALUE_MAP) {
+        pack_map(out, head.count);
+        while (value_next(&cursor, &key) == PAWL_OK && value_take(&cursor, &member) == PAWL_OK) {
+            const struct name *field = legacy_name_pack(schema, key.bytes, out);
+            if (field != NULL && (field->flags & SECONDS) != 0 && value_integer(member, &ms))
+                pack_integer(out, ms / 1000);
+            else
+                names_revert(field != NULL ? field->schema : API_NONE, member, out);
+        }
+    } else {
+        buffer_append(out, value.data, value.size);
+    }
 }

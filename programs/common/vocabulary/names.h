@@ -24,6 +24,9 @@ enum api_schema {
 void names_convert(enum api_schema schema, struct bytes value, struct buffer *out);
 /* Converts only enumerated values, for code that reads fields by their legacy names. */
 void names_convert_values(enum api_schema schema, struct bytes value, struct buffer *out);
+/* Reverses names_convert as far as printers need it: null fields stay omitted, and fences and
+ * numbers that became strings stay strings. */
+void names_revert(enum api_schema schema, struct bytes value, struct buffer *out);
 /* Returns the standard name of an enumerated value, or else `name`. */
 struct bytes names_standard(enum api_schema schema, struct bytes name);
 /* Returns the code of an error in the API, such as "INCIDENT_OPEN". */

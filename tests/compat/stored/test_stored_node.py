@@ -115,6 +115,18 @@ def test_archive_is_continued(test, sample):
     assert fields(json.loads(old)) - fields(new) == set()
 
 
+@each_sample(ARCHIVE)
+def test_archive_is_read_without_a_cluster(test, sample):
+    (line,) = map(json.loads, sample.unpack(test).values())
+    test.environment['XDG_CACHE_HOME'] = test.path('cache')
+    words = ('old', '-n', line['workflow']['namespace'], '--archive', test.path('archive'))
+
+    assert test.pawl_ok('wf', 'show', *words, '-o', 'json').json == line['workflow']
+    assert test.pawl_ok('wf', 'history', *words, '-o', 'json').json['events'] == line['events']
+    assert line['workflow']['run'] in test.pawl_ok('wf', 'show', *words).out
+    assert 'workflow-started' in test.pawl_ok('wf', 'history', *words).out
+
+
 @each_sample(IMPORT)
 def test_format_4_is_imported(test, sample):
     expected, cluster = sample.unpack(test), test.cluster(1)

@@ -2,6 +2,7 @@
 import json
 import os
 import subprocess
+from pathlib import Path
 
 from cluster import wait_until
 
@@ -107,6 +108,8 @@ def case_a_retention_rule_that_comes_first(test):
     assert 'of the namespace' in warning('40d', '--definition', 'order')
     keep('forever', '--definition', 'order')
     assert warning('40d', '--definition', 'order') == ''
+    test.pawl_ok('retention', 'suspend', namespace='shop')
+    assert warning('40d') == ''
 
 
 def _has_file(folder, prefix):
@@ -233,3 +236,56 @@ def case_a_deletion_reports_what_it_discards(test):
     assert 'are discarded' in run(*batch, '--evaluate').out
     assert 'unknown outcomes of 3 workflows' in run(*batch, '--yes', '--wait').out
     assert not _there(test)
+
+
+def case_archived_runs_read_as_they_did_in_the_cluster(test):
+    def read(names, *words):
+        forms = [(), ('-o', 'json', '--names', names), ('-o', 'json', '--names', 'standard')]
+        return [test.pawl_ok('wf', verb, *words, *form, namespace='shop').out
+                for verb in ('show', 'history') for form in forms]
+
+    _open_unsettled(test)
+    test.pawl_ok('def', 'deploy', test.write('part.yaml', PART))
+    test.environment['XDG_CACHE_HOME'] = test.path('cache')
+    folder, name, answers = Path(test.path('archive')), 'Zoë "1"', {}
+    for names in ('legacy', 'standard'):
+        _start(test, 'part', name)
+        wait_until('it to be old enough', lambda: _count(test, 'ended < 1s ago') == 1)
+        answers[names] = read(names, name)
+        test.pawl_ok('archive', folder, *OLD, '--names', names, namespace='shop')
+        assert read(names, name, '--archive', folder) == answers[names]
+
+    older, newer = sorted(folder.iterdir())
+    run = json.loads(answers['legacy'][1])['run']
+    joined = Path(test.path('joined'))
+    joined.write_bytes(older.read_bytes() + newer.read_bytes())
+    for archive in (folder, joined):
+        assert read('legacy', run, '--archive', archive) == answers['legacy']
+    assert test.pawl('wf', 'show', name, '--archive', folder, namespace='other').code == 3
+    assert test.pawl('wf', 'history', name, '--archive', folder, '--follow').code == 2
+
+    newer.write_bytes(newer.read_bytes()[:100])
+    words = ('--archive', folder, '-n', 'shop')
+    assert 'may have a newer run' in test.pawl_ok('wf', 'show', name, *words).err
+    absent = test.pawl('wf', 'show', 'absent', *words)
+    assert absent.code not in (0, 3) and newer.name in absent.err
+
+
+def case_the_audit_log_is_merged_into_its_copy(test):
+    def copy():
+        assert not test.pawl_ok('audit', '--archive', folder).err
+        return [json.loads(line) for path in sorted(folder.iterdir())
+                for line in path.read_text().splitlines()]
+
+    _open(test)
+    folder = Path(test.path('audit'))
+    test.pawl_ok('retention', 'set', '1d')
+    first = copy()[0]
+    day = min(folder.iterdir())
+    lost = {**first, 'time': first['time'][:10], 'detail': 'from before a restore'}
+    day.write_text(json.dumps(lost) + '\n' + json.dumps({**first, 'count': 0}))
+
+    for days in range(2, 14):
+        test.pawl_ok('retention', 'set', f'{days}d')
+    records = test.pawl_ok('audit', '-o', 'json', '--names', 'standard').json['records']
+    assert copy() == copy() == [lost, *reversed(records)]

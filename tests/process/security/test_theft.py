@@ -53,6 +53,7 @@ ASKING = {
     'incident show': ('step-failed', 'read'),
     'incident resolve': ('step-failed retry', 'control'), 'retention set': ('1h', 'control'),
     'retention unset': ('', 'control'), 'retention ls': ('', 'read'),
+    'retention suspend': ('', 'control'), 'retention resume': ('', 'control'),
     'schedule pause': ('kept', 'control'), 'schedule resume': ('kept', 'control'),
     'schedule trigger': ('kept', 'control'), 'schedule ls': ('', 'read'),
     'schedule backfill': ('kept 2026-01-01T00:00:00Z 2026-01-02T00:00:00Z', 'control'),

@@ -277,6 +277,8 @@ def _rules_and_rights(story, test):
     story('retention set 30d')
     story('retention ls', '2592000|30')
     story('retention unset')
+    story('retention suspend', 'suspended')
+    story('retention resume')
     guest = test.path('guest')
     story(f'auth create guest --can read --out {guest}')
     story('auth ls', 'guest')

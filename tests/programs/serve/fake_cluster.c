@@ -174,6 +174,13 @@ WRAP(enum pawl_error, pawl_retention_set, struct pawl *pawl, const struct pawl_r
         answer_out, diag);
 }
 
+WRAP(enum pawl_error, retention_suspend_ask, struct pawl *pawl, const char *space, bool suspends,
+     RESULT)
+{
+    return change(pawl, FORMAT("%s retention in %s", suspends ? "suspend" : "resume", space),
+                  answer_out, diag);
+}
+
 WRAP(enum pawl_error, pawl_quota, struct pawl *pawl, const struct pawl_quota *quota, RESULT)
 {
     return change(pawl, FORMAT("quota %s", quota->quota_json), answer_out, diag);

@@ -274,7 +274,7 @@ static void calls_fail(char *text)
 {
     static const enum pawl_error errors[] = {
         PAWL_OK,       PAWL_E_INVALID,   PAWL_E_NO_LEADER, PAWL_E_NOT_BOOTSTRAPPED,
-        PAWL_E_EXISTS, PAWL_E_NOT_FOUND, PAWL_E_CONFLICT};
+        PAWL_E_EXISTS, PAWL_E_NOT_FOUND, PAWL_E_CONFLICT,  PAWL_E_VERSION};
     fakes.failed_call = strsep(&text, " ");
     for (size_t i = 0; text != NULL && i < sizeof errors / sizeof errors[0]; i++)
         if (strstr(pawl_error_name(errors[i]), text) != NULL)
