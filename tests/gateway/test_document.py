@@ -57,6 +57,7 @@ COMMANDS = {
     'request complete': ['completeRequestTask'], 'request withdraw': ['withdrawRequest'],
     'retention set': ['setRetention'], 'retention unset': ['deleteRetention'],
     'retention ls': ['getRetention'],
+    'retention suspend': ['suspendRetention'], 'retention resume': ['resumeRetention'],
     'archive': ['listWorkflows', 'getRunHistory', 'getRun', 'deleteRun'],
     'run': ['pollSteps', 'reportSteps', 'leaveWorker'], 'worker ls': ['listWorkers', 'listQueues'],
     'worker show': ['listWorkers'], 'worker drain': ['drainWorker'],

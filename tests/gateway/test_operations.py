@@ -613,6 +613,8 @@ def set_quota_and_retention(api):
     assert {rule['definition']: rule['keepMs'] for rule in rules} == {None: None, 'trip': 86401000}
     assert api.getRetention(namespace='-')['rules'][0]['namespace'] == 'shop'
     assert len(api.deleteRetention(definition='trip')['rules']) == 1
+    assert api.suspendRetention()['suspended'] == ['shop']
+    assert 'suspended' not in api.resumeRetention()
 
 
 def manage_access(test, api):

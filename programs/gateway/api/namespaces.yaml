@@ -93,6 +93,25 @@ paths:
       x-permission: control
       parameters: *rule
       responses: *retention
+  /v1/namespaces/{namespace}/retention/suspend:
+    post:
+      operationId: suspendRetention
+      tags: [namespaces]
+      summary: Suspend the retention rules of a namespace that is archived
+      description: Explicit deletions still work. This needs cluster version 15.
+      x-permission: control
+      parameters: &suspension
+        - $ref: '#/components/parameters/Namespace'
+        - $ref: '#/components/parameters/AnyIdempotencyKey'
+      responses: *retention
+  /v1/namespaces/{namespace}/retention/resume:
+    post:
+      operationId: resumeRetention
+      tags: [namespaces]
+      summary: Apply suspended retention rules again
+      x-permission: control
+      parameters: *suspension
+      responses: *retention
 components:
   schemas:
     QuotaRequest:

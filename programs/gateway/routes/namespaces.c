@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "client/lib/receipts.h"
 #include "programs/gateway/routes/route.h"
 
 void route_list_quotas(struct request *request)
@@ -119,4 +120,16 @@ void route_delete_retention(struct request *request)
     const struct pawl_retention rule = {
         .size = sizeof rule, .definition = request_text(request, "definition"), .is_removed = true};
     REQUEST_CALL(request, request_relay, pawl_retention_set, &rule);
+}
+
+void route_suspend_retention(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, retention_suspend_ask, request_text(request, "namespace"),
+                 true);
+}
+
+void route_resume_retention(struct request *request)
+{
+    REQUEST_CALL(request, request_relay, retention_suspend_ask, request_text(request, "namespace"),
+                 false);
 }
