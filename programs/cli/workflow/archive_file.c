@@ -39,7 +39,9 @@ static enum pawl_error parent_sync(const struct archive_file *file, bool is_made
 
 static int is_draft(const struct dirent *entry)
 {
-    return fnmatch("unfinished*.jsonl.zst", entry->d_name, 0) == 0;
+    /* Earlier releases used the second name. */
+    return fnmatch("unfinished-*.part", entry->d_name, 0) == 0 ||
+           strcmp(entry->d_name, "unfinished.jsonl.zst") == 0;
 }
 
 /* Deletes what killed commands have left. On NFS, the lock of a directory does not reach other
@@ -86,7 +88,7 @@ static enum pawl_error begin(struct archive_file *file, struct pawl_diag *diag)
         return fail(file, "name a file in", diag);
 
     drafts_delete(file);
-    snprintf(file->draft, sizeof file->draft, "unfinished-%016llx.jsonl.zst", random);
+    snprintf(file->draft, sizeof file->draft, "unfinished-%016llx.part", random);
     file->fd = openat(file->folder_fd, file->draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file->fd < 0)
         return fail(file, "create a file in", diag);

@@ -158,9 +158,9 @@ def archiver_kill(shop: Shop) -> Machine:
                      if machine.pawl('node', 'status')['role'] == 'leader'), None)
 
     leader: Machine = wait_until('a leader', find)
-    before = set(shop.folder.glob('shop/*.zst'))
+    before = set(shop.folder.glob('shop/*.*'))
     wait_until('a new file',
-               lambda: set(shop.folder.glob('shop/*.zst')) - before or not shop.stored())
+               lambda: set(shop.folder.glob('shop/*.*')) - before or not shop.stored())
     for pid in filter(None, [leader.program.pid, *leader.pids().values()]):
         with suppress(ProcessLookupError):
             os.kill(pid, signal.SIGKILL)
