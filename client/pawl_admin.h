@@ -662,10 +662,13 @@ struct pawl_human_task_list {
     const char *workflow_id; /* NULL: of all workflows */
     uint32_t limit;          /* 0: 50; at most 1000 */
     const char *after;       /* `next` of the previous page */
+    const char *words;       /* only the tasks that show all of these words; may be NULL */
+    bool is_decided;         /* instead the tasks that the caller has completed, newest first */
 };
 /* Lists the open tasks of which the caller is a candidate, by due time: in the handle's namespace,
  * or in all in which the caller may work. `list` may be NULL. Answer: tasks[], each with id,
- * namespace, title, openedAt, and dueAt and claimedBy if set; next. */
+ * namespace, title, openedAt, and dueAt, claimedBy, requestTitle, requestedBy and decision if set;
+ * next. A page can be short or empty although it is not the last. */
 enum pawl_error pawl_human_task_list(struct pawl *pawl, const struct pawl_human_task_list *list,
                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Answer: as in the list, and show and form. */

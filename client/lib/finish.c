@@ -60,9 +60,15 @@ enum pawl_error pawl_human_task_list(struct pawl *pawl, const struct pawl_human_
     const struct msg_tasks message = {.namespace_name = question_namespace(pawl),
                                       .limit = page.limit,
                                       .workflow_id = bytes_string(page.workflow_id),
-                                      .after = bytes_string(page.after)};
-    const struct question question = {
-        .kind = REQUEST_TASKS, .message = &message, .timeout_ms = pawl->timeout_ms};
+                                      .after = bytes_string(page.after),
+                                      .words = bytes_string(page.words),
+                                      .is_decided = page.is_decided};
+
+    /* A node of an earlier release rejects this kind, whereas it would ignore the two fields. */
+    const bool is_search = message.words.size > 0 || message.is_decided;
+    const struct question question = {.kind = is_search ? REQUEST_TASK_SEARCH : REQUEST_TASKS,
+                                      .message = &message,
+                                      .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);
 }
 

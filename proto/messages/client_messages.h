@@ -286,6 +286,8 @@ struct msg_tasks {
     uint32_t limit;              /* 0: 50; at most 1000 */
     struct bytes after;          /* `next` of the previous page */
     struct task_viewer viewer;   /* the node replaces what a client sends */
+    struct bytes words;          /* TASK_SEARCH: only the tasks that show all of them */
+    bool is_decided;             /* TASK_SEARCH: those that the viewer has completed */
 };
 extern const struct schema schema_finish, schema_task_act, schema_tasks;
 

@@ -59,6 +59,10 @@ static const struct field tasks_fields[] = {
     FIELD(struct msg_tasks, user, 12, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "for an operator: only the tasks of this user"),
     FIELD(struct msg_tasks, viewer.email, 13, FIELD_STRING, .meaning = "set by the node"),
+    FIELD(struct msg_tasks, words, 14, FIELD_STRING, .max = 1024,
+          .meaning = "of a search: only the tasks that show all of them"),
+    FIELD(struct msg_tasks, is_decided, 15, FIELD_BOOL,
+          .meaning = "of a search: the tasks that the viewer has completed"),
 };
 const struct schema schema_tasks = SCHEMA("tasks", struct msg_tasks, tasks_fields);
 

@@ -85,6 +85,7 @@
     X(READ, EVALUATE, 233, &schema_batch, NONE, CONTROL)    /* a batch: {results[], next} */       \
     X(READ, TASKS, 162, &schema_tasks, NONE, WORK)          /* {tasks[], next}, or one task */     \
     X(READ, OPEN_TASKS, 212, &schema_tasks, NONE, CONTROL)  /* TASKS of all candidates */          \
+    X(READ, TASK_SEARCH, 216, &schema_tasks, NONE, WORK)    /* TASKS by words, or decided ones */  \
     X(READ, FORMS, 213, &schema_tasks, NONE, REQUEST)       /* {forms[], next}, or one */          \
     X(READ, SUBMISSIONS, 214, &schema_tasks, NONE, REQUEST) /* {requests[], next}, or one */       \
     X(READ, QUOTAS, 81, &schema_list, NONE, READ)           /* {quotas[], areMore} */              \

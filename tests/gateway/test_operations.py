@@ -450,7 +450,9 @@ def search_and_batch(api):
     assert api.whoami(token=clerk['token'])['groups'] == ['some', 'all']
     assert len(api.listHumanTasks(token=clerk['token'], workflowId='asked')['tasks']) == 1
     api.revokeCredential(name=clerk['name'])
+    assert api.listHumanTasks(q='no such words')['tasks'] == []
     api.completeHumanTask({'data': True}, **task)
+    assert api.listHumanTasks(decided='true')['tasks'][0]['id'] == task['taskId']
     for name in ('clean', 'infected', 'asked'):
         api.deleteWorkflow(workflowId=name)
     api.publishEvent({'type': 'order.paid', 'data': {'order': 0}}, ttlMs=3600000)
@@ -765,6 +767,10 @@ do: [{fix: {call: pawl.human, with: {title: Fix, users: ['${ $workflow.startedBy
     assert api.getRun(run=own['id'])['request'] == request
     [found] = api.listWorkflows(q='@request = "D PLEA"', details='true')['workflows']
     assert (found['requestTitle'], found['requestedBy']) == ('Kind plea', request['requestedBy'])
+    for decided in ('false', 'true'):
+        [listed] = api.listHumanTasks(q='PLEA fix', decided=decided)['tasks']
+        assert (listed['requestTitle'], 'decision' in listed) == ('Kind plea', decided == 'true')
+    api.listHumanTasks(decided='true', workflowId='w', status=400)
     api.withdrawRequest(**own)
     assert api.getRequest(**own)['status'] == 'cancelled'
 

@@ -115,6 +115,8 @@ pawl_test(workflow_requests_test SOURCES tasks/requests_test.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_human_options_test SOURCES tasks/human_options_test.c support/driver.c
   support/inbox.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_inbox_search_test SOURCES tasks/inbox_search_test.c support/driver.c
+  support/inbox.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_detached_test SOURCES tasks/detached_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_human_random_test SOURCES tasks/human_random_test.c support/inbox.c

@@ -7,7 +7,7 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/filter/run_state.h"
 #include "workflow/filter/status.h"
-#include "workflow/regex/character.h"
+#include "workflow/filter/words.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
@@ -157,21 +157,12 @@ static bool has_parent(const struct filter *filter, const struct filtered *run)
            (text_matches(filter, bytes_string(text)) || text_matches(filter, run->parent_id));
 }
 
-/* Ignores case. Both are valid UTF-8. */
-static bool contains_folded(struct bytes text, struct bytes part)
+static bool waits_for_person(const struct run_row *row)
 {
-    uint32_t left, right;
-    for (size_t start = 0; start < text.size; start += character_read(text.data + start, &left)) {
-        size_t i = start, k = 0;
-        bool is_equal = true;
-        while (is_equal && i < text.size && k < part.size) {
-            i += character_read(text.data + i, &left);
-            k += character_read(part.data + k, &right);
-            is_equal = character_fold(left) == character_fold(right);
-        }
-        if (is_equal && k == part.size)
+    const struct token_row *tokens = row->tokens.elements;
+    for (size_t i = 0; row->status == RUN_RUNNING && i < row->tokens.count; i++)
+        if (tokens[i].awaited.human.size > 0)
             return true;
-    }
     return false;
 }
 
@@ -181,9 +172,9 @@ static bool is_request_with(const struct filtered *run, struct bytes text)
     if (run->row->submission.size == 0 || !utf8_is_valid(text))
         return false;
     return (id128_parse(text, &id) && id128_equal(id, run->id)) ||
-           contains_folded(run_request_title(run->row), text) ||
-           contains_folded(run->row->request_outcome, text) ||
-           contains_folded(run->row->started_by, text);
+           filter_contains(run_request_title(run->row), text) ||
+           filter_contains(run->row->request_outcome, text) ||
+           filter_contains(run->row->started_by, text);
 }
 
 static bool comparison_is_so(const struct filter *filter, const struct filtered *run)
@@ -227,6 +218,8 @@ static bool comparison_is_so(const struct filter *filter, const struct filtered 
         return text_is_so(filter, run->error);
     case OF_REQUEST:
         return is_request_with(run, filter->value.bytes) == (filter->order == IS_EQUAL);
+    case OF_PERSON:
+        return truth_is_so(filter, waits_for_person(row));
     case OF_RUN:
         return text_is_so(filter, id128_bytes(&run->id));
     case OF_PARENT:

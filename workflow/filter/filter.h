@@ -46,6 +46,7 @@ enum filter_subject {
     OF_RUN,
     OF_ERROR,
     OF_REQUEST,
+    OF_PERSON,
 };
 
 enum filter_order { IS_EQUAL, IS_UNEQUAL, IS_BELOW, IS_AT_MOST, IS_ABOVE, IS_AT_LEAST };

@@ -1,16 +1,18 @@
 /* The human tasks of a candidate. A page merges the inbox rows of the candidate's name and groups
  * in each namespace. They sort by due time, so its cost does not depend on the number of tasks.
- * An operator lists the tasks of all candidates. */
+ * An operator lists the tasks of all candidates. Past decisions are merged likewise, newest first. */
 #include <assert.h>
 #include <stdio.h>
 
 #include "workflow/query/people/directory.h"
 #include "workflow/query/people/request_view.h"
-#include "workflow/query/people/task_view.h"
+#include "workflow/query/people/task_search.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/forms/past_decision.h"
 #include "workflow/run/state/human.h"
 
 enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, EXCLUDED_MAX = 1000, STREAMS_MAX = 1000 };
+enum { SEARCH_COST_MAX = 16 << 20 };
 
 static enum pawl_error task_find(struct query *query, struct bytes space, struct id128 run,
                                  uint32_t number, struct open_task *found)
@@ -138,6 +140,8 @@ struct merge {
     size_t count;
     struct bytes after; /* empty on the first page */
     uint8_t last[INBOX_TAIL_BYTES];
+    struct task_search search;
+    struct directory directory; /* for an operator */
 };
 
 static const struct stream *merge_first(const struct merge *merge)
@@ -174,6 +178,12 @@ static enum pawl_error space_add(struct query *query, const struct msg_tasks *as
     const struct task_viewer *viewer = &asked->viewer;
     const struct bytes *groups = viewer->groups.elements;
     struct stream stream = {.space = space, .kind = INBOX_ALL};
+    if (asked->is_decided) {
+        stream.kind = INBOX_DECIDED;
+        stream.name = wf_decider_name(query->arena, viewer);
+        return stream.name.data != NULL ? stream_add(query, merge, stream) : PAWL_E_NO_MEMORY;
+    }
+
     stream.is_of_run = asked->workflow_id.size > 0;
     if (stream.is_of_run)
         TRY(tails_collect(query, asked, merge->verb, space, &stream.tails));
@@ -219,8 +229,9 @@ static enum pawl_error merge_open(struct query *query, const struct msg_tasks *a
     }
 }
 
-/* Finds the task of the first row, and moves past all of its rows. */
-static enum pawl_error merge_take(struct query *query, struct merge *merge, struct open_task *found)
+/* Packs the task of the first row if it is listed, and moves past all of its rows. */
+static enum pawl_error merge_take(struct query *query, const struct msg_tasks *asked,
+                                  struct merge *merge, bool *is_shown_out)
 {
     const struct stream *first = merge_first(merge);
     assert(first != NULL);
@@ -231,11 +242,25 @@ static enum pawl_error merge_take(struct query *query, struct merge *merge, stru
     for (struct stream *at = merge->streams; at < merge->streams + merge->count; at++)
         if (at->has_head && memcmp(at->head, merge->last, sizeof at->head) == 0)
             TRY(stream_seek(query, at, bytes_of(merge->last, sizeof merge->last)));
-    TRY(task_find(query, space, run, be32_get(merge->last + 24), found));
-    if (found->step != NULL)
+
+    const uint32_t number = be32_get(merge->last + 24);
+    if (asked->is_decided)
+        return task_search_decided(query, &merge->search, run, number, is_shown_out);
+
+    struct open_task found = {.step = NULL};
+    TRY(task_find(query, space, run, number, &found));
+    if (found.step == NULL)
+        return diag_fail(query->diag, PAWL_E_INTERNAL, "the inbox lists a task that is not open");
+
+    *is_shown_out = is_listed(asked, merge->verb, &found.task);
+    if (!*is_shown_out)
         return PAWL_OK;
-    (void)diag_fail(query->diag, PAWL_E_INTERNAL, "the inbox lists a task that is not open");
-    return PAWL_E_INTERNAL;
+    if (merge->verb == VERB_WORK)
+        return task_search_open(query, &merge->search, &found, is_shown_out);
+
+    found.is_unreachable =
+        directory_lacks_candidate(&merge->directory, &found.run.row, &found.task);
+    return task_view_pack(query, &found, DETAIL_OPERATOR);
 }
 
 static enum pawl_error page_show(struct query *query, const struct msg_tasks *asked, enum verb verb)
@@ -245,24 +270,18 @@ static enum pawl_error page_show(struct query *query, const struct msg_tasks *as
                                                      : asked->limit;
     struct buffer *out = query->scratch;
     const size_t begin = out->size;
-    struct merge merge = {.verb = verb};
+    struct merge merge = {.verb = verb, .search = {.words = asked->words}};
     struct bytes tasks = {NULL, 0};
     char next[2 * INBOX_TAIL_BYTES + 1];
     uint32_t count = 0, excluded_count = 0;
-    struct directory directory = {.is_complete = false};
     TRY(merge_open(query, asked, &merge));
     if (verb == VERB_CONTROL && merge_first(&merge) != NULL)
-        TRY(directory_read(query, &directory));
+        TRY(directory_read(query, &merge.directory));
     while (merge_first(&merge) != NULL && count < limit && excluded_count < EXCLUDED_MAX &&
-           query->arena->used < ARENA_BYTES_MAX / 2 && out->size - begin < VALUE_BYTES_MAX) {
-        struct open_task found = {.step = NULL};
-        TRY(merge_take(query, &merge, &found));
-        const bool is_shown = is_listed(asked, verb, &found.task);
-        found.is_unreachable =
-            is_shown && directory_lacks_candidate(&directory, &found.run.row, &found.task);
-        if (is_shown)
-            TRY(task_view_pack(query, &found,
-                               verb == VERB_CONTROL ? DETAIL_OPERATOR : DETAIL_LISTED));
+           merge.search.cost < SEARCH_COST_MAX && query->arena->used < ARENA_BYTES_MAX / 2 &&
+           out->size - begin < VALUE_BYTES_MAX) {
+        bool is_shown = false;
+        TRY(merge_take(query, asked, &merge, &is_shown));
         count += is_shown;
         excluded_count += !is_shown;
     }
@@ -290,6 +309,9 @@ enum pawl_error query_tasks(struct query *query, enum request_kind kind, struct 
     TRY(codec_decode(&schema_tasks, body, query->arena, &asked, query->diag));
     if (asked.namespace_name.size == 0 && asked.id.size > 0)
         asked.namespace_name = BYTES_LITERAL("default");
+    if (asked.is_decided && asked.workflow_id.size > 0)
+        return diag_fail(query->diag, PAWL_E_INVALID,
+                         "decisions cannot be listed by workflow; search them by words instead");
     if (kind == REQUEST_OPEN_TASKS)
         TRY(page_show(query, &asked, VERB_CONTROL));
     else

@@ -440,6 +440,7 @@ static enum pawl_error query_answer(struct query *query, enum request_kind kind,
     case REQUEST_INCIDENTS:
         return query_incidents(query, body, answer_out);
     case REQUEST_TASKS:
+    case REQUEST_TASK_SEARCH:
     case REQUEST_OPEN_TASKS:
         return query_tasks(query, kind, body, answer_out);
     case REQUEST_FORMS:

@@ -3,7 +3,7 @@ paths:
     get:
       operationId: listHumanTasks
       tags: [workflows]
-      summary: List the caller's open human tasks by due time
+      summary: List the caller's open human tasks by due time, or past decisions
       x-permission: work
       parameters:
         - name: namespace
@@ -17,6 +17,15 @@ paths:
           in: query
           description: Only the tasks of this workflow's latest run.
           schema: {type: string, minLength: 1, maxLength: 128}
+        - name: q
+          in: query
+          description: Only the tasks that show the caller all of these words, in any letter case.
+          schema: {type: string, maxLength: 256}
+        - name: decided
+          in: query
+          description: >-
+            List the tasks that the caller has completed, newest first. It excludes `workflowId`.
+          schema: {type: boolean}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
       responses:
@@ -142,8 +151,21 @@ components:
           description: Replaces the form's `required` if `approved` is false. A list omits it.
         request:
           $ref: '#/components/schemas/RequestDetails'
+        requestTitle: {type: string, description: 'In a list, if candidates may see the request.'}
+        requestedBy: {type: string, description: Present with `requestTitle`.}
+        decision:
+          $ref: '#/components/schemas/PastDecision'
       example: &example
         {id: *id, namespace: shop, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z'}
+    PastDecision:
+      type: object
+      required: [decidedAt]
+      properties:
+        decidedAt: {type: string, format: date-time}
+        answer: {description: 'The value of the field with `x-buttons`, or of `approved`.'}
+        label: {type: string, description: The title of that answer.}
+        reason: {type: string, description: The value of the field `reason`.}
+      example: {decidedAt: '2026-12-01T10:00:00.000Z', answer: false, reason: No receipt}
     HumanTaskList:
       type: object
       required: [tasks, next]

@@ -6,7 +6,9 @@ void route_list_human_tasks(struct request *request)
     const struct pawl_human_task_list page = {.size = sizeof page,
                                               .workflow_id = request_text(request, "workflowId"),
                                               .limit = route_page(request).limit,
-                                              .after = request_text(request, "after")};
+                                              .after = request_text(request, "after"),
+                                              .words = request_text(request, "q"),
+                                              .is_decided = request_flag(request, "decided")};
     REQUEST_CALL(request, request_relay, pawl_human_task_list, &page);
 }
 

@@ -507,7 +507,8 @@ const (
 // HumanTask is a schema of the HTTP API.
 type HumanTask struct {
 	// The user who has reserved the task.
-	ClaimedBy string `json:"claimedBy,omitempty"`
+	ClaimedBy string        `json:"claimedBy,omitempty"`
+	Decision  *PastDecision `json:"decision,omitempty"`
 	// When the task times out.
 	DueAt *time.Time `json:"dueAt,omitempty"`
 	// The JSON Schema of the decision. A list omits it.
@@ -516,6 +517,10 @@ type HumanTask struct {
 	Namespace string          `json:"namespace"`
 	OpenedAt  *time.Time      `json:"openedAt"`
 	Request   *RequestDetails `json:"request,omitempty"`
+	// In a list, if candidates may see the request.
+	RequestTitle string `json:"requestTitle,omitempty"`
+	// Present with "requestTitle".
+	RequestedBy string `json:"requestedBy,omitempty"`
 	// Replaces the form's "required" if "approved" is false. A list omits it.
 	RequiredToReject []string `json:"requiredToReject,omitempty"`
 	// The data to show. A list omits it.
@@ -633,6 +638,17 @@ type OutdatedStep struct {
 	Incident int64 `json:"incident,omitempty"`
 	// The path of the step or human task.
 	Task string `json:"task"`
+}
+
+// PastDecision is a schema of the HTTP API.
+type PastDecision struct {
+	// The value of the field with "x-buttons", or of "approved".
+	Answer    json.RawMessage `json:"answer,omitempty"`
+	DecidedAt *time.Time      `json:"decidedAt"`
+	// The title of that answer.
+	Label string `json:"label,omitempty"`
+	// The value of the field "reason".
+	Reason string `json:"reason,omitempty"`
 }
 
 // PendingEvent is a schema of the HTTP API.

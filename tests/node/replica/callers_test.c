@@ -299,6 +299,7 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_BACKUP:
     case REQUEST_EVENTS:
     case REQUEST_TASKS:
+    case REQUEST_TASK_SEARCH:
     case REQUEST_OPEN_TASKS:
     case REQUEST_FORMS:
     case REQUEST_SUBMISSIONS:

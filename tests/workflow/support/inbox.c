@@ -3,7 +3,7 @@
 #include <assert.h>
 
 #include "workflow/rows/find.h"
-#include "workflow/run/state/human.h"
+#include "workflow/run/forms/past_decision.h"
 
 static bool has_task(const struct changes *rows, struct bytes key)
 {
@@ -27,6 +27,16 @@ static bool has_task(const struct changes *rows, struct bytes key)
     return false;
 }
 
+static bool has_decision(const struct changes *rows, struct bytes key)
+{
+    struct id128 run;
+    struct human_task task;
+    memcpy(run.byte, key.data + key.size - INBOX_TAIL_BYTES + 8, sizeof run.byte);
+    const struct bytes taken = wf_decision_key(rows->arena, run, be32_get(key.data + key.size - 4));
+    return changes_get_row(rows, TABLE_TAKEN, taken, &schema_human_task, &task) == PAWL_OK &&
+           task.decider.size > 0;
+}
+
 size_t inbox_orphan_count(const struct view *view, const char *namespace_name)
 {
     struct arena arena = {0};
@@ -35,6 +45,7 @@ size_t inbox_orphan_count(const struct view *view, const char *namespace_name)
     struct bytes begin = wf_inbox_key(&arena, bytes_string(namespace_name), INBOX_ALL, none, none);
     begin.size -= 2; /* the kind and the name */
     const struct bytes end = key_end(&arena, begin);
+    const size_t kind_at = begin.size;
     size_t orphan_count = 0;
     for (size_t count = 1; count > 0;) {
         struct row row;
@@ -43,7 +54,9 @@ size_t inbox_orphan_count(const struct view *view, const char *namespace_name)
         assert(error == PAWL_OK);
         if (count > 0) {
             begin = arena_next(&arena, row.key);
-            orphan_count += !has_task(&rows, bytes_of(begin.data, begin.size - 1));
+            const struct bytes key = bytes_of(begin.data, begin.size - 1);
+            orphan_count += key.data[kind_at] == INBOX_DECIDED ? !has_decision(&rows, key)
+                                                               : !has_task(&rows, key);
         }
     }
     arena_done(&arena);

@@ -4,7 +4,8 @@
 
 #include "workflow/rows/changes.h"
 
-/* Returns the number of inbox rows of the namespace that belong to no open task of an open run. */
+/* Returns the number of inbox rows of the namespace that belong to no open task of an open run, or,
+ * in a list of decisions, to no stored decision. */
 size_t inbox_orphan_count(const struct view *view, const char *namespace_name);
 
 #endif

@@ -1,8 +1,9 @@
 #include "workflow/query/people/decisions.h"
 
-#include "workflow/run/forms/task_form.h"
+#include "proto/value/counted.h"
+#include "workflow/run/forms/past_decision.h"
 
-enum { DECISIONS_MAX = 100, RECORDS_MAX = 5000, REASON_TEXT_BYTES_MAX = 2000 };
+enum { DECISIONS_MAX = 100, RECORDS_MAX = 5000 };
 
 enum { CHANGES_BYTES_MAX = 64 << 10 };
 
@@ -120,41 +121,15 @@ static enum pawl_error history_walk(struct query *query, const struct query_run 
     return PAWL_OK;
 }
 
-/* Returns the title of the alternative that has this constant, or no bytes. */
-static struct bytes label_find(struct bytes schema, struct bytes answer)
-{
-    struct bytes alternatives = part_of(schema, "oneOf"), each;
-    if (alternatives.size == 0)
-        alternatives = part_of(schema, "anyOf");
-    for (struct node_elements at = node_elements_of(alternatives); node_element_next(&at, &each);)
-        if (answer.size > 0 && bytes_equal(part_of(each, "const"), answer))
-            return value_map_string(each, BYTES_LITERAL("title"));
-    return bytes_of(NULL, 0);
-}
-
 static void decision_pack(struct buffer *out, const struct decided *decided, uint32_t round)
 {
-    const struct bytes data = part_of(decided->output, "value");
-    const struct node_pair field = wf_task_answer_field(part_of(decided->arguments, "form"));
-    const struct bytes given = field.key.size > 0 ? value_map_part(data, field.key) : field.key;
-    const struct bytes answer = given.size <= REASON_TEXT_BYTES_MAX ? given : bytes_of(NULL, 0);
-    const struct bytes label = utf8_cut(label_find(field.value, answer), NAME_BYTES_MAX);
-    const struct bytes reason =
-        utf8_cut(value_map_string(data, BYTES_LITERAL("reason")), REASON_TEXT_BYTES_MAX);
-
-    pack_map(out, 4u + (answer.size > 0) + (label.size > 0) + (reason.size > 0));
+    const struct counted decision = counted_map(out);
     pack_pair_string(out, "title", value_map_string(decided->arguments, BYTES_LITERAL("title")));
     pack_pair_string(out, "actor", value_map_string(decided->output, BYTES_LITERAL("by")));
     pack_pair_string(out, "decidedAt", value_map_string(decided->output, BYTES_LITERAL("at")));
     pack_pair_unsigned(out, "round", round);
-    if (answer.size > 0) {
-        pack_text(out, "answer");
-        pack_value(out, answer);
-    }
-    if (label.size > 0)
-        pack_pair_string(out, "label", label);
-    if (reason.size > 0)
-        pack_pair_string(out, "reason", reason);
+    wf_answer_pack(out, decided->arguments, part_of(decided->output, "value"));
+    counted_close(decision);
 }
 
 /* Returns whether one of the older decisions below `end` is of the same task and item. */

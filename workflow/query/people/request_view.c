@@ -335,6 +335,32 @@ static enum pawl_error details_find(struct query *query, const struct query_run 
     return PAWL_OK;
 }
 
+static bool is_shown_to_candidates(const struct request_form *form)
+{
+    return form->fields.size > 0 || form->shows_decisions;
+}
+
+enum pawl_error request_brief_find(struct query *query, const struct query_run *run,
+                                   bool wants_fields, struct request_brief *brief_out)
+{
+    struct request_form form;
+    struct parts parts = {.is_truncated = false};
+    *brief_out = (struct request_brief){.title = {NULL, 0}};
+    if (run->row.submission.size == 0)
+        return PAWL_OK;
+
+    TRY(form_get(query, &run->row, &form));
+    if (!is_shown_to_candidates(&form))
+        return PAWL_OK;
+
+    if (wants_fields)
+        TRY(fields_find(query, run, &form, &parts));
+    *brief_out = (struct request_brief){.title = run_request_title(&run->row),
+                                        .requester = run->row.started_by,
+                                        .fields = parts.fields};
+    return PAWL_OK;
+}
+
 enum pawl_error request_view_make(struct query *query, const struct query_run *run,
                                   enum audience audience, const struct task_viewer *requester,
                                   struct bytes *view_out)
@@ -348,7 +374,7 @@ enum pawl_error request_view_make(struct query *query, const struct query_run *r
 
     if (is_whole || run->row.status == RUN_COMPLETED)
         TRY(form_get(query, &run->row, &form));
-    if (audience == AUDIENCE_CANDIDATE && form.fields.size == 0 && !form.shows_decisions)
+    if (audience == AUDIENCE_CANDIDATE && !is_shown_to_candidates(&form))
         return PAWL_OK;
 
     TRY(outcome_find(query, run, &form, &parts));

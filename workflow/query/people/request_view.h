@@ -19,4 +19,12 @@ MUST_USE enum pawl_error request_view_make(struct query *query, const struct que
                                            const struct task_viewer *requester,
                                            struct bytes *view_out);
 
+/* What a candidate's list says about a request. All of it is empty if they may not see its page. */
+struct request_brief {
+    struct bytes title, requester;
+    struct bytes fields; /* a map */
+};
+MUST_USE enum pawl_error request_brief_find(struct query *query, const struct query_run *run,
+                                            bool wants_fields, struct request_brief *brief_out);
+
 #endif

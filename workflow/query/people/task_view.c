@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/value/counted.h"
 #include "workflow/query/people/directory.h"
 #include "workflow/run/forms/task_form.h"
 #include "workflow/time/time.h"
@@ -27,9 +28,7 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
     const bool is_whole = detail == DETAIL_WHOLE;
     const bool has_rejection =
         is_whole && value_map_part(arguments, BYTES_LITERAL("requiredToReject")).size > 0;
-    pack_map(out, 4u + (found->task.due_us != 0) + (found->task.by.size > 0) + 2u * is_whole +
-                      has_rejection + (found->request.size > 0) + 4u * (detail == DETAIL_OPERATOR) +
-                      found->is_unreachable);
+    const struct counted view = counted_map(out);
     pack_pair_string(out, "id", bytes_string(id));
     pack_pair_string(out, "namespace", found->run.row.namespace_name);
     part_pack(out, arguments, "title");
@@ -41,6 +40,8 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
     }
     if (found->task.by.size > 0)
         pack_pair_string(out, "claimedBy", found->task.by);
+    pack_optional_string(out, "requestTitle", found->request_title);
+    pack_optional_string(out, "requestedBy", found->requester);
     if (is_whole) {
         part_pack(out, arguments, "show");
         pack_text(out, "form");
@@ -66,5 +67,6 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
         wf_human_names_pack(out, "groups", found->task.groups);
         wf_human_names_pack(out, "excluded", found->task.except);
     }
+    counted_close(view);
     return PAWL_OK;
 }

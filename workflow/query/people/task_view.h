@@ -9,8 +9,9 @@ struct open_task {
     struct query_run run;
     const struct step_row *step; /* NULL: there is no such task */
     struct human_task task;
-    struct bytes request; /* the view of its request; may be empty */
-    bool is_unreachable;  /* for an operator: no credential is a candidate */
+    struct bytes request;                  /* the view of its request; may be empty */
+    struct bytes request_title, requester; /* for a list; both may be empty */
+    bool is_unreachable;                   /* for an operator: no credential is a candidate */
 };
 
 enum detail { DETAIL_LISTED, DETAIL_WHOLE, DETAIL_OPERATOR };

@@ -615,6 +615,10 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
         if (wants_true(filter))
             return status_source(search, RUN_PAUSED, source_out);
         break;
+    case OF_PERSON:
+        if (wants_true(filter))
+            return phase_source(search, RUN_PHASE_OPEN, source_out);
+        break;
     case OF_UNSETTLED:
         if (wants_true(filter))
             return unsettled_source(search, source_out);

@@ -6,13 +6,15 @@
 #include "workflow/query/index/retained.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/derived/run_index.h"
+#include "workflow/run/forms/past_decision.h"
 
 struct sweep {
     const struct view *view;
     struct arena *arena;
     struct expired_run *runs;
     size_t run_count;
-    struct expired_row *rows; /* of the run that is looked at */
+    struct expired_row *rows;    /* of the run that is looked at */
+    struct bytes namespace_name; /* likewise */
     size_t row_count, row_capacity;
     size_t total_count; /* of all runs */
 };
@@ -33,6 +35,14 @@ static enum pawl_error row_add(struct sweep *sweep, enum row_table table, struct
     return PAWL_OK;
 }
 
+/* Both rows of a decision go in one piece, because only this one leads to the other. */
+static enum pawl_error decision_add(struct sweep *sweep, struct id128 run, struct row taken)
+{
+    struct bytes key;
+    TRY(wf_decision_inbox_key(sweep->arena, sweep->namespace_name, run, taken, &key));
+    return key.size > 0 ? row_add(sweep, TABLE_SEARCH, key) : PAWL_OK;
+}
+
 /* The rows of a table whose keys begin with the run. */
 static enum pawl_error table_add(struct sweep *sweep, enum row_table table, struct id128 run)
 {
@@ -43,8 +53,11 @@ static enum pawl_error table_add(struct sweep *sweep, enum row_table table, stru
     struct bytes begin = key_run(sweep->arena, run);
     for (size_t count = PAGE; count == PAGE && !is_full(sweep);) {
         TRY(view->scan(view->self, table, begin, end, PAGE, rows, &count));
-        for (size_t i = 0; i < count && !is_full(sweep); i++)
+        for (size_t i = 0; i < count && !is_full(sweep); i++) {
             TRY(row_add(sweep, table, rows[i].key));
+            if (table == TABLE_TAKEN)
+                TRY(decision_add(sweep, run, rows[i]));
+        }
         if (count > 0)
             begin = arena_next(sweep->arena, rows[count - 1].key);
         if (begin.data == NULL)
@@ -120,6 +133,7 @@ static enum pawl_error run_add(struct sweep *sweep, uint64_t due_us, struct id12
         return PAWL_OK;
     TRY(error);
     TRY(run_row_read(header, sweep->arena, &row));
+    sweep->namespace_name = row.namespace_name;
     run->last_index = run->left_index = row.last_index;
     run->last_ordinal = run->left_ordinal = row.last_ordinal;
     if (row.has_attributes)

@@ -19,6 +19,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/forms/comparison.h"
 #include "workflow/run/forms/own_files.h"
+#include "workflow/run/forms/past_decision.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/human.h"
@@ -33,12 +34,6 @@ struct act {
     struct token *token;
     struct human_task task;
 };
-
-static struct bytes decision_key(struct decide *decide, const struct act *act)
-{
-    const uint64_t sum[2] = {0x68756d616e, act->number};
-    return key_taken(decide->arena, act->run.id, sum);
-}
 
 static bool is_operator(const struct decide *decide)
 {
@@ -61,7 +56,8 @@ static enum pawl_error closed_fail(struct decide *decide, struct act *act)
     struct pawl_diag *diag = &decide->decision->diag;
     char at[25];
     const enum pawl_error error = changes_get_row(
-        &decide->changes, TABLE_TAKEN, decision_key(decide, act), &schema_human_task, &act->task);
+        &decide->changes, TABLE_TAKEN, wf_decision_key(decide->arena, act->run.id, act->number),
+        &schema_human_task, &act->task);
     if (error == PAWL_E_NOT_FOUND)
         return wf_human_admit(HUMAN_STRANGER, &decide->decision->reason, diag);
     TRY(error);
@@ -166,8 +162,7 @@ static enum pawl_error complete(struct decide *decide, struct act *act)
     TRY(wf_human_output(decide, data, act->viewer.name, &report.report.output));
     act->task.by = decide->finished_by = act->viewer.name;
     act->task.decided_us = decide->context->now_us;
-    TRY(changes_put_row(&decide->changes, TABLE_TAKEN, decision_key(decide, act),
-                        &schema_human_task, &act->task, true));
+    TRY(wf_decision_put(decide, &act->run, &step, act->task, data));
     decide->command = &report;
     const enum pawl_error error = wf_report_take(decide, &act->run, act->token, &step);
     decide->command = asked;

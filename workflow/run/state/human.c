@@ -27,6 +27,9 @@ static const struct field human_task_fields[] = {
     FIELD(struct human_task, decided_us, 8, FIELD_U64),
     FIELD(struct human_task, except_subjects, 9, FIELD_BINARY, .is_list = true),
     FIELD(struct human_task, is_reassigned, 10, FIELD_BOOL),
+    FIELD(struct human_task, decider, 11, FIELD_STRING),
+    FIELD(struct human_task, title, 12, FIELD_STRING),
+    FIELD(struct human_task, answer, 13, FIELD_BINARY),
 };
 const struct schema schema_human_task = SCHEMA("human-task", struct human_task, human_task_fields);
 

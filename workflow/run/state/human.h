@@ -13,7 +13,7 @@
 
 enum {
     HUMAN_ID_BYTES = 48,
-    INBOX_TAIL_BYTES = 28, /* the end of an inbox key: due time, run and number */
+    INBOX_TAIL_BYTES = 28, /* the end of an inbox key: a time, the run and the number */
 };
 
 struct human_task {
@@ -24,6 +24,9 @@ struct human_task {
     struct bytes by;                   /* has claimed it; once it is decided, has decided it */
     uint64_t decided_us;
     struct list except_subjects; /* struct bytes: of the names in `except` when it opened */
+    /* Of a listed decision (forms/past_decision.h), and otherwise empty: */
+    struct bytes decider, title;
+    struct bytes answer; /* a map; see wf_answer_pack */
 };
 extern const struct schema schema_human_task;
 
@@ -46,7 +49,7 @@ MUST_USE enum pawl_error wf_human_match(struct arena *arena, const struct step_r
 void wf_human_id_format(struct id128 run, uint32_t number, char text_out[HUMAN_ID_BYTES]);
 bool wf_human_id_parse(struct bytes id, struct id128 *run_out, uint32_t *number_out);
 
-enum inbox_kind { INBOX_ALL = 'a', INBOX_GROUP = 'g', INBOX_USER = 'u' };
+enum inbox_kind { INBOX_ALL = 'a', INBOX_DECIDED = 'd', INBOX_GROUP = 'g', INBOX_USER = 'u' };
 /* Returns an inbox key, or with an empty tail the prefix of one candidate's keys. */
 struct bytes wf_inbox_key(struct arena *arena, struct bytes namespace_name, enum inbox_kind kind,
                           struct bytes name, struct bytes tail);

@@ -342,6 +342,13 @@ class RequestDetails(TypedDict):
     truncated: NotRequired[bool]
 
 
+class PastDecision(TypedDict):
+    decidedAt: str
+    answer: NotRequired[Any]
+    label: NotRequired[str]
+    reason: NotRequired[str]
+
+
 class HumanTask(TypedDict):
     id: str
     namespace: str
@@ -353,6 +360,9 @@ class HumanTask(TypedDict):
     form: NotRequired[Any]
     requiredToReject: NotRequired[list[str]]
     request: NotRequired[RequestDetails]
+    requestTitle: NotRequired[str]
+    requestedBy: NotRequired[str]
+    decision: NotRequired[PastDecision]
 
 
 class HumanTaskChange(TypedDict):

@@ -271,19 +271,31 @@ public final class Api {
   public record HumanTask(String id, String namespace, String title, Instant openedAt,
       @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
       @Nullable Object form, @Nullable List<String> requiredToReject,
-      @Nullable RequestDetails request) {
+      @Nullable RequestDetails request, @Nullable String requestTitle, @Nullable String requestedBy,
+      @Nullable PastDecision decision) {
     /** Sets the components of later releases to null or false. */
     public HumanTask(String id, String namespace, String title, Instant openedAt,
         @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
         @Nullable Object form) {
-      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, null, null);
+      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, null, null, null, null,
+          null);
     }
 
     /** Sets the components of later releases to null or false. */
     public HumanTask(String id, String namespace, String title, Instant openedAt,
         @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
         @Nullable Object form, @Nullable List<String> requiredToReject) {
-      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, null);
+      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, null,
+          null, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public HumanTask(String id, String namespace, String title, Instant openedAt,
+        @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
+        @Nullable Object form, @Nullable List<String> requiredToReject,
+        @Nullable RequestDetails request) {
+      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, request,
+          null, null, null);
     }
   }
 
@@ -326,6 +338,10 @@ public final class Api {
 
   /** The schema OutdatedStep. */
   public record OutdatedStep(String task, @Nullable Long incident, @Nullable Object arguments) {}
+
+  /** The schema PastDecision. */
+  public record PastDecision(Instant decidedAt, @Nullable Object answer, @Nullable String label,
+      @Nullable String reason) {}
 
   /** The schema PendingEvent. */
   public record PendingEvent(String type, String id) {}
