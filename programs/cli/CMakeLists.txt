@@ -27,7 +27,7 @@ const struct starter_file starter_files[] = {\n@rows@{0}};\n" @ONLY)
 # The definitions of pawl dev --demo, as C strings in the order of their deployment.
 set(demo_texts "")
 foreach(name order/order demo/receipt demo/refund demo/expense demo/restock-1.0.0
-    demo/restock-1.1.0)
+    demo/restock-1.1.0 demo/equipment)
   example_embed(text ${name}.yaml)
   string(APPEND demo_texts "${text},\n")
 endforeach()

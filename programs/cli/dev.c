@@ -145,10 +145,12 @@ static enum pawl_error credentials_ensure(struct dev *dev, struct pawl *first)
 {
     const struct formation *formation = &dev->profile.formation;
     const char *nodes[MEMBERS_MAX];
+    const char *group = dev->arguments->values[OPTION_DEMO] != NULL ? DEV_DEMO_GROUP : NULL;
     TRY(credential_ensure(dev, first, dev->place.line.secret,
                           (struct pawl_credential){.name = credential_name,
                                                    .kind = PAWL_CREDENTIAL_PERSON,
-                                                   .can = "admin"}));
+                                                   .can = group != NULL ? "admin,*/work" : "admin",
+                                                   .groups = group}));
     if (formation->member_count == 0 || formation->is_new)
         return PAWL_OK;
 

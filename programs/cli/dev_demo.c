@@ -65,8 +65,16 @@ static bool find_fails(struct pawl_task *task)
 
 static bool transfer_fails(struct pawl_task *task)
 {
-    return argument_starts_with(task, "account", "closed-") &&
-           fail(task, "communication", 502, "the bank rejected the transfer: account closed");
+    const struct pawl_problem rejection = {.size = sizeof rejection,
+                                           .type = "communication",
+                                           .status = 502,
+                                           .detail =
+                                               "the bank rejected the transfer: account closed",
+                                           .effect = PAWL_EFFECT_NONE};
+    if (!argument_starts_with(task, "account", "closed-"))
+        return false;
+    (void)pawl_task_fail_as(task, &rejection, NULL);
+    return true;
 }
 
 static enum pawl_task_state step_run(struct pawl_task *task, void *user)
@@ -207,6 +215,28 @@ static void expenses_start(struct pawl *pawl)
         workflow_start(pawl, "expense", 1 + i, inputs[i], NULL);
 }
 
+/* The fixed IDs keep a restart on the same day from submitting them again. */
+static void requests_submit(struct pawl *pawl)
+{
+    static const struct {
+        const char *id, *input;
+    } requests[] = {
+        {"00000000-0000-4000-8000-000000000001",
+         "{\"item\": \"Laptop\", \"quantity\": 2, \"price\": 1250}"},
+        {"00000000-0000-4000-8000-000000000002",
+         "{\"item\": \"Label printer\", \"quantity\": 3, \"price\": 219.9}"},
+        {"00000000-0000-4000-8000-000000000003",
+         "{\"item\": \"Headset\", \"quantity\": 1, \"price\": 60}"},
+    };
+    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
+        const struct pawl_request_submit submit = {.size = sizeof submit,
+                                                   .definition = "equipment",
+                                                   .input_json = requests[i].input,
+                                                   .request_id = requests[i].id};
+        (void)pawl_request_submit(pawl, &submit, NULL, NULL);
+    }
+}
+
 static void *traffic_run(void *pawl)
 {
     for (uint32_t tick = 1;; tick++) {
@@ -274,6 +304,7 @@ enum pawl_error dev_demo_start(const char *connection, struct pawl_diag *diag)
     for (uint32_t i = 0; i < FIRST_ORDERS; i++)
         order_start(pawl, i);
     expenses_start(pawl);
+    requests_submit(pawl);
     operations_seed(pawl);
     if (pthread_create(&traffic, NULL, traffic_run, pawl) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");

@@ -6,6 +6,7 @@
 #include "proto/base/error.h"
 
 #define DEV_DEMO_NAMESPACE "shop"
+#define DEV_DEMO_GROUP     "finance" /* gets the human tasks */
 
 /* Deploys the demo and starts its first workflows. Workers and traffic then run on threads of their
  * own until the process exits. */

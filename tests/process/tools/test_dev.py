@@ -173,7 +173,7 @@ def case_demo(test):
             test.check_soon(query, lambda query=query: count(query) > 0)
         test.check_soon('orders keep coming', lambda n=orders: count('definition = order') > n)
         tasks = test.pawl_ok('-o', 'json', '-n', 'shop', 'task', 'ls').json['tasks']
-        test.check('three tasks wait', len(tasks) == 3, tasks)
+        test.check('three expenses and two requests wait', len(tasks) == 5, tasks)
         done = 'definition = expense and status = completed'
         decided = count(done)
         test.pawl_ok('-n', 'shop', 'task', 'complete', tasks[0]['id'],
