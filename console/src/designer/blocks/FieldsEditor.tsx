@@ -366,6 +366,11 @@ function FieldEditor(props: FieldProps & { noun: Noun; buttons: ReactNode }) {
           />
         )}
       </div>
+      {isAsked(field) && field.key !== stemOf(field.label) && (
+        <p className="muted small">
+          A program that starts the process calls it <code>{field.key}</code>.
+        </p>
+      )}
       {(field.options ?? field.optionsFrom) && <OptionsEditor {...props} />}
       {field.formula !== undefined && <FormulaField {...props} />}
       {field.table && <TableEditor {...props} table={field.table} />}

@@ -24,6 +24,7 @@ import {
 } from './models/kit';
 import type { Action, Branch } from './process';
 import { definitionOf, failuresOf, verdictsOf } from './proof/engine';
+import { newName } from './tree';
 
 const FILE = {
   $file: `default/${'0'.repeat(64)}`,
@@ -219,4 +220,32 @@ test.each([null, ''])('a path with the value %j opens an incident, and is not ca
     const definition = definitionOf(processOf(fields, blocks, 'Done'));
     expect(verdictsOf([{ definition, scenarios: { scenario } }])).toMatchObject([{ failures: [] }]);
   }
+});
+
+test('a field can have the name of a function as its key', () => {
+  const keys = ['Days', 'Count', 'Sum', 'All'].map((label) =>
+    newName(processOf([], [], ''), label),
+  );
+  const fields = [
+    ...keys.map((key) => field(key, 'integer')),
+    field('lines', 'list', { columns: [field('price', 'integer')] }),
+    field('start', 'date'),
+    field('last', 'date', { formula: 'start + days' }),
+    field('total', 'integer', {
+      formula: 'sum(lines.price) * count + count(all(lines)) + sum + all',
+    }),
+  ];
+  const action = request('x', { last: '{request.last}', total: '{request.total}' });
+  const input = {
+    days: 2,
+    count: 3,
+    sum: 100,
+    all: 1000,
+    lines: [{ price: 10 }],
+    start: '2030-01-01',
+  };
+  const sent = { method: 'post', path: '/x', body: { last: '2030-01-03', total: 1131 } };
+
+  const process = processOf(fields, [service('send', { action })], 'Sent');
+  expect(failuresOf(process, { input, steps: { send: { with: sent, output: {} } } })).toEqual([]);
 });

@@ -248,8 +248,7 @@ export function moveBlock(process: Process, id: string, to: Slot): Process {
 // Names in the records, the forms and the paths of tasks, and the keywords of jq.
 export const RESERVED =
   `request requester outcome answer reason branches fork switch do try catch if then elif else end
-  as def reduce foreach label import include and or not true false null sum count days all
-  withdrawable`.split(/\s+/);
+  as def reduce foreach label import include and or not true false null withdrawable`.split(/\s+/);
 
 /** Returns the label as one word in camel case. */
 export function stemOf(label: string): string {
