@@ -101,7 +101,7 @@ test('two people decide, one of them by keyboard on a phone @first', async ({
       await expect(tasks).toContainText(['Pay xxx', `Pay ${HOSTILE}`]);
     }
     await expect(tasks).toHaveCount(2);
-    await expect(page.getByRole('navigation')).toBeHidden();
+    await expect(page.getByRole('navigation', { name: 'Pages' })).toBeHidden();
     await expectFitsPhone(page);
     await press(page, tasks.last());
     await expect(page.getByRole('heading', { level: 1 })).toHaveText(`Pay ${HOSTILE}`);

@@ -47,7 +47,7 @@ test('completed, open, abandoned and stopped tasks have their own marks', async 
   await expectAccessible(page);
   await page.screenshot({ path: info.outputPath('marks.png') });
   await page.goto('/n/marks/definition?name=race');
-  await expect(task(page, 'broken')).toContainText('1 stopped');
+  await expect(task(page, 'broken')).toContainText('1 with an incident');
   await expect(task(page, 'decide')).toContainText('1 open');
 
   const { results } = await cluster.api<{ results: Schemas['TestResult'][] }>(
@@ -85,7 +85,7 @@ test('a run that compensates is counted at the task that it undoes', async ({ pa
   await expect(task(page, 'book')).toContainText('1 compensating');
   expect(await found(cluster, '@task = book')).toEqual(['trip0']);
   await cluster.api('POST', `${API}/workflows`, { definition: 'trip', input: { nights: 'two' } });
-  await expect(task(page, 'book')).toContainText('1 stopped');
+  await expect(task(page, 'book')).toContainText('1 with an incident');
   await expect(task(page, 'book')).toContainText('1 compensating');
   await expect(task(page, 'book')).not.toContainText('open');
 });

@@ -1,5 +1,6 @@
+import type { Schemas } from '../src/api/client';
 import { expect, expectAccessible, test } from './fixtures';
-import { button, DEMO_PAGES, submit, visit } from './support/pages';
+import { button, DEMO_PAGES, submit, visit, why, workflowUrl } from './support/pages';
 
 test('every page shows the demo, is accessible and fits 768 and 360 pixels', async ({ page }) => {
   await page.goto('/n/shop/audit');
@@ -11,13 +12,24 @@ test('every page shows the demo, is accessible and fits 768 and 360 pixels', asy
       await page.setViewportSize({ width, height: 800 });
       const overflows = () =>
         page
-          .locator('html, main, .topbar')
+          .locator(width === 360 ? 'html, main, .topbar, .table-scroll' : 'html, main, .topbar')
           .evaluateAll((all) =>
             Math.max(...all.map((each) => each.scrollWidth - each.clientWidth)),
           );
       await expect.poll(overflows, { message: `${name} at ${width}` }).toBe(0);
     }
   }
+});
+
+test('the demo has a process of blocks, and no false warning', async ({ page, cluster }) => {
+  const open = await cluster.api<Schemas['OpenTaskList']>('GET', '/v1/namespaces/shop/open-tasks');
+  expect(open.tasks.filter(({ unreachable }) => unreachable)).toEqual([]);
+
+  await page.goto(workflowUrl('shop', 'refund-2'));
+  await expect(why(page)).toContainText('Effect: None');
+  await visit(page, '/n/shop/definition?name=equipment', '2 open');
+  await expect(page.locator('.block-card')).toHaveCount(4);
+  await visit(page, '/n/shop/designer?definition=equipment&version=1.0.0', 'No problems');
 });
 
 test('schedules, limits, workers and nodes can be controlled', async ({ page }) => {

@@ -104,8 +104,8 @@ test('requester, approver and operator see one request', async ({ page, cluster 
 
   await enter('supervisor', 'work');
   await open('Approve the purchase');
-  await expect(line.getByRole('cell')).toHaveText(['Laptop', '10', '1250.50 EUR']);
-  await expect(page.getByRole('form')).toContainText('Total12505.00 EUR');
+  await expect(line.getByRole('cell')).toHaveText(['Laptop', '10', '1 250.50 EUR']);
+  await expect(page.getByRole('form')).toContainText('Total12 505.00 EUR');
   await button(page, 'Send back').click();
   await expect(page.getByLabel('Reason (required for Send back)')).toBeFocused();
   await page.keyboard.type('One is enough');
@@ -124,12 +124,12 @@ test('requester, approver and operator see one request', async ({ page, cluster 
   await expectAccessible(page);
   await page.setViewportSize({ width: 1280, height: 800 });
   await button(page, 'Complete').click();
-  await expect(line.getByRole('cell')).toHaveText(['Laptop', '1', '1250.50 EUR']);
+  await expect(line.getByRole('cell')).toHaveText(['Laptop', '1', '1 250.50 EUR']);
   const own = page.url();
 
   await enter('supervisor', 'work');
   await open('Approve the purchase');
-  await expect(line.getByRole('cell')).toHaveText(['Laptop', '1', '1250.50 EUR']);
+  await expect(line.getByRole('cell')).toHaveText(['Laptop', '1', '1 250.50 EUR']);
   await look('approval');
   await button(page, 'Approve').click();
   await expect(page.getByText('No tasks are waiting for you')).toBeVisible();
@@ -155,5 +155,5 @@ test('requester, approver and operator see one request', async ({ page, cluster 
   await button(page, 'Withdraw').click();
   await submit(page, 'Withdraw');
   await expect(page.getByText('Cancelled')).toBeVisible();
-  await expect(line.getByRole('cell')).toHaveText(['Laptop', '1', '1250.50 EUR']);
+  await expect(line.getByRole('cell')).toHaveText(['Laptop', '1', '1 250.50 EUR']);
 });

@@ -7,7 +7,7 @@ import { button, DEMO_PAGES, task, visit, workflowUrl } from '../support/pages';
 
 const VARIANTS = [
   ['light', 1280],
-  ['dark', 768],
+  ['dark', 390],
 ] as const;
 
 test('screenshots', async ({ page }) => {

@@ -14,8 +14,9 @@ import { describeSlot } from './describe';
 import './diagram.css';
 import { Edges } from './Edges';
 import { buildGraph, nearestTask, type Graph, type Task, type TaskList } from './graph';
-import { HEAD_HEIGHT, layOut, type Box, type Point, type Scene } from './layout';
+import { layOut, type Box, type Point, type Scene } from './layout';
 import { traceProgress, type Overlay } from './overlay';
+import { reveal } from './reveal';
 import { TaskCard } from './TaskCard';
 import { useDragging, type Editing } from './useDragging';
 import { useViewport } from './useViewport';
@@ -52,17 +53,6 @@ function readingOrder(graph: Graph, scene: Scene): (Box | Scene['slots'][number]
       ]),
     ].filter((item) => item !== undefined);
   return walk(graph.root);
-}
-
-/** Scrolls only the diagram. `scrollIntoView` would also scroll the page around it. */
-function reveal(scroller: HTMLElement, item: Element): void {
-  const [view, box] = [scroller.getBoundingClientRect(), item.getBoundingClientRect()];
-  const isAbove = box.top < view.top || box.top + HEAD_HEIGHT > view.bottom;
-  const isBeside = box.left < view.left || box.left + Math.min(box.width, 200) > view.right;
-  scroller.scrollBy(
-    isBeside ? box.left - view.left - Math.max(16, (view.width - box.width) / 2) : 0,
-    isAbove ? box.top - view.top - view.height / 2 + HEAD_HEIGHT : 0,
-  );
 }
 
 function drawnAt(graph: Graph, pointer?: string | null): Task | undefined {

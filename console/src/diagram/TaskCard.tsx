@@ -34,6 +34,7 @@ const STATE_ICONS = {
 const STATE_WORDS: Partial<Record<TaskState, string>> = {
   visited: 'completed',
   current: 'open',
+  stopped: 'incident',
   overdue: 'deadline passed',
 };
 
@@ -41,7 +42,7 @@ function RunBadges({ open, faulted, incidents = 0, compensating = 0 }: RunCount)
   const badges = [
     [open - incidents - compensating, 'open', 'accent'],
     [compensating, 'compensating', 'warning'],
-    [incidents, 'stopped', 'danger'],
+    [incidents, 'with an incident', 'danger'],
     [faulted, 'failed', 'danger'],
   ] as const;
   return badges

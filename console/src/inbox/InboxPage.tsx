@@ -1,83 +1,23 @@
-/** The inbox: a person's open human tasks and requests, without the operator's navigation. */
+/** The inbox: a person's human tasks, decisions and requests, without the operator's navigation. */
 
 import { lazy, Suspense } from 'react';
 import { Link, useSearchParams } from 'react-router-dom';
-import { api } from '../api/client';
-import { usePages } from '../api/pages';
 import { inboxLink, requestsLink } from '../shell/links';
 import { allowsSomewhere, hasOnlyInbox } from '../shell/permissions';
 import { useSession } from '../shell/session';
 import { Account, Outage } from '../shell/Shell';
-import { Button, Empty, Icon, Loaded, Loading } from '../ui';
-import { Heading, LIST_KEY, TaskStatus } from './parts';
+import { Empty, Loading } from '../ui';
+import { Heading } from './parts';
+import { TaskList } from './TaskList';
 import { TaskPage } from './TaskPage';
 import './inbox.css';
 
-const POLL_MS = 5000;
-
 const Requests = lazy(() => import('./Requests'));
 
-function TaskList({ workflow }: { workflow?: string }) {
-  const list = usePages(
-    [LIST_KEY, workflow],
-    async (page, signal) => {
-      const { tasks, next } = await api.get('/v1/namespaces/{namespace}/tasks', {
-        path: { namespace: '-' },
-        query: { ...page, workflowId: workflow },
-        signal,
-      });
-      return { rows: tasks, next };
-    },
-    POLL_MS,
-  );
-  return (
-    <>
-      <Heading>Your tasks</Heading>
-      {workflow && (
-        <p className="muted wrap">
-          Only the tasks for <strong>{workflow}</strong>. <Link to={inboxLink()}>Show all</Link>
-        </p>
-      )}
-      <Loaded query={list}>
-        {(tasks) =>
-          tasks.length === 0 && !list.hasMore ? (
-            <div className="card">
-              <Empty icon="success" title="No tasks are waiting for you">
-                {workflow
-                  ? 'The task may have been completed, or it is assigned to other people.'
-                  : 'New tasks appear here automatically.'}
-              </Empty>
-            </div>
-          ) : (
-            <ul className="card inbox-list" aria-label="Tasks">
-              {tasks.map(({ id, namespace, title, ...status }) => (
-                <li key={id}>
-                  <Link to={inboxLink({ workflow, namespace, task: id })}>
-                    <span className="grow">
-                      <strong className="wrap">{title}</strong>
-                      <TaskStatus dueAt={status.dueAt} claimedBy={status.claimedBy} />
-                    </span>
-                    <Icon name="right" />
-                  </Link>
-                </li>
-              ))}
-            </ul>
-          )
-        }
-      </Loaded>
-      {list.hasMore && (
-        <Button busy={list.isLoadingMore} onClick={list.loadMore}>
-          Show more
-        </Button>
-      )}
-    </>
-  );
-}
-
-function Tasks() {
+function Tasks({ isDecided }: { isDecided: boolean }) {
   const { name, permissions } = useSession();
   const [params] = useSearchParams();
-  const [workflow, namespace, task] = ['workflow', 'namespace', 'task'].map(
+  const [workflow, namespace, task, q] = ['workflow', 'namespace', 'task', 'q'].map(
     (key) => params.get(key) || undefined,
   );
   if (!allowsSomewhere(permissions, 'work'))
@@ -89,8 +29,11 @@ function Tasks() {
         </Empty>
       </>
     );
+  if (isDecided) return <TaskList isDecided />;
   if (!namespace || !task) return <TaskList key={workflow} workflow={workflow} />;
-  return <TaskPage key={task} path={{ namespace, taskId: task }} back={inboxLink({ workflow })} />;
+  return (
+    <TaskPage key={task} path={{ namespace, taskId: task }} back={inboxLink({ workflow, q })} />
+  );
 }
 
 function Content() {
@@ -98,20 +41,29 @@ function Content() {
   const [params] = useSearchParams();
   const mayWork = allowsSomewhere(permissions, 'work');
   const mayRequest = allowsSomewhere(permissions, 'request');
-  const isRequests = params.has('view') || (mayRequest && !mayWork && !params.has('task'));
+  const isDecided = params.get('view') === 'decisions';
+  const isRequests =
+    !isDecided && (params.has('view') || (mayRequest && !mayWork && !params.has('task')));
   return (
     <>
-      {mayWork && mayRequest && (
+      {mayWork && (
         <nav className="inbox-views" aria-label="Inbox">
-          <Link to={inboxLink()} aria-current={isRequests ? undefined : 'page'}>
+          <Link to={inboxLink()} aria-current={isRequests || isDecided ? undefined : 'page'}>
             Tasks
           </Link>
-          <Link to={requestsLink('requests')} aria-current={isRequests ? 'page' : undefined}>
-            Requests
+          <Link to={inboxLink({ view: 'decisions' })} aria-current={isDecided ? 'page' : undefined}>
+            Decisions
           </Link>
+          {mayRequest && (
+            <Link to={requestsLink('requests')} aria-current={isRequests ? 'page' : undefined}>
+              Requests
+            </Link>
+          )}
         </nav>
       )}
-      <Suspense fallback={<Loading />}>{isRequests ? <Requests /> : <Tasks />}</Suspense>
+      <Suspense fallback={<Loading />}>
+        {isRequests ? <Requests /> : <Tasks key={`${isDecided}`} isDecided={isDecided} />}
+      </Suspense>
     </>
   );
 }

@@ -1,11 +1,11 @@
 /** A request, the same for its requester, its approvers and operators. The cluster omits the parts
  * that the viewer may not see. */
 
-import { useMemo } from 'react';
+import { useMemo, type ReactNode } from 'react';
 import type { Schemas } from '../api/client';
 import { FieldValue, FieldValues } from '../forms/FieldValue';
 import { fieldsOf } from '../forms/schema';
-import { plainText } from '../lib/format';
+import { plainText, plural } from '../lib/format';
 import { Badge, CopyButton, type Tone } from '../ui';
 import { entriesOf, type Difference, type Entry } from './changes';
 import { useDates } from './parts';
@@ -32,7 +32,7 @@ export function RequestStatus({ status }: Pick<Request, 'status'>) {
   );
 }
 
-function answerOf({ answer, label }: Decision): string {
+export function answerOf({ answer, label }: Pick<Decision, 'answer' | 'label'>): string {
   if (label !== undefined) return label;
   if (typeof answer === 'boolean') return answer ? 'Approved' : 'Rejected';
   return answer === undefined ? 'Completed' : plainText(answer);
@@ -97,12 +97,28 @@ function Round({ title, entries }: { title: string; entries: Entry[] }) {
   );
 }
 
-export function RequestView({ request }: { request: Request }) {
+interface RequestViewProps {
+  request: Request;
+  /** Folds the rounds before the last, which keeps a form below the request within reach. */
+  isBrief?: boolean;
+  /** More data, which follows the fields. */
+  children?: ReactNode;
+}
+
+export function RequestView({ request, isBrief, children }: RequestViewProps) {
   const { id, requestedBy, submittedAt, fields, fieldSchemas, outcome, decisions = [] } = request;
   const dates = useDates();
   const described = useMemo(() => fieldsOf({ properties: fieldSchemas }), [fieldSchemas]);
   const entries = entriesOf(decisions, request.changes ?? [], described);
   const rounds = [...new Set(entries.map(({ round }) => round))];
+  const foldedCount = isBrief ? Math.max(0, rounds.length - 1) : 0;
+  const roundOf = (round: number) => (
+    <Round
+      key={round}
+      title={rounds.length > 1 ? `Round ${round}` : decisions.length > 0 ? 'Decisions' : 'Changes'}
+      entries={entries.filter((entry) => entry.round === round)}
+    />
+  );
   return (
     <div className="request stack">
       <div className="row muted small">
@@ -113,15 +129,14 @@ export function RequestView({ request }: { request: Request }) {
         </span>
       </div>
       <FieldValues fields={described} value={fields} />
-      {rounds.map((round) => (
-        <Round
-          key={round}
-          title={
-            rounds.length > 1 ? `Round ${round}` : decisions.length > 0 ? 'Decisions' : 'Changes'
-          }
-          entries={entries.filter((entry) => entry.round === round)}
-        />
-      ))}
+      {children}
+      {foldedCount > 0 && (
+        <details>
+          <summary>{plural(foldedCount, 'earlier round')}</summary>
+          {rounds.slice(0, foldedCount).map(roundOf)}
+        </details>
+      )}
+      {rounds.slice(foldedCount).map(roundOf)}
       {outcome !== undefined && (
         <section className="request-part" aria-label="Result">
           <h3>Result</h3>

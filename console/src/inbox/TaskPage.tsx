@@ -67,6 +67,7 @@ function Task({ task, path, back }: TaskProps) {
 
   const outcome = outcomeOf(claim.error ?? decision.mutation.error, name);
   const canRelease = claimedBy === name || (claimedBy && allowsSomewhere(permissions, 'admin'));
+  const shown = (task.show ?? null) !== null && <Shown value={task.show} />;
   let problem = claim.error && <ErrorState error={claim.error} />;
   if (outcome)
     problem = (
@@ -92,15 +93,14 @@ function Task({ task, path, back }: TaskProps) {
           </Button>
         </div>
       )}
-      {task.request && (
+      {task.request ? (
         <Card title={task.request.title}>
-          <RequestView request={task.request} />
+          <RequestView isBrief request={task.request}>
+            {shown}
+          </RequestView>
         </Card>
-      )}
-      {(task.show ?? null) !== null && (
-        <Card>
-          <Shown value={task.show} />
-        </Card>
+      ) : (
+        shown && <Card>{shown}</Card>
       )}
       <DecisionForm
         decision={decision}

@@ -71,8 +71,8 @@ test('an amount has its currency and limits, and is never rounded', () => {
     'Enter at most 2 decimals.',
   ]);
   expect([12505.5, 0.125].map((amount) => formatMoney(amount, 'EUR', 'en'))).toEqual([
-    '12505.50 EUR',
+    '12\u00a0505.50 EUR',
     '0.125 EUR',
   ]);
-  expect(formatMoney(-1250, 'USD', 'de')).toBe('-1250,00 USD');
+  expect(formatMoney(-1250, 'USD', 'de')).toBe('-1\u00a0250,00 USD');
 });

@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest';
-import { formatBytes, formatDuration, formatRelative, taskName, taskSelector } from './format';
+import {
+  formatBytes,
+  formatDuration,
+  formatRelative,
+  taskName,
+  taskSelector,
+  intervalWords,
+} from './format';
 
 test.each([
   [0, '0ms'],
@@ -30,3 +37,11 @@ test('a selector names the item of each loop', () => {
   expect(taskSelector({ task: '/do/0/pay' })).toBe('/do/0/pay');
   expect(taskSelector({ items: [3] })).toBeUndefined();
 });
+
+test.each([
+  ['PT60S', '1 minute'],
+  ['PT90002S', '1 day 1 hour 2 seconds'],
+  ['PT1.2096e+06S', '14 days'],
+  ['PT1.25S', '1.25 seconds'],
+  ['0 6 * * *', undefined],
+])('the interval %s is %s', (interval, words) => expect(intervalWords(interval)).toBe(words));

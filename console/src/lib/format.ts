@@ -40,6 +40,19 @@ export function formatDuration(ms: number): string {
     .trim();
 }
 
+/** Turns the cluster's "PT5400S" into "1 hour 30 minutes", without rounding. */
+export function intervalWords(interval = ''): string | undefined {
+  const seconds = Number(/^PT([\d.e+-]+)S$/.exec(interval)?.[1]);
+  if (!seconds) return undefined;
+  if (!Number.isInteger(seconds)) return `${seconds} seconds`;
+
+  const nouns = { d: 'day', h: 'hour', m: 'minute', s: 'second' };
+  return UNITS.flatMap(([unit, size], at) => {
+    const count = Math.floor((seconds % (UNITS[at - 1]?.[1] ?? Infinity)) / size);
+    return count > 0 ? plural(count, nouns[unit]) : [];
+  }).join(' ');
+}
+
 /** Returns the largest unit only: "5m ago", "in 2h". */
 export function formatRelative(time: number, now: number): string {
   const seconds = Math.abs(now - time) / 1000;

@@ -84,15 +84,16 @@ export function numberText(value: Numeric, locale?: string): string {
 }
 
 /** Separates thousands with spaces, which no reader takes for a decimal separator. */
+const spaced = (digits: string) =>
+  digits.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, '\u00a0'));
+
 export function spacedNumber(value: Numeric, locale?: string): string {
-  return numberText(value, locale).replace(/\d+/, (whole) =>
-    whole.replace(/\B(?=(\d{3})+$)/g, '\u00a0'),
-  );
+  return spaced(numberText(value, locale));
 }
 
-/** Writes an amount as titles and mails do: with at least two decimals, and then its currency. */
+/** Writes an amount with at least two decimals, and then its currency. */
 export function formatMoney(amount: Numeric, currency: string, locale?: string): string {
   const decimals = { minimumFractionDigits: 2, maximumFractionDigits: 20 } as const;
   const digits = amount.toLocaleString('en', { ...decimals, useGrouping: false });
-  return `${digits.replace('.', notationOf(locale).decimal)} ${currency}`;
+  return `${spaced(digits).replace('.', notationOf(locale).decimal)} ${currency}`;
 }

@@ -118,8 +118,8 @@ export function countColumns<Row>(
     column('Started', ({ started }) => started),
     column('Completed', ({ completed }) => completed, COMPLETED),
     column('Failed', ({ faulted }) => faulted, FAILED),
-    column('Stopped', ({ cancelled, terminated }) => cancelled + terminated, STOPPED),
+    column('Cancelled', ({ cancelled, terminated }) => cancelled + terminated, STOPPED),
     column('Open', ({ open }) => open, OPEN),
-    { header: 'Error-free', right: true, cell: (row) => formatShare(successRate(countsOf(row))) },
+    { header: 'Not failed', right: true, cell: (row) => formatShare(successRate(countsOf(row))) },
   ];
 }

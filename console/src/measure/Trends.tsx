@@ -74,7 +74,7 @@ export function Totals({
         tone={runs.faulted ? 'danger' : undefined}
         to={linkTo(scope, FAILED)}
       />
-      <Stat label="Stopped" value={formatNumber(stopped)} to={linkTo(scope, STOPPED)} />
+      <Stat label="Cancelled" value={formatNumber(stopped)} to={linkTo(scope, STOPPED)} />
       <Stat label="Open" value={formatNumber(runs.open)} to={linkTo(scope, OPEN)} />
       <Stat
         label="Median duration"
@@ -104,7 +104,7 @@ export function Volume(data: FigureData) {
         series={[
           { label: 'Completed', tone: 'success', total: completed },
           { label: 'Failed', tone: 'danger', total: failed },
-          { label: 'Stopped', tone: 'neutral', total: stopped },
+          { label: 'Cancelled', tone: 'neutral', total: stopped },
           { label: 'Open', tone: 'accent', total: open },
         ]}
         columns={overTime(data, valuesOf)}

@@ -30,7 +30,7 @@ function metricsOf(
   const tasks = tasksOf(report, version).filter(({ task }) => !isGenerated(blocks, task));
   const names = tasks.map(({ task }) => titleOf(blocks, task));
   const metrics: Metric[] = [
-    [blocks ? 'Error-free' : 'Success rate', 'share', successRate(runs), true],
+    [blocks ? 'Not failed' : 'Success rate', 'share', successRate(runs), true],
     ['Median duration', 'ms', runs.duration?.p50Ms],
     ['95th percentile duration', 'ms', runs.duration?.p95Ms],
     ...tasks.flatMap(({ task, count, failures, workTime, waitTime }): Metric[] => {

@@ -80,7 +80,6 @@ interface PagedTableProps<Row> {
   rowKey: (row: Row) => string;
   empty: ReactNode;
   holdStill?: boolean;
-  stacks?: boolean;
   selection?: Selection<Row>;
 }
 

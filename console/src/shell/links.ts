@@ -8,8 +8,12 @@ export function pageLink(namespace: string, page: string, query: Query = {}): st
   return urlOf(`/n/{namespace}${page && '/'}${page}`, { path: { namespace }, query });
 }
 
-/** `namespace` and `task` open one task; `workflow` filters the list. */
-export function inboxLink(query: Partial<Record<'workflow' | 'namespace' | 'task', string>> = {}) {
+/** `namespace` and `task` open one task; `workflow` and `q` filter the list. */
+export function inboxLink(
+  query: Partial<
+    Record<'workflow' | 'namespace' | 'task' | 'q', string> & { view: 'decisions' }
+  > = {},
+) {
   return urlOf('/inbox', { query });
 }
 

@@ -25,8 +25,6 @@ interface TableProps<Row> {
   empty?: ReactNode;
   /** Keeps the rows in place under the pointer, for a list that grows at the top. */
   holdStill?: boolean;
-  /** On a phone, shows the cells of a row below each other, so that its actions are in view. */
-  stacks?: boolean;
   selection?: Selection<Row>;
 }
 
@@ -65,7 +63,7 @@ export function Table<Row>(props: TableProps<Row>) {
       }
       onPointerLeave={() => setHeld(undefined)}
     >
-      <table className={props.stacks ? 'table stacks' : 'table'} aria-label={label}>
+      <table className="table stacks" aria-label={label}>
         <thead>
           <tr>
             {selection && (
@@ -104,7 +102,7 @@ export function Table<Row>(props: TableProps<Row>) {
               {columns.map(({ header, hideHeader, cell, right }, index) => (
                 <td
                   key={index}
-                  data-label={props.stacks && right && !hideHeader ? header : undefined}
+                  data-label={index > 0 && !hideHeader ? header : undefined}
                   className={right ? 'right' : undefined}
                 >
                   {cell(row)}

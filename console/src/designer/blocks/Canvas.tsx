@@ -16,6 +16,7 @@ import {
 } from 'react';
 import '../../diagram/diagram.css';
 import { KindIcon } from '../../diagram/KindIcon';
+import { reveal } from '../../diagram/reveal';
 import { NEW_TASK_TYPE } from '../../diagram/useDragging';
 import { Icon, type Tone } from '../../ui';
 import { isEqual } from '../edit/changes';
@@ -67,6 +68,8 @@ interface CanvasProps {
   /** By the ID of a block. */
   states: ReadonlyMap<string, State>;
   figures?: ReadonlyMap<string, Figure[]>;
+  /** Set for one run, whose cards show the answer that was given instead of all that are possible. */
+  run?: { position?: string };
   selected?: string;
   onSelect: (id?: string) => void;
   gestures?: Gestures;
@@ -183,7 +186,9 @@ const Card = memo(function Card(props: CardProps) {
         <KindIcon {...ICONS[offer]} />
         <strong className="truncate">{title}</strong>
         <span className="grow truncate muted">{summary}</span>
-        {state && <span className="block-state">{STATES[state]}</span>}
+        {state && !(state === 'decided' && figures.length > 0) && (
+          <span className="block-state">{STATES[state]}</span>
+        )}
         {figures.map(({ text, tone }, at) => (
           <span key={at} className={`block-state tone-${tone}`}>
             {text}
@@ -205,12 +210,12 @@ const Card = memo(function Card(props: CardProps) {
 }, isEqual);
 
 function BlockView({ block }: { block: Block }) {
-  const { design, fields, states, figures, selected, gestures } = useDrawing();
+  const { design, fields, states, figures, run, selected, gestures } = useDrawing();
   const branches = block.custom ? [] : block.branches;
   const isColumn = ({ on, blocks }: Branch) =>
     on === 'body' || on === 'case' || (on !== 'reminder' && blocks.length > 0);
   const marks = branches.filter(
-    (each) => !isColumn(each) && (each.on !== 'otherwise' || each.exit),
+    (each) => !run && !isColumn(each) && (each.on !== 'otherwise' || each.exit),
   );
   const reminders = branches.flatMap(({ on, blocks }) => (on === 'reminder' ? blocks : []));
   return (
@@ -244,7 +249,12 @@ function BlockView({ block }: { block: Block }) {
                 <div key={at} className="block-branch" role="group" aria-label={name}>
                   {words && <span className="block-label">{words}</span>}
                   <List blocks={branch.blocks} at={{ block: block.id, branch: at }} name={name} />
-                  {branch.exit && <Mark {...markOf(branch, '', design, fields)} />}
+                  {branch.exit && (
+                    <Mark
+                      {...markOf(branch, '', design, fields)}
+                      {...(run && { exit: undefined })}
+                    />
+                  )}
                 </div>
               )
             );
@@ -296,6 +306,18 @@ export function Canvas(props: CanvasProps) {
   useEffect(() => {
     root.current?.querySelector('[aria-pressed=true]')?.scrollIntoView({ block: 'nearest' });
   }, [selected]);
+
+  const position = props.run?.position;
+  useEffect(() => {
+    const canvas = root.current;
+    const card = position && canvas?.querySelector(`[data-block="${CSS.escape(position)}"]`);
+    if (!canvas || !card) return;
+
+    // The canvas shrinks when the banners above it have loaded.
+    const observer = new ResizeObserver(() => reveal(canvas, card));
+    observer.observe(canvas);
+    return () => observer.disconnect();
+  }, [position]);
 
   const onKeyDown = (event: KeyboardEvent) => {
     const step = !event.altKey && { ArrowUp: -1, ArrowDown: 1 }[event.key];

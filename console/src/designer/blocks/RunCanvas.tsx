@@ -5,7 +5,7 @@ import { buildGraph } from '../../diagram/graph';
 import { blockAt, read } from '../model/read';
 import { Canvas } from './Canvas';
 import { designOf } from './context';
-import { figuresOf, statesOf } from './states';
+import { figuresOf, positionOf, statesOf } from './states';
 
 export default function RunCanvas(props: DiagramProps) {
   const { document: definition, overlay = {}, selected, onSelect, label = 'Diagram' } = props;
@@ -26,6 +26,7 @@ export default function RunCanvas(props: DiagramProps) {
       design={design}
       states={statesOf(design, overlay)}
       figures={figuresOf(design, overlay)}
+      run={overlay.path && { position: positionOf(design, overlay) }}
       selected={blockAt(selected ?? '', design.places)}
       onSelect={select}
     />

@@ -28,6 +28,12 @@ export function statesOf({ places }: Design, overlay: Overlay): Map<string, Stat
   return states;
 }
 
+/** Returns the block with an incident, or else the one at which the run waits or has ended. */
+export function positionOf({ places }: Design, { stopped = [], current = [], path = [] }: Overlay) {
+  const isBlock = (pointer: string) => blockAt(pointer, places) !== undefined;
+  return blockAt([...stopped, ...current].find(isBlock) ?? path.findLast(isBlock) ?? '', places);
+}
+
 /** Returns each block's answers, its number of runs, or the heat of its call or hottest task. */
 export function figuresOf({ places }: Design, { runs = {}, heat = {}, chosen = {} }: Overlay) {
   const figures = new Map<string, Figure[]>();
@@ -54,7 +60,7 @@ export function figuresOf({ places }: Design, { runs = {}, heat = {}, chosen = {
         'accent',
       ],
       [compensating, 'compensating', 'warning'],
-      [incidents, 'stopped', 'danger'],
+      [incidents, 'with an incident', 'danger'],
       [faulted, 'failed', 'danger'],
     ] as const;
     const shown = parts

@@ -8,6 +8,7 @@ import { definitionLink, designerLink, searchLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import { Button, Card, Empty, Icon, Input, Loaded, Page, Table, Time, type Column } from '../../ui';
 import { literal } from '../search/completion';
+import { RunCount } from './RunCount';
 import { StartDialog } from './StartDialog';
 
 type Summary = Schemas['DefinitionSummary'];
@@ -20,6 +21,12 @@ function latestByName(versions: Summary[]): Row[] {
     .map((group) => ({ ...(latestRelease(group) as Summary), versions: group.length }))
     .sort((a, b) => a.name.localeCompare(b.name));
 }
+
+const countColumn = (header: string, condition: string): Column<Row> => ({
+  header,
+  right: true,
+  cell: ({ name }) => <RunCount q={`definition = ${literal(name)} and ${condition}`} />,
+});
 
 export function DefinitionsPage() {
   const namespace = useNamespace();
@@ -35,6 +42,8 @@ export function DefinitionsPage() {
     },
     { header: 'Latest version', cell: (row) => row.version },
     { header: 'Versions', right: true, cell: (row) => row.versions },
+    countColumn('Open', 'status in (running, waiting, paused)'),
+    countColumn('With an incident', 'incident = true'),
     { header: 'Deployed', right: true, cell: (row) => <Time value={row.deployedAt} /> },
     {
       header: 'Actions',

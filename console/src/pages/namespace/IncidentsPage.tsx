@@ -181,6 +181,18 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
           ? resolveAll(cause, body, requestId)
           : resolveEach(chosen ?? [], body, requestId)
       }
+      notes={
+        advice?.effect === 'unknown' &&
+        !verdicts.retry && (
+          <Notice tone="warning" title="These steps may have taken effect">
+            Look up their keys in the service.{' '}
+            <Link to={searchLink(cause.namespace, `@cause = "${cause.cause}"`)}>
+              List the workflows
+            </Link>
+            , and choose Settle as a bulk action.
+          </Notice>
+        )
+      }
       onClose={onClose}
       onDone={(result) => {
         if (result.rejections.length > 0) return setOutcome(result);
@@ -198,15 +210,6 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
             : 'Counting…'
         }
       />
-      {advice?.effect === 'unknown' && !verdicts.retry && (
-        <Notice tone="warning" title="These steps may have taken effect">
-          Look up their keys in the service.{' '}
-          <Link to={searchLink(cause.namespace, `@cause = "${cause.cause}"`)}>
-            List the workflows
-          </Link>
-          , and choose Settle as a bulk action.
-        </Notice>
-      )}
       {shown && <ErrorChoice errors={shown.errors} value={only} onChange={setOnly} />}
       {error && <ErrorState error={error} />}
       <Field label="Action" hint={verdicts[resolution]?.effect ?? RESOLUTIONS[resolution]}>
@@ -246,9 +249,8 @@ function AffectedWorkflows({ cause }: { cause: Cause }) {
     POLL_MS,
   );
   return (
-    <Card flush title={`Workflows stopped at ${place}`}>
+    <Card flush title={`Incidents at ${place}`}>
       <PagedTable
-        stacks
         label="Affected workflows"
         list={list}
         rowKey={(row) => `${row.run}/${row.incident}`}
@@ -336,7 +338,6 @@ export function IncidentsPage() {
     >
       <Card flush>
         <PagedTable
-          stacks
           label="Causes"
           list={list}
           columns={columns}

@@ -2,7 +2,7 @@ import { useState } from 'react';
 import { Link } from 'react-router-dom';
 import { api, type Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
-import { formatNumber } from '../../lib/format';
+import { formatNumber, intervalWords } from '../../lib/format';
 import { definitionLink, workflowLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import { Badge, Button, Card, Empty, Loaded, Page, Table, Time, type Column } from '../../ui';
@@ -106,7 +106,7 @@ const columns: Column<Schedule>[] = [
     header: 'Schedule',
     cell: (row) => (
       <>
-        {row.kind} <code>{row.expression}</code>{' '}
+        {row.kind} {intervalWords(row.expression) ?? <code>{row.expression}</code>}{' '}
         {row.kind === 'cron' && <span className="muted">{row.timeZone}</span>}
       </>
     ),

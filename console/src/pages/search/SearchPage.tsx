@@ -24,7 +24,7 @@ import { RequestSearch, useRequestSearch } from './RequestSearch';
 const PRESETS = {
   All: '',
   Open: 'status in (running, waiting, paused)',
-  Waiting: 'status = waiting',
+  Waiting: 'status = waiting or @waitsForPerson = true',
   Failed: 'status = faulted',
   'With an incident': 'incident = true',
   Unsettled: '@unsettled = true or (@unknownOutcomes = true and incident = true)',
@@ -92,11 +92,11 @@ export function SearchPage() {
   const requests = useRequestSearch(query, isInvalid || list.data?.length === 0);
   const mayBeRequest = requests && (requests.isLoading || requests.isFound);
   const empty = query ? (
-    <Empty icon="search" title="No workflow matches this query">
-      Compare with <code>=</code>, <code>!=</code>, <code>&lt;</code>, <code>&gt;</code> or{' '}
-      <code>in (a, b)</code>, and combine with <code>and</code>, <code>or</code> and{' '}
-      <code>not</code>.
-    </Empty>
+    <Empty
+      icon="search"
+      title="No workflow matches this query"
+      action={<Link to={withQuery(params, '')}>Clear the search</Link>}
+    />
   ) : (
     <Empty
       icon="workflow"

@@ -55,12 +55,13 @@ function textColumn(
   id: string,
   header: string,
   textOf: (row: WorkflowRow) => string | undefined,
+  maxWidth?: number,
 ): WorkflowColumn {
   const cell = (row: WorkflowRow) => {
     const text = textOf(row);
     return (
       text && (
-        <div className="clamp small" title={text}>
+        <div className="clamp small" style={{ maxWidth }} title={text}>
           {text}
         </div>
       )
@@ -98,10 +99,21 @@ export function searchColumns(rows: WorkflowRow[], chosen: string[]): WorkflowCo
       .map(([name, value]) => `${name}: ${displayValue(value)}`)
       .join(' · '),
   );
+
+  // A few errors must not take the room of all other rows.
+  const errorCount = rows.filter((row) => row.errorMessage).length;
+  const errorWidth = errorCount < rows.length / 4 ? 110 : undefined;
   return [
     ...workflowColumns.slice(0, 3),
-    { id: 'tasks', header: 'Task', cell: (row) => row.tasks && <Tasks row={row} /> },
-    textColumn('error', 'Error', (row) => row.errorMessage),
+    {
+      id: 'tasks',
+      header: 'Task',
+      cell: (row) => Boolean(row.tasks?.length) && <Tasks row={row} />,
+    },
+    {
+      ...textColumn('error', 'Error', (row) => row.errorMessage, errorWidth),
+      isOptional: errorCount === 0,
+    },
     { ...attributes, isOptional: names.size === 0 },
     ...[...names].sort().map(attributeColumn),
     ...workflowColumns.slice(3),

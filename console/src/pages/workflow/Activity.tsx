@@ -128,6 +128,7 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
         </section>
       )}
       <section className="card panel" aria-label="Activity">
+        <h2 className="visually-hidden">Activity</h2>
         <Tabs label="Activity" tabs={tabs} value={tab} onChange={setTab}>
           {tab === 'request' && workflow.request && <RequestView request={workflow.request} />}
           {tab === 'operations' && (

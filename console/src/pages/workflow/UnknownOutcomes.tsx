@@ -59,7 +59,7 @@ function Notes({ workflow, steps, count }: GroupProps) {
       <summary>
         {plural(count, 'note')}, which {count === 1 ? 'needs' : 'need'} no action
       </summary>
-      <Table stacks label="Notes" rows={steps} rowKey={({ key }) => key} columns={columns} />
+      <Table label="Notes" rows={steps} rowKey={({ key }) => key} columns={columns} />
       {steps.length < count && <p className="muted">{count - steps.length} more are not listed.</p>}
     </details>
   );
@@ -116,13 +116,7 @@ function Unsettled(props: GroupProps) {
       {advice}
       <details open={count <= EXPANDED_MAX}>
         <summary>{steps.length < count ? `${steps.length} of these steps` : 'Steps'}</summary>
-        <Table
-          stacks
-          label="Unknown outcomes"
-          rows={steps}
-          rowKey={({ key }) => key}
-          columns={columns}
-        />
+        <Table label="Unknown outcomes" rows={steps} rowKey={({ key }) => key} columns={columns} />
       </details>
       <Undeclared steps={steps} />
     </Notice>

@@ -80,6 +80,15 @@ export default function SignalDialog({ opened, live, document, wait, onClose }: 
         receipt: await andReload(workflow.run, send(requestId)),
         awaitReply: (signal) => send(requestId, { waitSeconds: REPLY_WAIT_SECONDS, signal }),
       })}
+      notes={
+        !at.isStale &&
+        others.length > 0 && (
+          <Notice tone="warning">
+            The signal also answers {others.map(({ task = '' }) => taskName(task)).join(', ')}, if
+            it matches there.
+          </Notice>
+        )
+      }
       onClose={onClose}
       onDone={(result) => {
         if (result.receipt.replied !== undefined) return setSent(result);
@@ -88,12 +97,6 @@ export default function SignalDialog({ opened, live, document, wait, onClose }: 
       }}
     >
       <VisitFacts {...at} />
-      {!at.isStale && others.length > 0 && (
-        <Notice tone="warning">
-          The signal also answers {others.map(({ task = '' }) => taskName(task)).join(', ')}, if it
-          matches there.
-        </Notice>
-      )}
       {wait?.detail && <p className="muted wrap">The workflow waits for {wait.detail}.</p>}
       {expected.length > 1 && (
         <Field label="Expected event">

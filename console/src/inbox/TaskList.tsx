@@ -1,0 +1,166 @@
+/** A person's open tasks or past decisions. The cluster searches them, so no page is left out. */
+
+import { useEffect, useRef } from 'react';
+import { Link } from 'react-router-dom';
+import { api, type Schemas } from '../api/client';
+import { usePages } from '../api/pages';
+import { useDebounced, useSearchParam } from '../lib/hooks';
+import { inboxLink } from '../shell/links';
+import { Badge, Button, Empty, Icon, Input, Loaded } from '../ui';
+import { Heading, LIST_KEY, TaskStatus, useDates } from './parts';
+import { answerOf } from './RequestView';
+import { Shown } from './Shown';
+
+type Task = Schemas['HumanTask'];
+
+const POLL_MS = 5000;
+const TYPING_MS = 250;
+
+function Subject({ task: { title, requestTitle = '', requestedBy } }: { task: Task }) {
+  return (
+    <>
+      <strong className="wrap">{title}</strong>
+      {requestedBy && (
+        <div className="small wrap">
+          {!title.includes(requestTitle) && (
+            <>
+              <bdi>{requestTitle}</bdi> ·{' '}
+            </>
+          )}
+          From <bdi>{requestedBy}</bdi>
+        </div>
+      )}
+    </>
+  );
+}
+
+function Decided({ task, decision }: { task: Task; decision: Schemas['PastDecision'] }) {
+  const { decidedAt, reason } = decision;
+  const dates = useDates();
+  return (
+    <li className="inbox-decided">
+      <Subject task={task} />
+      <div className="row muted small">
+        <Badge>{answerOf(decision)}</Badge>
+        <time dateTime={decidedAt}>{dates.format(Date.parse(decidedAt))}</time>
+      </div>
+      {reason && (
+        <blockquote>
+          <Shown value={reason} />
+        </blockquote>
+      )}
+    </li>
+  );
+}
+
+function SearchBox({ label }: { label: string }) {
+  const [words, setWords] = useSearchParam('q');
+  const box = useRef<HTMLDivElement>(null);
+
+  // The URL lags behind the keyboard, so it only replaces the text after a navigation.
+  useEffect(() => {
+    const input = box.current?.querySelector('input');
+    if (input && input !== document.activeElement) input.value = words;
+  }, [words]);
+  return (
+    <div ref={box} role="search">
+      <Input
+        type="search"
+        aria-label={label}
+        placeholder={label}
+        maxLength={256}
+        onChange={({ target }) => setWords(target.value)}
+      />
+    </div>
+  );
+}
+
+interface TaskListProps {
+  workflow?: string;
+  isDecided?: boolean;
+}
+
+function Nothing({ workflow, isDecided, q }: TaskListProps & { q?: string }) {
+  if (q)
+    return (
+      <Empty icon="search" title={`No ${isDecided ? 'decision' : 'task'} has all of these words`} />
+    );
+  if (isDecided)
+    return (
+      <Empty icon="inbox" title="You have no decisions">
+        A task that you complete is listed here for as long as its workflow is kept.
+      </Empty>
+    );
+  return (
+    <Empty icon="success" title="No tasks are waiting for you">
+      {workflow
+        ? 'The task may have been completed, or it is assigned to other people.'
+        : 'New tasks appear here automatically.'}
+    </Empty>
+  );
+}
+
+export function TaskList({ workflow, isDecided }: TaskListProps) {
+  const q = useDebounced(useSearchParam('q')[0].trim(), TYPING_MS) || undefined;
+  const noun = isDecided ? 'decisions' : 'tasks';
+  const list = usePages(
+    [LIST_KEY, workflow, noun, q],
+    async (page, signal) => {
+      const { tasks, next } = await api.get('/v1/namespaces/{namespace}/tasks', {
+        path: { namespace: '-' },
+        query: { ...page, workflowId: workflow, q, decided: isDecided },
+        signal,
+      });
+      return { rows: tasks, next };
+    },
+    isDecided ? undefined : POLL_MS,
+  );
+  const itemOf = (task: Task) =>
+    task.decision ? (
+      <Decided key={task.id} task={task} decision={task.decision} />
+    ) : (
+      <li key={task.id}>
+        <Link to={inboxLink({ workflow, q, namespace: task.namespace, task: task.id })}>
+          <div className="grow">
+            <Subject task={task} />
+            <TaskStatus dueAt={task.dueAt} claimedBy={task.claimedBy} />
+          </div>
+          <Icon name="right" />
+        </Link>
+      </li>
+    );
+
+  return (
+    <>
+      <Heading>{`Your ${noun}`}</Heading>
+      <SearchBox label={`Search your ${noun}`} />
+      {workflow && (
+        <p className="muted wrap">
+          Only the tasks for <strong>{workflow}</strong>. <Link to={inboxLink()}>Show all</Link>
+        </p>
+      )}
+      <Loaded query={list}>
+        {(tasks) =>
+          tasks.length > 0 ? (
+            <ul className="card inbox-list" aria-label={isDecided ? 'Decisions' : 'Tasks'}>
+              {tasks.map(itemOf)}
+            </ul>
+          ) : (
+            <div className="card">
+              {list.hasMore ? (
+                <Empty icon="search" title="Nothing was found so far" />
+              ) : (
+                <Nothing workflow={workflow} isDecided={isDecided} q={q} />
+              )}
+            </div>
+          )
+        }
+      </Loaded>
+      {list.hasMore && (
+        <Button busy={list.isLoadingMore} onClick={list.loadMore}>
+          {q ? 'Search further' : 'Show more'}
+        </Button>
+      )}
+    </>
+  );
+}
