@@ -246,7 +246,7 @@ test('a scheduled renewal is built from blocks, and one rejection ends one contr
 
   await step(page, 'renewal-reviews', async () => {
     await addNamed(page, 'Parallel', 'Reviews');
-    for (const [at, team] of ['Legal', 'Finance'].entries()) {
+    for (const [at, team] of ['Legal', 'Budget'].entries()) {
       await addInside(page, `Reviews, branch ${at + 1}`, 'Approval', team);
       await type(page, 'Title in the inbox', `${team} review of `);
       await insert(page, 'Title in the inbox', 'Customer (Contract)');
@@ -255,7 +255,7 @@ test('a scheduled renewal is built from blocks, and one rejection ends one contr
     await button(page, 'Add a reminder').click();
     await card(page, 'Reminder').click();
     await type(page, 'Mail server', 'office');
-    await type(page, 'To', 'finance@example.com');
+    await type(page, 'To', 'budget@example.com');
     await type(page, 'Subject', 'A contract is waiting');
     await type(page, 'Text', 'Please review it.', 'Tab');
 
@@ -273,9 +273,9 @@ test('a scheduled renewal is built from blocks, and one rejection ends one contr
     await expect(result(page)).toContainText('UndoneRenew → Renew');
   });
   const legal = await colleague('counsel', 'work', 'legal');
-  await deploy(page, /^Finance: .*"finance"/);
+  await deploy(page, /^Budget: .*"budget"/);
 
-  const finance = await colleague('controller', 'work', 'finance');
+  const budget = await colleague('controller', 'work', 'budget');
   const { run } = await cluster.api<{ run: string }>(
     'POST',
     `${API}/schedules/contract-renewal/trigger`,
@@ -284,7 +284,7 @@ test('a scheduled renewal is built from blocks, and one rejection ends one contr
   await answer(legal, 'Legal review of South', 'Reject', 'The terms have changed');
   for (const customer of ['North', 'West']) {
     await answer(legal, `Legal review of ${customer}`, 'Approve');
-    await answer(finance, `Finance review of ${customer}`, 'Approve');
+    await answer(budget, `Budget review of ${customer}`, 'Approve');
   }
 
   await expect

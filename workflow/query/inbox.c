@@ -1,6 +1,6 @@
 /* The human tasks of a candidate. A page merges the inbox rows of the candidate's name and groups
  * in each namespace. They sort by due time, so its cost does not depend on the number of tasks.
- * An operator lists the tasks of all candidates. Past decisions are merged likewise, newest first. */
+ * An operator lists the tasks of all candidates. Past decisions sort newest first. */
 #include <assert.h>
 #include <stdio.h>
 
