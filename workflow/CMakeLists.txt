@@ -11,6 +11,7 @@ add_subdirectory(run)
 add_subdirectory(tasks)
 add_subdirectory(shape)
 add_subdirectory(query)
+add_subdirectory(privacy)
 
 pawl_room(workflow
   ROOMS query shape tasks run rows gate proto)

@@ -20,6 +20,7 @@ struct daemon_options {
     const char *formation;    /* the path of a formation file; "": none */
     const char *http_address; /* of health and metrics; "": they are not served */
     bool is_debug;            /* its log says more */
+    bool logs_reads;          /* of payloads */
     const char *log_format;   /* "text" or "json" */
     const char *version_max;  /* the cluster version to hold, in digits; "": none */
     struct timing timing;

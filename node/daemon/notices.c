@@ -1,6 +1,9 @@
 #include "node/daemon/notices.h"
 
+#include <stdio.h>
+
 #include "node/host/say.h"
+#include "runtime/log.h"
 #include "workflow/engine.h"
 
 static void say_clock(struct notices *notices, const struct replica_status *status)
@@ -172,4 +175,28 @@ void notices_queue_unserved(struct bytes namespace_name, struct bytes type, int6
         "namespace=%.*s type=\"%.*s\" age_s=%lld", (int)namespace_name.size,
         (const char *)namespace_name.data, (int)type.size, (const char *)type.data,
         (long long)age_s);
+}
+
+static void name_log(struct log *log, const char *key, struct bytes name)
+{
+    char text[2 * NAME_BYTES_MAX];
+    if (name.size == 0)
+        return;
+    snprintf(text, sizeof text, "%.*s", (int)name.size, (const char *)name.data);
+    log_text(log, key, text);
+}
+
+/* Clients choose these names. Unlike `say`, log_text escapes them, so none can forge a field. */
+void notices_payload_read(const struct payload_read *read)
+{
+    struct log log = {0};
+    log_begin(&log, "info", "payloads read");
+    name_log(&log, "credential", read->credential);
+    log_text(&log, "operation", read->operation);
+    name_log(&log, "namespace", read->namespace_name);
+    name_log(&log, "run", read->run);
+    name_log(&log, "workflow", read->workflow_id);
+    name_log(&log, "id", read->id);
+    log_end(&log);
+    log_done(&log);
 }

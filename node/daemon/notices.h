@@ -24,5 +24,6 @@ void notices_say(struct notices *notices, const struct notify *notify,
 void notices_lease_expired(const struct worker_seen *worker, uint32_t step_count,
                            uint32_t lease_ms);
 void notices_queue_unserved(struct bytes namespace_name, struct bytes type, int64_t age_s);
+void notices_payload_read(const struct payload_read *read);
 
 #endif

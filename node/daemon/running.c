@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "node/cluster/forming.h"
+#include "node/daemon/notices.h"
 #include "node/host/say.h"
 #include "node/storage/system.h"
 #include "runtime/disk/maintenance.h"
@@ -45,6 +46,7 @@ void running_configure(const struct running *run, const struct daemon_options *s
     options->member_count = identity->member_count;
     options->voters_wanted = identity->voters_wanted;
     options->parts_read = parts_read;
+    options->payload_read = settings->logs_reads ? notices_payload_read : NULL;
     options->clock = system_clock;
     options->entropy = system_entropy;
     options->jobs = runner_port(run->runner);

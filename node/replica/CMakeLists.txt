@@ -1,3 +1,3 @@
 pawl_room(replica
-  FOLDERS base membership io sessions consensus maintenance chaos requests remote admin .
-  ROOMS raft workflow time backup store log proto)
+  FOLDERS base membership io sessions consensus maintenance chaos disclosure requests remote admin .
+  ROOMS raft privacy workflow time backup store log proto)

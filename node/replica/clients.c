@@ -14,6 +14,8 @@
 #include "node/replica/command_decode.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/stopped.h"
+#include "node/replica/disclosure/payloads.h"
+#include "node/replica/disclosure/read_log.h"
 #include "node/replica/maintenance/backups.h"
 #include "node/replica/maintenance/compacting.h"
 #include "node/replica/membership/configuration.h"
@@ -255,8 +257,42 @@ static void answer_unformed(struct replica *replica, struct origin origin)
                               (struct bytes){NULL, 0}, 0);
 }
 
+static bool starts_stored_input(const struct command *command)
+{
+    if (command->kind == CMD_SCHEDULE)
+        return command->schedule.act == SCHEDULE_TRIGGER ||
+               command->schedule.act == SCHEDULE_TRIGGER_RESPECT_OVERLAP;
+    return command->kind == CMD_CONTROL && command->control.act == CONTROL_FORK;
+}
+
+/* Decides whether the answer to a command is redacted. Returns false if it has rejected it. */
+static bool disclosure_decide(struct replica *replica, const struct msg_request *request,
+                              struct client_connection *connection, const struct command *command,
+                              struct origin *origin)
+{
+    const enum request_kind kind = (enum request_kind)request->kind;
+    if (!payloads_need_read(kind))
+        return true;
+
+    const struct credential_row *by = caller_credential(&replica->partition, connection);
+    if (!payloads_are_hidden(by, kind, request->body, &replica->turn_arena)) {
+        read_log_command(replica, (struct logged_request){*origin, kind, request->body});
+        return true;
+    }
+
+    origin->redacted_kind = request->kind;
+    origin->uses_stored_input = starts_stored_input(command);
+    if (command->kind != CMD_CONTROL || !payloads_would_be_lost(by, &command->control))
+        return true;
+    connection_respond(replica, *origin, PAWL_E_FORBIDDEN,
+                       BYTES_LITERAL("the run was read without its payloads, so it was not "
+                                     "deleted; archiving needs the permission read"),
+                       bytes_of(NULL, 0), 0);
+    return false;
+}
+
 static void take_command(struct replica *replica, const struct msg_request *request,
-                         const struct client_connection *connection, struct origin origin)
+                         struct client_connection *connection, struct origin origin)
 {
     struct command command;
     enum pawl_error error = command_decode(replica, request, connection, &command);
@@ -272,6 +308,8 @@ static void take_command(struct replica *replica, const struct msg_request *requ
         connection_respond(replica, origin, PAWL_E_VERSION,
                            BYTES_LITERAL("not all nodes run this release yet; upgrade them first"),
                            (struct bytes){NULL, 0}, 0);
+    else if (!disclosure_decide(replica, request, connection, &command, &origin))
+        return;
     else if (scanned_commands_include(&command))
         scanned_commands_take(&replica->partition, request, &command, origin);
     else

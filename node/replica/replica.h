@@ -56,6 +56,14 @@ struct chaos_port {
 struct formation;
 struct worker_seen;
 
+/* A record of the log of reads. Only the first two members are never empty. */
+struct payload_read {
+    struct bytes credential;
+    const char *operation;
+    struct bytes namespace_name, workflow_id, run;
+    struct bytes id; /* of a human task, a request, a schedule or a batch */
+};
+
 struct replica_options {
     struct id128 cluster;
     uint64_t node;
@@ -85,6 +93,8 @@ struct replica_options {
     void (*lease_expired)(const struct worker_seen *worker, uint32_t step_count, uint32_t lease_ms);
     /* Logs a queue of steps that no worker serves. Never blocks; may be NULL. */
     void (*queue_unserved)(struct bytes namespace_name, struct bytes type, int64_t age_s);
+    /* Logs that a client receives payloads. Never blocks; NULL: reads are not logged. */
+    void (*payload_read)(const struct payload_read *read);
     /* Returns the status's `parts`, or no bytes. Never blocks; may be NULL. */
     struct bytes (*parts_read)(void);
     /* Starts or ends the maintenance of the machine. NULL without a supervisor. */

@@ -22,6 +22,7 @@ data: /var/lib/pawl
 # flush-interval: 200ms
 
 # log-format: json
+# log-reads: true
 
 # Health checks and metrics. The endpoints are read-only and have no authentication.
 http: 127.0.0.1:4779

@@ -119,6 +119,7 @@ enum {
     LEVEL_ACCEPTED_ARGUMENTS = 15, /* an operator accepts a function's recorded arguments */
     LEVEL_RENEWED_DEADLINES = 15,  /* a migration renews deadlines on request */
     LEVEL_FOLLOWED_RECORDS = 15,   /* a request's derived values follow its record */
+    LEVEL_OBSERVERS = 15,          /* the permission `observe` */
     RELEASE_LEVEL = 15,
 };
 

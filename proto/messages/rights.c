@@ -36,7 +36,7 @@ static bool right_allows(const struct right *right, enum verb verb, struct bytes
 {
     if (right->verb == VERB_ADMIN)
         return verb != VERB_ISSUE;
-    if (right->verb != verb)
+    if (right->verb != verb && !(right->verb == VERB_READ && verb == VERB_OBSERVE))
         return false;
     if (verb == VERB_ISSUE)
         return pattern_matches(right->type, type);

@@ -26,7 +26,8 @@
     X(ISSUE, 10, "issue", NAMES, "issue expiring credentials whose names have a prefix")           \
     X(CALLBACK, 11, "callback", NAMESPACE, "finish a step by the token of its callback URL")       \
     X(REQUEST, 12, "request", NAMESPACE, "submit request forms, and follow its own requests")      \
-    X(CALL, 13, "call", TYPE, "schedule steps of a type from a function that it serves")
+    X(CALL, 13, "call", TYPE, "schedule steps of a type from a function that it serves")           \
+    X(OBSERVE, 14, "observe", NAMESPACE, "read workflows and definitions, but no payloads")
 
 #define VERB_NUMBER(name, number, text, where, meaning) VERB_##name = (number),
 enum verb {

@@ -72,6 +72,8 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, operation, 81, FIELD_U32),
     FIELD(struct wait, is_for_signal, 82, FIELD_BOOL),
     FIELD(struct wait, has_response, 90, FIELD_BOOL),
+    FIELD(struct wait, error_type, 95, FIELD_STRING),
+    FIELD(struct wait, error_status, 96, FIELD_U32),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -137,6 +139,8 @@ static enum pawl_error incident_tell(struct search *search, uint32_t number, str
     wait->task = incident.pointer;
     wait->detail = incident.detail;
     wait->incident_kind = incident.kind;
+    wait->error_type = incident.error_type;
+    wait->error_status = incident.error_status;
     wait->since_us = incident.raised_us;
     wait->due_us = clean_up_due_us(&search->run->row);
     if (bytes_equal(incident.kind, BYTES_LITERAL("compensation-exhausted")))
@@ -588,6 +592,8 @@ static enum pawl_error failure_tell(struct search *search)
     TRY(query_value(search->query, search->run->id, &row->values, row->result, &fault));
     problem_unpack(fault, &problem);
     wait->task = problem.instance;
+    wait->error_type = problem.type;
+    wait->error_status = (uint32_t)problem.status;
     wait->has_response = has_response(fault);
     TRY(wf_problem_summary(search->query->arena, &problem, &wait->detail));
     wait->since_us = row->ended_us;

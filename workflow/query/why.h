@@ -50,7 +50,7 @@ enum wait_help {
 
 enum { ACCEPTS_RETRY = 1, ACCEPTS_SKIP = 2, ACCEPTS_CANCEL = 4, ACCEPTS_MOVE = 8 };
 
-/* One thing that a run waits for. */
+/* One thing that a run waits for. privacy/redact_why.c must hide any text that quotes payloads. */
 struct wait {
     uint8_t cause;          /* enum wait_cause */
     struct bytes task;      /* pointer */
@@ -77,8 +77,10 @@ struct wait {
     struct bytes obstacle_reason; /* the same for programs; may be empty */
     bool has_response;            /* the error has a service's response as its data */
     struct bytes incident_kind;   /* of the incident that `detail` describes */
-    struct bytes events;          /* WAIT_FOR_EVENT: a list of the filters that are not met yet */
-    bool is_type_first;           /* WAIT_FOR_EVENT: `detail` starts with an event type */
+    struct bytes error_type;      /* of the error that it describes; may be empty */
+    uint32_t error_status;
+    struct bytes events; /* WAIT_FOR_EVENT: a list of the filters that are not met yet */
+    bool is_type_first;  /* WAIT_FOR_EVENT: `detail` starts with an event type */
     bool is_limit_paused;
     uint32_t gathered;      /* WAIT_FOR_EVENT: the events that a task with `gather` has */
     uint64_t gather_due_us; /* when it completes without another one; 0: never */

@@ -8,6 +8,8 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/base/rounds.h"
 #include "node/replica/consensus/window.h"
+#include "node/replica/disclosure/payloads.h"
+#include "node/replica/disclosure/read_log.h"
 #include "node/replica/io/loads.h"
 #include "node/replica/maintenance/backups.h"
 #include "node/replica/maintenance/flush.h"
@@ -20,6 +22,7 @@
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/registry.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/privacy/redact.h"
 
 /* Answers of one turn; the rest waits for the next, so that heartbeats leave in time. */
 enum { ANSWER_BYTES_PER_TURN = 256 << 10, ANSWER_BYTES_MIN = 512 };
@@ -73,6 +76,15 @@ static void respond(struct partition *partition, struct reading *reading, enum p
     connection_respond_reason(partition->replica, reading->origin, error, reason, detail, answer,
                               index);
     reading_free(partition, reading);
+}
+
+/* Call this before responding with the result of a query. */
+static void answer_log(struct partition *partition, const struct reading *reading, struct id128 run,
+                       struct bytes answer)
+{
+    read_log_answer(partition->replica,
+                    (struct logged_request){reading->origin, reading->kind, body_of(reading)}, run,
+                    answer);
 }
 
 static void refuse(struct partition *partition, struct reading *reading, enum pawl_error error)
@@ -398,22 +410,29 @@ static size_t answer_from_memory(struct partition *partition, struct reading *re
         error == PAWL_E_NOT_LOADED && loop_query_is_settled(partition, &query.reader);
     if (error == PAWL_E_NOT_LOADED ||
         (query.answer.size > READ_WEIGHT_BYTES &&
-         admission_is_congested(partition->replica, reading->origin.connection)))
+         admission_is_congested(partition->replica, reading->origin.connection))) {
         go_to_snapshot(partition, reading, index);
-    else if (error == PAWL_E_NOT_READY && waits_for_end(reading))
+    } else if (error == PAWL_E_NOT_READY && waits_for_end(reading)) {
         watch(partition, reading, query.run);
-    else
+    } else {
+        answer_log(partition, reading, query.run, query.answer);
         respond(partition, reading, error_of_query(reading, error), query.reason,
                 bytes_string(query.diag.text), query.answer, index);
+    }
     return query.answer.size;
 }
 
 /* Rows have said what the run waits for; who could do it is known here. */
-static void answer_why(struct partition *partition, struct reading *reading, const struct job *job)
+static void answer_why(struct partition *partition, struct reading *reading, struct job *job)
 {
     struct loop_query query = {
         .partition = partition, .kind = reading->kind, .body = body_of(reading)};
-    const enum pawl_error error = loop_query_why(&query, job->query.answer);
+    struct bytes found = job->query.answer;
+    enum pawl_error error =
+        reading->origin.redacted_kind != 0 ? redact_why(&found, &job->arena) : PAWL_OK;
+    if (error == PAWL_OK)
+        error = loop_query_why(&query, found);
+    answer_log(partition, reading, job->query.run, query.answer);
     respond(partition, reading, error, query.reason, bytes_string(query.diag.text), query.answer,
             job->query.index);
 }
@@ -424,6 +443,7 @@ static void answer_events(struct partition *partition, struct reading *reading,
 {
     feeds_answered(partition, job);
     const bool is_idle = job->error == PAWL_OK && job->query.is_idle;
+    answer_log(partition, reading, job->query.run, job->query.answer);
     if (!is_idle || !feeds_wait(partition, reading, job->query.index))
         respond(partition, reading, job->error, job->reason, bytes_string(job->diag.text),
                 job->query.answer, job->query.index);
@@ -470,6 +490,7 @@ void reads_queried(struct partition *partition, struct job *job)
     } else if (reading != NULL && job->error == PAWL_OK && reading->kind == REQUEST_WHY) {
         answer_why(partition, reading, job);
     } else if (reading != NULL) {
+        answer_log(partition, reading, job->query.run, job->query.answer);
         respond(partition, reading, error_of_query(reading, job->error), job->reason,
                 bytes_string(job->diag.text), job->query.answer, job->query.index);
     }
@@ -493,9 +514,13 @@ static bool is_refused(struct partition *partition, struct reading *reading,
     struct pawl_diag diag = {.text = ""};
     struct arena *scratch = &partition->replica->scratch;
     arena_reset(scratch);
+    const struct credential_row *by = caller_committed(partition, connection);
     enum pawl_error error =
-        caller_permit_read(caller_committed(partition, connection), (uint8_t)reading->kind,
-                           body_of(reading), scratch, &diag);
+        caller_permit_read(by, (uint8_t)reading->kind, body_of(reading), scratch, &diag);
+    if (error == PAWL_OK && payloads_are_hidden(by, reading->kind, body_of(reading), scratch)) {
+        reading->origin.redacted_kind = (uint8_t)reading->kind;
+        error = redact_check_read(reading->kind, body_of(reading), scratch, &diag);
+    }
     const bool is_permitted = error == PAWL_OK;
     if (is_permitted && partition->defects.count > 0)
         error = defects_screen_query(partition, reading->kind, body_of(reading), &diag);

@@ -6,6 +6,7 @@
 #include "node/replica/sessions/registry.h"
 #include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"
+#include "workflow/privacy/allowed.h"
 
 static struct right everything[] = {{.verb = VERB_ADMIN}}; /* nobody changes it */
 static const struct credential_row somebody_here = {.name = BYTES_INITIAL("local"),
@@ -87,10 +88,19 @@ enum pawl_error caller_permit(const struct credential_row *by, enum verb verb,
     return rights_refuse(by->name, verb, namespace_name, type, diag);
 }
 
+/* `read` includes `observe`. A caller that has neither is told that it needs `read`. */
+static enum verb verb_needed(const struct credential_row *by, uint8_t request)
+{
+    const enum verb verb = (enum verb)request_rule(request)->verb;
+    const bool is_observable =
+        verb == VERB_READ && allowed_answer((enum request_kind)request) != NULL;
+    return is_observable && rights_have(&by->rights, VERB_OBSERVE) ? VERB_OBSERVE : verb;
+}
+
 enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t request,
                                    struct bytes body, struct arena *arena, struct pawl_diag *diag)
 {
-    const enum verb verb = (enum verb)request_rule(request)->verb;
+    const enum verb verb = verb_needed(by, request);
     const struct bytes none = {NULL, 0};
     struct bytes namespace_name = none;
     if (NODE_MUTANT(READ_BY_ANYBODY))

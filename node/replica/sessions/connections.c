@@ -6,6 +6,7 @@
 #include "node/replica/base/tally.h"
 #include "node/replica/membership/cluster_version.h"
 #include "proto/base/utf8.h"
+#include "workflow/privacy/redact.h"
 
 struct client_connection *connection_find(const struct replica *replica, uint64_t number)
 {
@@ -85,7 +86,15 @@ static size_t encode_response(struct origin origin, enum pawl_error error, struc
         response.values = reason.values;
         response.states_reasons = true;
     }
-    return connection_encode(&schema_response, &response, out);
+    if (origin.redacted_kind == 0)
+        return connection_encode(&schema_response, &response, out);
+
+    struct buffer space = {0};
+    const bool is_redacted = redact_response((enum request_kind)origin.redacted_kind,
+                                             origin.uses_stored_input, &response, &space);
+    const size_t bytes = is_redacted ? connection_encode(&schema_response, &response, out) : 0;
+    buffer_done(&space);
+    return bytes;
 }
 
 size_t connection_encode_response(struct origin origin, enum pawl_error error, struct reason reason,

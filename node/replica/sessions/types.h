@@ -55,6 +55,8 @@ struct origin {
     struct reply_part *part; /* receives the response instead of the connection; may be NULL */
     bool may_wait;           /* request_may_wait */
     bool may_defer;          /* a worker's report: its answer may wait for the next assignment */
+    uint8_t redacted_kind;   /* enum request_kind, if the caller may see no payloads; otherwise 0 */
+    bool uses_stored_input;  /* as in redact_response */
 };
 
 struct credentials {

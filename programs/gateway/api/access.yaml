@@ -210,9 +210,9 @@ components:
           minItems: 1
           maxItems: 32
           description: >-
-            `start`, `signal`, `control`, `read`, `deploy`, `serve:TYPE`, `call:TYPE`, `work`,
-            `request`, `callback` or `admin`, optionally after `<namespace>/`. Namespaces and step
-            types can end in `*`. Also `issue:PREFIX:*`.
+            `start`, `signal`, `control`, `read`, `observe`, `deploy`, `serve:TYPE`, `call:TYPE`,
+            `work`, `request`, `callback` or `admin`, optionally after `<namespace>/`. Namespaces
+            and step types can end in `*`. Also `issue:PREFIX:*`.
           items: {type: string, minLength: 1}
         email: {type: string, maxLength: 254, description: "The holder's address, for requests."}
         groups:

@@ -44,8 +44,8 @@ paths:
       description: >-
         Resolves up to 1,000 incidents, each separately; continue with `after` while `next` is not
         null. Under one `Idempotency-Key`, each run is resolved once, even if it has stopped again
-        since. The operation also requires `read`. To resolve the incident of one workflow, use its
-        `retry`, `skip` or `give-up` operation.
+        since. The operation also requires `read` or `observe`. To resolve the incident of one
+        workflow, use its `retry`, `skip` or `give-up` operation.
       x-permission: control
       parameters:
         - $ref: '#/components/parameters/Namespace'

@@ -139,6 +139,8 @@ void operation_tools_write(struct request *request, struct bytes whoami, struct 
     for (struct members at = entries_of(request); members_next(&at);) {
         const struct operation *operation = route_of(request, at.value).operation;
         const char *permission = request_member_text(request, operation->source, "x-permission");
+        if (permission != NULL && strcmp(permission, "read") == 0)
+            permission = "observe"; /* each of these tools also works without payloads */
         if (permission != NULL && !mcp_permits(request, whoami, permission))
             continue;
         struct pairs tool = tool_begin(value_map_string(at.value, BYTES_LITERAL("name")),

@@ -4,6 +4,7 @@
 
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/http/bounds.h"
+#include "programs/gateway/routes/route.h"
 
 #include "programs/gateway/service/handlers.def"
 
@@ -92,9 +93,18 @@ static void permission_checked(struct request *request, struct pawl_answer *answ
         report_ask(request);
 }
 
-void service_statistics(struct request *request)
+/* Statistics have the values of attributes, so `observe` is not enough. */
+static void caller_identified(struct request *request, struct pawl_answer *whoami)
 {
+    if (!route_permits(request, whoami, "read"))
+        return;
+
     const struct pawl_list list = {
         .size = sizeof list, .definition = request_text(request, "name"), .limit = 1};
     REQUEST_CALL(request, permission_checked, pawl_definition_list, &list);
+}
+
+void service_statistics(struct request *request)
+{
+    REQUEST_CALL(request, caller_identified, pawl_whoami);
 }

@@ -374,7 +374,7 @@ static void rights_without(uint8_t missing, bool is_elsewhere, char *text_out)
 {
     text_out[0] = '\0';
     for (uint8_t verb = 1; verb < VERB_COUNT; verb++) {
-        const bool is_missing = verb == missing;
+        const bool is_missing = verb == missing || (verb == VERB_OBSERVE && missing == VERB_READ);
         if (verb == VERB_ADMIN || verb == VERB_JOIN || verb == VERB_ISSUE ||
             (is_missing && !is_elsewhere))
             continue;

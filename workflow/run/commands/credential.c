@@ -120,6 +120,12 @@ static enum pawl_error work_check(struct decide *decide)
                 diag, PAWL_E_VERSION,
                 "the permission call needs cluster version %d; upgrade all nodes first",
                 LEVEL_CODE);
+    for (size_t i = 0; i < credential->rights.count; i++)
+        if (rights[i].verb == VERB_OBSERVE && decide->context->level < LEVEL_OBSERVERS)
+            return diag_fail(
+                diag, PAWL_E_VERSION,
+                "the permission observe needs cluster version %d; upgrade all nodes first",
+                LEVEL_OBSERVERS);
     if (has_work && decide->context->level < LEVEL_HUMAN_TASKS)
         return diag_fail(diag, PAWL_E_VERSION,
                          "the permission work needs cluster version %d; upgrade all nodes first",

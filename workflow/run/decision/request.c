@@ -157,9 +157,14 @@ static enum pawl_error may_disclose(struct decide *decide, const struct request_
         id128_parse(value_map_string(row->answer, BYTES_LITERAL("run")), &id))
         error = changes_get_row(&decide->changes, TABLE_INSTANCE, key_run(decide->arena, id),
                                 &schema_run_row, &run);
+    /* The node redacts by the namespace of this request, which need not be that of the result. */
+    const bool may_see_all =
+        by == NULL ||
+        (rights_allow(&by->rights, command->verb, all, all) &&
+         (command->verb != VERB_CONTROL || rights_allow(&by->rights, VERB_READ, all, all)));
     *may_out = error == PAWL_OK
                    ? bytes_equal(run.namespace_name, or_else(asked, BYTES_LITERAL("default")))
-                   : by == NULL || rights_allow(&by->rights, command->verb, all, all);
+                   : may_see_all;
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 

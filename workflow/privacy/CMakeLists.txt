@@ -1,0 +1,2 @@
+pawl_room(privacy
+  ROOMS query filter definition proto)
