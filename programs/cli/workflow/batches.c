@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "programs/cli/batch/deleted_files.h"
 #include "programs/cli/batch/evaluate.h"
 #include "programs/cli/batch/list_file.h"
 #include "programs/cli/repair/repair_flags.h"
@@ -199,6 +200,14 @@ static void unsettled_warn(const struct session *of_batch, const char *query)
     session_close(&session);
 }
 
+static void files_print(const struct session *session, const char *query)
+{
+    struct buffer files = {0};
+    if (deleted_files_of_query(session, query, &files))
+        deleted_files_print(buffer_bytes(&files));
+    buffer_done(&files);
+}
+
 /* A handle that names no namespace counts in all of them, and a batch is of one. */
 static enum exit_code preview(const struct session *of_batch, const char *query, bool is_dry)
 {
@@ -216,6 +225,8 @@ static enum exit_code preview(const struct session *of_batch, const char *query,
                is_dry ? "" : "; add --yes to start the batch");
         if (strcmp(arguments.command->verb, "migrate") == 0 && !wants_json(&arguments))
             fputs("--evaluate shows what the migration would do to them\n", stderr);
+        if (is_dry && run_count > 0 && strcmp(arguments.command->verb, "delete") == 0)
+            files_print(&session, query);
         code = is_dry ? EXIT_OK : EXIT_USAGE;
     } else {
         code = session_fail(&session, error, NULL);
@@ -278,6 +289,9 @@ static enum exit_code list_preview(struct session *session, const struct pawl_ba
                                    bool is_dry)
 {
     const enum exit_code code = batch_evaluate(session, batch);
+    if (code == EXIT_OK && is_dry && strcmp(session->arguments->command->verb, "delete") == 0 &&
+        !wants_json(session->arguments))
+        fputs("stored files are listed only for a deletion by --query alone\n", stderr);
     if (code != EXIT_OK || is_dry)
         return code;
     fputs("add --yes to start the batch\n", stderr);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "programs/cli/batch/deleted_files.h"
 #include "programs/cli/code/view.h"
 #include "programs/cli/repair/consequence_view.h"
 #include "programs/cli/repair/outcomes.h"
@@ -15,6 +16,7 @@
 #include "proto/messages/client_messages.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
+#include "proto/value/value_merge.h"
 
 #define RETRY_HINT "pawl wf retry continues it"
 #define WHY_HINT   "pawl wf why names the next repair"
@@ -368,6 +370,29 @@ static const char *act_that_moves(enum pawl_act act)
     return act == PAWL_ACT_SKIP ? "skip" : NULL;
 }
 
+/* Prints the dry run of a deletion, with the files that its runs refer to. */
+static enum exit_code deletion_preview(struct session *session)
+{
+    struct buffer added = {0}, answer = {0};
+    pack_map(&added, 1);
+    pack_text(&added, "files");
+    const bool is_listed =
+        deleted_files_of_run(session, pawl_answer_text(session->answer, "run"), &added);
+
+    if (is_listed && wants_json(session->arguments)) {
+        (void)value_map_merge(session_value(session), buffer_bytes(&added), true, &answer);
+        answer_json_print(session->arguments, session->schema, buffer_bytes(&answer));
+    } else {
+        (void)session_answered(session, PAWL_OK, told_dry);
+        if (is_listed)
+            deleted_files_print(value_map_part(buffer_bytes(&added), BYTES_LITERAL("files")));
+    }
+
+    buffer_done(&answer);
+    buffer_done(&added);
+    return EXIT_OK;
+}
+
 static enum exit_code ask(struct session *session, const struct pawl_target *target,
                           enum pawl_act act, const char *options_json)
 {
@@ -387,6 +412,9 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
     }
     const enum pawl_error error =
         pawl_control(session->pawl, &control, &session->answer, &session->diag);
+    if (error == PAWL_OK && act == delete_operation(arguments) &&
+        arguments->values[OPTION_DRY_RUN] != NULL)
+        return deletion_preview(session);
     if (error == PAWL_E_NOT_FOUND)
         return session_missed_or(session,
                                  has_version ? "pawl def ls lists the deployed versions" : NULL);
