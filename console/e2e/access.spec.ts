@@ -1,4 +1,4 @@
-import { expect, expectAccessible, test } from './fixtures';
+import { expect, expectAccessible, logIn, test } from './fixtures';
 import { button, submit, why, workflowUrl } from './support/pages';
 
 test('the link of pawl dev logs in once @first', async ({ page, cluster }) => {
@@ -65,4 +65,20 @@ test('a blocked name is found among the issued credentials, and unblocked', asyn
   await button(page, 'Unblock sso:ada').click();
   await submit(page, 'Unblock');
   await expect(page.getByRole('main')).toContainText('No issued credentials');
+});
+
+test('an observer can repair workflows, but sees no payloads', async ({ page, cluster }) => {
+  const created = await page.request.post('/v1/credentials', {
+    data: { name: 'observer', namespace: 'shop', permissions: ['observe', 'control', 'start'] },
+    headers: { Origin: cluster.url },
+  });
+  await page.context().clearCookies();
+  await logIn(page, cluster.url, ((await created.json()) as { token: string }).token);
+
+  await page.goto(workflowUrl('shop', 'refund-3'));
+  await expect(why(page)).toContainText('(message hidden)');
+  await expect(button(why(page), 'Retry')).toBeEnabled();
+  await page.goto(`${workflowUrl('shop', 'refund-5')}&tab=data`);
+  await expect(page.getByText('Payloads are hidden.')).toBeVisible();
+  await expect(button(page, 'Start again')).toHaveAccessibleDescription(/the read permission/);
 });

@@ -10,7 +10,7 @@ import { useNamespace, useSession } from './session';
 /** Namespaces are not registered: the known ones have a definition or are named in a permission. */
 function useKnownNamespaces(): { names: string[]; isLoading: boolean } {
   const { permissions } = useSession();
-  const { data, isLoading } = useVersions('-', undefined, allows(permissions, 'read', '*'));
+  const { data, isLoading } = useVersions('-', undefined, allows(permissions, 'observe', '*'));
   const deployed = data?.map(({ namespace }) => namespace) ?? [];
   return { names: [...new Set([...deployed, ...namedNamespaces(permissions)])].sort(), isLoading };
 }
@@ -23,7 +23,7 @@ export function NamespaceRedirect() {
   // `pawl dev` always has a sample in "default", so another namespace is of more interest.
   const first = names.find((name) => name !== 'default') ?? 'default';
   const isUsable =
-    last && (names.length ? names.includes(last) : allows(permissions, 'read', last));
+    last && (names.length ? names.includes(last) : allows(permissions, 'observe', last));
   return <Navigate replace to={pageLink(isUsable ? last : first, '')} />;
 }
 

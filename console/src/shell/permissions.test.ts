@@ -6,6 +6,8 @@ const permissions = ['shop/read', 'team-*/control', 'bank/serve:a/read'];
 test.each([
   ['read', 'shop', true],
   ['read', 'shops', false],
+  ['observe', 'shop', true],
+  ['observe', 'team-a', false],
   ['control', 'shop', false],
   ['control', 'team-a', true],
   ['read', 'bank', false],

@@ -1,5 +1,5 @@
 export type Verb =
-  'read' | 'start' | 'signal' | 'control' | 'deploy' | 'work' | 'request' | 'admin';
+  'read' | 'observe' | 'start' | 'signal' | 'control' | 'deploy' | 'work' | 'request' | 'admin';
 
 function parse(permission: string): { namespace: string; verb: string } {
   const [, namespace = '', verb = ''] = /^(?:(.*?)\/)?([a-z]+)(?::.*)?$/s.exec(permission) ?? [];
@@ -10,23 +10,26 @@ function matches(pattern: string, name: string): boolean {
   return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : pattern === name;
 }
 
+const grants = (own: string, verb: Verb) => own === verb || (own === 'read' && verb === 'observe');
+
 /** Mirrors the cluster's check, to disable what the cluster would reject. */
 export function allows(permissions: readonly string[], verb: Verb, namespace: string): boolean {
   return permissions
     .map(parse)
     .some(
-      (own) => own.verb === 'admin' || (own.verb === verb && matches(own.namespace, namespace)),
+      (own) =>
+        own.verb === 'admin' || (grants(own.verb, verb) && matches(own.namespace, namespace)),
     );
 }
 
 export function allowsSomewhere(permissions: readonly string[], verb: Verb): boolean {
-  return permissions.map(parse).some((own) => own.verb === 'admin' || own.verb === verb);
+  return permissions.map(parse).some((own) => own.verb === 'admin' || grants(own.verb, verb));
 }
 
 /** Whether the inbox is the only page that works with these permissions. */
 export function hasOnlyInbox(permissions: readonly string[]): boolean {
   const may = (verb: Verb) => allowsSomewhere(permissions, verb);
-  return (may('work') || may('request')) && !may('read') && !may('deploy');
+  return (may('work') || may('request')) && !may('observe') && !may('deploy');
 }
 
 /** Returns the namespaces that the permissions name without a wildcard. */

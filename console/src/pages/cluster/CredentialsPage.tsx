@@ -29,6 +29,7 @@ type Credential = Schemas['Credential'];
 
 const PERMISSIONS = {
   read: 'Read workflows and definitions',
+  observe: 'See workflows, but not their data',
   start: 'Start workflows',
   signal: 'Send signals and events',
   control: 'Repair, pause and cancel workflows',

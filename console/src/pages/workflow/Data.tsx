@@ -1,6 +1,7 @@
 import type { Schemas } from '../../api/client';
 import { plural } from '../../lib/format';
 import { useTaskName } from '../../process/context';
+import { useDenial } from '../../shell/session';
 import { JsonView } from '../../ui';
 
 interface PayloadProps {
@@ -29,8 +30,10 @@ function Payload({ label, note, value, omitted }: PayloadProps) {
 export function Data({ workflow }: { workflow: Schemas['Workflow'] }) {
   const taskName = useTaskName();
   const { steps, compensations, omitted } = workflow;
+  const denial = useDenial('read');
   return (
     <div className="panel-scroll stack">
+      {denial && <p className="muted">Payloads are hidden. {denial}</p>}
       <Payload label="Error" value={workflow.error} />
       <Payload label="Output" value={workflow.output} />
       <Payload label="Input" value={workflow.input} />

@@ -112,6 +112,7 @@ function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) 
     control: useDenial('control'),
     signal: useDenial('signal'),
     start: useDenial('start'),
+    read: useDenial('read'),
   };
   const items = (Object.keys(OPERATIONS) as Operation[])
     .filter((operation) => OPERATIONS[operation].applies(workflow, waits))
@@ -135,7 +136,11 @@ function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) 
   return (
     <>
       {!isOpen(workflow.status) && (
-        <Button icon="play" disabledReason={denials.start} onClick={() => open({ kind: 'start' })}>
+        <Button
+          icon="play"
+          disabledReason={denials.start ?? denials.read}
+          onClick={() => open({ kind: 'start' })}
+        >
           Start again
         </Button>
       )}

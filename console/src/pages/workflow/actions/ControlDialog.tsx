@@ -14,6 +14,7 @@ import { startsBlock, titleOf, withLabels, withTitles } from '../../../process/n
 import { Consequences } from '../../../repairs/Consequences';
 import { ApprovedChoice, DeadlineChoice, type Choices } from '../../../repairs/MigrationChoices';
 import { RenamedTasks, type TaskMap } from '../../../repairs/RenamedTasks';
+import { useDenial } from '../../../shell/session';
 import { Checkbox, Field, Loading, Notice, Select, toast } from '../../../ui';
 import { ReasonField } from '../../common';
 import { patchOf } from './changes';
@@ -75,9 +76,11 @@ const JSON_FIELDS: Partial<Record<Operation, [JsonName, string, string][]>> = {
 
 /** The API returns a task's input only as the "before" of a change, so try one without effect. */
 function useCurrentInput(workflow: Workflow, task: string | undefined, enabled: boolean) {
+  const isHidden = useDenial('read') !== undefined;
   return useQuery({
-    queryKey: ['current-input', workflow.run, task],
+    queryKey: ['current-input', workflow.run, task, isHidden],
     async queryFn() {
+      if (isHidden) return { input: undefined };
       try {
         const probe = { input: { 'pawl-console-probe': true }, task, dryRun: true };
         return { input: (await control(workflow, 'set', probe)).input?.before };

@@ -7,6 +7,7 @@ import { sentence } from '../../../lib/format';
 import { displayValue, tryParseJson, valueAtPointer } from '../../../lib/json';
 import { useTaskName } from '../../../process/context';
 import { eventSchema } from '../../../process/record';
+import { useDenial } from '../../../shell/session';
 import { Facts, Field, Input, Notice, Select, toast } from '../../../ui';
 import { andReload, type RunState } from '../live';
 import { ReplyDialog, type SentSignal } from './ReplyDialog';
@@ -47,6 +48,7 @@ export default function SignalDialog({ opened, live, document, wait, onClose }: 
   const [mode, setMode] = useState<Mode>('plain');
   const query = { visit: at.visit, reply: mode === 'reply' || undefined };
   const isStale = at.isStale && mode !== 'start';
+  const isInputHidden = useDenial('read') !== undefined;
   const [sent, setSent] = useState<SentSignal>();
   if (sent) return <ReplyDialog sent={sent} onClose={onClose} />;
   const send = (requestId: string, waiting?: { waitSeconds: number; signal: AbortSignal }) =>
@@ -138,7 +140,9 @@ export default function SignalDialog({ opened, live, document, wait, onClose }: 
         <Select value={mode} onChange={(event) => setMode(event.target.value as Mode)}>
           <option value="plain">Send to this run</option>
           <option value="reply">Send to this run, and wait for its reply</option>
-          <option value="start">Start another run with the same input if this one finishes</option>
+          <option value="start" disabled={isInputHidden}>
+            Start another run with the same input if this one finishes
+          </option>
         </Select>
       </Field>
     </ActionDialog>
