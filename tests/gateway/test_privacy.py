@@ -106,7 +106,7 @@ def check_every_answer(marked: Marked, tokens: dict[str, str]) -> None:
 
 def check_searches(marked: Marked, token: str) -> None:
     api = marked.api
-    for query in ('customer = "zq*"', 'id = a or not @error = "zq*"', '@request = zq', '@waitsForPerson = zq'):
+    for query in ('customer = "zq*"', 'id = a or not @error = "zq*"', '@request = zq'):
         api.listWorkflows(q=query, token=token, status=403)
         api.countWorkflows(q=query, token=token, status=403)
         api.evaluateBatch({'operation': 'pause', 'query': query}, token=token, status=403)

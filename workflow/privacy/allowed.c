@@ -85,11 +85,11 @@ static bool is_visible(const struct filter *filter)
     case OF_CAUSE:
     case OF_PARENT:
     case OF_RUN:
+    case OF_PERSON:
         return true;
     case OF_ATTRIBUTE:
     case OF_ERROR:
     case OF_REQUEST:
-    case OF_PERSON:
         break;
     }
     return false;
@@ -103,8 +103,7 @@ enum pawl_error allowed_search(struct bytes query, struct pawl_diag *diag)
     enum pawl_error error = filter_read(query, any_time_us, &arena, &filter, diag);
     if (error == PAWL_OK && !is_visible(filter))
         error = diag_fail(diag, PAWL_E_FORBIDDEN,
-                          "a search by an attribute, @error, @request or @waitsForPerson needs the "
-                          "permission read; "
+                          "a search by an attribute, @error or @request needs the permission read; "
                           "search by another field, such as id, status, @task or @cause");
     arena_done(&arena);
     return error;
