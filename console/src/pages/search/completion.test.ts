@@ -9,7 +9,7 @@ const vocabulary = new Map([
 
 test.each([
   ['st', 0, ['status', '@startedAt']],
-  ['@w', 0, ['@workflowId']],
+  ['@w', 0, ['@workflowId', '@waitsForPerson']],
   ['fin', 0, ['@finishedAt']],
   ['end', 0, []],
   ['@finishedAt ', 12, ['>', '<']],
