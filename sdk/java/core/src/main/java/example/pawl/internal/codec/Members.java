@@ -95,9 +95,9 @@ public final class Members {
     return kind != Kind.UNTYPED && values.containsKey(keyOf(name));
   }
 
-  /** Returns whether no value of this class could have the member. */
+  /** Returns whether the class may have lost a field of this name, even if it keeps extras. */
   public boolean excludes(String name) {
-    return kind != Kind.UNTYPED && !keepsExtras && !declares(name);
+    return kind != Kind.UNTYPED && !declares(name);
   }
 
   /** Returns the value behind a member, or null. In {"card": {...}}, a type ID wraps the source. */

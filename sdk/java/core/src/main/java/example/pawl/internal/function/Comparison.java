@@ -91,7 +91,7 @@ record Comparison(JsonCodec codec, Execution.Checks checks) {
 
   private boolean isAdded(Members members, String name, JsonNode value) {
     if (isEmpty(value)) {
-      return members.declares(name) || members.kind() == Members.Kind.GUESSED;
+      return members.kind() != Members.Kind.UNTYPED;
     }
     return members.declares(name) && checks == Execution.Checks.CHANGED_CODE;
   }

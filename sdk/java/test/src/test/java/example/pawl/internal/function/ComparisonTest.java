@@ -139,8 +139,10 @@ class ComparisonTest {
     check(true, new Renamed("a"), Map.of("to", "a"));
     check(false, new Renamed(null), Map.of("to", "a"));
     check(true, new Open(1, Map.of("x", 1)), Map.of("x", 1));
-    check(false, new Open(1, Map.of("x", 0)), Map.of("id", 1));
-    check(false, new Open(1, Map.of()), Map.of("id", 1, "x", 1));
+    check(false, new Open(1, Map.of("x", 1)), Map.of("id", 1));
+    check(false, new Open(1, Map.of("x", 2)), Map.of("id", 1, "x", 1));
+    check(true, new Open(1, Map.of("x", 0)), Map.of("id", 1));
+    check(true, new Open(1, Map.of()), Map.of("id", 1, "removed", 1));
     check(true, new Flat(new Sparse("1", "n")), Map.of("a_id", "1"));
     check(false, new Flat(new Sparse("1", "")), Map.of("a_id", "1", "a_note", "n"));
     check(true, new Wallet(new Card(1, 2)), Map.of("card", Map.of("Card", Map.of("id", 1))));
