@@ -241,6 +241,22 @@ class FunctionWarningTest {
   }
 
   @Test
+  void aSignalThatAKeptFutureShowsIsNotMissed(Sandbox box) {
+    var run =
+        start(
+            box,
+            (ctx, input) -> {
+              var first = ctx.next(A);
+              boolean wasEarly = first.isDone();
+              var second = ctx.next(A);
+              ctx.sleep(HOUR);
+              return List.of(wasEarly, second.isDone(), first.isDone());
+            });
+    run.signal(A.with("1"));
+    assertEquals(List.of(false, false, true), run.result());
+  }
+
+  @Test
   void checkingOneFutureIsNotLogged(Sandbox box) {
     var run =
         start(

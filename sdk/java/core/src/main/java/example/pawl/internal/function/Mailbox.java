@@ -193,6 +193,9 @@ public final class Mailbox {
     private void noteUse() {
       pollsOf(name).noteUse(this);
       withholding.remove(this);
+      if (held != null) { // The function has kept this future, so it can see the signal.
+        missed.remove(held.order());
+      }
     }
 
     @Override
