@@ -49,7 +49,7 @@ type call struct {
 	key, traceparent string
 	wait             time.Duration
 	persistent       bool // retry without a deadline
-	isOptional       bool // do not retry
+	isInternal       bool // no retry and no middleware
 	// waitsAgain is asked after the first answer. If it returns true, the call repeats its request
 	// with a full wait, under the same key and credential.
 	waitsAgain func() bool
@@ -138,7 +138,7 @@ func (c *Client) do(ctx context.Context, request call, out any, opts []CallOptio
 	if err != nil {
 		return err
 	}
-	if len(c.middleware) == 0 {
+	if len(c.middleware) == 0 || request.isInternal {
 		return c.retry(ctx, &request, a, c.gateways.headers, out)
 	}
 	described := &Call{
@@ -203,7 +203,7 @@ func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Heade
 			}
 		}
 		hasTime := time.Until(deadline)-pause > shorter(c.timeout/4, attemptTimeoutMin)
-		if !isTransient || r.isOptional || (!hasTime && !r.persistent) {
+		if !isTransient || r.isInternal || (!hasTime && !r.persistent) {
 			break
 		}
 		if !hasWarned && time.Now().After(deadline) && ctx.Err() == nil {

@@ -84,21 +84,26 @@ func Execute[Output any](
 		operation: "execute", method: http.MethodPost, path: "workflows", members: startMembers,
 		body: &r, wait: longPoll,
 	}
-	started, run := new(executeResponse), c.Workflow(r.WorkflowID)
-	if wait := waitBeforeDeadline(ctx); run.ID == "" && wait > 0 && wait < longPoll {
+	started, why := new(executeResponse), newExplainer(ctx)
+	defer why.stop()
+	why.watch(*c.Workflow(r.WorkflowID))
+
+	if wait := waitBeforeDeadline(ctx); r.WorkflowID == "" && wait > 0 && wait < longPoll {
 		// The generated ID must arrive before the deadline, or the error could not explain the run.
 		// The rest of the wait is no call of Result, which would need the permission to read.
 		request.wait, request.waitsAgain = wait, func() bool {
-			run.ID = started.WorkflowID
+			why.watch(*c.Workflow(started.WorkflowID))
 			return started.Status != api.WorkflowStatusCompleted
 		}
 	}
 	if err := c.do(ctx, request, started, opts); err != nil {
-		return output, run.explained(ctx, err)
+		return output, why.explained(ctx, err)
 	}
 	if started.Status == api.WorkflowStatusCompleted {
 		return outputOf[Output](started.Output, "")
 	}
+
+	why.stop() // Result has its own.
 	output, err = Result[Output](ctx, &Workflow{ID: started.WorkflowID, Run: started.Run, client: c})
 	var failure *Error
 	if errors.As(err, &failure) {

@@ -12,10 +12,11 @@ import (
 )
 
 // A wait for a result or a reply that reaches its deadline explains what the run is waiting for.
+// It asks in the background shortly before the deadline, so that it never returns late.
 
 const (
-	// explainTimeout is the longest time by which the explanation exceeds the caller's deadline.
-	explainTimeout    = time.Second
+	// A program with shorter waits is polling, and expects them to expire.
+	explainedWaitMin  = time.Second + answerMargin
 	explainedWaitsMax = 3
 	waitTextBytesMax  = 512
 	// answerMargin is the time for an answer, beyond its wait.
@@ -31,20 +32,58 @@ func expiryOf(ctx context.Context, err error) *Error {
 	return nil
 }
 
-// explained returns err. After a deadline, it tries once to add the run's waits to the message.
-func (w *Workflow) explained(ctx context.Context, err error) error {
-	failure := expiryOf(ctx, err)
-	if failure == nil || (w.ID == "" && w.Run == "") {
-		return err
+// explainer explains one wait. A nil explainer does nothing.
+type explainer struct {
+	ctx    context.Context
+	cancel context.CancelFunc
+	timer  *time.Timer
+	clause chan string
+}
+
+// newExplainer returns nil unless ctx has a deadline that is far enough away.
+func newExplainer(ctx context.Context) *explainer {
+	if deadline, ok := ctx.Deadline(); !ok || time.Until(deadline) < explainedWaitMin {
+		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(valuesOnly{ctx}, explainTimeout)
-	defer cancel()
+	ctx, cancel := context.WithCancel(ctx)
+	return &explainer{ctx: ctx, cancel: cancel, clause: make(chan string, 1)}
+}
+
+// watch schedules the request, if the handle names a run and none is scheduled yet.
+func (e *explainer) watch(w Workflow) {
+	if e == nil || e.timer != nil || (w.ID == "" && w.Run == "") {
+		return
+	}
+
+	deadline, _ := e.ctx.Deadline()
+	e.timer = time.AfterFunc(time.Until(deadline)-answerMargin, func() { e.clause <- w.waits(e.ctx) })
+}
+
+func (e *explainer) stop() {
+	if e == nil {
+		return
+	}
+	if e.cancel(); e.timer != nil {
+		e.timer.Stop()
+	}
+}
+
+// explained returns err. After a deadline, its message gets the explanation if that has arrived.
+func (e *explainer) explained(ctx context.Context, err error) error {
+	if failure := expiryOf(ctx, err); failure != nil && e != nil && len(e.clause) > 0 {
+		failure.Message += <-e.clause
+	}
+	return err
+}
+
+// waits returns what the run is waiting for as the end of a message, or "" after an error.
+func (w *Workflow) waits(ctx context.Context) string {
 	request := w.call("why", http.MethodGet, "/why")
-	request.isOptional = true
-	why, unexplained := do[api.Explanation](ctx, w.client, request)
-	if unexplained != nil || len(why.Waits) == 0 {
-		return err
+	request.isInternal = true
+	why, err := do[api.Explanation](ctx, w.client, request)
+	if err != nil || len(why.Waits) == 0 {
+		return ""
 	}
 
 	var texts []string
@@ -55,8 +94,7 @@ func (w *Workflow) explained(ctx context.Context, err error) error {
 		}
 		texts = append(texts, errorText(wait.Message, waitTextBytesMax))
 	}
-	failure.Message += fmt.Sprintf("; workflow %q: %s", why.WorkflowID, strings.Join(texts, "; "))
-	return err
+	return fmt.Sprintf("; workflow %q: %s", why.WorkflowID, strings.Join(texts, "; "))
 }
 
 // waitBeforeDeadline returns the longest wait whose answer arrives before the deadline of ctx. A

@@ -51,19 +51,24 @@ func (w *Workflow) post(action string, body any) call {
 
 // Result waits until the workflow completes or ctx is done, through an outage of any length, and
 // returns the output. If the workflow fails, the [*Error] has the code "WORKFLOW_FAILED" and the
-// workflow's Problem. After the deadline of ctx, it takes up to another second to add what the run
-// is waiting for to the error's message.
+// workflow's Problem. If the deadline of ctx ends a wait of two seconds or more, the error's message
+// states what the run is waiting for.
 func Result[Output any](ctx context.Context, w *Workflow) (output Output, err error) {
 	request := (&Workflow{ID: w.ID, Run: w.Run}).call("result", http.MethodGet, "/result")
 	request.wait, request.persistent = longPoll, true
 	if w.WaitThroughIncidents {
 		request.query = queryOf("waitThroughIncidents", "true")
 	}
+
+	why := newExplainer(ctx)
+	defer why.stop()
+	why.watch(*w)
+
 	var pace pacer
 	for {
 		result, err := do[api.WorkflowResult](ctx, w.client, request)
 		if err != nil {
-			return output, w.explained(ctx, err)
+			return output, why.explained(ctx, err)
 		}
 		if result.Status == api.WorkflowStatusCompleted {
 			return outputOf[Output](result.Output, "")
@@ -149,11 +154,16 @@ func awaitReply[Reply any](
 		option(&request)
 	}
 	request.key = firstOf(request.key, newUUID())
+
+	why := newExplainer(ctx)
+	defer why.stop()
+	why.watch(*w)
+
 	var pace pacer
 	for {
 		receipt, err := do[api.EventReceipt](ctx, w.client, request)
 		if err != nil {
-			return reply, w.explained(ctx, err)
+			return reply, why.explained(ctx, err)
 		}
 		if !receipt.Replied {
 			pace.pause(ctx)

@@ -65,18 +65,17 @@ func TestADeadlineExplainsWhatTheRunWaitsFor(t *testing.T) {
 	}
 
 	for _, each := range []struct {
-		call  func(context.Context) (any, error)
-		limit time.Duration
-		want  string
+		call func(context.Context) (any, error)
+		want string
 	}{
-		{func(ctx context.Context) (any, error) { return subject.Result(ctx, run) }, time.Second / 4, "none false"},
-		{func(ctx context.Context) (any, error) { return add.Send(ctx, run, 1) }, time.Second / 4, "unknown true"},
-		{execute(run.ID), time.Second / 4, "unknown true"},
-		{execute(""), 2 * time.Second, "unknown true"},
+		{func(ctx context.Context) (any, error) { return subject.Result(ctx, run) }, "none false"},
+		{func(ctx context.Context) (any, error) { return add.Send(ctx, run, 1) }, "unknown true"},
+		{execute(run.ID), "unknown true"},
+		{execute(""), "unknown true"},
 	} {
 		var failure *pawl.Error
 		eventually(t, "the run to reach its step", func() bool {
-			failure = expire(t, each.limit, each.call)
+			failure = expire(t, 2*time.Second, each.call)
 			return strings.Contains(failure.Message, "unserved")
 		})
 		equal(t, "CANCELLED "+each.want, failure.Code, failure.Outcome, failure.IdempotencyKey != "")
@@ -102,36 +101,44 @@ func TestAStartThatWaitsAgainHasOneKey(t *testing.T) {
 	equal(t, <-keys, <-keys)
 }
 
-// silence answers no request.
-type silence struct{}
+// silence answers no request, and passes on the context of each that asks why.
+type silence chan context.Context
 
-func (silence) RoundTrip(request *http.Request) (*http.Response, error) {
+func (s silence) RoundTrip(request *http.Request) (*http.Response, error) {
+	if strings.HasSuffix(request.URL.Path, "/why") {
+		s <- request.Context()
+	}
 	<-request.Context().Done()
 	return nil, request.Context().Err()
 }
 
-func TestADeadlineNeedsNoExplanation(t *testing.T) {
+func TestAnExplanationDoesNotOutlastTheDeadline(t *testing.T) {
+	asked := make(silence, 8)
 	client, err := pawl.NewClient(pawl.ClientOptions{Connection: pawl.Connection{
-		URL: "http://gateway.invalid", Token: "t", HTTPClient: &http.Client{Transport: silence{}},
+		URL: "http://gateway.invalid", Token: "t", HTTPClient: &http.Client{Transport: asked},
 	}})
 	equal(t, "<nil>", err)
-
-	var limits []bool
 	client.Use(func(next pawl.Invoker) pawl.Invoker {
 		return func(ctx context.Context, call *pawl.Call) error {
-			if deadline, ok := ctx.Deadline(); call.Operation == "why" {
-				limits = append(limits, ok && time.Until(deadline) <= time.Second)
-			}
+			equal(t, "result", call.Operation)
 			return next(ctx, call)
 		}
 	})
-	result := func(ctx context.Context) (any, error) { return subject.Result(ctx, client.Workflow("w")) }
-	equal(t, "CANCELLED", expire(t, time.Millisecond, result).Code)
 
-	cancelled, cancel := context.WithCancel(background)
-	cancel()
-	_, err = result(cancelled)
-	equal(t, "true [true]", errors.Is(err, context.Canceled), limits)
+	var deadline time.Time
+	result := func(ctx context.Context) (any, error) {
+		deadline, _ = ctx.Deadline()
+		return subject.Result(ctx, client.Workflow("w"))
+	}
+	equal(t, "CANCELLED", expire(t, time.Second, result).Code)
+	equal(t, "0", len(asked))
+
+	eventually(t, "a longer wait to ask", func() bool {
+		expire(t, 2*time.Second, result)
+		return len(asked) > 0
+	})
+	limit, isLimited := (<-asked).Deadline()
+	equal(t, "true false", isLimited, limit.After(deadline))
 }
 
 func TestAnAttemptTimeoutStartsAtEachDispatch(t *testing.T) {

@@ -220,6 +220,8 @@ def test_a_cancelled_call_does_not_answer_the_next_one(client, deploy):
 
 
 def test_a_timeout_states_what_the_run_is_waiting_for(client, deploy, monkeypatch):
+    monkeypatch.setattr("pawl._client._EXPLAINED_TIMEOUT_MIN", 0)
+    monkeypatch.setattr("pawl._client._EXPLANATION_TIMEOUT", 60)
     branches = [{f"b{i}": {"call": f"unserved{i}"}} for i in range(5)]
     deploy("stuck", all={"fork": {"branches": branches}},
            ask={"listen": {"to": {"one": {"with": {"type": "ask"}}}}}, reply={"call": "pawl.reply"})
@@ -228,13 +230,18 @@ def test_a_timeout_states_what_the_run_is_waiting_for(client, deploy, monkeypatc
     with pytest.raises(PawlError, match=r"TIMEOUT: .* no reply .* serves 'unserved0'"):
         client.workflow("stuck").signal_and_wait("ask", timeout=0)
 
-    send = client._open().send
 
-    def deny_why(request, attempt):
-        if request.path.endswith("/why"):
-            raise PawlError("denied", code="FORBIDDEN")
-        return send(request, attempt)
+@pytest.mark.parametrize(("timeout", "expected"), [(0.1, []), (2, [0.25])])
+def test_only_a_long_wait_asks_why_and_only_briefly(monkeypatch, timeout, expected):
+    client, limits = Client(url="http://a.invalid,http://b.invalid", token="t"), []
 
-    monkeypatch.setattr(client._open(), "send", deny_why)
-    with pytest.raises(PawlError, match=r"TIMEOUT: .* still running after 0 s$"):
-        client.workflow("stuck").result(timeout=0)
+    def send(request, attempt):
+        if not request.path.endswith("/why"):
+            return {"status": "running", "run": "r"}
+        limits.append(attempt.timeout)
+        raise PawlError("no answer", code="TIMEOUT", retryable=True)
+
+    monkeypatch.setattr(client._open(), "send", send)
+    with pytest.raises(PawlError, match=rf"TIMEOUT: .* still running after {timeout} s$"):
+        client.workflow("stuck").result(timeout=timeout)
+    assert limits == expected

@@ -68,7 +68,7 @@ export interface CallOptions extends RequestOptions {
   waitS?: number;
   /** Retry without a deadline. */
   persistent?: boolean;
-  /** The program has not asked for this call, so its middleware does not see it. */
+  /** The program has not asked for this call, so it has no middleware and no retry. */
   isInternal?: boolean;
 }
 
@@ -226,7 +226,7 @@ export class Caller {
         const leftMs = deadline - performance.now();
         const hasTime = leftMs - pauseMs > Math.min(this.#timeoutMs / 4, ATTEMPT_MS_MIN);
         const isTransient = error.retryable && error.code !== 'QUOTA' && !retries.isUntrusted;
-        if (!isTransient || signal?.aborted || !(hasTime || persistent)) {
+        if (!isTransient || options.isInternal || signal?.aborted || !(hasTime || persistent)) {
           throw finalError(error, key, isUnknown);
         }
         if (leftMs < 0 && !hasWarned) {

@@ -22,6 +22,7 @@ import {
 import { type BaseConnectionOptions, resolveConnection, segment } from './connection.js';
 import { dataMembers, forOlderGateway } from './error-data.js';
 import { invalid, PawlError, statedFacts, type StepError } from './errors.js';
+import { explained } from './explanation.js';
 import { Feed, type FeedOptions } from './feed.js';
 import { download, type FileReference, upload, type UploadOptions } from './files.js';
 import type { Platform } from './platform.js';
@@ -146,9 +147,12 @@ export class BaseClient {
     definition: string | Definition<unknown, Output>,
     options: StartOptions = {},
   ): Promise<Output> {
-    // The error of a timeout can explain the run only once the start has been answered.
-    const waitS = options.signal ? 1 : WAIT_S;
-    const { workflowId, run, status, output } = await this.#start(definition, options, waitS);
+    // This wait is not cut short to learn a generated ID: `result` needs the permission to read.
+    const { id, signal } = options;
+    const start = this.#start(definition, options, WAIT_S);
+    const { workflowId, run, status, output } = await (id && signal
+      ? explained(this.#caller, async (call) => this.workflow(id).why(call), signal, start)
+      : start);
     const check = checkOf(definition);
     if (status === 'completed') return checkedOutput(output, check, 'accepted') as Output;
     try {

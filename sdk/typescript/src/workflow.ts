@@ -3,6 +3,7 @@ import { type BaggageOption, writeBaggage } from './baggage.js';
 import { type Caller, type ReadOptions, type Route, WAIT_S, type WriteOptions } from './caller.js';
 import { segment } from './connection.js';
 import { invalid, PawlError, RejectedError } from './errors.js';
+import { explained } from './explanation.js';
 import { Pacer } from './pacer.js';
 import { type Check, checkedOutput } from './shapes.js';
 import type { Definition, Fixed, Message } from './typed.js';
@@ -52,9 +53,6 @@ type Controlled = Promise<Schemas['ControlResult']>;
 
 const SIGNAL = { operation: 'signal', method: 'POST', isAnswer: isReceipt };
 const FRESH_STATE = { operation: 'fresh-state', method: 'GET', isAnswer: isState };
-const EXPLANATION_MS = 1000;
-const SHOWN_WAITS_MAX = 3;
-const WAIT_CHARACTERS_MAX = 300;
 
 function route(operation: string, method = 'GET'): Route {
   return { operation, method, isAnswer: isWorkflow };
@@ -74,16 +72,6 @@ function typeOf(message: string | Message<unknown, unknown>, data: unknown): str
 function throwRefusal(error: unknown): never {
   if (!(error instanceof PawlError && error.reason === 'signal-rejected')) throw error;
   throw new RejectedError(error.response?.detail, { cause: error, data: error.values.data });
-}
-
-function describeWaits({ workflowId, status, waits }: Schemas['Explanation']): string {
-  const lines = waits.map(({ message }) => message.slice(0, WAIT_CHARACTERS_MAX).split('\n')[0]);
-  const shown = [...new Set(lines)];
-  const omitted = shown.splice(SHOWN_WAITS_MAX).length;
-  if (omitted > 0) shown.push(`and ${omitted} more`);
-
-  const summary = `workflow ${JSON.stringify(workflowId)} is ${status}`;
-  return shown.length > 0 ? `${summary}: ${shown.join('; ')}` : summary;
 }
 
 /** One run of a workflow, or the newest run with an ID if `run` is undefined. */
@@ -129,14 +117,20 @@ export class WorkflowHandle<Output = unknown> {
    * Waits for the output, through an outage of any length. Rejects with a `WorkflowFailedError` if
    * there is none. After an `AbortSignal.timeout`, the error states what the run is waiting for.
    */
-  async result({ signal, waitThroughIncidents }: ResultOptions = {}): Promise<Output> {
+  async result(options: ResultOptions = {}): Promise<Output> {
+    return explained(this.#caller, this.why.bind(this), options.signal, this.#awaitResult(options));
+  }
+
+  async #awaitResult({ signal, waitThroughIncidents }: ResultOptions): Promise<Output> {
     const call = { signal, query: { waitThroughIncidents }, waitS: WAIT_S, persistent: true };
     let pacer: Pacer | undefined;
     // Once the run is known, wait for that run.
     for (let path = this.#resultPath; ;) {
-      const answer = await this.#caller
-        .call<Schemas['WorkflowResult']>(route('result'), `${path}/result`, call)
-        .catch((error: unknown) => this.#throwExplained(error, signal));
+      const answer = await this.#caller.call<Schemas['WorkflowResult']>(
+        route('result'),
+        `${path}/result`,
+        call,
+      );
       if (answer.status === 'completed') {
         return checkedOutput(answer.output, this.#check, 'none') as Output;
       }
@@ -365,30 +359,14 @@ export class WorkflowHandle<Output = unknown> {
     { signal, idempotencyKey = this.#caller.newKey() }: WriteOptions,
   ): Promise<Reply> {
     const call = { signal, idempotencyKey, body, query: { reply: true }, waitS: WAIT_S };
-    for (const pacer = new Pacer(); ; await pacer.pause(signal)) {
-      const via = { ...SIGNAL, operation };
-      const answer = await this.#caller
-        .call<Schemas['EventReceipt']>(via, path, call)
-        .catch((error: unknown) => this.#throwExplained(error, signal));
-      if (answer.replied) return answer.reply as Reply;
-    }
-  }
-
-  /** If a wait has timed out, adds what the run is waiting for. Any other abort is not delayed. */
-  async #throwExplained(error: unknown, signal: AbortSignal | undefined): Promise<never> {
-    const isTimeout = (signal?.reason as Error | undefined)?.name === 'TimeoutError';
-    if (!(isTimeout && error instanceof PawlError && error.code === 'CANCELLED')) throw error;
-
-    const call = { signal: AbortSignal.timeout(EXPLANATION_MS), isInternal: true };
-    const summary = await this.why(call)
-      .then(describeWaits)
-      .catch(() => undefined);
-    if (summary) {
-      const { message, stack } = error;
-      error.message = `${message}; ${summary}`;
-      if (stack) error.stack = stack.replace(message, () => error.message);
-    }
-    throw error;
+    const poll = async (): Promise<Reply> => {
+      for (const pacer = new Pacer(); ; await pacer.pause(signal)) {
+        const via = { ...SIGNAL, operation };
+        const answer: Schemas['EventReceipt'] = await this.#caller.call(via, path, call);
+        if (answer.replied) return answer.reply as Reply;
+      }
+    };
+    return explained(this.#caller, this.why.bind(this), signal, poll());
   }
 
   #post<Response>(

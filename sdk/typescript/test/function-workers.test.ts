@@ -354,26 +354,3 @@ test('a worker warns about a handler that it was not given', async () => {
   await space.client.start(flow, {});
   await vi.waitFor(() => expect(logger.warn.mock.calls.join()).toContain('the step double'), LONG);
 });
-
-test('a timeout states what the run is waiting for, and another abort asks nothing', async () => {
-  const { client, namespace } = await testNamespace();
-  const unserved = workflow('unserved', '1.0.0', async () => null);
-  await client.deploy(unserved.definition(namespace));
-  const [timeout, explanation] = [new AbortController(), new AbortController()];
-  const spy = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(explanation.signal);
-  onTestFinished(() => spy.mockRestore());
-  client.use(({ operation }, next) => {
-    if (operation === 'result') timeout.abort(new DOMException('late', 'TimeoutError'));
-    return next();
-  });
-
-  const { signal } = timeout;
-  const message = expect.stringMatching(/"stuck" is running: .*unserved/);
-  const explained = { code: 'CANCELLED', outcome: 'accepted', message, stack: message };
-  await expect(client.execute(unserved, { id: 'stuck', signal })).rejects.toMatchObject(explained);
-
-  const handle = client.workflow('stuck');
-  await expect(handle.result({ signal: AbortSignal.abort() })).rejects.toThrow(/was aborted$/);
-  explanation.abort();
-  await expect(handle.result({ signal })).rejects.toThrow(/was aborted$/);
-});

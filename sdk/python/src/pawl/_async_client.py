@@ -34,7 +34,7 @@ from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, signal_o
 from pawl._declared.operations import milliseconds
 from pawl._errors import FeedGap, PawlError, StepError
 from pawl._files import FileReference, download_request, upload_request
-from pawl._gateways import Gateways, Request, Settings, segment
+from pawl._gateways import Attempt, Gateways, Request, Settings, segment
 from pawl._logs import log
 from pawl._middleware import Call, Middleware, around_async, check
 from pawl._problems import drop_newest_members, problem
@@ -55,6 +55,8 @@ else:
 _T = TypeVar("_T")
 _Middleware = TypeVar("_Middleware", bound=Middleware[Call])
 _WAIT = 20
+_EXPLAINED_TIMEOUT_MIN = 2.0  # A program with shorter waits is polling.
+_EXPLANATION_TIMEOUT = 0.25
 _SHOWN_WAITS_MAX = 3
 _WAIT_CHARACTERS_MAX = 300
 _RUN = having("workflowId", "run", "status")
@@ -490,10 +492,7 @@ class AsyncClient:
             path += "?" + urllib.parse.urlencode(pairs, quote_via=urllib.parse.quote)
         return path
 
-    async def _call(
-        self, operation: str, request: Request, until: float | None = None, *,
-        is_internal: bool = False,
-    ) -> Any:
+    async def _call(self, operation: str, request: Request, until: float | None = None) -> Any:
         transport, form = self._open(), _FORMS.get(operation, _RUN)
         gateways = transport.gateways
 
@@ -509,7 +508,7 @@ class AsyncClient:
                 await asyncio.sleep(delay)
 
         call = Call(operation, gateways.namespace, request.method, request.path, request.headers)
-        return await around_async([] if is_internal else self._middleware, call, send)
+        return await around_async(self._middleware, call, send)
 
     async def _pages(self, operation: str, path: str, **query: Any) -> AsyncIterator[Any]:
         while True:
@@ -585,7 +584,7 @@ class AsyncWorkflow(Generic[_Output]):
                 return answer.get("output")
             if remaining <= 0:
                 detail = f"workflow {self.id!r} is still {answer['status']} after {timeout} s"
-                detail += await self._waits(f"runs/{answer['run']}")
+                detail += await self._waits(f"runs/{answer['run']}", timeout)
                 raise PawlError(detail, code="TIMEOUT", retryable=True)
             pacer = pacer or Pacer()
             # The gateway waits for whole seconds only.
@@ -593,11 +592,18 @@ class AsyncWorkflow(Generic[_Output]):
             await asyncio.sleep(max(min(pause, deadline - time.monotonic()), 0))
             path = f"runs/{answer['run']}"
 
-    async def _waits(self, path: str) -> str:
+    async def _waits(self, path: str, timeout: float | None) -> str:
         """Return what the run waits for, as the end of a message. It is empty after an error."""
-        request = Request("GET", self._client._path(f"{path}/why"))
+        if timeout is None or timeout < _EXPLAINED_TIMEOUT_MIN:
+            return ""
+
+        # The caller's time is up, so the gateway that has just answered gets one short attempt.
+        request = Request("GET", self._client._path(f"{path}/why"), form=_RUN)
+        transport = self._client._open()
         try:
-            answer = await self._client._call("why", request, _deadline(0), is_internal=True)
+            gateway, token = transport.gateways.current, transport.gateways.token.read()
+            attempt = Attempt(gateway, token, _EXPLANATION_TIMEOUT, 0, time.monotonic())
+            answer = await transport.send(request, attempt)
         except PawlError:
             return ""
 
@@ -779,7 +785,7 @@ class AsyncWorkflow(Generic[_Output]):
                 return answer.get("reply")
             if remaining <= 0:
                 detail = f"workflow {self.id!r} has the signal, but no reply after {timeout} s"
-                detail += await self._waits(self._path)
+                detail += await self._waits(self._path, timeout)
                 error = PawlError(detail, code="TIMEOUT", retryable=True)
                 error.outcome, error.idempotency_key = "accepted", key
                 raise error

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Workflow<O extends @Nullable Object> {
   static final List<String> RECEIPT = List.of("id", "source", "duplicate");
   private static final List<String> MEMBERS = List.of("workflowId", "run", "status");
+  private static final Duration EXPLAINED_TIMEOUT_MIN = Duration.ofSeconds(2);
   private static final int SHOWN_WAITS_MAX = 3;
   private static final int SHOWN_WAIT_BYTES_MAX = 500;
 
@@ -111,19 +112,19 @@ public final class Workflow<O extends @Nullable Object> {
    * @throws PawlException WORKFLOW_FAILED, with the workflow's {@link PawlException#problem}
    */
   public O result() {
-    return resultBy(Request.NO_LIMIT);
+    return resultBy(Request.NO_LIMIT, Duration.ZERO);
   }
 
   /** Waits for at most this long, and then throws TIMEOUT or the error of the outage. */
   public O result(Duration timeout) {
-    return resultBy(limitOf(timeout));
+    return resultBy(limitOf(timeout), timeout);
   }
 
   private static long limitOf(Duration timeout) {
     return Pacer.now() + Math.min(TimeUnit.MILLISECONDS.convert(timeout), Request.NO_LIMIT);
   }
 
-  private O resultBy(long limit) {
+  private O resultBy(long limit, Duration timeout) {
     Request request =
         request("result", "GET", "/result", MEMBERS)
             .waitUntil(limit)
@@ -144,7 +145,7 @@ public final class Workflow<O extends @Nullable Object> {
             "the workflow "
                 + id
                 + " has not finished in time; it continues"
-                + withRun(result.get("run").asText()).waits(),
+                + withRun(result.get("run").asText()).waits(timeout),
             Outcome.NONE,
             true,
             null);
@@ -156,7 +157,11 @@ public final class Workflow<O extends @Nullable Object> {
   }
 
   /** Returns a clause on what the run is waiting for, or nothing if that is not known soon. */
-  private String waits() {
+  private String waits(Duration timeout) {
+    if (timeout.compareTo(EXPLAINED_TIMEOUT_MIN) < 0) { // The program is polling.
+      return "";
+    }
+
     JsonNode waits;
     try {
       waits = caller.peek(request("why", "GET", "/why", MEMBERS)).path("waits");
@@ -380,7 +385,7 @@ public final class Workflow<O extends @Nullable Object> {
         if (Pacer.now() >= limit) {
           throw new PawlException(
               "TIMEOUT",
-              "the workflow " + id + " has not replied in time" + waits(),
+              "the workflow " + id + " has not replied in time" + waits(timeout),
               Outcome.ACCEPTED,
               true,
               null);

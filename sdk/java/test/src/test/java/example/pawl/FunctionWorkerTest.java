@@ -305,7 +305,8 @@ class FunctionWorkerTest {
   }
 
   @Test
-  void aTimeoutSaysWhatTheRunIsWaitingFor(TestNamespace namespace, Client client, Worker worker) {
+  void aTimeoutSaysWhatTheRunIsWaitingFor(TestNamespace namespace, Client client, Worker worker)
+      throws InterruptedException {
     var main =
         function(
             (ctx, input) -> {
@@ -319,10 +320,15 @@ class FunctionWorkerTest {
 
     PawlException timeout = assertThrows(PawlException.class, () -> run.result(Duration.ZERO));
     assertEquals("TIMEOUT", timeout.code());
-    assertTrue(
-        timeout.getMessage().matches(".*it continues: .*\\bother\\b.*"), timeout::getMessage);
+    assertTrue(timeout.getMessage().endsWith("it continues"), timeout::getMessage);
 
-    // The cluster rejects the token of the second request, which asks for the explanation.
+    await(
+        () ->
+            assertThrows(PawlException.class, () -> run.result(Duration.ofSeconds(2)))
+                .getMessage()
+                .matches(".*it continues: .*\\bother\\b.*"));
+
+    // The cluster rejects the token of the only request that middleware does not see.
     AtomicReference<String> token = new AtomicReference<>();
     try (Client other =
         new Client(
@@ -331,9 +337,14 @@ class FunctionWorkerTest {
                 .namespace(namespace.name())
                 .tokenSource(() -> Objects.requireNonNullElse(token.getAndSet(null), "expired"))
                 .build())) {
-      token.set(namespace.connection().token());
+      other.use(
+          (call, next) -> {
+            token.set(namespace.connection().token());
+            next.run();
+          });
       timeout =
-          assertThrows(PawlException.class, () -> other.workflow(run.id()).result(Duration.ZERO));
+          assertThrows(
+              PawlException.class, () -> other.workflow(run.id()).result(Duration.ofSeconds(2)));
       assertTrue(timeout.getMessage().matches("TIMEOUT: .*it continues"), timeout::getMessage);
     }
   }

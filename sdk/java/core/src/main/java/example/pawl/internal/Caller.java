@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the calls of a client through its middleware, and retries them. */
 public final class Caller {
+  private static final long PEEK_TIMEOUT_MS = 250;
   private static final long ATTEMPT_TIMEOUT_MS = 10_000;
 
   /** A shorter attempt would only turn an error without effect into an unknown outcome. */
@@ -95,7 +96,9 @@ public final class Caller {
    */
   public JsonNode peek(Request request) {
     request.limit = Pacer.now();
-    return new Attempts(request, new TreeMap<>(gateways.headers)).run();
+    Attempts attempts = new Attempts(request, new TreeMap<>(gateways.headers));
+    attempts.deadline = request.limit + PEEK_TIMEOUT_MS;
+    return attempts.run();
   }
 
   private void around(int index, Call call, Runnable innermost) {
