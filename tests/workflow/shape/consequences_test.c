@@ -292,7 +292,8 @@ static void test_variables_need_on_migrate(void **state)
 {
     (void)state;
     five_minutes_pass(SAFE DO(PAUSE), SECOND DO(PAUSE));
-    REJECTED("set the variables separately", MIGRATE, .variables = value_empty_map);
+    ACCEPTED(MIGRATE, .variables = value_empty_map);
+    assert_non_null(strstr(messages_of(driven.decision.answer), "variables are ignored"));
     driver_assert_rejected(UPDATING("updates: [ { as: ., approved: . } ]") DO(PAUSE), "title");
 }
 

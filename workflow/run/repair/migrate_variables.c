@@ -13,7 +13,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
@@ -181,15 +180,15 @@ enum pawl_error wf_variables_plan(struct decide *decide, struct run *run,
     if (to->on_migrate != NULL && !run_is_queued(&run->row))
         return contexts_visit(plan_out, context_plan);
 
-    /* Earlier releases ignored the variables of a migration, and recorded them. */
-    if (decide->command->control.variables.size == 0 || run->reliving != NULL ||
-        decide->context->level < LEVEL_FOLLOWED_RECORDS)
+    if (decide->command->control.variables.size == 0)
         return PAWL_OK;
-    return wf_reject(
-        decide, PAWL_E_CONFLICT,
-        REASON_WITH(decide->arena, MIGRATION_BLOCKED, named_text("version", to->version)),
-        "a migration takes variables only if the run has started and the version has 'onMigrate'; "
-        "nothing was changed; set the variables separately");
+
+    /* Released programs pass variables, which a migration has always ignored. */
+    const struct consequence ignored = {
+        .kind = CONSEQUENCE_VALUE_KEPT,
+        .message = BYTES_LITERAL("the given variables are ignored, because the version has no "
+                                 "'onMigrate' or the run is queued; set them separately")};
+    return wf_consequence_add(decide, run, ignored);
 }
 
 enum pawl_error wf_plan_apply(struct variables_plan *plan)
