@@ -190,6 +190,15 @@ static void a_late_dispatch_names_it_also_in_a_fork(void **state)
     assert_non_null(strstr(driver_show("v", ".steps[-1].input"), "attemptTimeout"));
 }
 
+static void the_advice_does_not_defeat_a_filter(void **state)
+{
+    (void)state;
+    slots_set(0);
+    steps_start(SAFE DO(GUARD(TIMED, "errors: { with: { detail: \"'a' took too long\" } }")));
+    driver_advance_ms(10000);
+    SHOWS(".status", "\"completed\"");
+}
+
 static void a_misplaced_or_invalid_limit_is_rejected(void **state)
 {
     (void)state;
@@ -223,6 +232,7 @@ int main(void)
         CASE(a_migration_applies_from_the_next_dispatch),
         CASE(a_timeout_in_the_queue_names_the_option),
         CASE(a_late_dispatch_names_it_also_in_a_fork),
+        CASE(the_advice_does_not_defeat_a_filter),
         CASE(a_misplaced_or_invalid_limit_is_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

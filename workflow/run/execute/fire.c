@@ -101,6 +101,22 @@ static struct bytes queue_advice(const struct decide *decide, const struct run *
                          "only from its dispatch, use the option attemptTimeout instead");
 }
 
+/* Returns whether a `catch` around the token may select errors by their exact detail. */
+static bool may_compare_detail(const struct run *run, const struct token *token)
+{
+    for (uint32_t i = 0; i < token->frame_count && !run->definition->is_code; i++) {
+        const struct catch_spec *spec = wf_run_task(run, &token->frames[i])->catch_spec;
+        if (spec == NULL)
+            continue;
+
+        const struct retry_policy *retry = spec->retry;
+        if (spec->filter.detail.size > 0 || spec->when != NULL || spec->except_when != NULL ||
+            (retry != NULL && (retry->when != NULL || retry->except_when != NULL)))
+            return true;
+    }
+    return false;
+}
+
 enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct token *token,
                               uint32_t depth, bool is_attempt)
 {
@@ -118,8 +134,10 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
         return wf_steps_revoke(decide, run, token, depth + 1);
     }
 
-    const struct bytes advice = queue_advice(decide, run, token, depth, is_attempt);
+    struct bytes advice = queue_advice(decide, run, token, depth, is_attempt);
     run->events[run->event_count - 1].warning = advice;
+    if (may_compare_detail(run, token))
+        advice.size = 0;
     (void)wf_fault(decide, PROBLEM_TIMEOUT, "%s'%.*s' took too long%s%.*s",
                    is_attempt ? "an attempt of " : "", (int)task->name.size,
                    (const char *)task->name.data, advice.size > 0 ? "; " : "", (int)advice.size,
