@@ -31,6 +31,7 @@ static struct error_data data_read(const struct pawl_problem *problem, struct ar
         is_read = json_read(bytes_string(problem->data_json), NULL, &value, NULL) == PAWL_OK;
     else if (problem->data_msgpack != NULL)
         buffer_append(&value, problem->data_msgpack, problem->data_msgpack_bytes);
+    callback_tokens_mask(&value);
 
     struct error_data data = {.is_omitted = true};
     if (is_read && !value.is_failed)

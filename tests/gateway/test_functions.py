@@ -162,7 +162,8 @@ def check_a_rejection_has_data(carts: Carts, pool: concurrent.futures.Executor) 
 def check_unusable_data_does_not_lose_the_error(carts: Carts) -> None:
     carts.request('POST', 'workflows', json={'definition': 'cart', 'workflowId': 'g'},
                   headers={'baggage': 'unasked=1'})
-    usable = {'data': 'a\0b'}
+    usable = {'data': 'a\0b', 'callback': 'pcb_' + '0' * 96}
+    masked = usable | {'callback': 'pcb_' + '0' * 64 + '*' * 32}
     for data in usable, 'x' * 17000, nested(40), nested(300), '\ud800', float('nan'):
         step = carts.take()
         assert 'baggage' not in step
@@ -172,7 +173,7 @@ def check_unusable_data_does_not_lose_the_error(carts: Carts) -> None:
         events = carts.request('GET', 'workflows/g/history').json['events']
         stored = [event['value'] for event in events if event['event'] == 'step-failed'][-1]
         assert (stored['message'], stored.get('data'), stored.get('dataOmitted')) == (
-            ('no', usable, None) if data is usable else ('no', None, True))
+            ('no', masked, None) if data is usable else ('no', None, True))
         carts.request('POST', 'workflows/g/retry', json={})
     assert carts.turn(carts.take(), START, {'command': 'return'}) == 'accepted'
 
