@@ -205,6 +205,8 @@ static bool failure_record(struct ledger *ledger, struct ledger_step *step,
         step->revoked_delivery != 0 && step->state == LEDGER_STEP_UNTOUCHED;
 
     step->fate = was_only_interrupted ? FATE_EXCUSED : FATE_ACCEPTED;
+    if (was_only_interrupted)
+        step->excused_error = texts_format(&ledger->arena, "%s", note->result);
     run->last_failure = step;
     run->has_succeeded_since = false;
     if (step->is_broken || (!had_succeeded && !is_provoked))

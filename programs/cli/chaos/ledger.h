@@ -70,6 +70,7 @@ struct ledger_step {
 
     uint64_t delivery, turn, reported_ms; /* of its last report */
     enum report_fate fate;
+    const char *excused_error;  /* valid while that is FATE_EXCUSED */
     uint64_t deferred_until_ms; /* a loss takes effect only then */
 
     uint64_t first_sum;

@@ -80,11 +80,31 @@ static void differing_pack(const struct ledger *ledger, struct buffer *out)
     counted_close(array);
 }
 
+/* A declined card looks like a handler that trips over its own first attempt. The team can tell. */
+static void excused_pack(const struct ledger *ledger, struct buffer *out)
+{
+    const struct counted array = counted_array(out);
+    for (const struct ledger_run *run = ledger->runs; run != NULL; run = run->next)
+        for (const struct ledger_step *step = run->steps; step != NULL; step = step->next) {
+            if (step->fate != FATE_EXCUSED || step->is_broken)
+                continue;
+
+            const struct counted map = counted_map(out);
+            pack_pair_string(out, "workflowId", bytes_string(run->workflow_id));
+            pack_pair_string(out, "type", bytes_string(step->type));
+            pack_pair_string(out, "error", bytes_string(step->excused_error));
+            counted_close(map);
+        }
+    counted_close(array);
+}
+
 static void coverage_pack(const struct chaos_verdict *verdict, struct buffer *out)
 {
     const struct unfinished *unfinished = &verdict->audit->unfinished;
     pack_optional_value(out, "failing", buffer_bytes(&unfinished->failing));
     pack_optional_value(out, "unawaited", buffer_bytes(&unfinished->unawaited));
+    pack_text(out, "excused");
+    excused_pack(&verdict->injector->ledger, out);
     pack_text(out, "unrepeated");
     ledger_pack_unrepeated(&verdict->injector->ledger, out);
     pack_text(out, "noOverlap");
@@ -152,7 +172,8 @@ static void stuck_print(struct bytes run)
 {
     run_print(run);
     string_print(": ", member_of(run, "errorMessage"));
-    if (value_map_is_true(run, BYTES_LITERAL("workerKilled")))
+    if (value_map_is_true(run, BYTES_LITERAL("workerKilled")) &&
+        !value_map_is_true(run, BYTES_LITERAL("new")))
         fputs("\n             a fault has killed that worker, so this is no mistake of yours",
               stdout);
 }
@@ -210,6 +231,7 @@ static void lists_print(struct bytes verdict)
                  {"Stuck:", "stuck", false, stuck_print},
                  {"Unsettled:", "unsettled", false, unsettled_print},
                  {"Differing:", "differing", false, difference_print},
+                 {"Excused:", "excused", false, step_print},
                  {"Not awaited:", "unawaited", false, step_print},
                  {"Unrepeated:", "unrepeated", false, name_print},
                  {"No overlap:", "noOverlap", false, no_overlap_print},

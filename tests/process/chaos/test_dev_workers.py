@@ -148,7 +148,34 @@ def test_a_declined_step_is_still_caught_after_an_overlap(test: Any) -> None:
     undo = {'do': [{'undo': {'call': 'pawl.compensate'}}]}
     project(test, {'order': [{'t': {'try': [{'a': charge}], 'catch': undo}}]})
     set_workers(test, bank=serve('sleep 0.5; exit 65'))
-    assert chaos(test, ORDER, '--faults', 'overlap')['passed']
+    verdict = chaos(test, ORDER, '--faults', 'overlap')
+
+    assert verdict['passed']
+    assert [step['type'] for step in verdict['excused']] == ['charge']
+
+
+def test_a_doubt_that_a_kill_causes_is_no_failure(test: Any) -> None:
+    """The script polls in the worker's name, so a step can be assigned just after the kill."""
+    once = {'call': 'ship', 'metadata': {'pawl': {'atMostOnce': True}}}
+    project(test, CHARGE | {'once': [{'a': once}]})
+    set_workers(test, bank='echo $$ >>pids; ' + serve(':', 'other'))
+    script = r"""pid=$(head -1 pids) n=0
+        worker=${PAWL_URL%%,*}/v1/namespaces/default/workers/11111111-1111-4111-8111-111111111111
+        poll() {
+            printf '{"sequence":%d,"types":["%s"],"slots":9,"waitMs":200,"pid":%d,"held":[%s]}' \
+                $n $1 $pid "$2" | curl -s --oauth2-bearer "$PAWL_TOKEN" --json @- $worker/poll |
+                grep -oP '"fence": *\K"[^"]*"'
+        }
+        pawl wf start order; pawl wf start order
+        until_true 'n=$((n+1)); held=$(echo $held $(poll charge $held) | tr " " ,)
+            [ ! -e /proc/$pid ]'
+        pawl wf start once --id once
+        until_true 'n=$((n+1)); poll ship $held'
+        until_true 'pawl wf ls "incident = true" | grep -q once'"""
+    verdict = chaos(test, script, '--faults', 'worker-kill')
+
+    assert verdict['passed']
+    assert [(run['workerKilled'], run['new']) for run in verdict['stuck']] == [(True, False)]
 
 
 @pytest.mark.slow
