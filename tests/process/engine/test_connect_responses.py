@@ -37,6 +37,19 @@ def case_the_guide_catches_one_decline_code(test: Test) -> None:
     assert 'answers 402: {' in error['detail']
 
 
+def case_a_loop_collects_responses_only_on_request(test: Test) -> None:
+    stub = serve(test, {'*': lambda _: (404, {}, 'x' * 15_000)})
+    shop = connect(test, {'crm': {'url': stub.at('')}})
+
+    def collected(count: int, expression: str) -> Any:
+        options = {'pawl': {'concurrency': 8, 'tolerate': count, 'collect': expression}}
+        loop = {'for': {'in': f'[range({count})]'}, 'do': call('crm', 'get', '/a')}
+        return shop.result([{'each': loop | {'metadata': options}}], {})
+
+    assert [error['status'] for error in collected(80, '$error')] == [404] * 80
+    assert collected(1, '$error.data.status') == collected(1, '$error | .data.status') == [404]
+
+
 def case_a_response_is_parsed_and_masked(test: Test) -> None:
     bodies = [
         ({SECRET: [f'Bearer {SECRET}', 7]}, {'***': ['Bearer ***', 7]}),
