@@ -29,7 +29,6 @@ use:
       title: Missing
       detail: Nobody has it
       instance: /do/0/look
-      data: { item: 7 }
   functions:
     look: { call: stock.look, with: { store: north } }
     rest:
