@@ -137,8 +137,15 @@ static enum pawl_error credential_ensure(struct dev *dev, struct pawl *first,
     (void)crypto_scalarmult_base(open, secret);
     credential.size = sizeof credential;
     credential.key = open;
-    const enum pawl_error error = pawl_credential_create(first, &credential, NULL, &dev->diag);
-    return error == PAWL_E_EXISTS ? PAWL_OK : error;
+
+    /* The demo's permission needs a cluster version that a new cluster reaches a moment later. */
+    for (uint32_t waited_ms = 0;; waited_ms += LOOK_MS) {
+        const enum pawl_error error = pawl_credential_create(first, &credential, NULL, &dev->diag);
+        if (error != PAWL_E_VERSION || waited_ms >= PATIENCE_MS)
+            return error == PAWL_E_EXISTS ? PAWL_OK : error;
+        TRY(parts_tick(dev));
+        pause_ms(LOOK_MS);
+    }
 }
 
 static enum pawl_error credentials_ensure(struct dev *dev, struct pawl *first)
