@@ -190,6 +190,11 @@ def repeat_settings(repeat, api, limit):
         put(body, **where)
         repeat(f'delete{kind}', None, lambda p=put, b=body, w=where: p(b, **w), observe, **where)
 
+    repeat('suspendRetention', None, api.resumeRetention, api.getRetention)
+    api.suspendRetention()
+    repeat('resumeRetention', None, api.suspendRetention, api.getRetention)
+    api.resumeRetention()
+
 
 def test_every_change_is_applied_once(test):
     repeat = Retrier(test)
