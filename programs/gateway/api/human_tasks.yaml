@@ -17,6 +17,8 @@ paths:
           in: query
           description: Only the tasks of this workflow's latest run.
           schema: {type: string, minLength: 1, maxLength: 128}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
         - name: q
           in: query
           description: Only the tasks that show the caller all of these words, in any letter case.
@@ -26,8 +28,6 @@ paths:
           description: >-
             List the tasks that the caller has completed, newest first. It excludes `workflowId`.
           schema: {type: boolean}
-        - $ref: '#/components/parameters/Limit'
-        - $ref: '#/components/parameters/After'
       responses:
         '200':
           description: A page, which can be short or empty although `next` is not null.
