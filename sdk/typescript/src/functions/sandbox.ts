@@ -110,11 +110,21 @@ export class Sandbox {
   }
 
   /** Starts a workflow, and runs it until it waits. */
+  start<Input, Output>(
+    definition: string | Definition<Input, Output>,
+    input: Fixed<Input>,
+    options: { id?: string } & BaggageOption,
+  ): Promise<SandboxRun<Output>>;
+  start<Input, Output>(
+    definition: string | Definition<Input, Output>,
+    ...rest: undefined extends Input
+      ? [input?: Fixed<Input>, options?: { id?: string }]
+      : [input: Fixed<Input>, options?: { id?: string }]
+  ): Promise<SandboxRun<Output>>;
   async start<Input, Output>(
     definition: string | Definition<Input, Output>,
-    ...[input, { id = `test-${++this.#runCount}`, baggage } = {}]: undefined extends Input
-      ? [input?: Fixed<Input>, options?: { id?: string } & BaggageOption]
-      : [input: Fixed<Input>, options?: { id?: string } & BaggageOption]
+    input?: unknown,
+    { id = `test-${++this.#runCount}`, baggage }: { id?: string } & BaggageOption = {},
   ): Promise<SandboxRun<Output>> {
     const { name, version } =
       typeof definition === 'string'
