@@ -107,3 +107,15 @@ def test_check_detects_a_changed_interface(release, language, tmp_path):
     assert apply(change for change in CHANGES[language] if not change[3]) == []
     breaking = [change for change in CHANGES[language] if change[3]]
     assert {change[3] for change in breaking} - set(apply(breaking)) == set()
+
+
+@pytest.mark.parametrize(('release', 'language'), [(WITH_SDK['typescript'][-1], 'typescript')],
+                         ids=str)
+def test_check_detects_an_error_that_takes_no_cause(release, language, tmp_path):
+    old = names.read(language, names.folder(language, release.build()))
+    copy = shutil.copytree(names.folder(language, ROOT), tmp_path / 'sdk')
+    errors = copy / 'errors.d.ts'
+    errors.write_text(errors.read_text().replace('cause?: unknown;', ''))
+
+    found = names.breaks(old, names.read(language, copy))
+    assert 'no longer has index.RejectedError(1).cause: unknown' in found

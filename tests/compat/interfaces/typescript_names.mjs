@@ -85,6 +85,9 @@ function describe(path, type, supplier, outer) {
     if (supplier === 'user') lines.add(`has ${path}: ${text}`);
   } else if (!(type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection))) {
     lines.add(`has ${path}: ${checker.typeToString(type)}`);
+  } else if (symbol?.name === 'ErrorOptions') {
+    // The SDK spells this type out, because a program with a library before ES2022 has none.
+    lines.add(`has ${path}.cause: unknown`);
   } else if (
     symbol &&
     (symbol.flags & ts.SymbolFlags.Class ||
