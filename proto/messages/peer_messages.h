@@ -120,6 +120,13 @@ enum {
     LEVEL_RENEWED_DEADLINES = 15,  /* a migration renews deadlines on request */
     LEVEL_FOLLOWED_RECORDS = 15,   /* a request's derived values follow its record */
     LEVEL_OBSERVERS = 15,          /* the permission `observe` */
+    LEVEL_EXACT_INCIDENTS = 15,    /* an incident names the exception */
+    LEVEL_SENSITIVE_CALLS = 15,    /* a connector's task records only its reduced result */
+    LEVEL_TASK_CONTACTS = 15,      /* notices of human tasks, their holders and past decisions */
+    LEVEL_MISSING_VALUES = 15,     /* a write warns of a missing value in its path or query */
+    LEVEL_NAMED_TARGETS = 15,      /* a migration or a fork resolves the name of its version */
+    LEVEL_WAITING_ROWS = 15,       /* a function's waiting operations have their own rows */
+    LEVEL_STEP_IDENTITY = 15,      /* the events of one step share an identity */
     RELEASE_LEVEL = 15,
 };
 

@@ -356,7 +356,7 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
     if (has_large_result_arguments(connector, node))
         compile_need_level(compile, LEVEL_LARGE_RESULTS);
     if (value_map_part(node, BYTES_LITERAL("sensitive")).size > 0)
-        compile_need_level(compile, LEVEL_ERROR_DATA);
+        compile_need_level(compile, LEVEL_SENSITIVE_CALLS);
     (void)node_get(node, "store", &compile->result_path);
     compile->takes_secrets = !is_file_step; /* whoever can read the run can read its files */
     const enum pawl_error error =

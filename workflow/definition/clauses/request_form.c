@@ -103,7 +103,7 @@ static enum pawl_error page_read(struct compile *compile, struct bytes node)
     struct bytes holders;
     if (node_get(node, "holders", &holders)) {
         CHECK(compile, node_want_bool(compile, holders, "'holders'", &flag));
-        compile_need_level(compile, LEVEL_FOLLOWED_RECORDS);
+        compile_need_level(compile, LEVEL_TASK_CONTACTS);
     }
     return PAWL_OK;
 }

@@ -192,8 +192,8 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
                                                              : 0;
     if (decide->context->level < (uint32_t)level)
         return version_reject(decide, "the query uses syntax that needs", (unsigned)level);
-    if (filter_has_subject(filter, OF_PERSON) && decide->context->level < LEVEL_FOLLOWED_RECORDS)
-        return version_reject(decide, "@waitsForPerson needs", LEVEL_FOLLOWED_RECORDS);
+    if (filter_has_subject(filter, OF_PERSON) && decide->context->level < LEVEL_TASK_CONTACTS)
+        return version_reject(decide, "@waitsForPerson needs", LEVEL_TASK_CONTACTS);
     if (filter_has_subject(filter, OF_REQUEST) && decide->context->level < LEVEL_RECORDS)
         return version_reject(decide, "@request needs", LEVEL_RECORDS);
     if (filter_has_subject(filter, OF_ERROR) && decide->context->level < LEVEL_OUTCOMES)

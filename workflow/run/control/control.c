@@ -491,7 +491,7 @@ static enum pawl_error control_apply(struct decide *decide, struct run *run, boo
 {
     const struct command *asked = decide->command;
     struct command resolved = *asked;
-    if (asked->control.act == CONTROL_MIGRATE && decide->context->level >= LEVEL_RENEWED_DEADLINES)
+    if (asked->control.act == CONTROL_MIGRATE && decide->context->level >= LEVEL_NAMED_TARGETS)
         TRY(wf_version_resolve(decide, run->row.namespace_name, run->row.definition,
                                &resolved.control.version));
 

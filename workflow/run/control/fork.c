@@ -288,7 +288,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
                                   .by = wf_asker(decide, control->by),
                                   .session = decide->command->session,
                                   .detail = control->reason};
-    if (control->version.size > 0 && decide->context->level >= LEVEL_RENEWED_DEADLINES)
+    if (control->version.size > 0 && decide->context->level >= LEVEL_NAMED_TARGETS)
         TRY(wf_version_resolve(decide, old->namespace_name, old->definition, &branch.version));
     TRY(run_new(decide, &start, run));
     run->row.since_index = old->since_index;

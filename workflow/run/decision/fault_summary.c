@@ -45,7 +45,7 @@ enum pawl_error wf_problem_summary(struct arena *arena, const struct problem *pr
 
 enum pawl_error wf_fault_summary(struct decide *decide, struct bytes *summary_out)
 {
-    if (decide->context->level >= LEVEL_NOTES)
+    if (decide->context->level >= LEVEL_EXACT_INCIDENTS)
         return wf_problem_summary(decide->arena, &decide->fault.problem, summary_out);
 
     *summary_out = problem_reason(&decide->fault.problem);

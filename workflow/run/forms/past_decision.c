@@ -91,7 +91,7 @@ enum pawl_error wf_decision_put(struct decide *decide, struct run *run, const st
     assert(task.by.size > 0 && task.decider.size == 0);
 
     /* A scenario has no credential, and so no list. */
-    if (decide->context->level >= LEVEL_FOLLOWED_RECORDS && decide->context->by != NULL)
+    if (decide->context->level >= LEVEL_TASK_CONTACTS && decide->context->by != NULL)
         TRY(listing_add(decide, run, step, &task, data));
     return changes_put_row(&decide->changes, TABLE_TAKEN,
                            wf_decision_key(decide->arena, run->id, task.number), &schema_human_task,

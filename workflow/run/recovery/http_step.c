@@ -261,7 +261,7 @@ static enum pawl_error uri_check(struct decide *decide, const struct template *w
     TRY(rendering_make(decide, template, value, &uri));
     const struct rendering path = {without_query(uri.outline), without_query(uri.text)};
     *found = empty_segment_of(path.outline, path.text);
-    if (is_certain(*found) || decide->context->level < LEVEL_NOTES)
+    if (is_certain(*found) || decide->context->level < LEVEL_MISSING_VALUES)
         return PAWL_OK;
 
     if (path_has_null(path))
@@ -279,7 +279,7 @@ enum pawl_error wf_empty_segment_find(struct decide *decide, const struct task *
     if (decide->context->level >= LEVEL_CONNECTOR_FACTS)
         TRY(uri_check(decide, with, arguments, step->type, &found));
 
-    if (decide->context->level >= LEVEL_NOTES) {
+    if (decide->context->level >= LEVEL_MISSING_VALUES) {
         const struct bytes method = value_map_string(arguments, BYTES_LITERAL("method"));
         const bool is_error = found == EMPTY_SEGMENT_LAST && word_is(method, "delete");
         if (!is_error && task_accepts_missing_values(task))

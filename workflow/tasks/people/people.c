@@ -47,7 +47,7 @@ static enum pawl_error people_read(struct compile *compile, struct bytes node, s
         {"users", NULL}, {"groups", NULL}, {"except", NULL}, {NULL, NULL}};
     struct bytes with, text;
     (void)node;
-    compile_need_level(compile, LEVEL_FOLLOWED_RECORDS);
+    compile_need_level(compile, LEVEL_TASK_CONTACTS);
     TRY(node_want(compile, task->source, "a call of pawl.people", "with", &with));
     TRY(node_want_map(compile, with, what));
     TRY(node_want_keys(compile, with, what, rules));
