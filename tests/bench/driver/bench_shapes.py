@@ -1,10 +1,14 @@
-"""Measure concurrent loops and queued starts next to `steps`, and how a loop's cost grows."""
+"""Measure concurrent loops and queued starts next to `steps`, and the cost of wide runs.
+
+The part `loops` uses libpawl. The other parts are the growth cases, which use one node and the
+Python SDK, and compare the CPU time of an item in a wide run with that in a narrow one."""
 
 import argparse
 import json
 import time
 from typing import Any
 
+import growth
 from figures import Figures, median, table
 from harness import (
     NAMESPACE,
@@ -20,8 +24,9 @@ from harness import (
     cpu_seconds,
     status_number,
 )
-from options import add_json, add_shared, positive
+from options import add_json, add_number, add_shared, positive
 
+PARTS = ('loops', *growth.CASES)
 OPEN_STEPS = 64
 CHILDREN_AT_A_TIME = 8
 RUNS_PER_KEY = 3  # one executes, so that a new start almost always has to wait
@@ -119,15 +124,14 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     ):
         text += f' (default: {default})'
         parser.add_argument(f'--{name}', type=at_least_ten, default=default, metavar='N', help=text)
+    add_number(parser, 'wide', None, 'most items of a growth case, for a shorter measurement')
+    parser.add_argument(
+        '--only', choices=PARTS, nargs='+', action='extend', help='measure only these parts'
+    )
     add_json(parser)
 
 
-def main(options: argparse.Namespace) -> None:
-    build('programs', 'steps', 'serve')
-    figures = median([measure(options) for _ in range(options.runs)])
-    if options.json:
-        print(json.dumps(figures))
-        return
+def print_loops(options: argparse.Namespace, figures: Figures) -> None:
     print(f'steps at {OPEN_STEPS} open: {figures["steps_per_s"]} steps/s')
     rows = [[shape, *figures[shape].values()] for shape in ('items', 'children')]
     print(table([['shape', *figures['items']], *rows]))
@@ -136,3 +140,22 @@ def main(options: argparse.Namespace) -> None:
         f'queued starts over {options.keys} keys: {queued["steps_per_s"]} steps/s, '
         f'{queued["ratio_to_steps"]} of steps; {queued["queued_share"]} of the starts waited'
     )
+
+
+def main(options: argparse.Namespace) -> None:
+    parts = options.only or PARTS
+    build('programs')
+    loops: Figures = {}
+    if 'loops' in parts:
+        build('steps', 'serve')
+        loops = median([measure(options) for _ in range(options.runs)])
+    names = [name for name in growth.CASES if name in parts]
+    cases = {name: growth.measure(name, options.runs, options.wide) for name in names}
+
+    if options.json:
+        print(json.dumps(loops | {'growth': cases}))
+        return
+    if loops:
+        print_loops(options, loops)
+    if cases:
+        print(growth.describe(cases))

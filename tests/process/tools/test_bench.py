@@ -146,13 +146,16 @@ def test_wrong_arguments_are_rejected_before_anything_is_built(words, message):
 
 
 @pytest.mark.release
-def test_shapes_measures_both_loops():
+def test_shapes_measures_the_loops_and_the_growth_cases():
     result = bench('shapes', '--nodes', '1', '--runs', '1', '--seconds', '1', '--items', '200',
-                   '--children', '10', '--keys', '10', '--json')
+                   '--children', '10', '--keys', '10', '--wide', '20', '--json')
     assert result.returncode == 0, result.stderr
     figures = json.loads(result.stdout)
     assert figures['items']['steps_per_s'] > 0 and figures['children']['steps_per_s'] > 0
     assert figures['queued']['queued_share'] > 0
+    assert {name: list(case['ratio_to']) for name, case in figures['growth'].items()} == {
+        'function-children': ['narrow', 'definition'], 'event-waits': ['narrow'],
+        'input-reads': ['narrow'], 'inline-steps': ['narrow']}
 
 
 @pytest.mark.release
