@@ -265,23 +265,19 @@ static bool is_bare_member(const struct token *token)
     return is_among(token[-2].text, "in") && token[-1].closing == token + 1;
 }
 
-/* Only `in (select jsonb_array_elements_text($1))` and the like certainly compare the strings. */
-static enum items_use items_use_of(const struct token *token)
+static bool is_read_as_strings(const struct token *token)
 {
     const struct token *opening = token->parent;
     if (opening->closing != NULL && is_among(opening[-1].text, "cast"))
         opening = opening->parent;
     if (opening->closing == NULL ||
         !is_among(opening[-1].text, "json_array_elements_text jsonb_array_elements_text"))
-        return ITEMS_UNUSED;
+        return false;
 
     for (const struct token *inner = token; inner < opening->closing; inner++)
         if (is_among(inner->text, "-> #> [")) /* it takes a part of the parameter */
-            return ITEMS_UNUSED;
-
-    const bool is_subquery =
-        is_among(opening[-2].text, "select") && opening[-3].closing == opening->closing + 1;
-    return is_subquery && is_among(opening[-4].text, "in all any") ? ITEMS_COMPARED : ITEMS_READ;
+            return false;
+    return true;
 }
 
 const struct placeholder *placeholders_find(enum dialect dialect, const struct statement *statement,
@@ -302,16 +298,14 @@ const struct placeholder *placeholders_find(enum dialect dialect, const struct s
 
         struct placeholder *entry = &found[number - 1];
         const enum placeholder_use use = use_of(token);
-        const enum items_use items = items_use_of(token);
-        if (items > entry->items)
-            entry->items = items;
+        entry->is_read_as_strings |= is_read_as_strings(token);
         if (use >= entry->use)
             *entry = (struct placeholder){use,
                                           (size_t)(text - statement->sql),
                                           column_of(token),
                                           json_column_of(token),
                                           is_bare_member(token),
-                                          entry->items};
+                                          entry->is_read_as_strings};
     }
     return found;
 }

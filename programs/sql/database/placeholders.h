@@ -11,16 +11,13 @@ enum placeholder_use {
     USE_ONLY_MEMBER, /* in ($1) */
 };
 
-/* The use of the strings into which jsonb_array_elements_text turns a parameter. */
-enum items_use { ITEMS_UNUSED, ITEMS_READ, ITEMS_COMPARED };
-
 struct placeholder {
     enum placeholder_use use; /* the highest of all its occurrences */
     size_t offset;            /* in the text */
     struct bytes column;      /* the name in a whole condition `NAME = ?`, or empty */
     struct bytes json_column; /* the name in `json_contains(?, json_array(NAME))`, or empty */
     bool is_bare_member;      /* exactly `in (?)`, without a cast or a function */
-    enum items_use items;     /* the highest of all its occurrences */
+    bool is_read_as_strings;  /* by jsonb_array_elements_text, in any of its occurrences */
 };
 
 /* Returns an entry for each parameter, in the arena, or NULL if there is no memory. */

@@ -476,9 +476,10 @@ static bool lists_check(struct pipeline *pipeline, const struct statement *state
             return failure_no_memory(failure);
         if (!compared_list_check(pipeline, statement, i, found[i].use, described, failure) ||
             !target_find(pipeline, value, described, &target, failure) ||
-            !shape_check(statement, i, found[i].use, target, failure) ||
-            !shape_check_items(statement, i, found[i].items, failure))
+            !shape_check(statement, i, found[i].use, target, failure))
             return false;
+        if (found[i].is_read_as_strings)
+            shape_warn_of_maps(statement, i);
     }
     return true;
 }

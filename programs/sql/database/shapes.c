@@ -53,19 +53,15 @@ bool shape_check(const struct statement *statement, size_t index, enum placehold
                           failure);
 }
 
-bool shape_check_items(const struct statement *statement, size_t index, enum items_use use,
-                       struct failure *failure)
+void shape_warn_of_maps(const struct statement *statement, size_t index)
 {
     const struct bytes value = statement->parameters[index].value;
-    if (use == ITEMS_UNUSED || value_kind_of(value) != VALUE_ARRAY ||
+    if (statement->doubt == NULL || value_kind_of(value) != VALUE_ARRAY ||
         !shape_contains(value, VALUE_MAP))
-        return true;
+        return;
 
-    /* With the type json, the author may mean to compare whole documents. */
-    return mistake_report(statement, index,
-                          use == ITEMS_COMPARED &&
-                              statement->parameters[index].type == PARAMETER_AUTO,
-                          "is a list of maps, but is read as a list of strings; pass only the "
-                          "values, as in map(.id), or read it with jsonb_array_elements",
-                          failure);
+    *statement->doubt = (struct parameter_doubt){
+        parameter_number(statement, index),
+        "is a list of maps, but is read as a list of strings; pass only the values, as in "
+        "map(.id), or read it with jsonb_array_elements"};
 }

@@ -95,8 +95,13 @@ def case_rows_in_place_of_values_delete_nothing(test, dialect):
 
         texts = 'jsonb_array_elements_text($1::jsonb)'
         prune = f'delete from items where sku not in (select {texts})'
-        assert service.error(sql_task((prune, rows)))['type'] == 'validation'
         assert service.result(sql_task((prune, ['a', 'b'])))['results'][0]['rowCount'] == 0
+        assert 'read it with jsonb_array_elements' not in service.program.log()
+
+        document = "jsonb_build_object('sku', sku)::text"
+        whole = f'select sku from items where {document} in (select {texts})'
+        assert service.result(sql_task((whole, rows)))['results'][0]['rows'] == rows
+        assert 'read it with jsonb_array_elements' in service.program.log()
         service.result(sql_task(('select $1::int from json_array_elements_text($2)', 1, rows)))
         assert 'parameter 2 is a list of maps' in service.program.log()
 
