@@ -64,7 +64,8 @@ static inline void say_time(struct teller *teller, uint64_t us)
     const uint64_t seconds = (us + 999999) / 1000000;
     for (size_t i = 0; i < sizeof units / sizeof units[0]; i++)
         if (seconds >= 2 * units[i].seconds) {
-            say(teller, "%llu %s", (unsigned long long)(seconds / units[i].seconds), units[i].name);
+            const uint64_t rounded = (seconds + units[i].seconds / 2) / units[i].seconds;
+            say(teller, "%llu %s", (unsigned long long)rounded, units[i].name);
             return;
         }
     say(teller, "%llu s", (unsigned long long)seconds);
