@@ -219,6 +219,39 @@ static void a_compensation_waits_until_an_earlier_error_is_consumed(void **state
     assert_string_equal(running("w"), "undo");
 }
 
+static void compensate_twice(const char *id)
+{
+    turn(id, START WORK(1, UNDOABLE), "");
+    carry(id, 1, RESULT(1) WORK(2, UNDOABLE));
+    carry(id, 2, RESULT(2) COMMAND("'compensate', 'id': 3") COMMAND("'compensate', 'id': 4"));
+}
+
+static void two_compensations_run_one_at_a_time(void **state)
+{
+    (void)state;
+    const char *undone = "[.steps[] | select(.type == \"undo\").input.input | values]";
+    compensate_twice("w");
+    assert_json(driver_show("w", undone), "[2]");
+
+    driver_complete();
+    assert_json(driver_show("w", undone), "[1]");
+
+    driver_complete();
+    turn("w", RESULT(3) RESULT(4) RETURN(1), "");
+    assert_json(status_of("w"), "'completed'");
+}
+
+static void a_run_of_cluster_version_14_keeps_its_concurrent_compensations(void **state)
+{
+    (void)state;
+    driven.level = LEVEL_NOTES - 1;
+    driver_start("fn", "old", "null");
+    driven.level = RELEASE_LEVEL;
+
+    compensate_twice("old");
+    assert_json(driver_show("old", "[.steps[-2:][].type]"), "['undo','undo']");
+}
+
 static void a_compensation_leaves_a_later_step_that_will_be_retried(void **state)
 {
     (void)state;
@@ -584,6 +617,8 @@ int main(void)
         FUNCTION_TEST(a_cancelled_result_is_listed_until_it_is_compensated),
         FUNCTION_TEST(a_return_lists_unconsumed_results_that_have_a_compensation),
         FUNCTION_TEST(a_compensation_waits_until_an_earlier_error_is_consumed),
+        FUNCTION_TEST(two_compensations_run_one_at_a_time),
+        FUNCTION_TEST(a_run_of_cluster_version_14_keeps_its_concurrent_compensations),
         FUNCTION_TEST(a_compensation_leaves_a_later_step_that_will_be_retried),
         FUNCTION_TEST(a_compensation_leaves_a_later_step_whose_error_is_pending),
         FUNCTION_TEST(a_commit_discards_compensations),

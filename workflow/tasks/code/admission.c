@@ -180,13 +180,21 @@ static enum pawl_error sleeps_open(struct decide *decide, struct run *run, bool 
     }
 }
 
+/* Returns how many `compensate` operations can have lanes together. Each covers the whole run, so
+ * two would run its compensations out of order. A run that has started below cluster version 15,
+ * and therefore keeps no notes, must still replay as it was decided. */
+static uint32_t compensate_lanes_max(const struct run *run)
+{
+    return run->row.keeps_notes ? 1 : UNQUEUED_MAX;
+}
+
 /* Starts each deferred `compensate` once no earlier operation can still store a compensation. */
 static enum pawl_error compensations_open(struct decide *decide, struct run *run, bool *has_opened)
 {
     struct code_row *code = run_code(&run->row);
     struct code_operation *operations = code->operations.elements;
     uint32_t count = 0;
-    for (size_t i = 0; i < code->operations.count && count < UNQUEUED_MAX; i++) {
+    for (size_t i = 0; i < code->operations.count && count < compensate_lanes_max(run); i++) {
         const uint32_t id = operations[i].id;
         count += operations[i].task == CODE_COMPENSATE && operations[i].state < OPERATION_COMPLETED;
 

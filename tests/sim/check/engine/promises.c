@@ -145,7 +145,8 @@ static void run_started(const struct page *page, struct id128 run)
         .is_scheduled = row.is_scheduled,
         .is_in_ledger = bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
         .is_function = is_function,
-        .has_items = is_function || bytes_equal(row.definition, BYTES_LITERAL(SIM_BATCH)) ||
+        .is_old_function = is_function && !row.keeps_notes,
+        .has_items = bytes_equal(row.definition, BYTES_LITERAL(SIM_BATCH)) ||
                      bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_FAMILY)),
         .is_doubted = bytes_equal(row.definition, BYTES_LITERAL(SIM_DOUBTED)),
         .is_awaited = row.parent.step != 0};
@@ -313,6 +314,11 @@ static bool is_clean_up(const struct story *story, const struct journal_event *e
            (bytes_equal(name, BYTES_LITERAL("turn")) || bytes_equal(name, BYTES_LITERAL("tidy")));
 }
 
+static bool undoes_in_sequence(const struct story *story)
+{
+    return story->is_function ? !story->is_old_function : !story->has_items || story->is_cancelled;
+}
+
 static void step_handed_out(const struct page *page, struct story *story,
                             const struct journal_event *event)
 {
@@ -353,8 +359,7 @@ static void step_handed_out(const struct page *page, struct story *story,
     if (step->is_at_most_once && step->begin_count > 0)
         sim_fail(page->sim, "P5", "entry %llu hands out step %u of %s again", (ull)page->index,
                  (unsigned)step->number, story->workflow_id);
-    for (size_t i = 0;
-         i < story->step_count && step->is_undo && (!story->has_items || story->is_cancelled); i++)
+    for (size_t i = 0; i < story->step_count && step->is_undo && undoes_in_sequence(story); i++)
         if (&story->steps[i] != step && story->steps[i].is_undo && story->steps[i].is_out)
             sim_fail(page->sim, "P8", "entry %llu undoes two steps of %s at a time",
                      (ull)page->index, story->workflow_id);

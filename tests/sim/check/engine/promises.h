@@ -76,6 +76,7 @@ struct story { /* of one run */
     bool has_items;         /* they compensate concurrently, until the run is cancelled */
     bool owes_clean_up;     /* that of its function has timed out, or its turn has failed */
     bool is_draining;       /* after a cancel of its function */
+    bool is_old_function;   /* it started below version 15, so each `compensate` runs at once */
     bool is_function;       /* the effect ledger alone follows its compensations */
     bool is_doubted;        /* an operator decides about its only compensation */
     bool is_accepted;       /* its last step has failed after its effect */
