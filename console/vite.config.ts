@@ -31,7 +31,7 @@ export default defineConfig({
   server: { fs: { allow: ['.', '../examples/patterns'] } },
   // Some tests start programs, for which the default of 5 s is too short on a loaded machine.
   test: {
-    include: ['src/**/*.test.{ts,tsx}'],
+    include: ['{src,test}/**/*.test.{ts,tsx}'],
     setupFiles: 'vitest.setup.ts',
     testTimeout: 120_000,
   },

@@ -448,7 +448,7 @@ test('a draft of format 1 says what changes, and adopts that with its first edit
   page,
   cluster,
 }) => {
-  const text = readFileSync(join(ROOT, 'console/src/designer/model/released/claim.yaml'), 'utf8');
+  const text = readFileSync(join(ROOT, 'console/test/fixtures/released/claim.yaml'), 'utf8');
   const file = render(parseSource(text).value);
   const api = '/v1/namespaces/default';
   const request = { definition: 'claim', input: { rounds: 0, lines: [{ cost: 1 }, { cost: 2 }] } };

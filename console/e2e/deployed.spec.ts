@@ -1,9 +1,9 @@
 // The pages of a designed process after its deployment.
 import type { Page } from '@playwright/test';
 import type { Schemas } from '../src/api/client';
-import * as kit from '../src/designer/model/models/kit';
+import * as kit from '../test/support/kit';
 import type { Block, Branch, Process } from '../src/designer/model/process';
-import { definitionOf, rental } from '../src/process/rental.fixture';
+import { definitionOf, rental } from '../test/fixtures/rental';
 import { expect, expectAccessible, logIn, test } from './fixtures';
 import { ROOT, type Cluster } from './support/cluster';
 import { button, expectStatus, openAction, submit, visit, why } from './support/pages';

@@ -1,8 +1,8 @@
 // An approver's lists, and the page of a long run.
 import type { Page } from '@playwright/test';
 import type { Schemas } from '../src/api/client';
-import * as kit from '../src/designer/model/models/kit';
-import { definitionOf, rental } from '../src/process/rental.fixture';
+import * as kit from '../test/support/kit';
+import { definitionOf, rental } from '../test/fixtures/rental';
 import { expect, expectAccessible, logIn, test } from './fixtures';
 import { ROOT, type Cluster } from './support/cluster';
 import { button } from './support/pages';

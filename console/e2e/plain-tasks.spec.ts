@@ -28,7 +28,7 @@ const select = (page: Page, name: string) => task(page, name).press('Enter');
 const path = (page: Page) => result(page).getByRole('definition').first();
 
 async function openReleased(page: Page, name: string): Promise<string> {
-  const file = join(ROOT, `console/src/designer/convert/released/${name}.yaml`);
+  const file = join(ROOT, `console/test/fixtures/released/${name}.yaml`);
   const text = readFileSync(file, 'utf8').replace('namespace: patterns', 'namespace: company');
   await openPlainTasks(page, 'company', text);
   await button(page, 'Hide the YAML').click();

@@ -5,7 +5,7 @@ import { cookbook } from './cookbook';
 import { parseSource } from './edit/source';
 import { mistakesOf } from './model/check';
 import type { Process } from './model/process';
-import { definitionOf, findingsOf } from './model/proof/engine';
+import { definitionOf, findingsOf } from '../../test/support/engine';
 import { read } from './model/read';
 import { allBlocks } from './model/tree';
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { buildGraph } from '../diagram/graph';
-import { pawlProgram } from '../diagram/samples';
+import { pawlProgram } from '../../test/support/samples';
 import { completions } from './completion';
 import { addTask } from './edit/actions';
 import { applyChanges } from './edit/changes';

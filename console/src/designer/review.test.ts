@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { buildGraph } from '../diagram/graph';
-import { pawlProgram } from '../diagram/samples';
+import { pawlProgram } from '../../test/support/samples';
 import { renameChoice } from './data/declarations';
 import { momentFrom, momentText, parseMoment } from './data/moments';
 import { parseSource } from './edit/source';

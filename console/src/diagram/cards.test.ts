@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import text from '../designer/convert/released/leave-request.yaml?raw';
+import text from '../../test/fixtures/released/leave-request.yaml?raw';
 import { drawnTask, heatAt, runsAt, withHiddenStates } from './cards';
 import { buildGraph, lineage, type Task } from './graph';
 import { layOut } from './layout';

@@ -5,7 +5,7 @@ import { compensationOf } from './describe';
 import { buildGraph, contains, nearestTask, type Graph, type Transition } from './graph';
 import { layOut, type Box } from './layout';
 import { traceProgress, type Overlay } from './overlay';
-import { pawlProgram, samples } from './samples';
+import { pawlProgram, samples } from '../../test/support/samples';
 
 const graphOf = (text: string) => buildGraph(parse(text, { merge: true }));
 const sample = (name: string) => graphOf(samples.find((each) => each.name === name)?.text ?? '');

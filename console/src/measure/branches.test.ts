@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { Schemas } from '../api/client';
-import text from '../designer/convert/released/leave-request.yaml?raw';
+import text from '../../test/fixtures/released/leave-request.yaml?raw';
 import { buildGraph } from '../diagram/graph';
 import { branchesOf } from './branches';
 

@@ -4,7 +4,7 @@ import { fieldsOf } from '../forms/schema';
 import { processChanges } from './comparison';
 import { isGenerated, startsBlock, titleOf, withTitles } from './names';
 import { eventSchema, recordSchema } from './record';
-import { definitionOf, rental } from './rental.fixture';
+import { definitionOf, rental } from '../../test/fixtures/rental';
 
 describe.each([{ format: 1 as const }, {}])('a design with %o', (format) => {
   const document = definitionOf({ ...rental({ sendsBack: true }), ...format });

@@ -24,9 +24,9 @@ import {
   stop,
   update,
   when,
-} from '../model/models/kit';
+} from '../../../test/support/kit';
 import type { Ask, Block, Process } from '../model/process';
-import { definitionOf, problemsExcept, verdictsOf } from '../model/proof/engine';
+import { definitionOf, problemsExcept, verdictsOf } from '../../../test/support/engine';
 import { allBlocks } from '../model/tree';
 import { EMPTY_SETUP, type TestSetup } from '../testing/setup';
 import { designOf } from './context';

@@ -32,9 +32,9 @@ import {
   stop,
   update,
   when,
-} from '../model/models/kit';
+} from '../../../test/support/kit';
 import type { Block, Exit, Field, FieldType, Process } from '../model/process';
-import { definitionOf, findingsOf, problemsExcept } from '../model/proof/engine';
+import { definitionOf, findingsOf, problemsExcept } from '../../../test/support/engine';
 import { render } from '../model/text';
 import { obstacleOf } from '../obstacle';
 import type { Lint, Problem } from '../useLint';

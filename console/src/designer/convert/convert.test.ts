@@ -1,4 +1,4 @@
-// released/ has the templates of release 0.4.0, byte for byte.
+// test/fixtures/released has the templates of release 0.4.0, byte for byte.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { describeTask } from '../../diagram/describe';
@@ -6,13 +6,13 @@ import { buildGraph } from '../../diagram/graph';
 import { parseSource } from '../edit/source';
 import { mistakesOf } from '../model/check';
 import type { Process } from '../model/process';
-import { findingsOf, verdictsOf } from '../model/proof/engine';
+import { findingsOf, verdictsOf } from '../../../test/support/engine';
 import { read } from '../model/read';
 import { render } from '../model/text';
 import { convert } from './convert';
 
 const released = (name: string) =>
-  readFileSync(new URL(`released/${name}.yaml`, import.meta.url), 'utf8');
+  readFileSync(new URL(`../../../test/fixtures/released/${name}.yaml`, import.meta.url), 'utf8');
 
 /** Gives a template real people and a named service, so that both forms make the same calls. */
 const completed = (name: string) =>

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { buildGraph, type Task } from '../../diagram/graph';
-import { pawlProgram } from '../../diagram/samples';
+import { pawlProgram } from '../../../test/support/samples';
 import { parseSource } from '../edit/source';
 import { afterRename, DEFAULT_MOCK, EMPTY_SETUP, scenarioOf } from '../testing/setup';
 import { availableFields } from './available';

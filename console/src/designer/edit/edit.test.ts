@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { buildGraph, type Graph, type Task } from '../../diagram/graph';
-import { examples } from '../../diagram/samples';
+import { examples } from '../../../test/support/samples';
 import {
   addCase,
   addRetries,

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { buildGraph, contains, type Graph, type Task } from '../../diagram/graph';
-import { examples, pawlProgram, samples } from '../../diagram/samples';
+import { examples, pawlProgram, samples } from '../../../test/support/samples';
 import { stringifyJson } from '../../lib/json';
 import { templateGroups } from '../templates';
 import {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { buildGraph, valueAt, type Task } from '../../diagram/graph';
-import leave from '../convert/released/leave-request.yaml?raw';
-import { verdictsOf } from '../model/proof/engine';
+import leave from '../../../test/fixtures/released/leave-request.yaml?raw';
+import { verdictsOf } from '../../../test/support/engine';
 import { setValue, type Action } from './actions';
 import { applyChanges } from './changes';
 import { parseSource, type Source } from './source';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findingsOf, verdictsOf } from '../model/proof/engine';
+import { findingsOf, verdictsOf } from '../../../test/support/engine';
 import { inTextBody } from './escaping';
 
 test.each([

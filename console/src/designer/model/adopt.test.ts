@@ -1,14 +1,14 @@
-// The designer of release 0.5.0 has written the file in released/; only its line breaks differ.
+// The designer of release 0.5.0 has written claim.yaml; only its line breaks differ.
 import { expect, test } from 'vitest';
 import { designOf } from '../blocks/context';
 import { designProblems } from '../blocks/problems';
 import { parseSource } from '../edit/source';
 import { adopt, adoptionNotes } from './adopt';
-import { gives, request, service } from './models/kit';
+import { gives, request, service } from '../../../test/support/kit';
 import type { Process } from './process';
-import { failuresOf } from './proof/engine';
+import { failuresOf } from '../../../test/support/engine';
 import { read } from './read';
-import text from './released/claim.yaml?raw';
+import text from '../../../test/fixtures/released/claim.yaml?raw';
 import { render, rewrite } from './text';
 import { allBlocks } from './tree';
 import { write } from './write';

@@ -18,9 +18,9 @@ import {
   SILENCE,
   stop,
   when,
-} from './models/kit';
+} from '../../../test/support/kit';
 import type { Block } from './process';
-import { definitionOf, failuresOf, problemsExcept, verdictsOf } from './proof/engine';
+import { definitionOf, failuresOf, problemsExcept, verdictsOf } from '../../../test/support/engine';
 
 const mailTo = (to: string, text = 'Hi') =>
   mail('tell', text, { action: { type: 'mail', call: 'mail.main', to, subject: 'Hi', text } });

@@ -21,9 +21,9 @@ import {
   stop,
   update,
   when,
-} from './models/kit';
+} from '../../../test/support/kit';
 import type { Action, Block, Field } from './process';
-import { definitionOf, findingsOf, verdictsOf } from './proof/engine';
+import { definitionOf, findingsOf, verdictsOf } from '../../../test/support/engine';
 import { read } from './read';
 import { render } from './text';
 import { allBlocks } from './tree';

@@ -21,9 +21,9 @@ import {
   stop,
   update,
   when,
-} from './models/kit';
+} from '../../../test/support/kit';
 import type { Action, Branch } from './process';
-import { definitionOf, failuresOf, verdictsOf } from './proof/engine';
+import { definitionOf, failuresOf, verdictsOf } from '../../../test/support/engine';
 import { newName } from './tree';
 
 const FILE = {

@@ -16,9 +16,9 @@ import {
   stop,
   update,
   when,
-} from '../models/kit';
+} from '../../../../test/support/kit';
 import type { Block, Process } from '../process';
-import { problemsExcept } from '../proof/engine';
+import { problemsExcept } from '../../../../test/support/engine';
 import { backExit } from './corrections';
 
 const FIELDS = [

@@ -17,9 +17,9 @@ import {
   request,
   service,
   stop,
-} from '../models/kit';
+} from '../../../../test/support/kit';
 import type { Block, Exit } from '../process';
-import { definitionOf } from '../proof/engine';
+import { definitionOf } from '../../../../test/support/engine';
 import { read } from '../read';
 import { removeBlock, withIds } from '../tree';
 import { doubtfulEndings, processEndings } from './endings';

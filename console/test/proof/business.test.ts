@@ -14,10 +14,10 @@ import {
   service,
   stop,
   when,
-} from '../models/kit';
-import type { Block, Exit, Process } from '../process';
+} from '../support/kit';
+import type { Block, Exit, Process } from '../../src/designer/model/process';
 import { audit, startSimulator } from './books';
-import { definitionOf, findingsOf, problemsExcept } from './engine';
+import { definitionOf, findingsOf, problemsExcept } from '../support/engine';
 import { diceOf, type Dice } from './random';
 
 const DESIGNS = Number(process.env.PAWL_DESIGNS ?? 80);

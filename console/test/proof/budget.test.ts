@@ -14,9 +14,9 @@ import {
   service,
   stop,
   when,
-} from '../models/kit';
+} from '../support/kit';
 import { startSimulator } from './books';
-import { definitionOf, problemsExcept } from './engine';
+import { definitionOf, problemsExcept } from '../support/engine';
 
 const FORMULAS = [
   'min(5000, sum(lines.cost) * 2)',

@@ -3,14 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pawlProgram } from '../../../diagram/samples';
-import { designOf } from '../../blocks/context';
-import { designProblems } from '../../blocks/problems';
-import { isEqual } from '../../edit/changes';
-import type { Process } from '../process';
-import { read } from '../read';
-import { render } from '../text';
-import { write } from '../write';
+import { pawlProgram } from './samples';
+import { designOf } from '../../src/designer/blocks/context';
+import { designProblems } from '../../src/designer/blocks/problems';
+import { isEqual } from '../../src/designer/edit/changes';
+import type { Process } from '../../src/designer/model/process';
+import { read } from '../../src/designer/model/read';
+import { render } from '../../src/designer/model/text';
+import { write } from '../../src/designer/model/write';
 
 export interface Trial {
   definition: unknown;

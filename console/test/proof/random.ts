@@ -1,8 +1,8 @@
 // Random processes. Every record has the numbers a to d, their computed `total`, and `items`.
 import fc from 'fast-check';
-import { mistakesOf } from '../check';
-import type { Block, Branch, Exit, Field, Process, Time } from '../process';
-import { definitionOf, findingsOf } from './engine';
+import { mistakesOf } from '../../src/designer/model/check';
+import type { Block, Branch, Exit, Field, Process, Time } from '../../src/designer/model/process';
+import { definitionOf, findingsOf } from '../support/engine';
 
 /** Returns a whole number below `limit`. */
 export type Dice = (limit: number) => number;

@@ -1,10 +1,10 @@
 // An analyst who keeps every default gets right books, or is told what stays. The designs are second
 // versions, in which a quotation has gained a fee, and each approval a "Send back".
 import { afterAll, expect, test } from 'vitest';
-import { designOf } from '../../blocks/context';
-import { filledIn, showDefaults, showNewEntries } from '../../blocks/shown';
-import { backExit, defaultTarget } from '../decisions/corrections';
-import { processEndings, type Ending } from '../decisions/endings';
+import { designOf } from '../../src/designer/blocks/context';
+import { filledIn, showDefaults, showNewEntries } from '../../src/designer/blocks/shown';
+import { backExit, defaultTarget } from '../../src/designer/model/decisions/corrections';
+import { processEndings, type Ending } from '../../src/designer/model/decisions/endings';
 import {
   answer,
   choice,
@@ -18,11 +18,11 @@ import {
   service,
   stop,
   when,
-} from '../models/kit';
-import { GIVEN_UP, type Block, type Process } from '../process';
-import { allBlocks, isApproval, mapBlocks, replaceBlock } from '../tree';
+} from '../support/kit';
+import { GIVEN_UP, type Block, type Process } from '../../src/designer/model/process';
+import { allBlocks, isApproval, mapBlocks, replaceBlock } from '../../src/designer/model/tree';
 import { startSimulator } from './books';
-import { definitionOf } from './engine';
+import { definitionOf } from '../support/engine';
 import { diceOf, type Dice } from './random';
 
 const DESIGNS = Number(process.env.PAWL_DESIGNS ?? 20);

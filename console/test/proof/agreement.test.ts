@@ -1,12 +1,12 @@
 // The engine runs what the compiler writes for random trees, and must agree with the interpreter.
 import { beforeAll, expect, test } from 'vitest';
-import { parseSource } from '../../edit/source';
-import type { Process } from '../process';
-import { read } from '../read';
-import { render, rewrite } from '../text';
-import { copyOf, insertBlock, moveBlock, placesOf, removeBlock } from '../tree';
-import { write } from '../write';
-import { definitionOf, findingsOf, verdictsOf } from './engine';
+import { parseSource } from '../../src/designer/edit/source';
+import type { Process } from '../../src/designer/model/process';
+import { read } from '../../src/designer/model/read';
+import { render, rewrite } from '../../src/designer/model/text';
+import { copyOf, insertBlock, moveBlock, placesOf, removeBlock } from '../../src/designer/model/tree';
+import { write } from '../../src/designer/model/write';
+import { definitionOf, findingsOf, verdictsOf } from '../support/engine';
 import { interpret, type Story } from './interpreter';
 import { diceOf, soundProcess } from './random';
 

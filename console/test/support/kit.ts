@@ -1,5 +1,5 @@
 // Short forms for the models in this folder. Every block starts as an entry of the palette.
-import { emptyProcess, newBlock, type Offered } from '../palette';
+import { emptyProcess, newBlock, type Offered } from '../../src/designer/model/palette';
 import type {
   Action,
   Ask,
@@ -13,7 +13,7 @@ import type {
   Results,
   Step,
   Time,
-} from '../process';
+} from '../../src/designer/model/process';
 
 export interface Scenario {
   input?: object;

@@ -3,7 +3,7 @@
 // scenario for the engine.
 import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import type { Block, Branch, Exit, Process } from '../process';
+import type { Block, Branch, Exit, Process } from '../../src/designer/model/process';
 import { LIST_DEPTH, NUMBERS, type Dice } from './random';
 
 type Data = Record<string, unknown>;

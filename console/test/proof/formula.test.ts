@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mistakesOf } from '../check';
-import { respell } from '../formula';
-import { emptyProcess } from '../palette';
-import type { Field } from '../process';
-import { cronOf, nextTimes } from '../schedule';
-import { definitionOf, verdictsOf } from './engine';
+import { mistakesOf } from '../../src/designer/model/check';
+import { respell } from '../../src/designer/model/formula';
+import { emptyProcess } from '../../src/designer/model/palette';
+import type { Field } from '../../src/designer/model/process';
+import { cronOf, nextTimes } from '../../src/designer/model/schedule';
+import { definitionOf, verdictsOf } from '../support/engine';
 
 type Fraction = [top: bigint, bottom: bigint];
 type Term = string | [Term, string, Term];

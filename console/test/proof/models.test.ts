@@ -1,14 +1,14 @@
 // Twenty well-known processes need only the palette, pass lint, and run as their authors meant.
 import { describe, expect, test } from 'vitest';
-import { showDefaults } from '../../blocks/shown';
-import { parseSource } from '../../edit/source';
-import { definitionOf, findingsOf, problemsExcept, verdictsOf } from '../proof/engine';
-import { read } from '../read';
-import { render } from '../text';
-import { allBlocks } from '../tree';
-import { BUSINESS } from './business';
-import type { Model, Scenario } from './kit';
-import { OFFICE } from './office';
+import { showDefaults } from '../../src/designer/blocks/shown';
+import { parseSource } from '../../src/designer/edit/source';
+import { definitionOf, findingsOf, problemsExcept, verdictsOf } from '../support/engine';
+import { read } from '../../src/designer/model/read';
+import { render } from '../../src/designer/model/text';
+import { allBlocks } from '../../src/designer/model/tree';
+import { BUSINESS } from '../fixtures/business';
+import type { Model, Scenario } from '../support/kit';
+import { OFFICE } from '../fixtures/office';
 
 const MODELS: Record<string, Model> = { ...OFFICE, ...BUSINESS };
 

@@ -4,7 +4,7 @@
 // Every amount is another power of two, so a sum reveals the amounts in it.
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { pawlProgram } from '../../../diagram/samples';
+import { pawlProgram } from '../support/samples';
 import type { Dice } from './random';
 
 interface Property {

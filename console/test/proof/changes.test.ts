@@ -1,13 +1,13 @@
 // An operator edits and migrates requests at random moments. The judge is arithmetic on what people
 // entered and saw, and the books of a service that refuses some calls and loses some answers.
 import { afterAll, expect, test } from 'vitest';
-import type { Schemas } from '../../../api/client';
-import { checkResend, hasFailed, resend, type RepairedRun } from '../../../repairs/resend';
-import { withoutOnMigrate } from '../migration';
-import * as kit from '../models/kit';
-import type { Block, Process } from '../process';
-import { read } from '../read';
-import { write } from '../write';
+import type { Schemas } from '../../src/api/client';
+import { checkResend, hasFailed, resend, type RepairedRun } from '../../src/repairs/resend';
+import { withoutOnMigrate } from '../../src/designer/model/migration';
+import * as kit from '../support/kit';
+import type { Block, Process } from '../../src/designer/model/process';
+import { read } from '../../src/designer/model/read';
+import { write } from '../../src/designer/model/write';
 import { startSimulator } from './books';
 import { diceOf, type Dice } from './random';
 
