@@ -17,6 +17,7 @@
 #include "workflow/rows/changes.h"
 
 enum { PATCH_MARK = 0xc1, PATCH_SOURCES_MAX = 32, PATCH_EXTENTS_MAX = 255 };
+enum { PATCH_HEAD_BYTES = 3, PATCH_ITEM_BYTES = 9 }; /* an item is a source or an extent */
 
 struct patch_source {
     uint32_t number, size;

@@ -19,7 +19,7 @@
 
 #include <assert.h>
 
-#include "workflow/run/state/value.h"
+#include "workflow/run/repair/migrate_races.h"
 
 /* Returns the depth of the first frame that enters or leaves a wrapper, or 0. */
 static uint32_t first_change(const struct counterparts *tasks, const struct task_frame *frames,
@@ -46,30 +46,12 @@ static bool loses_call(const struct counterparts *tasks, const struct task *arou
     return false;
 }
 
-/* Returns the task of a fork's branch, or 0 if the fork has fewer branches. */
-static uint32_t branch_find(const struct definition *definition, const struct task *fork,
-                            uint32_t number)
-{
-    uint32_t task = fork->index + 1;
-    for (; number > 0 && task <= fork->last; number--)
-        task = definition->tasks[task]->last + 1;
-    return task <= fork->last ? task : 0;
-}
-
-static bool gains_next_branch(const struct counterparts *tasks, const struct task_frame *frame)
-{
-    const struct task *fork = tasks->from->tasks[frame->task];
-    const struct task *other = tasks->to->tasks[tasks->there[frame->task]];
-    return fork->kind->has_branches && branch_find(tasks->from, fork, frame->branch + 1) == 0 &&
-           branch_find(tasks->to, other, frame->branch + 1) != 0;
-}
-
 bool wf_wrappers_differ(const struct counterparts *tasks, const struct task_frame *frames,
                         uint32_t count)
 {
     for (uint32_t i = 1; i < count; i++)
         if (loses_call(tasks, tasks->from->tasks[frames[i].task]) ||
-            gains_next_branch(tasks, &frames[i]))
+            wf_race_gains_branch(tasks, &frames[i]))
             return true;
     return first_change(tasks, frames, count) != 0;
 }
@@ -150,40 +132,11 @@ static enum pawl_error frames_rebuild(struct decide *decide, const struct defini
     return PAWL_OK;
 }
 
-/* Starts one new branch of the innermost race that has gained one, and whose last token this is.
- * The new token is inserted directly after this one, so the caller's loop visits it next, and
- * starts any further branch from there. */
-static enum pawl_error next_branch_start(struct decide *decide, struct run *run,
-                                         struct token *token)
-{
-    const uint32_t shared = token->next != NULL ? wf_frames_shared(token, token->next) : 0;
-    for (uint32_t depth = token->frame_count; depth-- > shared;) {
-        const struct task *race = wf_run_task(run, &token->frames[depth]);
-        if (!task_is_block_race(run->definition, race))
-            continue;
-        const uint32_t task = branch_find(run->definition, race, token->frames[depth].branch + 1);
-        if (task == 0)
-            continue;
-
-        /* Blocks read only the record, so the input of the race is not needed. */
-        struct token *rival;
-        uint32_t input;
-        TRY(wf_value_add(decide, run, value_empty_map, &input));
-        TRY(wf_token_split(decide, token, &rival));
-        rival->frame_count = depth + 1;
-        wf_token_top(rival)->branch++;
-        wf_token_enter(rival, task, input);
-        break;
-    }
-    return PAWL_OK;
-}
-
 enum pawl_error wf_wrappers_change(struct decide *decide, struct run *run)
 {
     for (struct token *token = run->tokens; token != NULL; token = token->next)
         TRY(frames_rebuild(decide, run->definition, token));
-    for (struct token *token = run->tokens; token != NULL; token = token->next)
-        TRY(next_branch_start(decide, run, token));
+    TRY(wf_races_start_branches(decide, run));
 
     /* Renew all keys. A key counts the renewals of the run and of the tasks around its call. A call
      * may have left those tasks, so the run's new count must exceed the sum of them all. */
