@@ -9,6 +9,8 @@ from releases import ROOT, WITH_FILES
 from stored.sample import Kind, each_sample
 
 MODULES = ROOT / 'console/node_modules'
+# The folder of the sample processes, and the one that had them until 0.6.0.
+FIXTURES = ('console/test/fixtures', 'console/src/designer/model/models')
 BROWSER = b"""
 globalThis.window = new EventTarget();
 globalThis.localStorage = Object.create({
@@ -19,10 +21,12 @@ globalThis.localStorage = Object.create({
 
 
 def _record(_, release):
+    root = release.build()
+    folders = os.pathsep.join(map(str, [*(root / each for each in FIXTURES), MODULES]))
     program = subprocess.check_output(
         [MODULES / '.bin/esbuild', '--bundle', '--loader=ts'],
         input=(Path(__file__).with_name('programs') / 'drafts.mjs').read_bytes(),
-        cwd=release.build() / 'console/src/designer', env={**os.environ, 'NODE_PATH': MODULES})
+        cwd=root / 'console/src/designer', env={**os.environ, 'NODE_PATH': folders})
     return json.loads(subprocess.check_output(['node'], input=BROWSER + program))
 
 

@@ -1,9 +1,9 @@
 // Saves the designer's example processes as drafts, and prints the browser's storage with the
 // blocks of each draft. It is bundled inside console/src/designer of a release.
 /* global console, localStorage */
+import { BUSINESS } from 'business';
+import { OFFICE } from 'office';
 import { draftOf, writeDraft } from './drafts';
-import { BUSINESS } from './model/models/business';
-import { OFFICE } from './model/models/office';
 import { render } from './model/text';
 import { write } from './model/write';
 
