@@ -1,6 +1,8 @@
 // How the requests of a designed process have ended.
 import { Link } from 'react-router-dom';
 import { useGraphs } from '../api/definitions';
+import { REQUEST } from '../designer/model/process';
+import { partName } from '../designer/model/taskNames';
 import type { Graph } from '../diagram/graph';
 import { formatNumber } from '../lib/format';
 import { valueAt } from '../lib/json';
@@ -24,7 +26,7 @@ function endsOf(report: Statistics, version: string, graph: Graph): [string, num
     const isExit = valueAt(error, 'type') === 'https://pawl.dev/exits/request';
     const outcome = isExit
       ? valueAt(error, 'title')
-      : name === 'request-exit' && valueAt(body, 'set', 'outcome');
+      : name === partName(REQUEST, 'exit') && valueAt(body, 'set', 'outcome');
     if (typeof outcome !== 'string') return [];
     return [[outcome.includes('${') ? VARYING : outcome, Math.max(count, failures)]];
   });

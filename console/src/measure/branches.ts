@@ -5,7 +5,9 @@ import { branchWords } from '../designer/blocks/words';
 import { isApproval, waitingOf, type Waiting } from '../designer/edit/waiting';
 import { DONE } from '../designer/model/process';
 import { read } from '../designer/model/read';
+import { partName } from '../designer/model/taskNames';
 import { buildGraph, type Task } from '../diagram/graph';
+import { taskName } from '../lib/format';
 import { branchOf, ownerOf } from '../process/names';
 
 type Figures = Schemas['TaskStatistics'];
@@ -75,7 +77,7 @@ export function answersOf(document: unknown, tasks: Figures[]): Branch[] {
   const fields = process ? namedFields(designOf(process)) : [];
   return tasks.flatMap(({ task, count: total, branches }) => {
     const block = ownerOf(document, task);
-    if (block && !task.endsWith(`/${block.id}-switch`)) return [];
+    if (block && taskName(task) !== partName(block.id, 'switch')) return [];
 
     return branches.map(({ name, count }) => {
       const branch = process && branchOf(block, name);

@@ -1,7 +1,8 @@
 // Names the tasks of a designed process by their blocks. It reads only the blocks' settings, so
 // that the first page does not have to load the designer's model.
 import { isDesigned, settingsOf } from '../designer/model/marker';
-import type { Block } from '../designer/model/process';
+import { REQUEST, type Block } from '../designer/model/process';
+import { idOfPart, isOfCorrection, parseName, partName } from '../designer/model/taskNames';
 import { buildGraph } from '../diagram/graph';
 import { capitalize, taskName } from '../lib/format';
 import { isObject, valueAt } from '../lib/json';
@@ -27,30 +28,37 @@ export function blocksOf(document: unknown): ReadonlyMap<string, BlockTask> {
   return blocks;
 }
 
+function isOfRequest(name: string): boolean {
+  const { id, part, tail } = parseName(name);
+  return id === REQUEST && (part ?? tail) !== undefined;
+}
+
 /** Reports whether a task can belong to a designed process, without reading its definition. */
-export const mayBeInBlock = (pointer = '') => /^\/do\/\d+\/request-/.test(pointer);
+export const mayBeInBlock = (pointer = '') =>
+  isOfRequest(/^\/do\/\d+\/([^/]+)/.exec(pointer)?.[1] ?? '');
 
 /** Returns the block for which the designer has generated a task, such as `ID` or `ID-PART`. */
 export function ownerOf(document: unknown, pointer: string): BlockTask | undefined {
-  const id = /^[a-z\d]*/i.exec(taskName(pointer))?.[0];
-  return blocksOf(document).get(`${id}-block`);
+  const { id } = parseName(taskName(pointer));
+  return blocksOf(document).get(partName(id, 'block'));
 }
 
 /** Returns the branch of `block` that a name such as `ID-2` or `ID-on2` refers to. */
 export const branchOf = (block: Block | undefined, name: string) =>
-  block?.branches[Number(/^[a-z\d]+-(?:on|won)?(\d+)(\[|$)/i.exec(name)?.[1])];
+  idOfPart(name, 'branch', 'on', 'won') ? block?.branches[parseName(name).number ?? -1] : undefined;
 
 /** Like `taskName`, but with the title of the block. `pointer` can end with loop items. */
 export function titleOf(document: unknown, pointer: string): string {
   const name = taskName(pointer);
   const block = ownerOf(document, pointer);
   if (!block) {
-    if (!isDesigned(document) || !name.startsWith('request-')) return name;
-    return name === 'request-open' ? 'Start' : 'End';
+    if (!isDesigned(document) || !isOfRequest(name)) return name;
+    return name === partName(REQUEST, 'open') ? 'Start' : 'End';
   }
 
-  const part = /[-_]correction\d/.test(name) ? 'Correction' : branchOf(block, name)?.label;
-  if (/-mail(\[|$)/.test(name)) return `${block.title}: Notice`;
+  const parsed = parseName(name);
+  const part = isOfCorrection(parsed) ? 'Correction' : branchOf(block, name)?.label;
+  if (parsed.part === 'mail') return `${block.title}: Notice`;
 
   const items = [...name.matchAll(/\[(\d+)\]/g)].map(([, index]) => Number(index) + 1);
   const title = part ? `${block.title}: ${part}` : block.title;
@@ -61,23 +69,24 @@ export function titleOf(document: unknown, pointer: string): string {
 export function isGenerated(document: unknown, pointer: string): boolean {
   const name = taskName(pointer);
   const block = ownerOf(document, pointer);
-  if (!block) return isDesigned(document) && name.startsWith('request-');
-  if (block.kind === 'choice') return !name.endsWith('-switch');
-  return name.includes('-') && !/-(block|on\d+)$/.test(name);
+  if (!block) return isDesigned(document) && isOfRequest(name);
+
+  const { part, tail } = parseName(name);
+  if (block.kind === 'choice') return part !== 'switch';
+  return tail !== undefined || (part !== undefined && part !== 'block' && part !== 'on');
 }
 
 /** Reports whether the task is the wait by which a sent notice outlasts its human task. */
 export const isSentNotice = (pointer = '') =>
-  mayBeInBlock(pointer) && /-notified(\[|$)/.test(taskName(pointer));
+  mayBeInBlock(pointer) && parseName(taskName(pointer)).part === 'notified';
 
 /** Reports whether entering the task starts a block from its beginning. */
 export function startsBlock(document: unknown, pointer: string): boolean {
   if (!ownerOf(document, pointer)) return !isGenerated(document, pointer);
 
   // The target of "Send back" starts with its stage.
-  const name = taskName(pointer);
-  const stage = name.replace(/-block$/, '-stage');
-  return name.endsWith('-stage') || (name !== stage && !pointer.includes(`/${stage}/`));
+  const { id, part } = parseName(taskName(pointer));
+  return part === 'stage' || (part === 'block' && !pointer.includes(`/${partName(id, 'stage')}/`));
 }
 
 /** Replaces the paths in a message of the cluster, and the name that starts it, by titles. */
@@ -86,9 +95,8 @@ export function withTitles(document: unknown, message: string): string {
   const named = message.replace(/^'([\w-]+)'/, (quoted, name: string) =>
     ownerOf(document, name) ? `“${titleOf(document, name)}”` : quoted,
   );
-  return named.replace(
-    /\/do\/\d+\/request-[\w/-]+(\[\d+\])*/g,
-    (pointer) => `“${titleOf(document, pointer)}”`,
+  return named.replace(/\/do\/\d+\/[\w/-]+(\[\d+\])*/g, (pointer) =>
+    mayBeInBlock(pointer) ? `“${titleOf(document, pointer)}”` : pointer,
   );
 }
 
@@ -110,7 +118,7 @@ export function withLabels(document: unknown, message: string): string {
   return withTitles(document, message).replace(
     /\$context\.\w+\.(\w+)(\.\w+)*/g,
     (_, key: string) =>
-      blocksOf(document).has(`${key}-block`)
+      blocksOf(document).has(partName(key, 'block'))
         ? `the answer of “${titleOf(document, key)}”`
         : fieldLabel(document, key),
   );

@@ -4,6 +4,7 @@
 // only the failed call, by its incident and visit, so no completed step runs again. The call gets a
 // new key, which the cluster grants only if the old one is known to have had no effect.
 import type { Schemas } from '../api/client';
+import { partName } from '../designer/model/taskNames';
 import { taskName, taskSelector } from '../lib/format';
 import type { ControlBody } from '../pages/workflow/actions/operations';
 
@@ -21,7 +22,7 @@ async function waitOf(run: RepairedRun, { incident }: Step) {
 }
 
 /** A mail to people gets their addresses from the task before it, which has no effect. */
-const lookupOf = ({ task }: Step) => ({ task: `${taskName(task)}-people`, input: {} });
+const lookupOf = ({ task }: Step) => ({ task: partName(taskName(task), 'people'), input: {} });
 
 /** Returns the members of a `set` that give the step its new arguments, if those are known. */
 export async function argumentsFor(run: RepairedRun, step: Step): Promise<ControlBody> {

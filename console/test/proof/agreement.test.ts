@@ -4,7 +4,13 @@ import { parseSource } from '../../src/designer/edit/source';
 import type { Process } from '../../src/designer/model/process';
 import { read } from '../../src/designer/model/read';
 import { render, rewrite } from '../../src/designer/model/text';
-import { copyOf, insertBlock, moveBlock, placesOf, removeBlock } from '../../src/designer/model/tree';
+import {
+  copyOf,
+  insertBlock,
+  moveBlock,
+  placesOf,
+  removeBlock,
+} from '../../src/designer/model/tree';
 import { write } from '../../src/designer/model/write';
 import { definitionOf, findingsOf, verdictsOf } from '../support/engine';
 import { interpret, type Story } from './interpreter';

@@ -10,6 +10,7 @@
 #ifndef PAWL_WORKFLOW_DEFINITION_COUNTERPART_H
 #define PAWL_WORKFLOW_DEFINITION_COUNTERPART_H
 
+#include "workflow/definition/read/block_renaming.h"
 #include "workflow/definition/read/blocks.h"
 
 struct counterparts {

@@ -1,6 +1,7 @@
 #include "workflow/definition/analysis/dead_code.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/designer_name.h"
 #include "workflow/expression/truth.h"
 #include "workflow/time/duration.h"
 
@@ -337,16 +338,6 @@ static bool is_designed(struct bytes map)
     return part_of(part_of(map, "metadata"), "designer").size > 0;
 }
 
-/* The designer names the tasks that it adds `ID-PART`, where the part may have a number. */
-static bool is_generated(const struct task *task, const char *part)
-{
-    const size_t size = strlen(part);
-    size_t end = task->name.size;
-    while (end > 0 && task->name.data[end - 1] >= '0' && task->name.data[end - 1] <= '9')
-        end--;
-    return end > size && memcmp(task->name.data + end - size, part, size) == 0;
-}
-
 /* The designer closes a request, an item, a round and a group with a `set`, even if every path
  * takes an exit. A block or an exit that follows a block gets the warning `unreachable-block`. */
 static bool is_matter_of_blocks(const struct compile *compile, const struct task *task,
@@ -355,13 +346,13 @@ static bool is_matter_of_blocks(const struct compile *compile, const struct task
     if (!is_designed(part_of(compile->document, "document")))
         return false;
 
-    const bool closes =
-        is_generated(task, "-exit") || is_generated(task, "-won") || is_generated(task, "-result");
+    const enum designer_part part = designer_name_part(task->name);
+    const bool closes = part == DESIGNER_EXIT || part == DESIGNER_WON || part == DESIGNER_RESULT;
     if (closes && is_kind(task, "set"))
         return true;
 
     return is_designed(blocker->source) &&
-           (is_designed(task->source) || is_generated(task, "-stage") || is_kind(task, "raise"));
+           (is_designed(task->source) || part == DESIGNER_STAGE || is_kind(task, "raise"));
 }
 
 static enum pawl_error blocked_find(struct compile *compile)

@@ -21,8 +21,9 @@ import { NEW_TASK_TYPE } from '../../diagram/useDragging';
 import { Icon, type Tone } from '../../ui';
 import { isEqual } from '../edit/changes';
 import { offerOf, type Offered } from '../model/palette';
-import { isAsked, type Block, type Branch, type Exit } from '../model/process';
+import { isAsked, REQUEST, type Block, type Branch, type Exit } from '../model/process';
 import { scheduleWords } from '../model/schedule';
+import { partName } from '../model/taskNames';
 import { isClosing, type Slot } from '../model/tree';
 import './canvas.css';
 import { namedFields, type Design, type Named } from './context';
@@ -45,7 +46,7 @@ export const STATES = {
 export type State = keyof typeof STATES;
 
 /** The task at the end of a process. It has a state while a run has not reached it. */
-export const END = 'request-exit';
+export const END = partName(REQUEST, 'exit');
 
 /** A number on a card. */
 export interface Figure {

@@ -3,6 +3,7 @@ import { useMemo } from 'react';
 import { Diagram, type DiagramProps } from '../../diagram/Diagram';
 import { buildGraph } from '../../diagram/graph';
 import { blockAt, read } from '../model/read';
+import { partName } from '../model/taskNames';
 import { Canvas } from './Canvas';
 import { designOf } from './context';
 import { figuresOf, positionOf, statesOf } from './states';
@@ -18,7 +19,7 @@ export default function RunCanvas(props: DiagramProps) {
   const select = (id?: string) => {
     const tasks = [...buildGraph(definition).tasks.values()];
     const named = (wanted: string) => tasks.find(({ name }) => name === wanted)?.pointer;
-    onSelect?.((id && (named(`${id}-block`) ?? named(id))) ?? null);
+    onSelect?.((id && (named(partName(id, 'block')) ?? named(id))) ?? null);
   };
   return (
     <Canvas

@@ -4,6 +4,7 @@ import { inputsOf } from '../model/formula';
 import { isNumeric, REQUEST, type Field } from '../model/process';
 import { blockAt } from '../model/read';
 import { isRequired } from '../model/record';
+import { idOfPart, partName } from '../model/taskNames';
 import { fieldAt } from '../model/tree';
 import type { Problem } from '../useLint';
 import type { Design } from './context';
@@ -117,7 +118,7 @@ function concurrentEvent(pointer: string, { places }: Design): Advice {
 function neverReached({ isExit, blocker }: Values, { places }: Design): Advice {
   if (!isExit) return { message: 'It never runs, because every path before it ends or goes back.' };
 
-  const slot = places.get(blocker.replace(/-(block|stage)$/, ''))?.slot;
+  const slot = places.get(idOfPart(blocker, 'block', 'stage') ?? blocker)?.slot;
   const branch = slot && places.get(slot.block ?? '')?.block.branches[slot.branch];
   const name = branch?.label ? `"${branch.label}"` : 'one of its branches';
   return { message: `The exit of ${name} is never reached.` };
@@ -128,7 +129,9 @@ export function adviceFor(problem: Problem, design: Design): Advice {
   const values = problem.values as Values;
   switch (reason) {
     case 'blocked-task':
-      return values.blocker === `${REQUEST}-0` ? { message: 'No request reaches the end.' } : {};
+      return values.blocker === partName(REQUEST, 'branch', 0)
+        ? { message: 'No request reaches the end.' }
+        : {};
     case 'covered-branch':
       return coveredRow(values, design);
     case 'discarded-item-results': {

@@ -12,6 +12,7 @@ import { unseenEntries } from '../model/decisions/unseen';
 import { interruptedSteps } from '../model/decisions/votes';
 import type { Process } from '../model/process';
 import { blockAt } from '../model/read';
+import { parseName } from '../model/taskNames';
 import { write } from '../model/write';
 import type { Lint, Problem } from '../useLint';
 import { adviceFor, DOUBTFUL, FORBIDDEN } from './advice';
@@ -77,9 +78,10 @@ export const hasErrors = (problems: Problem[]) =>
 function atItsBlock(problem: Problem, design: Design): Problem {
   const { places } = design;
   const titleOf = (id?: string) => places.get(id ?? '')?.block.title;
-  const named = problem.message.replace(/'(\w+)(-\w+)?'/g, (quoted, id: string) =>
-    places.has(id) ? `"${titleOf(id)}"` : quoted,
-  );
+  const named = problem.message.replace(/'([\w-]+)'/g, (quoted, name: string) => {
+    const { id } = parseName(name);
+    return places.has(id) ? `"${titleOf(id)}"` : quoted;
+  });
   const { block, message = named } = {
     block: blockAt(problem.task ?? '', places),
     ...adviceFor(problem, design),

@@ -1,6 +1,7 @@
 import type { Heat, Overlay } from '../../diagram/overlay';
 import { formatNumber, taskName } from '../../lib/format';
 import { blockAt } from '../model/read';
+import { idOfPart, isOfCorrection, parseName } from '../model/taskNames';
 import { END, type Figure, type State } from './Canvas';
 import type { Design } from './context';
 
@@ -12,7 +13,7 @@ export function statesOf({ places }: Design, overlay: Overlay): Map<string, Stat
       states.set(id, state);
   };
   for (const pointer of new Set(overlay.path))
-    for (const name of pointer.split('/')) if (name.endsWith('-block')) mark('visited', [name]);
+    for (const name of pointer.split('/')) if (idOfPart(name, 'block')) mark('visited', [name]);
   if (overlay.path?.every((pointer) => taskName(pointer) !== END)) states.set(END, 'unreached');
 
   // An answer may be a rejection, so neither of these has the colour of success.
@@ -38,7 +39,7 @@ export function positionOf({ places }: Design, { stopped = [], current = [], pat
 export function figuresOf({ places }: Design, { runs = {}, heat = {}, chosen = {} }: Overlay) {
   const figures = new Map<string, Figure[]>();
   for (const [pointer, text] of Object.entries(chosen))
-    if (!/-correction\d/.test(pointer))
+    if (!pointer.split('/').map(parseName).some(isOfCorrection))
       figures.set(blockAt(pointer, places) ?? '', [{ text, tone: 'neutral' }]);
 
   const rank = ([pointer, { value }]: [string, Heat]) =>
@@ -49,14 +50,15 @@ export function figuresOf({ places }: Design, { runs = {}, heat = {}, chosen = {
 
   // A run counts in every task around it, so each block has its total at one task.
   for (const [pointer, count] of Object.entries(runs)) {
-    const [, id = '', part] = /^(.*?)(-block|-correction\d+)?$/.exec(taskName(pointer)) ?? [];
-    if (!part && places.get(id)?.block.kind !== 'custom') continue;
+    const name = taskName(pointer);
+    const id = idOfPart(name, 'block', 'correction') ?? name;
+    if (id === name && places.get(id)?.block.kind !== 'custom') continue;
 
     const { open, faulted, incidents = 0, compensating = 0 } = count;
     const parts = [
       [
         open - incidents - compensating,
-        part?.includes('correction') ? 'sent back' : 'open',
+        idOfPart(name, 'correction') ? 'sent back' : 'open',
         'accent',
       ],
       [compensating, 'compensating', 'warning'],

@@ -12,7 +12,7 @@ import {
   type Process,
   type Results,
 } from '../model/process';
-import { senderName } from '../model/stages';
+import { formId } from '../model/taskNames';
 import { allBlocks, endingsOf, writtenBy } from '../model/tree';
 import { shownSchemas } from '../model/write';
 import { EMPTY_SETUP, startOf, type TestSetup } from '../testing/setup';
@@ -221,7 +221,7 @@ export function scenarioOf(design: Design, setup: TestSetup) {
       if (exit?.kind !== 'back' || !exit.correct) return;
       const fields = fieldsWrittenBy(block, design, exit.correct);
       const output = formOutput(fields, { answer: 'Submit again' }, setup);
-      steps[senderName(block, at).replace('-', '_')] = { after: 'PT1M', output };
+      steps[formId(block.id, at)] = { after: 'PT1M', output };
     });
   }
   return { now: startOf(setup), input: inputOf(design, setup), steps, events };

@@ -1,10 +1,11 @@
 // Blocks and their parts as an analyst reads them.
 import type { Kind } from '../../diagram/graph';
-import { capitalize, plural } from '../../lib/format';
+import { capitalize, plural, taskName } from '../../lib/format';
 import { formatMoney } from '../../lib/numbers';
 import type { Offered } from '../model/palette';
 import type { Block, Branch, Comparison, Condition, Exit, Template, Time } from '../model/process';
 import { blockAt } from '../model/read';
+import { parseName, partName } from '../model/taskNames';
 import { literalOf, partsOf } from '../model/values';
 import type { Design, Named } from './context';
 
@@ -139,12 +140,14 @@ export function summaryOf(block: Block, { places, records }: Design, fields: Nam
 
 /** Names a task on the path of a test run, if it is a call or the end of a wait. */
 export function pathWords(pointer: string, { places }: Design): string | undefined {
-  if (/\/\w+_correction\d+$/.test(pointer)) return 'Correction';
+  const name = taskName(pointer);
+  const { form, part, tail } = parseName(name);
+  if (form !== undefined && !part && !tail) return 'Correction';
 
   const block = places.get(blockAt(pointer, places) ?? '')?.block;
   if (!block) return undefined;
   if (pointer.endsWith(`/${block.id}`)) return block.title;
 
-  const winner = block.branches.find((_, at) => pointer.endsWith(`/${block.id}-won${at}`));
+  const winner = block.branches.find((_, at) => name === partName(block.id, 'won', at));
   return winner && winner.on !== 'body' ? `${block.title}: ${winner.label}` : undefined;
 }

@@ -7,6 +7,7 @@ import { isObject, valueAt } from '../../lib/json';
 import { inputsOf } from './formula';
 import { DONE, isAsked, isComputed, type Field, type Process } from './process';
 import { computedInOrder, computedJq, isRequired, withDefinitions } from './record';
+import { FORM_MARK } from './taskNames';
 import { allBlocks, isApproval, type Records } from './tree';
 
 interface Update {
@@ -59,7 +60,7 @@ function updatesOf(fields: Field[], zone: string): Update[] {
  */
 function approvedJq({ blocks }: Process): string {
   const forms = allBlocks(blocks).filter((block) => block.kind === 'ask' && !isApproval(block));
-  const ignored = ['_correction', ...forms.map(({ id }) => `^${id}$`)].join('|');
+  const ignored = [FORM_MARK, ...forms.map(({ id }) => `^${id}$`)].join('|');
   const answer = `select(.value | objects | has("by") and has("answer") and .answer != "${DONE}")`;
   return `[.. | objects | to_entries[] | ${answer} | select(.key | test("${ignored}") | not)] != []`;
 }

@@ -6,6 +6,7 @@ import { askCall, expression, type Scope } from './calls';
 import { ADDRESS, ADDRESS_INPUT, startFields, TASK_LINK } from './facts';
 import { REQUEST, type Ask, type Block } from './process';
 import type { Members } from './record';
+import { partName } from './taskNames';
 import { task, type Task } from './tasks';
 import { readerOf, textOf } from './values';
 
@@ -34,16 +35,16 @@ export function noticeTasks(block: Block & Ask, scope: Scope): Task[] {
     metadata: { pawl: { atMostOnce: false, harmless: true } },
   };
   const sending = [
-    task(`${id}-people`, { call: 'pawl.people', with: { users, groups, except } }),
-    task(`${id}-recipients`, { set: { to, title } }),
-    task(`${id}-mails`, {
+    task(partName(id, 'people'), { call: 'pawl.people', with: { users, groups, except } }),
+    task(partName(id, 'recipients'), { set: { to, title } }),
+    task(partName(id, 'mails'), {
       for: { each: 'notice', at: 'notice_index', in: MAILS },
-      do: [task(`${id}-mail`, mail)],
+      do: [task(partName(id, 'mail'), mail)],
     }),
   ];
-  const failed = task(`${id}-unnotified`, { set: expression('{}') });
+  const failed = task(partName(id, 'unnotified'), { set: expression('{}') });
   return [
-    task(`${id}-notify`, { try: sending, catch: { do: [failed] } }),
-    task(`${id}-notified`, { wait: 'P36500D', then: `${id}-notified` }),
+    task(partName(id, 'notify'), { try: sending, catch: { do: [failed] } }),
+    task(partName(id, 'notified'), { wait: 'P36500D', then: partName(id, 'notified') }),
   ];
 }

@@ -5,7 +5,8 @@ import { isEqual } from '../edit/changes';
 import { isDesigned, settingsOf } from './marker';
 import { withoutOnMigrate } from './migration';
 import { REQUEST, type Block, type Process } from './process';
-import { BETWEEN_BLOCKS, type Task } from './tasks';
+import { idOfPart, keepsRecord, parseName, partName } from './taskNames';
+import type { Task } from './tasks';
 import { allBlocks } from './tree';
 import { FORMAT, write } from './write';
 
@@ -37,14 +38,15 @@ function blocksOf(tasks: unknown): Block[] {
   return listOf(tasks).flatMap((item): Block | Block[] => {
     const [[name, body] = ['']] = Object.entries(item as Task);
     const settings = valueAt(body, 'metadata', 'designer') as Block | undefined;
-    if (name.endsWith('-exit') || BETWEEN_BLOCKS.test(name)) return [];
-    if (name.endsWith('-stage')) return heldBy([item], name.replace(/stage$/, 'round'));
+    const parsed = parseName(name);
+    if (idOfPart(name, 'exit') || keepsRecord(parsed)) return [];
+    if (idOfPart(name, 'stage')) return heldBy([item], partName(parsed.id, 'round'));
     if (!settings)
       return { kind: 'custom', id: name, title: name, branches: [], custom: item as Task };
 
     const branches = settings.branches.map((branch, at) => ({
       ...branch,
-      blocks: heldBy([item], `${settings.id}-${at}`),
+      blocks: heldBy([item], partName(settings.id, 'branch', at)),
     }));
     return { ...settings, branches };
   });
@@ -75,7 +77,9 @@ function readOrThrow(definition: unknown): Process | undefined {
   const process: Process = {
     ...settings,
     ...(format === 1 && { format }),
-    blocks: [0, 1].flatMap((at) => heldBy(valueAt(definition, 'do'), `${REQUEST}-${at}`)),
+    blocks: [0, 1].flatMap((at) =>
+      heldBy(valueAt(definition, 'do'), partName(REQUEST, 'branch', at)),
+    ),
   };
   const blocks = allBlocks(process.blocks);
   if (new Set(blocks.map(({ id }) => id)).size < blocks.length) return undefined;
@@ -88,14 +92,14 @@ function readOrThrow(definition: unknown): Process | undefined {
 
     const [actual, expected] = [tasksByName(definition), tasksByName(written)];
     const differs = ({ id, custom }: Block) =>
-      !custom && !isEqual(actual.get(`${id}-block`), expected.get(`${id}-block`));
+      !custom && !isEqual(actual.get(partName(id, 'block')), expected.get(partName(id, 'block')));
     const changed = blocks.filter((block) => {
       const [, ...inner] = allBlocks([block]);
       return differs(block) && !inner.some(differs);
     });
     if (changed.length === 0) return undefined;
     for (const block of changed)
-      block.custom = { [`${block.id}-block`]: actual.get(`${block.id}-block`) };
+      block.custom = { [partName(block.id, 'block')]: actual.get(partName(block.id, 'block')) };
   }
 }
 
@@ -125,6 +129,6 @@ export function blockAt(
   pointer: string,
   ids: { has: (id: string) => boolean },
 ): string | undefined {
-  const names = pointer.split('/').map((name) => name.replace(/-(block|correction\d+)$/, ''));
+  const names = pointer.split('/').map((name) => idOfPart(name, 'block', 'correction') ?? name);
   return names.findLast((name) => ids.has(name));
 }

@@ -9,23 +9,20 @@ import {
   type Field,
   type Process,
 } from './process';
+import { formId, parseName } from './taskNames';
 import { allBlocks, hasAnswer, ownBlocks, writtenBy, type Place } from './tree';
 
 export interface Sender {
   block: Block;
   branch: Branch;
-  /** Names the exit, and the form in which the requester corrects. */
-  name: string;
+  /** The position of the branch in the block. */
+  at: number;
 }
-
-export const senderName = (block: Block, branch: number) => `${block.id}-correction${branch}`;
 
 export function sendersTo(target: Block, blocks: Block[]): Sender[] {
   return ownBlocks(blocks).flatMap((block) =>
     block.branches.flatMap((branch, at) =>
-      branch.exit?.kind === 'back' && branch.exit.to === target.id
-        ? [{ block, branch, name: senderName(block, at) }]
-        : [],
+      branch.exit?.kind === 'back' && branch.exit.to === target.id ? [{ block, branch, at }] : [],
     ),
   );
 }
@@ -65,12 +62,12 @@ export function clearedBy(stage: Block[], all: Block[], fields: Field[]): string
   return [...inside.filter(hasAnswer).map(({ id }) => id), ...results.map(({ key }) => key)];
 }
 
-export const isCorrection = ({ id }: Block) => /_correction\d+$/.test(id);
+export const isCorrection = ({ id }: Block) => parseName(id).form !== undefined;
 
 export const CORRECTION_DAYS = 30;
 
 export function correctionOf(
-  { block, branch, name }: Sender,
+  { block, branch, at }: Sender,
   record: string,
   { request, format, blocks }: Process,
 ): Block & Ask {
@@ -95,7 +92,7 @@ export function correctionOf(
   const time = { amount: CORRECTION_DAYS, unit: 'days' } as const;
   return {
     kind: 'ask',
-    id: name.replace('-', '_'),
+    id: formId(block.id, at),
     title: 'Correct your request',
     subject: '',
     requester: true,

@@ -5,15 +5,13 @@ import { NOT_NEEDED, REQUEST, type Block, type Branch, type Each } from './proce
 import { computeJq, withDefinitions, type Members } from './record';
 import { keysOf } from './reversals';
 import { restoreJq, saveJq } from './snapshots';
+import { partName, withTail } from './taskNames';
 import { conditionJq, readerOf } from './values';
 
 /** An item of a list of tasks: its name, with its body. */
 export type Task = Record<string, Members>;
 
 export const task = (name: string, body: Members): Task => ({ [name]: body });
-
-/** Matches the names of the tasks that format 2 puts between blocks. */
-export const BETWEEN_BLOCKS = /^\w+-record-(save|binding|index|restore\d+(-record-index)?)$/;
 
 // The attributes of a run have 4 KiB together, and a character has up to four bytes.
 export const SEARCHABLE_MAX = 8;
@@ -41,7 +39,7 @@ const attributeOf = (key: string) => expression(`[$context.${REQUEST}.${key}][0]
 
 export function attributesTask(name: string, keys: string[]): Task {
   const attributes = Object.fromEntries(keys.map((key) => [key, attributeOf(key)]));
-  return task(`${name}-record-index`, { call: 'pawl.attributes', with: attributes });
+  return task(withTail(name, 'record-index'), { call: 'pawl.attributes', with: attributes });
 }
 
 /** Updates the attributes of the searchable fields among those that were written. */
@@ -74,11 +72,11 @@ export function restoring(name: string, branch: Branch, scope: Scope): Task[] {
 
 /** Ends the requester's permission to withdraw. */
 export const bindingTask = (name: string, scope: Scope) =>
-  task(`${name}-record-binding`, { set: { withdrawable: false }, ...exporting(scope, []) });
+  task(partName(name, 'record-binding'), { set: { withdrawable: false }, ...exporting(scope, []) });
 
 /** Returns the tasks that precede a block. */
 export function preparing(block: Block, scope: Scope): Task[] {
-  const saved = saving(`${block.id}-record-save`, block, scope);
+  const saved = saving(partName(block.id, 'record-save'), block, scope);
   if (scope.process.request?.withdrawUntil !== block.id) return saved;
 
   return [bindingTask(block.id, scope), ...saved];

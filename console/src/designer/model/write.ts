@@ -1,8 +1,8 @@
 // Turns a process into a definition. A released format freezes its encodings: `read` accepts a
 // block only if writing it again gives the same task. Format 1 is written only for that purpose.
 //
-// Each block is one task, whose `metadata.designer` has the block's settings. The tasks that it
-// needs inside are named `ID-PART`, and `ID-N` holds the blocks of its branch N.
+// Each block is one task, whose `metadata.designer` has the block's settings. taskNames.ts names
+// the tasks that it needs inside.
 import { isObject, valueAt } from '../../lib/json';
 import {
   askCall,
@@ -36,7 +36,8 @@ import { formSchema, recordJq, shownSchema, type Members } from './record';
 import { reversalsOf } from './reversals';
 import { cronOf } from './schedule';
 import { tidyJq } from './snapshots';
-import { clearedBy, correctionOf, senderName, sendersTo, stageOf } from './stages';
+import { clearedBy, correctionOf, sendersTo, stageOf } from './stages';
+import { partName, withTail } from './taskNames';
 import {
   attributesTask,
   bindingTask,
@@ -81,7 +82,7 @@ function exitTask(block: Block, at: number, scope: Scope): Members | undefined {
   if (!exit) return undefined;
   const [name, title] =
     exit.kind === 'back'
-      ? [`${exit.to}-stage`, senderName(block, at)]
+      ? [partName(exit.to, 'stage'), partName(block.id, 'correction', at)]
       : [exit.endsRequest ? REQUEST : scope.record, textOf(exit.outcome, readerOf(scope.records))];
   return { raise: { error: { type: EXITS + name, status: STATUSES[exit.kind], title } } };
 }
@@ -92,18 +93,18 @@ function branchTask(block: Block, at: number, scope: Scope): Members | undefined
 
   // "Send back" restores the record at the end of its round.
   const isBack = branch.exit?.kind === 'back';
-  const restored = isBack ? [] : restoring(`${block.id}-record-restore${at}`, branch, scope);
+  const restored = isBack ? [] : restoring(partName(block.id, 'record-restore', at), branch, scope);
   const tasks = [...restored, ...listTasks(branch.blocks, scope)];
   const exit = exitTask(block, at, scope);
   if (tasks.length === 0) return exit;
-  return { do: [...tasks, ...(exit ? [task(`${block.id}-exit`, exit)] : [])] };
+  return { do: [...tasks, ...(exit ? [task(partName(block.id, 'exit'), exit)] : [])] };
 }
 
 /** Takes the first branch whose condition holds. One without a condition is the default. */
 function choosing(block: Block, cases: [Branch, string?][], scope: Scope): Task[] {
   const branches = cases.map(([branch, when]) => {
     const at = block.branches.indexOf(branch);
-    return { name: `${block.id}-${at}`, when, body: branchTask(block, at, scope) };
+    return { name: partName(block.id, 'branch', at), when, body: branchTask(block, at, scope) };
   });
   if (!branches.some(({ body }) => body)) return [];
 
@@ -112,7 +113,7 @@ function choosing(block: Block, cases: [Branch, string?][], scope: Scope): Task[
   }));
   if (branches.every(({ when }) => when)) jumps.push({ otherwise: { then: 'exit' } });
   return [
-    task(`${block.id}-switch`, { switch: jumps }),
+    task(partName(block.id, 'switch'), { switch: jumps }),
     ...branches.flatMap(({ name, body }) =>
       body ? [task(name, body.raise ? body : { ...body, then: 'exit' })] : [],
     ),
@@ -160,9 +161,12 @@ function calling(block: Block, scope: Scope): Task[] {
   const isRaced = block.branches.some(({ on }) => on === 'reminder');
   const tasks = [task(block.id, call)];
   if (block.kind === 'step' && block.action.type === 'mail' && block.action.findsPeople)
-    tasks.unshift(task(`${block.id}-people`, lookupCall(block.action, readerOf(scope.records))));
-  if (Object.keys(result).length > 0) tasks.push(task(`${block.id}-result`, { set: result }));
-  else if (isRaced) tasks.push(task(`${block.id}-result`, { set: '${ {} }' }));
+    tasks.unshift(
+      task(partName(block.id, 'people'), lookupCall(block.action, readerOf(scope.records))),
+    );
+  if (Object.keys(result).length > 0)
+    tasks.push(task(partName(block.id, 'result'), { set: result }));
+  else if (isRaced) tasks.push(task(partName(block.id, 'result'), { set: '${ {} }' }));
 
   const caught = block.branches.filter(({ on }) => on === 'error' || on === 'time');
   const [first] = caught;
@@ -178,22 +182,24 @@ function calling(block: Block, scope: Scope): Task[] {
   const filter = caught.every(({ on }) => on === 'time')
     ? { errors: { with: { type: TIMEOUT } } }
     : { when: caught.map((branch) => `(${caughtJq(block, branch)})`).join(' or ') };
-  const handler = { ...filter, do: [task(`${block.id}-missed`, { set: missed })] };
-  return [task(`${block.id}-attempt`, { try: tasks, catch: handler })];
+  const handler = { ...filter, do: [task(partName(block.id, 'missed'), { set: missed })] };
+  return [task(partName(block.id, 'attempt'), { try: tasks, catch: handler })];
 }
 
 /** Returns what competes in a block, except reminders. The winner's output goes to the record. */
 function rivalsOf(block: Block, scope: Scope): Task[][] {
   if (block.kind === 'ask' || block.kind === 'step') return [calling(block, scope)];
   return block.branches.flatMap((branch, at): Task[][] => {
-    const name = `${block.id}-on${at}`;
+    const name = partName(block.id, 'on', at);
     const won = (label: string, values: Members = {}) => {
       const set = { ...values, ...answerOf(block, label) };
-      return task(`${block.id}-won${at}`, { set: Object.keys(set).length > 0 ? set : '${ {} }' });
+      return task(partName(block.id, 'won', at), {
+        set: Object.keys(set).length > 0 ? set : '${ {} }',
+      });
     };
     if (branch.on === 'body') {
       const body = branchTask(block, at, scope);
-      return [[...(body ? [task(`${block.id}-${at}`, body)] : []), won(DONE)]];
+      return [[...(body ? [task(partName(block.id, 'branch', at), body)] : []), won(DONE)]];
     }
     if (branch.on === 'time')
       return [
@@ -218,18 +224,22 @@ function waiting(block: Block, scope: Scope): Task[] {
     if (branch.on !== 'reminder') return [];
     const body = branchTask(block, at, scope);
     if (!body) return [];
-    const pause = task(`${id}-on${at}`, { wait: durationOf(branch.time, scope.process.zone) });
-    return [[pause, task(`${id}-${at}`, { ...body, then: `${id}-on${at}` })]];
+    const pause = task(partName(id, 'on', at), {
+      wait: durationOf(branch.time, scope.process.zone),
+    });
+    return [[pause, task(partName(id, 'branch', at), { ...body, then: partName(id, 'on', at) })]];
   });
   const rivals = [...rivalsOf(block, scope), ...reminders];
   const fork = {
     compete: true,
-    branches: rivals.map((each, at) => task(`${id}-rival${at}`, { do: each })),
+    branches: rivals.map((each, at) => task(partName(id, 'rival', at), { do: each })),
   };
   if (block.kind === 'ask' && block.notify !== undefined)
-    fork.branches.push(task(`${id}-notice`, { do: noticeTasks(block, scope) }));
+    fork.branches.push(task(partName(id, 'notice'), { do: noticeTasks(block, scope) }));
   const tasks =
-    fork.branches.length > 1 ? [task(`${id}-race`, { fork, metadata: SHARED })] : (rivals[0] ?? []);
+    fork.branches.length > 1
+      ? [task(partName(id, 'race'), { fork, metadata: SHARED })]
+      : (rivals[0] ?? []);
 
   const written = writtenBy(block);
   if (hasAnswer(block) || written.length > 0)
@@ -240,12 +250,12 @@ function waiting(block: Block, scope: Scope): Task[] {
   const endings = endingsOf(block);
   const interrupted = branches.flatMap((each) => (endings.includes(each) ? [] : each.blocks));
   if (block.kind === 'group' && endings.length > 0 && canUndo(interrupted)) {
-    const undo = { call: 'pawl.compensate', with: { scope: `${id}-block` } };
+    const undo = { call: 'pawl.compensate', with: { scope: partName(id, 'block') } };
     const expiring = endings
       .filter(({ exit }) => exit?.kind === 'expire')
       .map(({ label }) => label);
     const tests = [DONE, ...expiring].map((label) => `${answer} != ${JSON.stringify(label)}`);
-    tasks.push(task(`${id}-undo`, { if: tests.join(' and '), ...undo }));
+    tasks.push(task(partName(id, 'undo'), { if: tests.join(' and '), ...undo }));
   }
   const cases = endings.map((branch): [Branch, string] => [
     branch,
@@ -258,7 +268,7 @@ function waiting(block: Block, scope: Scope): Task[] {
 function scopeTask(outcome: string, scope: Scope, blocks = scope.blocks): Task {
   const { record } = scope;
   const reached = ending(textOf(outcome, readerOf(scope.records)), false, scope);
-  const tasks = [...listTasks(blocks, scope), task(`${record}-exit`, reached)];
+  const tasks = [...listTasks(blocks, scope), task(partName(record, 'exit'), reached)];
 
   // A correction can be given up, which is a Stop.
   const exitsOf = (list: Block[]) =>
@@ -269,20 +279,23 @@ function scopeTask(outcome: string, scope: Scope, blocks = scope.blocks): Task {
       exit.kind === 'back' ? exit.correct : !exit.endsRequest,
     ) ||
     (record === REQUEST && exitsOf(allBlocks(blocks)).some(endsRequest));
-  if (!isLeft) return task(`${record}-0`, { do: tasks });
+  if (!isLeft) return task(partName(record, 'branch', 0), { do: tasks });
 
   const isStopped = expression(`$error.status != ${STATUSES.finish}`);
   const undo = { if: `$error.status == ${STATUSES.stop}`, call: 'pawl.compensate' };
   const handler = [
-    task(`${record}-outcome`, ending('${ $error.title }', isStopped, scope)),
-    ...(canUndo(blocks) ? [task(`${record}-undo`, undo)] : []),
+    task(partName(record, 'outcome'), ending('${ $error.title }', isStopped, scope)),
+    ...(canUndo(blocks) ? [task(partName(record, 'undo'), undo)] : []),
   ];
   const errors = { with: { type: EXITS + record } };
-  return task(`${record}-0`, { try: tasks, catch: { errors, do: handler } });
+  return task(partName(record, 'branch', 0), { try: tasks, catch: { errors, do: handler } });
 }
 
 const opening = (record: string, jq: string) =>
-  task(`${record}-open`, { set: expression(jq), export: { as: `$context + {${record}: .}` } });
+  task(partName(record, 'open'), {
+    set: expression(jq),
+    export: { as: `$context + {${record}: .}` },
+  });
 
 function looping(block: Block & { kind: 'each' }, outer: Scope): Members {
   const { id, list, atATime = 1 } = block;
@@ -294,7 +307,7 @@ function looping(block: Block & { kind: 'each' }, outer: Scope): Members {
     : '{outcome: null, is_stopped: false} + $item';
 
   // A stopped item passes through the loop, so that it keeps its place in the list.
-  const skip = task(`${id}-skip`, {
+  const skip = task(partName(id, 'skip'), {
     if: `$context.${id}.is_stopped == true`,
     ...NOTHING,
     then: 'exit',
@@ -305,7 +318,7 @@ function looping(block: Block & { kind: 'each' }, outer: Scope): Members {
     collect: `$context.${id}`,
   };
   const tasks = [opening(id, item), ...skips, scopeTask(DONE, scope)];
-  if (block.final) tasks.push(task(`${id}-final`, { call: 'pawl.commit' }));
+  if (block.final) tasks.push(task(partName(id, 'final'), { call: 'pawl.commit' }));
   return {
     for: { in: `$context.${outer.record}.${list}` },
     do: tasks,
@@ -334,7 +347,7 @@ function bodyOf(block: Block, scope: Scope): Members {
     }
     case 'parallel': {
       const branches = block.branches.map((_, at) =>
-        task(`${block.id}-${at}`, branchTask(block, at, scope) ?? NOTHING),
+        task(partName(block.id, 'branch', at), branchTask(block, at, scope) ?? NOTHING),
       );
       return { fork: { branches }, metadata: SHARED };
     }
@@ -364,7 +377,7 @@ function blockTasks(block: Block, scope: Scope): Task[] {
   const body = bodyOf(block, scope);
   const branches = block.branches.map((branch) => ({ ...branch, blocks: undefined }));
   const metadata = { ...(body.metadata as Members), designer: plain({ ...block, branches }) };
-  return [task(`${block.id}-block`, { ...body, metadata }), ...updateIndex(block, scope)];
+  return [task(partName(block.id, 'block'), { ...body, metadata }), ...updateIndex(block, scope)];
 }
 
 function stageTask(target: Block, stage: Block[], scope: Scope): Task {
@@ -372,17 +385,18 @@ function stageTask(target: Block, stage: Block[], scope: Scope): Task {
   const round = [
     ...blockTasks(target, scope),
     ...listTasks(stage.slice(1), scope),
-    task(`${id}-exit`, { set: { returnedBy: null } }),
+    task(partName(id, 'exit'), { set: { returnedBy: null } }),
   ];
   const handler = [
-    ...(canUndo(stage) ? [task(`${id}-undo-round`, { call: 'pawl.compensate' })] : []),
-    task(`${id}-back`, { set: { returnedBy: '${ $error.title }' } }),
+    ...(canUndo(stage) ? [task(partName(id, 'undo-round'), { call: 'pawl.compensate' })] : []),
+    task(partName(id, 'back'), { set: { returnedBy: '${ $error.title }' } }),
   ];
 
   const { process, record, records } = scope;
   const corrections = sendersTo(target, stage).flatMap((sender) => {
-    const { name, branch } = sender;
-    const tasks = restoring(`${name}-restore`, branch, scope);
+    const { block, branch, at } = sender;
+    const name = partName(block.id, 'correction', at);
+    const tasks = restoring(withTail(name, 'restore'), branch, scope);
     if (branch.exit?.kind === 'back' && branch.exit.correct)
       tasks.push(...waiting(correctionOf(sender, record, process), scope));
 
@@ -397,16 +411,16 @@ function stageTask(target: Block, stage: Block[], scope: Scope): Task {
   const cleared =
     process.format === 1 ? clearedBy(stage, scope.blocks, records.get(record) ?? []) : answers;
   const set = expression(`{${cleared.map((key) => `${key}: null`).join(', ')}}`);
-  const clear = task(`${id}-clear`, { set, ...storing(scope, cleared) });
+  const clear = task(partName(id, 'clear'), { set, ...storing(scope, cleared) });
 
-  const errors = { with: { type: `${EXITS}${id}-stage` } };
-  return task(`${id}-stage`, {
+  const errors = { with: { type: EXITS + partName(id, 'stage') } };
+  return task(partName(id, 'stage'), {
     do: [
-      task(`${id}-round`, { try: round, catch: { errors, do: handler } }),
-      task(`${id}-returned`, {
+      task(partName(id, 'round'), { try: round, catch: { errors, do: handler } }),
+      task(partName(id, 'returned'), {
         if: '.returnedBy != null',
-        do: [...corrections, clear, ...saving(`${id}-save-again`, target, scope)],
-        then: `${id}-round`,
+        do: [...corrections, clear, ...saving(partName(id, 'save-again'), target, scope)],
+        then: partName(id, 'round'),
       }),
     ],
   });
@@ -432,7 +446,7 @@ function closingTasks(steps: Block[], scope: Scope): Task[] {
 
   // A withdrawal must not undo a request whose outcome is being announced.
   const binding = scope.process.request?.mayWithdraw ? [bindingTask(REQUEST, scope)] : [];
-  return [task(`${REQUEST}-1`, { do: [...binding, ...listTasks(steps, scope)] })];
+  return [task(partName(REQUEST, 'branch', 1), { do: [...binding, ...listTasks(steps, scope)] })];
 }
 
 /** By key, the schemas that show fields. The items of a loop's list also have their outcomes. */
@@ -507,11 +521,11 @@ export function write(process: Process, base: unknown, problems?: string[]): Mem
         : undefined,
     do: [
       opening(REQUEST, recordJq(fields, 'form', zone)),
-      ...indexing(`${REQUEST}-open`, entered, scope),
+      ...indexing(partName(REQUEST, 'open'), entered, scope),
       scopeTask(process.outcome, scope, deciding),
       ...(process.format === 1 ? [] : [attributesTask(REQUEST, ['outcome'])]),
       ...closingTasks(closing, scope),
-      task(`${REQUEST}-result`, { set: expression(`$context.${REQUEST}${tidy}`) }),
+      task(partName(REQUEST, 'result'), { set: expression(`$context.${REQUEST}${tidy}`) }),
     ],
   });
 }

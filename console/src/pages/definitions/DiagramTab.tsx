@@ -6,6 +6,7 @@ import { usePages } from '../../api/pages';
 import { refetchInterval, refresh } from '../../api/queries';
 import { isCode } from '../../code/code';
 import { CodeSteps } from '../../code/CodeSteps';
+import { partName } from '../../designer/model/taskNames';
 import { scopeOf } from '../../diagram/cards';
 import { buildGraph } from '../../diagram/graph';
 import type { RunCount } from '../../diagram/overlay';
@@ -99,9 +100,9 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
     if (!block) return `@task = ${literal(card ? scopeOf(card).pointer : pointer)}`;
 
     const corrections = block.branches.flatMap(({ exit }, at) =>
-      exit?.kind === 'back' && exit.correct ? `${block.id}-correction${at}` : [],
+      exit?.kind === 'back' && exit.correct ? partName(block.id, 'correction', at) : [],
     );
-    return `@task in (${[`${block.id}-block`, ...corrections].map(literal).join(', ')})`;
+    return `@task in (${[partName(block.id, 'block'), ...corrections].map(literal).join(', ')})`;
   };
   if (isCode(definition.definition))
     return <CodeSteps document={definition.definition} runs={data?.runs} />;

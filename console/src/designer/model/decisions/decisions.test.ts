@@ -31,7 +31,12 @@ import {
 } from '../../../../test/support/kit';
 import { BRANCHES } from '../palette';
 import type { Block, Each, Exit, Field } from '../process';
-import { definitionOf, failuresOf, findingsOf, problemsExcept } from '../../../../test/support/engine';
+import {
+  definitionOf,
+  failuresOf,
+  findingsOf,
+  problemsExcept,
+} from '../../../../test/support/engine';
 import { read } from '../read';
 import { write } from '../write';
 import { processEndings } from './endings';

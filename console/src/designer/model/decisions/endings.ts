@@ -20,7 +20,7 @@ import {
   type Step,
   type Template,
 } from '../process';
-import { correctionOf, senderName, stageAt } from '../stages';
+import { correctionOf, stageAt } from '../stages';
 import {
   allBlocks,
   blocksBefore,
@@ -143,7 +143,7 @@ function waysAt(place: Place, at: number, stages: Block[][], subject: Subject): 
   }
   if (!exit.correct) return [];
 
-  const sender = { block, branch, name: senderName(block, at) };
+  const sender = { block, branch, at };
   const correction = correctionOf(sender, records.at(-1) ?? REQUEST, process);
   return correction.branches.flatMap(({ on, exit: end }): Way | [] => {
     if (!end || end.kind === 'back') return [];
