@@ -5,6 +5,7 @@
 
 #include "programs/common/export/waits.h"
 #include "programs/stats/tasks.h"
+#include "proto/reasons/details.h"
 #include "proto/value/value_merge.h"
 
 #define MINUTES_KEPT_MS (2 * DAY_MS)
@@ -186,7 +187,7 @@ static enum pawl_error on_attributes_changed(struct fold *fold)
 
 static enum pawl_error on_task_completed(struct fold *fold, enum slot slot)
 {
-    if (!bytes_equal(fold->event.detail, BYTES_LITERAL("pawl.attributes")))
+    if (!bytes_equal(fold->event.detail, BYTES_LITERAL(DETAIL_ATTRIBUTES)))
         return fold_on_task_completed(fold, slot);
     TRY(fold_on_task(fold, slot));
     return is_open(fold) ? on_attributes_changed(fold) : PAWL_OK;
@@ -230,7 +231,7 @@ static enum pawl_error on_closed(struct fold *fold, enum slot outcome)
 /* An exit is how its `raise` succeeds. */
 static enum pawl_error on_task_faulted(struct fold *fold, enum slot slot)
 {
-    const bool is_exit = bytes_equal(fold->event.detail, BYTES_LITERAL("exit"));
+    const bool is_exit = bytes_equal(fold->event.detail, BYTES_LITERAL(DETAIL_EXIT));
     return fold_on_task(fold, is_exit ? SLOT_COUNT : slot);
 }
 

@@ -1,6 +1,7 @@
 #include "programs/stats/tasks.h"
 
 #include "programs/common/export/waits.h"
+#include "proto/reasons/details.h"
 #include "workflow/time/timestamp.h"
 
 /* Like rows_get, but the value stays valid while rows change, until the next call. */
@@ -302,7 +303,7 @@ enum pawl_error fold_on_step_scheduled(struct fold *fold, enum slot slot)
         return PAWL_OK;
     TRY(step_load(fold, &step));
     step = (struct step){.key = step.key, .version = fold->tally.version, .task = fold->event.task};
-    if (bytes_equal(fold->event.detail, BYTES_LITERAL("undo"))) {
+    if (bytes_equal(fold->event.detail, BYTES_LITERAL(DETAIL_COMPENSATION))) {
         TRY(period_start(fold, SLOT_COMPENSATION_TIME));
         return step_save(fold, &step);
     }

@@ -6,6 +6,7 @@
 #include "programs/traces/writer.h"
 #include "proto/base/array.h"
 #include "proto/messages/traceparent.h"
+#include "proto/reasons/details.h"
 #include "proto/value/value.h"
 #include "workflow/time/timestamp.h"
 
@@ -302,7 +303,7 @@ static enum pawl_error on_scheduled(struct fold *fold, const char *outcome)
         attempt_remove(fold->run, attempt);
     if ((attempt = attempt_get(fold)) == NULL)
         return PAWL_E_NO_MEMORY;
-    attempt->is_compensation = is(fold->event->detail, "undo");
+    attempt->is_compensation = is(fold->event->detail, DETAIL_COMPENSATION);
     attempt_restart(attempt, fold->now_us);
     return PAWL_OK;
 }

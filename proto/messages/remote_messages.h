@@ -11,6 +11,12 @@ enum { REMOTE_WORKERS_MAX = 4096, REMOTE_REPORTS_MAX = 256 /* in one request */ 
 #define REPORT_OUTPUT_REJECTED "the step's output cannot be stored: "
 /* The title of the error of any step that took effect, but whose result cannot be delivered. */
 #define REPORT_UNDELIVERABLE "Undeliverable result"
+/* The titles of a turn that the engine rejects, and of a defect that an SDK reports. */
+#define REPORT_INVALID_TURN "Invalid turn"
+#define REPORT_CODE_DEFECT  "Error in workflow code"
+/* An error with one of these titles has a complete detail. Released SDKs send them, and histories
+ * store them, so they never change. */
+#define REPORT_GENERAL_TITLES REPORT_UNDELIVERABLE, REPORT_INVALID_TURN, REPORT_CODE_DEFECT
 
 struct msg_remote_worker {
     struct bytes namespace_name; /* empty: "default" */

@@ -2,6 +2,7 @@
  * list a field, check that neither a payload nor the text of an error can reach it. */
 #include "workflow/privacy/allowed.h"
 
+#include "proto/reasons/details.h"
 #include "workflow/filter/filter.h"
 
 const struct allowed allowed_everything = {.shown = NULL};
@@ -247,9 +248,10 @@ static const struct allowed with_repair = {
 /* The meaning of `detail` and `value` depends on the type of the event. */
 static const struct allowed *event_further(struct bytes event)
 {
-    static const char keywords[] =
-        "undo,exit,outcome unknown,unknown outcomes,stale,stopped,unstarted,"
-        "attempt-expired,pawl.attributes";
+    static const char keywords[] = DETAIL_COMPENSATION
+        "," DETAIL_EXIT "," DETAIL_OUTCOME_UNKNOWN "," DETAIL_UNKNOWN_OUTCOMES
+        "," DETAIL_REPORT_STALE "," DETAIL_REPORT_STOPPED "," DETAIL_REPORT_UNSTARTED
+        "," DETAIL_TIMER_STEP_ATTEMPT "," DETAIL_ATTRIBUTES;
     static const char plain_events[] =
         "timer-fired,drain-started,compensation-completed,human-task-opened,"
         "definition-deployed,clock-jumped,event-received,event-taken,event-dropped";

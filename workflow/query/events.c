@@ -16,6 +16,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"
+#include "proto/reasons/details.h"
 #include "proto/value/code_step.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
@@ -284,7 +285,7 @@ static enum pawl_error position_keep(struct query *query, struct journal_event *
 static bool is_payload(const struct journal_event *event)
 {
     const bool changes_attributes = event->kind == EV_TASK_COMPLETED &&
-                                    bytes_equal(event->detail, BYTES_LITERAL("pawl.attributes"));
+                                    bytes_equal(event->detail, BYTES_LITERAL(DETAIL_ATTRIBUTES));
     return event->kind != EV_CONTROLLED && !changes_attributes;
 }
 

@@ -1,6 +1,7 @@
 /* call: pawl.attributes: changes the run's search attributes, and passes its input on. */
 #include "workflow/run/eval/attributes.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
@@ -39,7 +40,7 @@ static enum pawl_error attributes_run(struct decide *decide, struct run *run, st
     struct place place = {.token = token, .frame = wf_token_top(token)};
     struct journal_event event = {.kind = EV_TASK_COMPLETED,
                                   .task = task->pointer,
-                                  .detail = BYTES_LITERAL("pawl.attributes")};
+                                  .detail = BYTES_LITERAL(DETAIL_ATTRIBUTES)};
     TRY(wf_place_dot(decide, run, place.frame->input, &place));
     TRY(wf_render(decide, run, &place, task->spec, &event.value));
     TRY(wf_attributes_change(decide, run, event.value));

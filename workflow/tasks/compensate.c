@@ -1,5 +1,6 @@
 /* call: pawl.compensate: undoes what steps have done. */
 #include "workflow/run/execute/compensate.h"
+#include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include <assert.h>
 
@@ -82,7 +83,7 @@ static enum pawl_error compensate_run(struct decide *decide, struct run *run, st
         wf_token_leave(token, wf_token_top(token)->input, task->flow);
         wf_move_park(token);
         wf_token_defer_move(token, SEQUEL_COMPENSATE);
-        return wf_drain_start(decide, run, token, 1, "end");
+        return wf_drain_start(decide, run, token, 1, DETAIL_DRAIN_END);
     }
     return wf_compensate_begin(decide, run, token, task, RUN_RUNNING);
 }

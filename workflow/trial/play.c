@@ -5,6 +5,7 @@
  *    others, since a decision that goes on is one too.
  */
 #include "workflow/trial/play.h"
+#include "proto/reasons/details.h"
 #include "proto/text/callback_token.h"
 
 #include "proto/base/array.h"
@@ -88,7 +89,7 @@ static enum pawl_error step_note(struct play *play, struct id128 run,
         (struct step){.run = run,
                       .number = event->step,
                       .task = arena_copy(play->arena, event->task),
-                      .is_undo = bytes_equal(event->detail, BYTES_LITERAL("undo"))};
+                      .is_undo = bytes_equal(event->detail, BYTES_LITERAL(DETAIL_COMPENSATION))};
     return PAWL_OK;
 }
 

@@ -1,6 +1,7 @@
 #include "workflow/trial/trail.h"
 
 #include "proto/base/array.h"
+#include "proto/reasons/details.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/derived/branch_state.h"
@@ -44,7 +45,8 @@ static bool is_compensate_task(const struct trail *trail, struct bytes pointer)
 /* A default retry repeats its step without scheduling it again. */
 static bool is_default_retry(const struct trail *trail, const struct journal_event *timer)
 {
-    if (!trail->definition->is_safe || !bytes_equal(timer->detail, BYTES_LITERAL("retry")))
+    if (!trail->definition->is_safe ||
+        !bytes_equal(timer->detail, BYTES_LITERAL(DETAIL_TIMER_RETRY)))
         return false;
     for (uint32_t i = 1; i < trail->definition->task_count; i++)
         if (bytes_equal(trail->definition->tasks[i]->pointer, timer->task) &&
@@ -77,15 +79,15 @@ static void incident_remove(struct played *played, struct bytes task)
 static enum pawl_error unfinished_note(const struct trail *trail, const struct journal_event *event)
 {
     struct names *tasks = &trail->played->unfinished;
-    const bool opens =
-        event->kind == EV_WAIT_STARTED || event->kind == EV_LISTEN_STARTED ||
-        event->kind == EV_TASK_FAULTED ||
-        (event->kind == EV_STEP_SCHEDULED && !bytes_equal(event->detail, BYTES_LITERAL("undo")));
-    const bool completes =
-        event->kind == EV_STEP_COMPLETED || event->kind == EV_EVENT_TAKEN ||
-        event->kind == EV_TASK_COMPLETED ||
-        (event->kind == EV_TIMER_FIRED && (bytes_equal(event->detail, BYTES_LITERAL("wait")) ||
-                                           bytes_equal(event->detail, BYTES_LITERAL("gather"))));
+    const bool opens = event->kind == EV_WAIT_STARTED || event->kind == EV_LISTEN_STARTED ||
+                       event->kind == EV_TASK_FAULTED ||
+                       (event->kind == EV_STEP_SCHEDULED &&
+                        !bytes_equal(event->detail, BYTES_LITERAL(DETAIL_COMPENSATION)));
+    const bool completes = event->kind == EV_STEP_COMPLETED || event->kind == EV_EVENT_TAKEN ||
+                           event->kind == EV_TASK_COMPLETED ||
+                           (event->kind == EV_TIMER_FIRED &&
+                            (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_WAIT)) ||
+                             bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_GATHER))));
     for (size_t i = 0; (opens || completes) && i < tasks->count; i++) {
         if (!bytes_equal(tasks->name[i], event->task))
             continue;
@@ -133,8 +135,9 @@ enum pawl_error trail_note(const struct trail *trail, const struct journal_event
     case EV_TASK_FAULTED:
         return is_told_by_fault(trail, event->task) ? path_add(trail, event->task) : PAWL_OK;
     case EV_STEP_SCHEDULED:
-        return bytes_equal(event->detail, BYTES_LITERAL("undo")) ? PAWL_OK
-                                                                 : path_add(trail, event->task);
+        return bytes_equal(event->detail, BYTES_LITERAL(DETAIL_COMPENSATION))
+                   ? PAWL_OK
+                   : path_add(trail, event->task);
     case EV_TIMER_FIRED:
         return is_default_retry(trail, event) ? path_add(trail, event->task) : PAWL_OK;
     case EV_UNDO_COMPLETED:

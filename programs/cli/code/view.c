@@ -1,6 +1,7 @@
 #include "programs/cli/code/view.h"
 
 #include "programs/cli/code/turns.h"
+#include "proto/reasons/details.h"
 #include "proto/reasons/legacy.h"
 #include "workflow/definition/read/node.h"
 
@@ -72,7 +73,7 @@ static bool is_start(struct bytes name, struct bytes event)
 {
     return (is(name, "step-scheduled") || is(name, "wait-started") || is(name, "listen-started") ||
             is(name, "compensation-started")) &&
-           !is(value_map_string(event, BYTES_LITERAL("detail")), "undo");
+           !is(value_map_string(event, BYTES_LITERAL("detail")), DETAIL_COMPENSATION);
 }
 
 /* The arguments of `all` and `race` are a list of operations. */
@@ -127,7 +128,7 @@ static void line_follow(struct code_position *position, struct bytes event)
     (void)code_position_follow(position, name, text_of(event, "task"),
                                value_map_part(event, BYTES_LITERAL("value")));
     if (is(name, "compensation-started") ||
-        (is(name, "step-scheduled") && is(text_of(event, "detail"), "undo")))
+        (is(name, "step-scheduled") && is(text_of(event, "detail"), DETAIL_COMPENSATION)))
         position->source[0] = '\0';
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "programs/common/shell/print.h"
+#include "proto/reasons/details.h"
 #include "proto/reasons/legacy.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/node.h"
@@ -54,7 +55,7 @@ static void summary_write(struct bytes event, struct buffer *out)
     part_append(out, "warning=", value_map_part(event, BYTES_LITERAL("warning")));
     part_append(out, "actor=", value_map_part(event, BYTES_LITERAL("actor")));
     const bool is_exit =
-        bytes_equal(value_map_string(event, BYTES_LITERAL("detail")), BYTES_LITERAL("exit"));
+        bytes_equal(value_map_string(event, BYTES_LITERAL("detail")), BYTES_LITERAL(DETAIL_EXIT));
     if (message.size > 0)
         part_append(out, is_exit ? "outcome=" : "error=", message);
     else
@@ -97,7 +98,7 @@ static void detail_pack(struct bytes type, struct bytes value, struct buffer *ou
     (void)value_string(value, &text);
     const struct bytes count = legacy_compensation_count(text);
     if (bytes_equal(type, BYTES_LITERAL("step-scheduled")) &&
-        bytes_equal(text, BYTES_LITERAL("undo"))) {
+        bytes_equal(text, BYTES_LITERAL(DETAIL_COMPENSATION))) {
         pack_text(out, "compensation");
     } else if (bytes_equal(type, BYTES_LITERAL("compensation-completed")) && count.size > 0) {
         snprintf(counted, sizeof counted, "%.*s compensated", TEXT_OF(count));

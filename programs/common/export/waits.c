@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 
+#include "proto/reasons/details.h"
 #include "proto/value/code_step.h"
 #include "workflow/time/timestamp.h"
 
@@ -150,11 +151,13 @@ static const struct rule {
     {BYTES_INITIAL("retry-scheduled"), NULL, "", EFFECT_UNWIND, WAIT_RETRY, NO_KIND, ""},
     {BYTES_INITIAL("retry-scheduled"), NULL, NULL, 0, WAIT_RETRY, NO_KIND, ""},
     {BYTES_INITIAL("event-taken"), NULL, NULL, 0, NO_KIND, WAIT_LISTEN, "completed"},
-    {BYTES_INITIAL("timer-fired"), "gather", NULL, 0, NO_KIND, WAIT_LISTEN, "completed"},
-    {BYTES_INITIAL("timer-fired"), "wait", NULL, 0, NO_KIND, WAIT_TIMER, "completed"},
-    {BYTES_INITIAL("timer-fired"), "retry", NULL, 0, NO_KIND, WAIT_RETRY, "completed"},
-    {BYTES_INITIAL("timer-fired"), "timeout", NULL, EFFECT_TIMEOUT, NO_KIND, NO_KIND, ""},
-    {BYTES_INITIAL("timer-fired"), "attempt-timeout", NULL, EFFECT_TIMEOUT, NO_KIND, NO_KIND, ""},
+    {BYTES_INITIAL("timer-fired"), DETAIL_TIMER_GATHER, NULL, 0, NO_KIND, WAIT_LISTEN, "completed"},
+    {BYTES_INITIAL("timer-fired"), DETAIL_TIMER_WAIT, NULL, 0, NO_KIND, WAIT_TIMER, "completed"},
+    {BYTES_INITIAL("timer-fired"), DETAIL_TIMER_RETRY, NULL, 0, NO_KIND, WAIT_RETRY, "completed"},
+    {BYTES_INITIAL("timer-fired"), DETAIL_TIMER_TIMEOUT, NULL, EFFECT_TIMEOUT, NO_KIND, NO_KIND,
+     ""},
+    {BYTES_INITIAL("timer-fired"), DETAIL_TIMER_TRY_ATTEMPT, NULL, EFFECT_TIMEOUT, NO_KIND, NO_KIND,
+     ""},
     {BYTES_INITIAL("task-completed"), NULL, NULL, EFFECT_PROGRESS, NO_KIND, NO_KIND, ""},
     {BYTES_INITIAL("event-emitted"), NULL, NULL, EFFECT_PROGRESS, NO_KIND, NO_KIND, ""},
     {BYTES_INITIAL("task-faulted"), NULL, NULL, EFFECT_FAULT, NO_KIND, NO_KIND, ""},

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "proto/reasons/details.h"
 #include "workflow/definition/read/node.h"
 
 enum { LISTED_MAX = 200 };
@@ -54,8 +55,8 @@ bool book_is_forced(const struct book_page *page, struct bytes task)
     for (size_t i = 0; i < page->event_count; i++) {
         const struct journal_event *event = &page->events[i];
         const bool is_timeout = event->kind == EV_TIMER_FIRED &&
-                                !bytes_equal(event->detail, BYTES_LITERAL("wait")) &&
-                                !bytes_equal(event->detail, BYTES_LITERAL("retry"));
+                                !bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_WAIT)) &&
+                                !bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_RETRY));
         if (book_is_command(event, "move") || event->kind == EV_WORKFLOW_TERMINATED ||
             (is_timeout && (task.size == 0 || book_is_inside(task, event->task))))
             return true;

@@ -2,6 +2,7 @@
  * final, and which may be repeated. History events name tasks, and work IDs name iterations. */
 #include <stdlib.h>
 
+#include "proto/reasons/details.h"
 #include "tests/workflow/ledger/entries.h"
 #include "workflow/definition/read/node.h"
 
@@ -349,9 +350,9 @@ void book_scope_follow(const struct book_page *page, const struct journal_event 
         start_follow(page, event, task);
     else if (event->kind == EV_TASK_COMPLETED &&
              (task->is_commit ||
-              (page->definition->is_code && contains(event->detail, "committed"))))
+              (page->definition->is_code && contains(event->detail, DETAIL_COUNT_COMMITTED))))
         commit_follow(page, task);
     else if (event->kind == EV_TIMER_FIRED && task->catch_spec != NULL &&
-             bytes_equal(event->detail, BYTES_LITERAL("retry")))
+             bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_RETRY)))
         retry_follow(page, task);
 }

@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "proto/messages/remote_messages.h"
+#include "proto/reasons/details.h"
 #include "tests/workflow/ledger/entries.h"
 #include "workflow/run/state/fault.h"
 
@@ -296,9 +297,9 @@ static void end_follow(const struct book_page *page, const struct journal_event 
 /* Inside a loop, the pointer of a drain also matches the steps of other items. */
 static void drain_follow(const struct book_page *page, const struct journal_event *event)
 {
-    const bool discards = bytes_equal(event->detail, BYTES_LITERAL("winner")) ||
-                          bytes_equal(event->detail, BYTES_LITERAL("end")) ||
-                          bytes_equal(event->detail, BYTES_LITERAL("catch"));
+    const bool discards = bytes_equal(event->detail, BYTES_LITERAL(DETAIL_DRAIN_WINNER)) ||
+                          bytes_equal(event->detail, BYTES_LITERAL(DETAIL_DRAIN_END)) ||
+                          bytes_equal(event->detail, BYTES_LITERAL(DETAIL_DRAIN_CATCH));
 
     for (struct book_assignment *each = page->run->assignments; each != NULL; each = each->next) {
         const bool is_inside = book_is_inside(each->entry->task, event->task);
@@ -313,7 +314,7 @@ static void drain_follow(const struct book_page *page, const struct journal_even
 static void stop_follow(const struct journal_event *event, const struct book_assignment *assignment)
 {
     struct book_entry *entry = assignment->entry;
-    if (bytes_equal(event->detail, BYTES_LITERAL("stopped")) && event->value.size == 0)
+    if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_REPORT_STOPPED)) && event->value.size == 0)
         entry->is_decided |= entry->holder.size == 0 && !assignment->is_at_most_once;
 }
 

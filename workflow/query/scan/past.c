@@ -5,6 +5,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"
+#include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/problem.h"
@@ -202,7 +203,7 @@ static bool is_refusal(const struct journal_event *event)
 static bool is_people_lookup(const struct journal_event *event)
 {
     return event->kind == EV_TASK_COMPLETED &&
-           bytes_equal(event->detail, BYTES_LITERAL("pawl.people"));
+           bytes_equal(event->detail, BYTES_LITERAL(DETAIL_PEOPLE));
 }
 
 /* Values of what only followed are not needed. */

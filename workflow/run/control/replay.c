@@ -11,6 +11,7 @@
  */
 #include "workflow/run/control/replay.h"
 
+#include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
@@ -119,7 +120,7 @@ static struct bytes retried_by(const struct lived *lived)
     for (const struct journal_event *event = lived->event + 1; event < lived->record_end; event++) {
         if (event->kind == EV_RETRY_SCHEDULED ||
             (event->kind == EV_DRAIN_STARTED &&
-             bytes_equal(event->detail, BYTES_LITERAL(DRAIN_FOR_RETRY))))
+             bytes_equal(event->detail, BYTES_LITERAL(DETAIL_DRAIN_RETRY))))
             return event->task;
         if (event->kind == EV_FAULT_CAUGHT || event->kind == EV_INCIDENT_RAISED)
             break;
@@ -265,16 +266,16 @@ static enum pawl_error timer_again(struct replay *replay, const struct journal_e
 {
     struct decide *decide = replay->decide;
     struct run *run = replay->run;
-    if (bytes_equal(event->detail, BYTES_LITERAL("timeout")))
+    if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_TIMEOUT)))
         return limit_again(replay, event, false);
-    if (bytes_equal(event->detail, BYTES_LITERAL("attempt-timeout")))
+    if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_TRY_ATTEMPT)))
         return limit_again(replay, event, true);
-    if (bytes_equal(event->detail, BYTES_LITERAL("breaker-open")))
+    if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_BREAKER)))
         return breaker_again(replay, event);
     struct token *token = event->step != 0 ? waiting_for(replay, event) : waiting_in(run, event);
     if (token == NULL)
         return otherwise(replay, event);
-    if (bytes_equal(event->detail, BYTES_LITERAL(ATTEMPT_EXPIRED)))
+    if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_STEP_ATTEMPT)))
         return wf_attempt_expire(decide, run, token);
     if (event->step != 0)
         return wf_drain_fire(decide, run, token);

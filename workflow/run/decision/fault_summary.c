@@ -6,9 +6,7 @@
 #include "proto/messages/remote_messages.h"
 #include "workflow/run/decision/decision.h"
 
-/* The engine and the SDKs give these titles to errors whose detail is complete. */
-static const char *const general_titles[] = {REPORT_UNDELIVERABLE, "Invalid turn",
-                                             "Error in workflow code"};
+static const char *const general_titles[] = {REPORT_GENERAL_TITLES};
 
 static bool title_adds_to_detail(const struct problem *problem)
 {

@@ -10,6 +10,7 @@
 #include "workflow/run/execute/compensate.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/decision/journal.h"
@@ -195,7 +196,7 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
                                   .type = undo.type,
                                   .step = token->row.step,
                                   .attempt = 1,
-                                  .detail = BYTES_LITERAL("undo")};
+                                  .detail = BYTES_LITERAL(DETAIL_COMPENSATION)};
     if (run->definition->tasks[pending->task]->records_arguments)
         TRY(wf_step_record(decide, run, &step, &event));
     TRY(wf_journal(decide, run, &event));
@@ -209,7 +210,7 @@ static enum pawl_error compensate_end(struct decide *decide, struct run *run, st
     const struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
     TRY(wf_journal_task(decide, run, token, EV_COMPENSATION_COMPLETED, task,
-                        wf_text(decide, "%u undone", undoing.count)));
+                        wf_text(decide, "%u " DETAIL_COUNT_COMPENSATED, undoing.count)));
     if (undoing.is_for_fault)
         return wf_run_close(decide, run, RUN_FAULTED, run->row.result);
     if (undoing.is_for_cancel)
@@ -254,8 +255,9 @@ enum pawl_error wf_undos_commit(struct decide *decide, struct run *run, struct t
         wf_work_lasts(run);
         run->row.has_committed = decide->context->level >= LEVEL_COMMITTING_STEPS;
     }
-    return wf_journal_task(decide, run, token, EV_TASK_COMPLETED, task,
-                           wf_text(decide, "%zu committed", count_before - run->undo_count));
+    return wf_journal_task(
+        decide, run, token, EV_TASK_COMPLETED, task,
+        wf_text(decide, "%zu " DETAIL_COUNT_COMMITTED, count_before - run->undo_count));
 }
 
 enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,

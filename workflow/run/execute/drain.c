@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/reasons/details.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/coming.h"
@@ -213,5 +214,5 @@ enum pawl_error wf_drain_and_cancel(struct decide *decide, struct run *run)
         TRY(wf_token_interrupt(decide, run, token));
         wf_token_park(token, MOVE_RESUME); /* which it never does */
     }
-    return wf_drain_start(decide, run, run->tokens, 1, "cancel");
+    return wf_drain_start(decide, run, run->tokens, 1, DETAIL_DRAIN_CANCEL);
 }

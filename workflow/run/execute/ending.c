@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/request.h"
@@ -60,7 +61,7 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
                                   .step = token->row.step,
                                   .attempt = step.attempt};
     if (wf_effect_is_possible(decide, run, &step))
-        event.detail = BYTES_LITERAL("outcome unknown");
+        event.detail = BYTES_LITERAL(DETAIL_OUTCOME_UNKNOWN);
     if (step.is_child && !step.is_undo && !id128_is_none(step.session))
         TRY(wf_child_effect_abandon(decide, run, token, step.session, &event));
     TRY(wf_journal(decide, run, &event));
@@ -314,7 +315,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     if (run->row.unknown_count > 0)
         TRY(wf_unknown_has_own(decide, run, &has_unknown));
     if (has_unknown)
-        event.detail = BYTES_LITERAL("unknown outcomes");
+        event.detail = BYTES_LITERAL(DETAIL_UNKNOWN_OUTCOMES);
     TRY(wf_journal(decide, run, &event));
     TRY(wf_id_queue_leave(decide, run));
     if (run->unknowns != NULL) /* the parent learns of them before it continues */

@@ -1,6 +1,7 @@
 #include "workflow/run/execute/fire.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/execute/compensate.h"
@@ -34,10 +35,11 @@ enum pawl_error wf_token_fire(struct decide *decide, struct run *run, struct tok
     const struct task_frame *frame = wf_token_top(token);
     if (branch_place(&token->row) == BRANCH_LISTENING) {
         wf_token_resume(token, frame->items);
-        return fired(decide, run, token, frame, "gather");
+        return fired(decide, run, token, frame, DETAIL_TIMER_GATHER);
     }
     TRY(fired(decide, run, token, frame,
-              branch_place(&token->row) == BRANCH_SLEEPING ? "wait" : "retry"));
+              branch_place(&token->row) == BRANCH_SLEEPING ? DETAIL_TIMER_WAIT
+                                                           : DETAIL_TIMER_RETRY));
     if (wf_token_state(token).tag == BRANCH_BACKOFF) {
         wf_token_unhalt(token);
         return wf_step_repeat(decide, run, token);
@@ -124,7 +126,8 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
     const struct task *task = wf_run_task(run, frame);
     *(is_attempt ? &frame->attempt_timer : &frame->timeout_timer) = 0;
     wf_limit_share(run, token, depth);
-    TRY(fired(decide, run, token, frame, is_attempt ? "attempt-timeout" : "timeout"));
+    TRY(fired(decide, run, token, frame,
+              is_attempt ? DETAIL_TIMER_TRY_ATTEMPT : DETAIL_TIMER_TIMEOUT));
     if (run_is_cleaning_up(&run->row) && frame->task == CODE_FUNCTION) {
         run_code(&run->row)->ending = wf_unfinished_ending(decide);
         return PAWL_OK;
@@ -152,7 +155,7 @@ enum pawl_error wf_drain_fire(struct decide *decide, struct run *run, struct tok
     const struct journal_event event = {.kind = EV_TIMER_FIRED,
                                         .task = token->row.awaited.pointer,
                                         .step = token->row.step,
-                                        .detail = BYTES_LITERAL("drain")};
+                                        .detail = BYTES_LITERAL(DETAIL_TIMER_DRAIN)};
     TRY(wf_journal_at(decide, run, token, &event));
     return wf_step_revoke(decide, run, token);
 }
@@ -160,7 +163,7 @@ enum pawl_error wf_drain_fire(struct decide *decide, struct run *run, struct tok
 enum pawl_error wf_breaker_fire(struct decide *decide, struct run *run, struct token *token)
 {
     const struct bytes type = token->row.awaited.type;
-    TRY(fired(decide, run, token, wf_token_top(token), "breaker-open"));
+    TRY(fired(decide, run, token, wf_token_top(token), DETAIL_TIMER_BREAKER));
     (void)wf_fault(decide, PROBLEM_BREAKER_OPEN,
                    "calls of '%.*s' fail, and its breaker is open: it was not tried%s",
                    (int)type.size, (const char *)type.data,

@@ -13,6 +13,7 @@
 
 #include <assert.h>
 
+#include "proto/reasons/details.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -165,7 +166,7 @@ enum pawl_error wf_step_declined(struct decide *decide, struct run *run, struct 
         return wf_step_returned(decide, run, token, step, false);
 
     TRY(return_record(decide, run, token, step, EV_STEP_RETURNED));
-    run->events[run->event_count - 1].detail = BYTES_LITERAL("the worker needs a newer SDK");
+    run->events[run->event_count - 1].detail = BYTES_LITERAL(DETAIL_DECLINED);
     if (step->losses == 0 && !step->was_handed_over)
         step->fence = (struct msg_fence){.index = 0};
 
@@ -213,13 +214,13 @@ enum pawl_error wf_attempt_expire(struct decide *decide, struct run *run, struct
                                   .type = step.type,
                                   .step = token->row.step,
                                   .attempt = step.attempt,
-                                  .detail = BYTES_LITERAL(ATTEMPT_EXPIRED)};
+                                  .detail = BYTES_LITERAL(DETAIL_TIMER_STEP_ATTEMPT)};
     TRY(wf_journal(decide, run, &event));
     if (branch_is_in_drain(&token->row)) /* its task ends anyway */
         return wf_step_revoke(decide, run, token);
 
     event.kind = EV_STEP_ABANDONED;
-    event.detail = BYTES_LITERAL("outcome unknown");
+    event.detail = BYTES_LITERAL(DETAIL_OUTCOME_UNKNOWN);
     TRY(wf_step_withdraw(decide, run, token, &step));
     TRY(wf_journal(decide, run, &event));
 

@@ -17,8 +17,6 @@ MUST_USE enum pawl_error wf_step_lost(struct decide *decide, struct run *run, st
 MUST_USE enum pawl_error wf_step_declined(struct decide *decide, struct run *run,
                                           struct token *token, struct step_row *step);
 
-/* The detail of the history event for an expired `attemptTimeout`. */
-#define ATTEMPT_EXPIRED "attempt-expired"
 /* Revokes the attempt that has exceeded its `attemptTimeout`, and retries or fails the step. */
 MUST_USE enum pawl_error wf_attempt_expire(struct decide *decide, struct run *run,
                                            struct token *token);

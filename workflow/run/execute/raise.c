@@ -11,6 +11,7 @@
 #include "workflow/run/execute/raise.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/execute/compensate.h"
@@ -55,7 +56,7 @@ static enum pawl_error fault_note_at(struct decide *decide, struct run *run,
     struct journal_event event = {
         .kind = EV_TASK_FAULTED, .task = task->pointer, .value = decide->fault.value};
     if (is_exit(decide, run, token))
-        event.detail = BYTES_LITERAL("exit");
+        event.detail = BYTES_LITERAL(DETAIL_EXIT);
     /* An error of `collect` belongs to an item; the timeout or the output of a loop does not. */
     const uint32_t count = (uint32_t)(frame - token->frames) + (token->move.kind == MOVE_RESUME);
     const struct token around = {.frames = token->frames, .frame_count = count};
@@ -198,9 +199,9 @@ static enum pawl_error fault_keep(struct decide *decide, struct run *run, struct
     if (plan->course != FAULT_DRAINS)
         return PAWL_OK;
     return wf_drain_start(decide, run, token, plan->scope,
-                          plan->verdict == CATCH_RETRIES   ? DRAIN_FOR_RETRY
-                          : plan->verdict == CATCH_HANDLES ? "catch"
-                                                           : "failure");
+                          plan->verdict == CATCH_RETRIES   ? DETAIL_DRAIN_RETRY
+                          : plan->verdict == CATCH_HANDLES ? DETAIL_DRAIN_CATCH
+                                                           : DETAIL_DRAIN_FAILURE);
 }
 
 /* The incident of a `try` with `onFault: pause` names the step that has failed. */

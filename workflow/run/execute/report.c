@@ -5,6 +5,8 @@
 #include "workflow/run/execute/report.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/messages/remote_messages.h"
+#include "proto/reasons/details.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -51,11 +53,12 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run,
         TRY(wf_stop_confirm(decide, run, step, &has_stopped));
     if (report->outcome > REPORT_FAILED && !has_stopped)
         return PAWL_E_STALE;
-    struct journal_event event = {.kind = EV_REPORT_REJECTED,
-                                  .step = report->step,
-                                  .fence = report->fence,
-                                  .session = decide->command->session,
-                                  .detail = bytes_string(has_stopped ? "stopped" : "stale")};
+    struct journal_event event = {
+        .kind = EV_REPORT_REJECTED,
+        .step = report->step,
+        .fence = report->fence,
+        .session = decide->command->session,
+        .detail = bytes_string(has_stopped ? DETAIL_REPORT_STOPPED : DETAIL_REPORT_STALE)};
     const struct problem error = wf_reported_problem(decide, &report->fault);
     if (step != NULL && report->outcome <= REPORT_FAILED)
         TRY(wf_evidence_keep(decide, run, wf_step_token(run, report->step), step, &error, &event));
@@ -201,7 +204,7 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
     if (wf_step_commits(run, step)) {
         uint32_t count;
         TRY(wf_commit_step(decide, run, token, step, &count));
-        event.detail = wf_text(decide, "%u committed", count);
+        event.detail = wf_text(decide, "%u " DETAIL_COUNT_COMMITTED, count);
     }
     TRY(wf_value_receive(decide, run, output, &event.value_number));
     TRY(wf_journal(decide, run, &event));
@@ -377,7 +380,7 @@ static enum pawl_error turn_step_fail(struct decide *decide, struct run *run, st
     struct command instead = *asked;
     instead.report.outcome = REPORT_FAILED;
     instead.report.fault = (struct msg_fault){.type = problem_of(PROBLEM_CONFIGURATION).type,
-                                              .title = BYTES_LITERAL("Invalid turn"),
+                                              .title = BYTES_LITERAL(REPORT_INVALID_TURN),
                                               .detail = why,
                                               .is_final = true};
 

@@ -19,6 +19,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/undo.h"
@@ -118,7 +119,8 @@ enum pawl_error wf_drain_before_move(struct decide *decide, struct run *run, str
         return PAWL_OK;
     wf_move_park(token);
     wf_token_defer_move(token, SEQUEL_MOVE);
-    return wf_drain_start(decide, run, token, scope, scope == 1 ? "end" : "winner");
+    return wf_drain_start(decide, run, token, scope,
+                          scope == 1 ? DETAIL_DRAIN_END : DETAIL_DRAIN_WINNER);
 }
 
 bool wf_frozen_may_move(const struct run *run, const struct token *token)

@@ -6,9 +6,6 @@
 
 #include "workflow/run/eval/run.h"
 
-/* A replay reads from this detail of EV_DRAIN_STARTED that the error was not final. */
-#define DRAIN_FOR_RETRY "retry"
-
 static inline bool wf_is_in_scope(const struct token *other, const struct token *token,
                                   uint32_t scope)
 {

@@ -1,6 +1,7 @@
 #include "workflow/run/repair/items.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/read/node.h"
@@ -175,8 +176,8 @@ static bool has_lanes(const struct run *run)
 /* Counts the frames whose timer the event can be about. */
 static size_t timer_candidates(const struct run *run, const struct journal_event *event)
 {
-    const bool is_own = bytes_equal(event->detail, BYTES_LITERAL("wait")) ||
-                        bytes_equal(event->detail, BYTES_LITERAL("retry"));
+    const bool is_own = bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_WAIT)) ||
+                        bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_RETRY));
     size_t count = 0;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         for (uint32_t i = 0; i < token->frame_count; i++)
@@ -193,7 +194,7 @@ enum pawl_error wf_items_event_check(struct decide *decide, const struct run *ru
         return PAWL_OK;
     if (event->kind == EV_CONTROLLED && has_lanes(run))
         return replay_reject(decide, "which items an operator's command affected");
-    const bool names_step = bytes_equal(event->detail, BYTES_LITERAL(ATTEMPT_EXPIRED));
+    const bool names_step = bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_STEP_ATTEMPT));
     if (event->kind == EV_TIMER_FIRED && !names_step && timer_candidates(run, event) > 1)
         return replay_reject(decide, "which item a timer belonged to");
     return PAWL_OK;

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/reasons/details.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/settle.h"
 #include "workflow/run/decision/commands.h"
@@ -90,7 +91,7 @@ static enum pawl_error statement_keep(struct decide *decide, struct run *run,
                                         .step = report->step,
                                         .fence = report->fence,
                                         .session = decide->command->session,
-                                        .detail = BYTES_LITERAL("unstarted")};
+                                        .detail = BYTES_LITERAL(DETAIL_REPORT_UNSTARTED)};
     TRY(wf_journal(decide, run, &event));
     return wf_run_finish(decide, run);
 }

@@ -2,6 +2,7 @@
 
 #include "proto/messages/fence_text.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/node.h"
@@ -114,7 +115,7 @@ static enum pawl_error attributes_change(struct decide *decide, struct run *run,
 {
     const struct journal_event event = {.kind = EV_TASK_COMPLETED,
                                         .task = run->definition->tasks[CODE_FUNCTION]->pointer,
-                                        .detail = BYTES_LITERAL("pawl.attributes"),
+                                        .detail = BYTES_LITERAL(DETAIL_ATTRIBUTES),
                                         .value = values};
     struct node_pair pair;
     for (struct node_pairs at = node_pairs_of(values); node_pair_next(&at, &pair);)

@@ -12,6 +12,7 @@
 
 #include "proto/messages/issued.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/compile.h"
@@ -24,7 +25,7 @@
 
 enum { NAMES_MAX = 32, PEOPLE_MAX = 500, ROWS_MAX = 5000, SEARCH_FUEL = DECIDE_FUEL / 4 };
 
-static const struct bytes call_name = BYTES_INITIAL("pawl.people");
+static const struct bytes call_name = BYTES_INITIAL(DETAIL_PEOPLE);
 
 struct person {
     struct bytes name, email;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "proto/reasons/details.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/check/cluster/leases.h"
 #include "tests/sim/check/engine/id_queues.h"
@@ -582,7 +583,7 @@ static void timer_fired(const struct page *page, struct story *story,
         sim_fail(page->sim, "P6", "entry %llu of %llu us fires a timer of %s that is not due",
                  (ull)page->index, (ull)page->entry->clock_us, story->workflow_id);
     const uint64_t wait_us = sim_task_wait_us(event->task);
-    if (!bytes_equal(event->detail, BYTES_LITERAL("wait")) || wait_us == 0)
+    if (!bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_WAIT)) || wait_us == 0)
         return;
     if (page->entry->clock_us < story->wait_began_us + wait_us)
         sim_fail(page->sim, "P6", "entry %llu ends a wait of %s early", (ull)page->index,
@@ -744,7 +745,7 @@ static void story_goes_on(const struct page *page, struct story *story,
     else if (event->kind == EV_WAIT_STARTED)
         wait_started(page, story, event);
     else if (event->kind == EV_TIMER_FIRED &&
-             bytes_equal(event->detail, BYTES_LITERAL("breaker-open")))
+             bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_BREAKER)))
         totals_count(&page->sim->totals, TOTAL_SHED);
     else if (event->kind == EV_TIMER_FIRED)
         timer_fired(page, story, event);
