@@ -28,7 +28,6 @@ static enum pawl_error attributes_read(struct compile *compile, struct bytes nod
                 FINDING(compile, INVALID_VALUE, named_text("key", pair.key)),
                 "the attribute '%.*s' must be a string, a number, a boolean or null",
                 TEXT_OF(pair.key));
-    compile_need_level(compile, LEVEL_CHANGED_ATTRIBUTES);
     TRY(compile_template(compile, with, PLACE_TASK, &changes));
     task->spec = changes;
     return PAWL_OK;
@@ -50,6 +49,8 @@ static enum pawl_error attributes_run(struct decide *decide, struct run *run, st
 }
 
 const struct task_kind task_attributes = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_CHANGED_ATTRIBUTES,
     .read = attributes_read,
     .run = attributes_run,
 };

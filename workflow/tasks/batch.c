@@ -101,7 +101,6 @@ enum pawl_error batch_read(struct compile *compile, struct task *task, struct fo
         return PAWL_OK;
     task->kind = &task_batch;
     task->is_batch = true;
-    compile_need_level(compile, LEVEL_BATCH_LOOPS);
     CHECK(compile, node_want_keys(compile, options, "metadata.pawl of a 'for'", rules));
     if (node_get(options, "concurrency", &part))
         CHECK(compile,
@@ -487,6 +486,8 @@ static void batch_check(const struct task *task, const struct token_row *token,
 }
 
 static const struct task_kind task_batch = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_BATCH_LOOPS,
     .key = "for",
     .has_rounds = true,
     .read_metadata = batch_body_check,

@@ -334,6 +334,8 @@ static enum pawl_error function_metadata(struct compile *compile, struct bytes n
 }
 
 const struct task_kind task_function = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_FUNCTIONS,
     .key = "call",
     .read_metadata = function_metadata,
     .run = function_run,
@@ -341,6 +343,8 @@ const struct task_kind task_function = {
 };
 
 const struct task_kind task_call = {
+    .effect = KIND_ACTS,
+    .level = LEVEL_ANY,
     .key = "call",
     .parts = {"with"},
     .read = call_read,
@@ -351,6 +355,8 @@ const struct task_kind task_call = {
 };
 
 const struct task_kind task_unawaited = {
+    .effect = KIND_ACTS,
+    .level = LEVEL_CONNECTORS,
     .read_metadata = metadata_read,
     .run = call_run,
     .resume = unawaited_resume,

@@ -25,7 +25,6 @@ static enum pawl_error commit_read(struct compile *compile, struct bytes node, s
     (void)node;
     static const struct key_rule rules[] = {{"scope", NULL}, {NULL, NULL}};
     struct bytes with, scope;
-    compile_need_level(compile, LEVEL_COMMIT);
     task->is_commit = true;
     if (node_get(task->source, "with", &with)) {
         CHECK(compile, node_want_keys(compile, with, "the arguments of pawl.commit", rules));
@@ -82,6 +81,8 @@ enum pawl_error commit_option_read(struct compile *compile, struct bytes options
 }
 
 const struct task_kind task_commit = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_COMMIT,
     .read = commit_read,
     .run = wf_commit,
 };

@@ -51,7 +51,6 @@ static enum pawl_error emit_read(struct compile *compile, struct bytes node, str
     TRY(literals_check(compile, with));
     TRY(node_want(compile, with, "an event", "type", &type));
     TRY(compile_template(compile, with, PLACE_TASK, &spec->with));
-    compile_need_level(compile, LEVEL_LISTEN);
     spec->keep.us = EVENT_KEPT_MS * 1000;
     task->spec = spec;
     return PAWL_OK;
@@ -152,6 +151,8 @@ static enum pawl_error emit_run(struct decide *decide, struct run *run, struct t
 }
 
 const struct task_kind task_emit = {
+    .effect = KIND_ACTS,
+    .level = LEVEL_LISTEN,
     .key = "emit",
     .read = emit_read,
     .read_metadata = emit_read_metadata,

@@ -63,7 +63,8 @@ static enum pawl_error fork_read(struct compile *compile, struct bytes node, str
                             "has more, including nested ones",
                             BRANCHES_MAX);
     TRY(merge_read(compile, &spec->merged));
-    compile_need_level(compile, width > BRANCHES_MAX_V6 ? LEVEL_WIDER_INPUT : LEVEL_FORK);
+    if (width > BRANCHES_MAX_V6)
+        compile_need_level(compile, LEVEL_WIDER_INPUT);
     task->spec = spec;
     return PAWL_OK;
 }
@@ -235,6 +236,8 @@ static enum pawl_error fork_is_finishing(struct decide *decide, struct run *run,
 }
 
 const struct task_kind task_fork = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_FORK,
     .key = "fork",
     .has_branches = true,
     .read = fork_read,

@@ -81,7 +81,6 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
     task->first = spec->each.first;
     task->may_discard = foreach_may_discard(&spec->each, spec->condition);
     task->reads_input_per_event = foreach_reads_input(&spec->each, spec->condition);
-    compile_need_level(compile, LEVEL_LISTEN);
     task->keeps_input = true;
     task->spec = spec;
     return PAWL_OK;
@@ -339,6 +338,8 @@ static void listen_check(const struct task *task, const struct token_row *token,
 }
 
 const struct task_kind task_listen = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_LISTEN,
     .key = "listen",
     .parts = {"foreach"},
     .has_rounds = true,

@@ -22,7 +22,6 @@ static enum pawl_error reply_read(struct compile *compile, struct bytes node, st
                                     "the loop"));
     if (node_get(task->source, "with", &with))
         CHECK(compile, compile_template(compile, with, PLACE_TASK, &reply));
-    compile_need_level(compile, LEVEL_SIGNAL_OPTIONS);
     compile->definition->has_reply = true;
     task->keeps_input = true;
     task->spec = reply; /* NULL: the task's input */
@@ -48,6 +47,8 @@ static enum pawl_error reply_run(struct decide *decide, struct run *run, struct 
 }
 
 const struct task_kind task_reply = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_SIGNAL_OPTIONS,
     .read = reply_read,
     .run = reply_run,
 };

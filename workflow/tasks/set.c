@@ -37,8 +37,9 @@ static enum pawl_error set_run(struct decide *decide, struct run *run, struct to
 }
 
 const struct task_kind task_set = {
+    .effect = KIND_COMPUTES,
+    .level = LEVEL_ANY,
     .key = "set",
-    .only_computes = true,
     .read = set_read,
     .run = set_run,
 };

@@ -73,7 +73,6 @@ static enum pawl_error subflow_read(struct compile *compile, struct bytes node, 
     struct bytes part;
     if (subflow == NULL)
         return PAWL_E_NO_MEMORY;
-    compile_need_level(compile, LEVEL_CHILDREN);
     subflow->is_awaited = true;
     TRY(node_want_keys(compile, node, "'run'", rules));
     TRY(node_want(compile, node, "'run'", "workflow", &part));
@@ -152,6 +151,8 @@ static void subflow_check(const struct task *task, const struct token_row *token
 }
 
 const struct task_kind task_subflow = {
+    .effect = KIND_ACTS,
+    .level = LEVEL_CHILDREN,
     .read = subflow_read,
     .run = subflow_run,
     .resume = subflow_resume,

@@ -93,7 +93,8 @@ static enum pawl_error receive_run(struct decide *decide, struct run *run, struc
     return wf_step_schedule(decide, run, token, arguments, &step);
 }
 
-static const struct task_kind task_receive = {.key = "call", .run = receive_run};
+static const struct task_kind task_receive = {
+    .effect = KIND_ACTS, .level = LEVEL_SUBSCRIPTIONS, .key = "call", .run = receive_run};
 
 /* ---- reading ---- */
 
@@ -166,7 +167,6 @@ static enum pawl_error subscription_read(struct compile *compile, struct bytes n
     struct bytes part;
     if (spec == NULL)
         return PAWL_E_NO_MEMORY;
-    compile_need_level(compile, LEVEL_SUBSCRIPTIONS);
     TRY(receive_make(compile, node, task, &receive));
     task->spec = spec;
     CHECK(compile, node_want_keys(compile, node, "a subscription", rules));
@@ -323,6 +323,8 @@ static enum pawl_error subscription_is_finishing(struct decide *decide, struct r
 }
 
 const struct task_kind task_subscription = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_SUBSCRIPTIONS,
     .key = "call",
     .has_rounds = true,
     .read = subscription_read,

@@ -94,8 +94,9 @@ static bool switch_way(const struct task *task, uint32_t number, struct way_on *
 }
 
 const struct task_kind task_switch = {
+    .effect = KIND_COMPUTES,
+    .level = LEVEL_ANY,
     .key = "switch",
-    .only_computes = true,
     .read = switch_read,
     .way = switch_way,
     .run = switch_run,

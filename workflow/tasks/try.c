@@ -277,6 +277,8 @@ static bool try_way(const struct task *task, uint32_t number, struct way_on *way
 }
 
 const struct task_kind task_try = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_ANY,
     .key = "try",
     .parts = {"catch"},
     .read = try_read,

@@ -106,6 +106,8 @@ static void wait_check(const struct task *task, const struct token_row *token,
 }
 
 const struct task_kind task_wait = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_ANY,
     .key = "wait",
     .read = wait_read,
     .run = wait_run,

@@ -26,12 +26,25 @@ struct way_on;
 
 enum catch_verdict { CATCH_PASSES, CATCH_HANDLES, CATCH_RETRIES };
 
+/* What a task does by itself, apart from the tasks inside it. */
+enum kind_effect {
+    KIND_UNDECLARED,
+    KIND_COMPUTES, /* It only computes and never waits, so a branch may enter it during a drain. */
+    KIND_CONTROLS, /* It waits, replies or changes its own run, but starts no new work. */
+    KIND_ACTS,     /* It starts work outside its run: a step, a child, an event or a signal. */
+};
+
+enum { LEVEL_ANY = 1 }; /* of a kind that every release can run */
+
 struct task_kind {
+    /* Every kind must declare these two. */
+    enum kind_effect effect;
+    uint32_t level; /* the cluster version that a definition with such a task needs */
+
     const char *key;      /* what a task of the kind has and no other; NULL: the workflow itself */
     const char *parts[4]; /* the other keys that it takes; NULL: no more */
     bool has_branches;    /* what stands in it runs side by side, each with a $context of its own */
     bool has_rounds;      /* it runs its list once for each item, event or message */
-    bool only_computes;   /* it has no effect of its own, and waits for nothing */
     const char *refusal;  /* not NULL: the language has it and pawl does not run it; why */
     /* Fill what is the kind's own; node: what stands under its key, task->source: the whole task. A
      * kind may choose another for the task. */
@@ -103,5 +116,7 @@ MUST_USE enum pawl_error compile_kind_keys(struct compile *compile);
 /* The kind of a task, which has no keys but those. PAWL_E_INVALID: it has none, or two. */
 MUST_USE enum pawl_error compile_kind(const struct compile *compile, struct bytes node,
                                       const struct task_kind **kind_out);
+/* Makes the definition need the kind's cluster version. */
+void compile_kind_require(const struct compile *compile, const struct task_kind *kind);
 
 #endif

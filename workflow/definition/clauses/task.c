@@ -134,6 +134,7 @@ static enum pawl_error own_read(struct compile *compile, struct bytes node, stru
     struct bytes part;
     (void)node_get(node, task->kind->key, &part);
     const enum pawl_error error = task->kind->read(compile, part, task);
+    compile_kind_require(compile, task->kind); /* `read` may have chosen another kind */
     compile->variable_count = variable_count;
     TRY(error); /* its metadata may need what could not be read */
     return node_get(node, "metadata", &part) ? metadata_read(compile, part, task) : PAWL_OK;

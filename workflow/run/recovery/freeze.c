@@ -128,7 +128,7 @@ bool wf_frozen_may_move(const struct run *run, const struct token *token)
     return branch_sequel(&token->row) == SEQUEL_PLACE &&
            wf_compensated_frames(run, token) > branch_drain_scope(&token->row) &&
            (token->move.kind != MOVE_ENTER ||
-            run->definition->tasks[token->move.task]->kind->only_computes);
+            run->definition->tasks[token->move.task]->kind->effect == KIND_COMPUTES);
 }
 
 uint32_t wf_draining_count(const struct run *run)

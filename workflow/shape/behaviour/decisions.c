@@ -60,7 +60,9 @@ static bool is_passed_on(const struct review *review, struct datum_source source
     for (uint32_t i = 1; i < review->compile->task_count; i++) {
         const struct task *task = review->compile->tasks[i];
         const struct task_shapes *shapes = &review->flow->tasks[i];
-        const bool has_no_arguments = task->kind == &task_subflow || task->kind == &task_emit;
+        const bool has_no_arguments =
+            task->kind == &task_subflow ||
+            (task->kind->effect == KIND_ACTS && task->call_type.size == 0);
         if (task->is_human)
             continue;
         if (shape_holds(review, has_no_arguments ? shapes->input : shapes->arguments, source))

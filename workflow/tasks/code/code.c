@@ -269,6 +269,8 @@ static void code_check(const struct task *task, const struct token_row *token,
 }
 
 const struct task_kind task_code = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_CODE,
     .key = "call",
     .has_rounds = true,
     .read = code_read,

@@ -30,7 +30,8 @@ static enum pawl_error sleep_run(struct decide *decide, struct run *run, struct 
     return wf_journal_at(decide, run, token, &event);
 }
 
-static const struct task_kind task_sleep = {.key = "wait", .run = sleep_run};
+static const struct task_kind task_sleep = {
+    .effect = KIND_CONTROLS, .level = LEVEL_CODE, .key = "wait", .run = sleep_run};
 
 /* ---- reading ---- */
 
@@ -219,7 +220,6 @@ enum pawl_error code_read(struct compile *compile, struct bytes node, struct tas
     if (spec == NULL)
         return PAWL_E_NO_MEMORY;
 
-    compile_need_level(compile, LEVEL_CODE);
     TRY(place_check(compile, node, task));
     (void)node_get(task->source, "with", &with);
     TRY(node_want_keys(compile, with, "the arguments of pawl.code", rules));

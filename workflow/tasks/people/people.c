@@ -48,7 +48,6 @@ static enum pawl_error people_read(struct compile *compile, struct bytes node, s
         {"users", NULL}, {"groups", NULL}, {"except", NULL}, {NULL, NULL}};
     struct bytes with, text;
     (void)node;
-    compile_need_level(compile, LEVEL_TASK_CONTACTS);
     TRY(node_want(compile, task->source, "a call of pawl.people", "with", &with));
     TRY(node_want_map(compile, with, what));
     TRY(node_want_keys(compile, with, what, rules));
@@ -267,6 +266,8 @@ static enum pawl_error people_run(struct decide *decide, struct run *run, struct
 }
 
 const struct task_kind task_people = {
+    .effect = KIND_CONTROLS,
+    .level = LEVEL_TASK_CONTACTS,
     .read = people_read,
     .run = people_run,
 };

@@ -41,8 +41,7 @@ bool review_has_effect(const struct review *review, uint32_t first, uint32_t las
 {
     for (uint32_t i = first; i <= last && i < review->compile->task_count; i++) {
         const struct task *task = review->compile->tasks[i];
-        if ((task->call_type.size > 0 && !task->is_human) || task->kind == &task_emit ||
-            task->kind == &task_subflow)
+        if (task->kind->effect == KIND_ACTS && !task->is_human)
             return true;
     }
     return false;
