@@ -270,7 +270,7 @@ static const struct allowed *event_further(struct bytes event)
 static const struct allowed event = {
     .shown = "id,event,time,namespace,workflowId,run,definition,version,startedAt,"
              "parent,task,type,by,traceparent,step,attempt,term,index,ordinal,effect,"
-             "retryable,inferred,session,items,due,valueOmitted",
+             "retryable,inferred,session,items,due,valueOmitted,originalTask",
     .masked = "warning",
     .further = event_further,
 };

@@ -47,7 +47,7 @@ static enum pawl_error chain_add(struct query *query, const struct query_run *ru
         return PAWL_E_NO_MEMORY;
     chain->events[chain->count++] = told;
     chain->bytes += 256 + told.event.value.size + told.event.detail.size + told.event.task.size +
-                    told.event.warning.size;
+                    told.event.warning.size + told.event.original_task.size;
     return PAWL_OK;
 }
 

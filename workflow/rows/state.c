@@ -619,6 +619,7 @@ static const struct field incident_row_fields[] = {
     FIELD(struct incident_row, error_type, 20, FIELD_STRING),
     FIELD(struct incident_row, error_title, 21, FIELD_STRING),
     FIELD(struct incident_row, error_status, 22, FIELD_U32),
+    FIELD(struct incident_row, original_task, 23, FIELD_STRING),
 };
 const struct schema schema_incident_row =
     SCHEMA("incident-row", struct incident_row, incident_row_fields);
@@ -662,6 +663,7 @@ static const struct field journal_event_fields[] = {
     FIELD(struct journal_event, is_retryable, 28, FIELD_BOOL),
     FIELD(struct journal_event, is_inferred, 29, FIELD_BOOL),
     FIELD(struct journal_event, warning, 30, FIELD_STRING),
+    FIELD(struct journal_event, original_task, 31, FIELD_STRING),
 };
 SCHEMA_LOOPS(journal_event)
 static const struct schema schema_journal_event =

@@ -633,6 +633,7 @@ struct incident_row {
     bool is_listed;                       /* in TABLE_STOPPED, while it waits */
     struct bytes error_type, error_title; /* of the error that raised it; empty: not recorded */
     uint32_t error_status;
+    struct bytes original_task; /* as in struct journal_event */
 };
 
 /* An administrative act. */
@@ -665,7 +666,14 @@ struct journal_event {
     struct bytes warning;  /* of a step's report */
     struct bytes items;    /* an array: the index in each enclosing `for`; empty outside loops */
     uint64_t due_us;
+    struct bytes original_task; /* see run/decision/original_task.h; empty: `task` */
 };
+
+/* Returns the path that all events of a step share, also across migrations. */
+static inline struct bytes event_identity(const struct journal_event *event)
+{
+    return event->original_task.size > 0 ? event->original_task : event->task;
+}
 
 /* What one entry tells of one run. An event is known by the log index and the ordinal of its
  * record's key, and its place in the record. */

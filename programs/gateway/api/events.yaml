@@ -245,6 +245,10 @@ components:
         warning:
           type: string
           description: The warnings of a connector about this attempt, one on each line.
+        originalTask:
+          type: string
+          description: >-
+            The path that identifies a step's task across migrations, if it differs from `task`.
     History:
       type: object
       required: [workflowId, run, status, events, previous, next, truncated]

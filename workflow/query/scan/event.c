@@ -91,6 +91,10 @@ static uint32_t more_optional_pack(struct buffer *out, const struct journal_even
         pack_bool(out, event->is_inferred);
         pairs += 3;
     }
+    if (event->original_task.size > 0) {
+        pack_pair_string(out, "originalTask", event->original_task);
+        pairs++;
+    }
     if (event->warning.size > 0) {
         pack_pair_string(out, "warning", event->warning);
         pairs++;

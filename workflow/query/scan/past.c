@@ -217,7 +217,8 @@ static enum pawl_error values_fill(struct search *search, struct journal_record 
             events[i].value = bytes_of(NULL, 0);
         TRY(query_event_turn(search->query, search->run, &events[i]));
         events[i].value_number = 0;
-        search->bytes += 64 + events[i].value.size + events[i].task.size + events[i].warning.size;
+        search->bytes += 64 + events[i].value.size + events[i].task.size + events[i].warning.size +
+                         events[i].original_task.size;
     }
     return PAWL_OK;
 }

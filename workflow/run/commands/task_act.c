@@ -102,6 +102,7 @@ static enum pawl_error claim_set(struct decide *decide, struct act *act, struct 
     const struct journal_event event = {
         .kind = name.size > 0 ? EV_HUMAN_TASK_CLAIMED : EV_HUMAN_TASK_RELEASED,
         .task = step->pointer,
+        .original_task = step->name.pointer,
         .step = act->token->row.step,
         .by = act->viewer.name,
         .detail = is_operator(decide) ? decide->command->task.reason : bytes_of(NULL, 0)};
@@ -174,6 +175,7 @@ static enum pawl_error reassign(struct decide *decide, struct act *act)
     struct step_row *step = &act->token->row.awaited;
     struct journal_event event = {.kind = EV_HUMAN_TASK_REASSIGNED,
                                   .task = step->pointer,
+                                  .original_task = step->name.pointer,
                                   .step = act->token->row.step,
                                   .by = act->viewer.name,
                                   .detail = decide->command->task.reason};

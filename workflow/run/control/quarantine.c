@@ -23,6 +23,7 @@ static enum pawl_error step_journal(struct decide *decide, struct run *run,
     const struct step_row *step = &token->row.awaited;
     const struct journal_event event = {.kind = (uint8_t)kind,
                                         .task = step->pointer,
+                                        .original_task = step->name.pointer,
                                         .items = step->items,
                                         .type = step->type,
                                         .step = token->row.step,

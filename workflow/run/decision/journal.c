@@ -10,8 +10,10 @@
 #include "workflow/run/decision/journal.h"
 
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
+#include "workflow/run/decision/original_task.h"
 #include "workflow/run/decision/used_zones.h"
 
 /* What an event takes beside its texts. */
@@ -113,6 +115,16 @@ static bool is_at_once(const struct run *run, const struct journal_event *event)
            before->fence.index == 0;
 }
 
+/* Gives the newest event an original task, unless that would only repeat its task. */
+static void original_set(const struct decide *decide, struct run *run, struct bytes original)
+{
+    struct journal_event *event = &run->events[run->event_count - 1];
+    const bool is_recorded =
+        decide->context->level >= LEVEL_STEP_IDENTITY && !bytes_equal(original, event->task);
+    event->original_task = is_recorded ? original : bytes_of(NULL, 0);
+    run->event_bytes += event->original_task.size;
+}
+
 enum pawl_error wf_journal(struct decide *decide, struct run *run,
                            const struct journal_event *event)
 {
@@ -127,6 +139,8 @@ enum pawl_error wf_journal(struct decide *decide, struct run *run,
     run->events[run->event_count++] = *event;
     run->event_bytes += EVENT_BYTES + event->task.size + event->type.size + event->value.size +
                         event->detail.size + event->warning.size;
+    if (event->original_task.size > 0)
+        original_set(decide, run, event->original_task);
     return PAWL_OK;
 }
 
@@ -136,20 +150,42 @@ enum pawl_error wf_journal_cluster(struct decide *decide, struct journal_event *
     return record_put(decide, &record);
 }
 
+/* Completes the newest event. `undo` is the compensation that it is about, or NULL. */
+static enum pawl_error original_add(struct decide *decide, struct run *run,
+                                    const struct journal_event *event, const struct undo_row *undo)
+{
+    struct bytes original = {NULL, 0};
+    if (run->row.past_versions.count == 0 || event->original_task.size > 0)
+        return PAWL_OK;
+
+    if (undo != NULL)
+        original = undo->name.pointer.size > 0 ? undo->name.pointer : undo->pointer;
+    else if (run->row.names != 0)
+        TRY(wf_original_task_find(decide, run, event->task, &original));
+    original_set(decide, run, original);
+    return PAWL_OK;
+}
+
 enum pawl_error wf_journal_at(struct decide *decide, struct run *run, const struct token *token,
                               const struct journal_event *event)
 {
     struct undo_row undo;
+    enum pawl_error error = PAWL_E_NOT_FOUND;
     TRY(wf_journal(decide, run, event));
-    struct bytes *items = &run->events[run->event_count - 1].items;
-    if (token->row.undoing.undo == 0)
-        return wf_loop_indices(decide, run, token, items);
-    const enum pawl_error error = changes_get_row(
-        &decide->changes, TABLE_COMPENSATION,
-        key_run_number(decide->arena, run->id, token->row.undoing.undo), &schema_undo_row, &undo);
+    if (token->row.undoing.undo != 0)
+        error = changes_get_row(&decide->changes, TABLE_COMPENSATION,
+                                key_run_number(decide->arena, run->id, token->row.undoing.undo),
+                                &schema_undo_row, &undo);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
-    if (error != PAWL_OK || !bytes_equal(undo.pointer, event->task))
+
+    /* A compensation keeps the path of its capture, but its skip has the current path. */
+    const bool is_at_undo = error == PAWL_OK && bytes_equal(undo.pointer, event->task);
+    const bool skips_undo = error == PAWL_OK && event->kind == EV_STEP_SKIPPED;
+    TRY(original_add(decide, run, event, is_at_undo || skips_undo ? &undo : NULL));
+
+    struct bytes *items = &run->events[run->event_count - 1].items;
+    if (!is_at_undo)
         return wf_loop_indices(decide, run, token, items);
     *items = undo.items;
     return PAWL_OK;

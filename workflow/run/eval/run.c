@@ -326,7 +326,7 @@ static struct bytes listed_key(struct decide *decide, const struct run *run, uin
 }
 
 static enum pawl_error incident_put(struct decide *decide, struct run *run, struct token *token,
-                                    const struct incident_row *incident)
+                                    struct incident_row *incident)
 {
     const uint32_t number = token->row.incident = ++run->row.incident_last;
     struct journal_event event = {.kind = EV_INCIDENT_RAISED,
@@ -335,6 +335,7 @@ static enum pawl_error incident_put(struct decide *decide, struct run *run, stru
                                   .detail = incident->detail};
     run->stopped_by = incident->detail;
     TRY(wf_journal_at(decide, run, token, &event));
+    incident->original_task = run->events[run->event_count - 1].original_task;
     if (!WF_MUTANT(INCIDENT_UNTOLD)) /* whoever waits for its result is told */
         TRY(wf_decision_closed(decide, run->id));
     if (incident->is_listed)
@@ -359,8 +360,12 @@ enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, stru
         TRY(changes_delete(&decide->changes, TABLE_STOPPED,
                            listed_key(decide, run, number, &incident)));
     incident.resolved_us = decide->context->now_us;
-    const struct journal_event event = {
-        .kind = EV_INCIDENT_RESOLVED, .task = incident.pointer, .step = incident.step};
+    const struct journal_event event = {.kind = EV_INCIDENT_RESOLVED,
+                                        .task = incident.pointer,
+                                        .original_task = incident.original_task.size > 0
+                                                             ? incident.original_task
+                                                             : incident.pointer,
+                                        .step = incident.step};
     TRY(wf_journal_at(decide, run, token, &event));
     return changes_put_row(&decide->changes, TABLE_INCIDENT, key, &schema_incident_row, &incident,
                            false);

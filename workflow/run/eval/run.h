@@ -46,6 +46,7 @@ struct run {
     struct bytes workflow_variable;            /* $workflow, once something has named it */
     const struct task_variable *task_variable; /* $task, as it was named last; NULL: it was not */
     struct expression_series *series; /* of evaluations over large values; NULL: none so far */
+    struct bytes names;               /* the value `row.names`; empty: not read yet */
     struct bytes stopped_by;          /* what the newest incident of this decision says */
     struct setting variables_set, input_set;
     struct {

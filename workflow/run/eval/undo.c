@@ -199,6 +199,7 @@ static enum pawl_error undo_add(struct decide *decide, struct run *run, const st
     TRY(wf_undo_append(decide, run, token, undo));
     const struct journal_event event = {.kind = EV_COMPENSATION_CAPTURED,
                                         .task = undo->pointer,
+                                        .original_task = undo->name.pointer,
                                         .items = undo->items,
                                         .type = undo->type,
                                         .detail = undo->error};

@@ -192,6 +192,7 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
     wf_token_wait(token, BRANCH_CALLING);
     struct journal_event event = {.kind = EV_STEP_SCHEDULED,
                                   .task = undo.pointer,
+                                  .original_task = undo.name.pointer,
                                   .items = undo.items,
                                   .type = undo.type,
                                   .step = token->row.step,
@@ -333,8 +334,11 @@ enum pawl_error wf_undo_completed(struct decide *decide, struct run *run, struct
     struct undoing *undoing = &token->row.undoing;
     struct undo_row undo;
     TRY(wf_undo_get(decide, run, undoing->undo, &undo));
-    struct journal_event event = {
-        .kind = EV_UNDO_COMPLETED, .task = undo.pointer, .items = undo.items, .type = undo.type};
+    struct journal_event event = {.kind = EV_UNDO_COMPLETED,
+                                  .task = undo.pointer,
+                                  .original_task = undo.name.pointer,
+                                  .items = undo.items,
+                                  .type = undo.type};
     TRY(wf_journal(decide, run, &event));
     TRY(wf_effect_settle(decide, run, token, UNKNOWN_COMPENSATED));
     TRY(wf_undo_delete(decide, run, undoing->undo));
@@ -413,6 +417,7 @@ enum pawl_error wf_undo_failed(struct decide *decide, struct run *run, struct to
     TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
     struct journal_event event = {.kind = EV_UNDO_FAILED,
                                   .task = undo.pointer,
+                                  .original_task = undo.name.pointer,
                                   .items = undo.items,
                                   .type = undo.type,
                                   .detail = decide->fault.problem.detail};
@@ -430,6 +435,7 @@ enum pawl_error wf_undo_failed(struct decide *decide, struct run *run, struct to
                             decide->context->now_us + choice.delay_us));
     struct journal_event retry = {.kind = EV_RETRY_SCHEDULED,
                                   .task = undo.pointer,
+                                  .original_task = undo.name.pointer,
                                   .items = undo.items,
                                   .type = undo.type,
                                   .step = token->row.step,

@@ -56,6 +56,7 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
     TRY(wf_step_put(decide, run, token, &step));
     struct journal_event event = {.kind = EV_STEP_ABANDONED,
                                   .task = step.pointer,
+                                  .original_task = step.name.pointer,
                                   .items = step.items,
                                   .type = step.type,
                                   .step = token->row.step,

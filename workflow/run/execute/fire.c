@@ -154,6 +154,7 @@ enum pawl_error wf_drain_fire(struct decide *decide, struct run *run, struct tok
 {
     const struct journal_event event = {.kind = EV_TIMER_FIRED,
                                         .task = token->row.awaited.pointer,
+                                        .original_task = token->row.awaited.name.pointer,
                                         .step = token->row.step,
                                         .detail = BYTES_LITERAL(DETAIL_TIMER_DRAIN)};
     TRY(wf_journal_at(decide, run, token, &event));

@@ -135,6 +135,7 @@ static enum pawl_error return_record(struct decide *decide, struct run *run,
 {
     const struct journal_event event = {.kind = (uint8_t)kind,
                                         .task = step->pointer,
+                                        .original_task = step->name.pointer,
                                         .items = step->items,
                                         .type = step->type,
                                         .step = token->row.step,
@@ -210,6 +211,7 @@ enum pawl_error wf_attempt_expire(struct decide *decide, struct run *run, struct
 
     struct journal_event event = {.kind = EV_TIMER_FIRED,
                                   .task = step.pointer,
+                                  .original_task = step.name.pointer,
                                   .items = step.items,
                                   .type = step.type,
                                   .step = token->row.step,

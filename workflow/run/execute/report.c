@@ -159,6 +159,7 @@ static struct journal_event event_of(const struct decide *decide, const struct s
 {
     return (struct journal_event){.kind = (uint8_t)kind,
                                   .task = step->pointer,
+                                  .original_task = step->name.pointer,
                                   .items = step->items,
                                   .type = step->type,
                                   .step = report_of(decide)->step,
@@ -320,6 +321,7 @@ enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct to
 {
     const struct journal_event event = {.kind = EV_STEP_DETACHED,
                                         .task = step->pointer,
+                                        .original_task = step->name.pointer,
                                         .items = step->items,
                                         .type = step->type,
                                         .step = token->row.step,

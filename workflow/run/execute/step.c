@@ -247,6 +247,7 @@ enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct 
                        : handout_put(decide, run, number, step));
     struct journal_event event = {.kind = EV_STEP_HANDED_OUT,
                                   .task = step->pointer,
+                                  .original_task = step->name.pointer,
                                   .items = step->items,
                                   .type = step->type,
                                   .step = number,
@@ -563,6 +564,7 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
     wf_token_wait(token, BRANCH_CALLING);
     struct journal_event event = {.kind = EV_STEP_SCHEDULED,
                                   .task = step->pointer,
+                                  .original_task = step->name.pointer,
                                   .items = step->items,
                                   .type = step->type,
                                   .step = number,

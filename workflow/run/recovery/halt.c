@@ -45,6 +45,7 @@ enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run, struct
     TRY(wf_timer_set(decide, run, TIMER_RETRY, token->row.due_us, &token->row.timer));
     const struct journal_event event = {.kind = EV_RETRY_SCHEDULED,
                                         .task = step->pointer,
+                                        .original_task = step->name.pointer,
                                         .type = step->type,
                                         .step = token->row.step,
                                         .attempt = token->row.awaited.attempt,

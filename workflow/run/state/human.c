@@ -293,6 +293,7 @@ enum pawl_error wf_human_open(struct decide *decide, struct run *run, const stru
     wf_human_id_format(run->reliving != NULL ? run->reliving->run : run->id, task.number, id);
     const struct journal_event event = {.kind = EV_HUMAN_TASK_OPENED,
                                         .task = step->pointer,
+                                        .original_task = step->name.pointer,
                                         .items = step->items,
                                         .type = step->type,
                                         .step = token->row.step,

@@ -10,6 +10,7 @@
 #include "workflow/run/state/name.h"
 
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/original_task.h"
 #include "workflow/run/state/value.h"
 
 struct names {
@@ -51,16 +52,12 @@ static enum pawl_error names_next(struct names *names, struct named *named_out)
 enum pawl_error wf_name_get(struct decide *decide, struct run *run, const struct task *task,
                             struct task_name *name_out)
 {
-    struct names names;
-    struct named named;
+    struct bytes names;
     *name_out = (struct task_name){.task = 0};
-    TRY(names_open(decide, run, &names));
-    while (names.left > 0) {
-        TRY(names_next(&names, &named));
-        if (named.task == task->index)
-            *name_out = named.name;
-    }
-    return PAWL_OK;
+    if (run->row.names == 0)
+        return PAWL_OK;
+    TRY(wf_value_get(decide, run, run->row.names, &names));
+    return wf_name_find(names, task->index, name_out);
 }
 
 /* Of every task of the version that the run comes from. */
@@ -167,6 +164,7 @@ enum pawl_error wf_names_carry(struct decide *decide, struct run *run,
             TRY(name_new(decide, run, to, names, i));
     TRY(names_pack(decide, to, names, &value));
     run->row.names = 0;
+    run->names = value;
     if (value.size > VALUE_BYTES_MAX)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
                          "the task paths are too long to store; the limit is %zu bytes in total; "
