@@ -138,19 +138,19 @@ static void run_started(const struct page *page, struct id128 run)
             must_resize(promises->stories, promises->story_capacity * sizeof *promises->stories);
     }
     const bool is_function = bytes_equal(row.definition, BYTES_LITERAL(SIM_FUNCTION));
-    struct story story = {
-        .run = run,
-        .request = row.request,
-        .has_parent = !id128_is_none(row.parent.run),
-        .is_queued = run_is_queued(&row),
-        .is_scheduled = row.is_scheduled,
-        .is_in_ledger = bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
-        .is_function = is_function,
-        .is_old_function = is_function && !row.keeps_notes,
-        .has_items = bytes_equal(row.definition, BYTES_LITERAL(SIM_BATCH)) ||
-                     bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_FAMILY)),
-        .is_doubted = bytes_equal(row.definition, BYTES_LITERAL(SIM_DOUBTED)),
-        .is_awaited = row.parent.step != 0};
+    struct story story = {.run = run,
+                          .request = row.request,
+                          .has_parent = !id128_is_none(row.parent.run),
+                          .is_queued = run_is_queued(&row),
+                          .is_scheduled = row.is_scheduled,
+                          .is_in_ledger =
+                              bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
+                          .is_function = is_function,
+                          .is_old_function = is_function && !row.keeps_notes,
+                          .has_items = bytes_equal(row.definition, BYTES_LITERAL(SIM_BATCH)) ||
+                                       bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_FAMILY)),
+                          .is_doubted = bytes_equal(row.definition, BYTES_LITERAL(SIM_DOUBTED)),
+                          .is_awaited = row.parent.step != 0};
     snprintf(story.workflow_id, sizeof story.workflow_id, "%.*s", (int)row.workflow_id.size,
              (const char *)row.workflow_id.data);
     for (size_t i = 0; i < promises->story_count; i++) {
