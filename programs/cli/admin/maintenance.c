@@ -211,12 +211,13 @@ static bool may_stop(const struct watch *watch)
     return watch->can_spare || watch->is_only_voter || has_option(watch, OPTION_YES);
 }
 
-/* While the leadership moves, no node can be spared, so the first observation is not final. */
+/* The first observation is not final. While the leadership moves, no node can be spared, and a busy
+ * node can miss one request for its status. */
 static enum pawl_error majority_observe(struct watch *watch)
 {
     const uint64_t deadline_ms = clock_monotonic_ms() + ELECTION_MS;
     TRY(watch_update(watch));
-    while (!may_stop(watch) && clock_monotonic_ms() < deadline_ms) {
+    while ((!may_stop(watch) || watch->status.size == 0) && clock_monotonic_ms() < deadline_ms) {
         pause_ms(POLL_MS);
         TRY(watch_update(watch));
     }

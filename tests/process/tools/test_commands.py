@@ -63,6 +63,7 @@ def _nodes(story, cluster):
     _join(story, spare)
     story(f'cluster standby {spare.name}', 'standby')
     story(f'cluster remove {spare.name}', 'targetVoters: 3')
+    spare.stop()  # it is in the connection string, and could answer for the cluster's status
     story('node status', 'commitIndex', at=first)
     story('cluster transfer n2', 'leader')
     story('cluster unblock', 'unblocked: 0')
