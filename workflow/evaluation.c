@@ -4,6 +4,7 @@
 
 #include "proto/base/array.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
 
@@ -147,12 +148,13 @@ static enum pawl_error page_evaluate(struct batch_evaluation *evaluation, struct
     for (size_t i = 0; i < evaluation->group_count; i++) {
         const struct result_group *group = &evaluation->groups[i];
         const struct reason reason = reason_unpack(group->result);
-        pack_map(out, 4 + reason_pair_count(reason));
+        const struct counted map = counted_map(out);
         pack_pair_string(out, "outcome", value_map_string(group->result, BYTES_LITERAL("outcome")));
         pack_pair_string(out, "detail", value_map_string(group->result, BYTES_LITERAL("detail")));
         pack_pair_unsigned(out, "count", group->count);
         pack_pair_string(out, "example", group->example);
         reason_pack(out, reason);
+        counted_close(map);
     }
     pack_text(out, "next");
     cursor_pack(out, &evaluation->row, page.count > 0 ? &steps[page.count - 1] : NULL);

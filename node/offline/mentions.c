@@ -7,6 +7,7 @@
 
 #include "node/offline/backup_rows.h"
 #include "proto/text/file_id.h"
+#include "proto/value/counted.h"
 #include "proto/value/value.h"
 #include "workflow/row_owner.h"
 
@@ -153,16 +154,16 @@ static void details_pack(const void *node, VISIT visit, int depth)
 
     const struct mention *mention = *(const struct mention *const *)node;
     const bool has_run = mention->run != NULL && mention->run->workflow_id.size > 0;
-    pack_map(walk_output, has_run ? 4 : 1);
+    const struct counted map = counted_map(walk_output);
     pack_pair_string(walk_output, "sha256", mention->sha256);
-    if (!has_run)
-        return;
-
-    struct id128 run;
-    memcpy(&run, mention->run->id.data, sizeof run);
-    pack_pair_id(walk_output, "run", run);
-    pack_pair_string(walk_output, "namespace", mention->run->namespace_name);
-    pack_pair_string(walk_output, "workflowId", mention->run->workflow_id);
+    if (has_run) {
+        struct id128 run;
+        memcpy(&run, mention->run->id.data, sizeof run);
+        pack_pair_id(walk_output, "run", run);
+        pack_pair_string(walk_output, "namespace", mention->run->namespace_name);
+        pack_pair_string(walk_output, "workflowId", mention->run->workflow_id);
+    }
+    counted_close(map);
 }
 
 static void answer_pack(const struct mentions *mentions, struct buffer *out)

@@ -3,6 +3,7 @@
 #include "programs/cli/dev_demo.h"
 #include "programs/common/shell/context_files.h"
 #include "programs/common/shell/print.h"
+#include "proto/value/counted.h"
 #include "proto/value/value.h"
 
 /* Prints the assignment for a shell. The data directory can have any name. */
@@ -91,12 +92,13 @@ void dev_banner_print(const struct dev_banner *dev)
     if (!wants_json(dev->arguments)) {
         explain(dev);
     } else {
-        pack_map(&value, 4 + DEV_GATEWAY_MEMBERS);
+        const struct counted map = counted_map(&value);
         pack_pair_string(&value, "connection", bytes_string(dev->place->connection));
         pack_pair_string(&value, "context", bytes_string(dev->context));
         pack_pair_string(&value, "nodes", bytes_string(dev->place->line.nodes));
         dev_gateway_pack(dev->gateway, &value);
         pack_pair_string(&value, "webhookUrl", bytes_string(dev_webhook_url(dev->plan)));
+        counted_close(map);
         json_print(buffer_bytes(&value));
         buffer_done(&value);
     }

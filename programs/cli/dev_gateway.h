@@ -20,8 +20,7 @@ MUST_USE enum pawl_error dev_gateway_describe(struct dev_gateway *gateway,
 
 /* Prints commands to paste, the link to the console, and the configuration of an MCP client. */
 void dev_gateway_explain(const struct dev_gateway *gateway);
-/* Packs this many members of a map. */
-enum { DEV_GATEWAY_MEMBERS = 3 };
+/* Appends the gateway's members to an open map. */
 void dev_gateway_pack(const struct dev_gateway *gateway, struct buffer *out);
 
 #endif

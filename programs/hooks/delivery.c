@@ -6,6 +6,7 @@
 
 #include "programs/hooks/form.h"
 #include "proto/base/limits.h"
+#include "proto/value/counted.h"
 #include "runtime/clock.h"
 
 enum {
@@ -45,21 +46,20 @@ static enum pawl_error query_read(struct reading *reading)
     struct buffer all = {0};
     struct pawl_diag cause = {0};
     struct node_pair pair;
-    uint32_t count = 0;
     if (reading->endpoint->query_names.size == 0)
         return PAWL_OK;
     const enum pawl_error error = form_read(reading->post->query, bytes_of(NULL, 0), &all, &cause);
     const struct bytes map = error == PAWL_OK ? buffer_bytes(&all) : value_empty_map;
 
-    EACH_PAIR (pair, map)
-        count += is_listed(reading->endpoint, pair.key);
-    pack_map(&reading->query, count);
+    const struct counted copy = counted_map(&reading->query);
     EACH_PAIR (pair, map) {
         if (!is_listed(reading->endpoint, pair.key))
             continue;
         pack_string(&reading->query, pair.key);
         pack_value(&reading->query, pair.value);
     }
+    counted_close(copy);
+
     buffer_done(&all);
 
     if (error != PAWL_OK)
@@ -117,13 +117,10 @@ static void members_pack(struct reading *reading)
 {
     const struct post *post = reading->post;
     struct buffer *out = &reading->members;
-    uint32_t count = 0;
-    for (size_t i = 0; i < post->header_count; i++)
-        count += is_shown(reading->endpoint, post, i);
 
     pack_pair_string(out, "path", bytes_string(reading->endpoint->path));
     pack_text(out, "headers");
-    pack_map(out, count);
+    const struct counted map = counted_map(out);
     for (size_t i = 0; i < post->header_count; i++) {
         const struct bytes name = bytes_string(post->headers[i].name);
         if (!is_shown(reading->endpoint, post, i))
@@ -133,6 +130,8 @@ static void members_pack(struct reading *reading)
             buffer_append(out, &(uint8_t){(uint8_t)tolower(name.data[at])}, 1);
         pack_text(out, post->headers[i].value);
     }
+    counted_close(map);
+
     if (reading->query.size > 0) {
         pack_text(out, "query");
         pack_value(out, buffer_bytes(&reading->query));
@@ -146,9 +145,11 @@ static enum pawl_error description_set(struct reading *reading, const char *id,
 {
     struct buffer *out = &reading->description;
     buffer_reset(out);
-    pack_map(out, 3 + (reading->query.size > 0));
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "id", bytes_string(id));
     buffer_append(out, reading->members.data, reading->members.size);
+    counted_close(map);
+
     input->description = buffer_bytes(out);
     return out->is_failed || reading->members.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }

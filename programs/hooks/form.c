@@ -7,6 +7,7 @@
 #include "programs/common/formats/charset.h"
 #include "proto/base/arena_take.h"
 #include "proto/base/limits.h"
+#include "proto/value/counted.h"
 #include "proto/value/value.h"
 
 enum { FIELDS_MAX = 1000 };
@@ -150,11 +151,8 @@ enum pawl_error form_read(struct bytes body, struct bytes media_type, struct buf
     if (error == PAWL_OK)
         error = fields_decode(&form, charset_find(&form, media_type), diag);
 
-    uint32_t name_count = 0;
     qsort(form.fields, form.count, sizeof *form.fields, by_name_and_position);
-    for (size_t i = 0; i < form.count; i += repeat_count(&form, i))
-        name_count++;
-    pack_map(value_out, name_count);
+    const struct counted map = counted_map(value_out);
     for (size_t i = 0; i < form.count;) {
         uint32_t count = repeat_count(&form, i);
         pack_string(value_out, form.fields[i].name);
@@ -163,6 +161,8 @@ enum pawl_error form_read(struct bytes body, struct bytes media_type, struct buf
         for (; count > 0; count--)
             pack_string(value_out, form.fields[i++].value);
     }
+    counted_close(map);
+
     arena_done(&form.arena);
     return value_out->is_failed ? PAWL_E_NO_MEMORY : error;
 }

@@ -1,32 +1,25 @@
 #include "programs/sso/claims.h"
 
 #include "programs/common/resources/document.h"
+#include "proto/value/counted.h"
 
-/* Appends the members of `map` that `other` does not have, and returns their number. */
-static uint32_t members_append(struct bytes map, struct bytes other, struct buffer *out)
+/* Appends the members of `map` that `other` does not have. */
+static void members_append(struct bytes map, struct bytes other, struct buffer *out)
 {
     struct node_pair pair;
-    uint32_t count = 0;
     for (struct node_pairs pairs = node_pairs_of(map); node_pair_next(&pairs, &pair);) {
         if (value_map_part(other, pair.key).size > 0)
             continue;
         pack_string(out, pair.key);
         pack_value(out, pair.value);
-        count++;
     }
-    return count;
 }
 
-static enum pawl_error map_take(struct buffer *members, uint32_t count, struct arena *arena,
-                                struct bytes *map_out)
+static enum pawl_error map_take(struct counted map, struct arena *arena, struct bytes *map_out)
 {
-    struct buffer map = {0};
-    pack_map(&map, count);
-    buffer_append(&map, members->data, members->size);
-    *map_out = map.is_failed || members->is_failed ? bytes_of(NULL, 0)
-                                                   : arena_copy(arena, buffer_bytes(&map));
-    buffer_done(&map);
-    buffer_done(members);
+    counted_close(map);
+    *map_out = map.out->is_failed ? bytes_of(NULL, 0) : arena_copy(arena, buffer_bytes(map.out));
+    buffer_done(map.out);
     return map_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
@@ -35,13 +28,16 @@ enum pawl_error claims_set(struct bytes *claims, const char *name, struct bytes 
 {
     struct buffer member = {0}, members = {0};
     struct bytes change;
+    const struct counted single = counted_map(&member);
     pack_text(&member, name);
     pack_value(&member, value.size > 0 ? value : value_null);
-    TRY(map_take(&member, 1, arena, &change));
-    uint32_t count = members_append(*claims, change, &members);
+    TRY(map_take(single, arena, &change));
+
+    const struct counted map = counted_map(&members);
+    members_append(*claims, change, &members);
     if (value.size > 0)
-        count += members_append(change, value_empty_map, &members);
-    return map_take(&members, count, arena, claims);
+        members_append(change, value_empty_map, &members);
+    return map_take(map, arena, claims);
 }
 
 enum pawl_error claims_add_user_info(struct bytes *claims, struct bytes user_info,
@@ -56,9 +52,11 @@ enum pawl_error claims_add_user_info(struct bytes *claims, struct bytes user_inf
     if (!bytes_equal(email, member_of(user_info, "email")))
         TRY(claims_set(email.size > 0 ? &user_info : claims, "email_verified", bytes_of(NULL, 0),
                        arena));
-    uint32_t count = members_append(*claims, value_empty_map, &members);
-    count += members_append(user_info, *claims, &members);
-    return map_take(&members, count, arena, claims);
+
+    const struct counted map = counted_map(&members);
+    members_append(*claims, value_empty_map, &members);
+    members_append(user_info, *claims, &members);
+    return map_take(map, arena, claims);
 }
 
 /* Some providers send flags as strings. */

@@ -6,6 +6,7 @@
 #include "programs/stats/reader.h"
 #include "programs/stats/rows/changes.h"
 #include "proto/base/failpoint.h"
+#include "proto/value/counted.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 
@@ -13,12 +14,13 @@ enum { PROBE_MS = 1000, FAILED_PROBES_LOGGED = 60, LISTEN_AGAIN_MS = 10000 };
 
 /* Queries */
 
-static void query_begin(const struct reader *reader, uint32_t further_pairs, struct buffer *query)
+static struct counted query_begin(const struct reader *reader, struct buffer *query)
 {
-    pack_map(query, 3 + further_pairs);
+    const struct counted map = counted_map(query);
     pack_pair_string(query, "cluster", channel_cluster_key(reader->cluster));
     pack_pair_unsigned(query, "protocol", PEER_PROTOCOL);
     pack_pair_unsigned(query, "retentionMs", reader->retention_ms);
+    return map;
 }
 
 /* Frees the query. */
@@ -69,7 +71,7 @@ static void *peer_probe(void *user)
         if (atomic_load(&peer->reader->peers.is_copying))
             continue;
 
-        query_begin(peer->reader, 0, &query);
+        counted_close(query_begin(peer->reader, &query));
         const bool has_answered = peer_ask(peer, &query, &reply, &diag) == PAWL_OK;
         atomic_store(&peer->is_counting,
                      has_answered &&
@@ -169,7 +171,7 @@ static enum pawl_error copy_ask(struct copy *copy)
 {
     struct reader *reader = copy->peer->reader;
     struct buffer query = {0};
-    query_begin(reader, (copy->session == 0 ? 1 : 2) + !copy->is_complete, &query);
+    const struct counted map = query_begin(reader, &query);
     if (copy->session == 0) {
         const struct coverage coverage = publisher_coverage(&reader->publisher);
         pack_text(&query, "coverage");
@@ -182,6 +184,7 @@ static enum pawl_error copy_ask(struct copy *copy)
         pack_text(&query, "after");
         pack_binary(&query, key_bytes(&copy->after));
     }
+    counted_close(map);
     return peer_ask(copy->peer, &query, &copy->reply, &copy->diag);
 }
 

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "programs/stats/rows/changes.h"
+#include "proto/value/counted.h"
 #include "runtime/clock.h"
 
 /* The changes and a chunk must fit into one reply of the channel. */
@@ -189,10 +190,11 @@ static enum pawl_error rows_answer(struct publisher *publisher, struct peer_quer
     struct transaction transaction;
     struct buffer chunk = {0};
     enum pawl_error error = PAWL_OK;
+    struct counted map = {0};
     pthread_mutex_lock(&publisher->mutex);
     const bool is_admitted = query_admit(publisher, query);
     if (is_admitted) {
-        pack_map(reply, 4 + query->wants_chunk);
+        map = counted_map(reply);
         changes_pack(publisher, query->batch, reply);
     }
     if (is_admitted && query->wants_chunk)
@@ -200,13 +202,16 @@ static enum pawl_error rows_answer(struct publisher *publisher, struct peer_quer
     pthread_mutex_unlock(&publisher->mutex);
     if (!is_admitted)
         return diag_fail(diag, PAWL_E_NOT_READY, "it has no current rows to continue with");
-    if (!query->wants_chunk)
+    if (!query->wants_chunk) {
+        counted_close(map);
         return PAWL_OK;
+    }
 
     if (error == PAWL_OK)
         error = chunk_pack(&transaction.rows, query->after, CHUNK_BYTES, &chunk);
     pack_text(reply, "chunk");
     pack_binary(reply, buffer_bytes(&chunk));
+    counted_close(map);
     buffer_done(&chunk);
     return transaction_end(&transaction, error, diag);
 }

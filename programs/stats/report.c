@@ -2,9 +2,8 @@
 
 #include "programs/stats/gather.h"
 #include "programs/stats/rows/sums.h"
+#include "proto/value/counted.h"
 #include "workflow/time/time.h"
-
-enum { COUNT_PAIRS = 6 };
 
 struct report {
     struct progress progress;
@@ -75,10 +74,11 @@ static void attribute_sums_pack(const struct report *report, const struct group 
 
 static void runs_pack(struct buffer *out, const struct group *group)
 {
-    pack_map(out, COUNT_PAIRS + 1);
+    const struct counted map = counted_map(out);
     counts_pack(out, group);
     pack_text(out, "duration");
     histogram_pack_summary(buffer_bytes(&group->sums), SLOT_DURATION, out);
+    counted_close(map);
 }
 
 static void time_ms_pack(struct buffer *out, const char *key, uint64_t ms)
@@ -197,7 +197,7 @@ static enum pawl_error values_pack(struct report *report)
     for (size_t i = 0; i < count + has_rest; i++) {
         const struct group *group = i < count ? &values->at[i] : rest;
         const uint64_t credit = count_of(group, SLOT_CREDIT);
-        pack_map(out, (i < count ? 2 : 0) + COUNT_PAIRS + 1);
+        const struct counted map = counted_map(out);
         if (i < count) {
             pack_text(out, "value");
             pack_value(out, label_part(group, 0));
@@ -205,6 +205,7 @@ static enum pawl_error values_pack(struct report *report)
         }
         counts_pack(out, group);
         attribute_sums_pack(report, group);
+        counted_close(map);
     }
     return PAWL_OK;
 }
@@ -253,7 +254,7 @@ static enum pawl_error gathered_pack(struct report *report, const struct freshne
     const bool has_definition = selection->subject.definition.size > 0;
     struct buffer *out = report->out;
     const struct periods *periods = &selection->periods;
-    pack_map(out, has_definition ? 16 : 9);
+    const struct counted map = counted_map(out);
     time_ms_pack(out, "from", periods->from_ms[0]);
     time_ms_pack(out, "until", periods->from_ms[periods->count]);
     pack_pair_string(out, "timeZone", periods->zone_name);
@@ -265,6 +266,7 @@ static enum pawl_error gathered_pack(struct report *report, const struct freshne
     series_pack(report);
     if (!has_definition) {
         parts_pack(report, "definitions", "definition");
+        counted_close(map);
         return PAWL_OK;
     }
     parts_pack(report, "versions", "version");
@@ -274,7 +276,9 @@ static enum pawl_error gathered_pack(struct report *report, const struct freshne
     names_pack(report);
     attribute_sums_pack(report, &report->gathered.total);
     pack_pair_unsigned(out, "maxGroups", ATTRIBUTE_VALUES_MAX);
-    return values_pack(report);
+    TRY(values_pack(report));
+    counted_close(map);
+    return PAWL_OK;
 }
 
 enum pawl_error report_pack(const struct rows *rows, struct bytes query,

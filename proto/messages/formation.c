@@ -7,6 +7,7 @@
 #include "proto/messages/credential.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 
 static const struct bytes format_name = BYTES_INITIAL("pawl-formation-1");
 static const struct bytes founded_format_name = BYTES_INITIAL("pawl-changed-formation-1");
@@ -154,7 +155,7 @@ static void pack_key(struct buffer *out, const char *name, const uint8_t key[KEY
 void formation_write(const struct formation *formation, struct buffer *out)
 {
     struct buffer value = {0};
-    pack_map(&value, 5u + formation->is_founded + formation->is_new);
+    const struct counted map = counted_map(&value);
     pack_pair_string(&value, "format", formation->is_founded ? founded_format_name : format_name);
     if (formation->is_founded)
         pack_pair_string(&value, "founder", formation->founder);
@@ -167,13 +168,14 @@ void formation_write(const struct formation *formation, struct buffer *out)
     pack_text(&value, "members");
     pack_array(&value, (uint32_t)formation->member_count);
     for (size_t i = 0; i < formation->member_count; i++) {
-        pack_map(&value, 2u + formation->members[i].is_standby);
+        const struct counted member = counted_map(&value);
         pack_pair_string(&value, "name", formation->members[i].name);
         pack_pair_string(&value, "client", formation->members[i].client_address);
         if (formation->members[i].is_standby) {
             pack_text(&value, "standby");
             pack_bool(&value, true);
         }
+        counted_close(member);
     }
     pack_text(&value, "credentials");
     pack_array(&value, (uint32_t)formation->credential_count);
@@ -183,6 +185,8 @@ void formation_write(const struct formation *formation, struct buffer *out)
         pack_pair_string(&value, "can", formation->credentials[i].can);
         pack_key(&value, "publicKey", formation->credentials[i].public_key);
     }
+    counted_close(map);
+
     out->is_failed |= value.is_failed;
     if (!value.is_failed)
         json_write(buffer_bytes(&value), JSON_INDENTED, out);

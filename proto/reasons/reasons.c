@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/base/utf8.h"
+#include "proto/value/counted.h"
 
 /* Longer than any name, and short enough that a hostile input cannot inflate its own error. */
 enum { TEXT_BYTES_MAX = 1024 };
@@ -89,16 +90,13 @@ struct reason reason_add(struct arena *arena, struct reason reason,
     if (value_next(&earlier, &head) != PAWL_OK || head.kind != VALUE_MAP)
         return reason;
 
-    uint32_t total = head.count;
-    for (size_t i = 0; i < count; i++)
-        total += is_added(reason, &values[i]);
-
     struct buffer map = {0};
-    pack_map(&map, total);
+    const struct counted merged = counted_map(&map);
     buffer_append(&map, earlier.at, (size_t)(earlier.end - earlier.at));
     for (size_t i = 0; i < count; i++)
         if (is_added(reason, &values[i]))
             member_pack(&map, &values[i]);
+    counted_close(merged);
 
     const struct bytes copy = arena_copy(arena, buffer_bytes(&map));
     if (!map.is_failed && copy.data != NULL)

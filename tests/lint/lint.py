@@ -1,7 +1,7 @@
-"""Run clang-tidy, ruff, shellcheck, mypy and actionlint on every file added after EXEMPT_COMMIT.
+"""Run the linters of TOOLS on every file added after EXEMPT_COMMIT.
 
-A file that existed at that commit is exempt, also after a move. mypy skips tests. Each tool must
-also reject a deliberately wrong file, so a broken configuration cannot pass unnoticed.
+A file that existed at that commit is exempt, also after a move. mypy and maps.py skip tests. Each
+tool must also reject a deliberately wrong file, so a broken configuration cannot pass unnoticed.
 """
 import argparse
 import collections
@@ -38,6 +38,9 @@ TOOLS = {
     "analyzer": Tool(
         CLANG_TIDY, "wrong.c", "int wrong(void)\n{\n    int *none = 0;\n    return *none;\n}\n",
         "NullDereference"),
+    "maps": Tool(
+        [sys.executable, ROOT / "tests" / "lint" / "maps.py"], "wrong.c",
+        "pack_map(out, 2 +\n    has_error);\n", "computed by hand"),
     "ruff": Tool(
         [VENV / "ruff", "check", "--quiet", "--no-cache", f"--config={ROOT}/ruff.toml"],
         "wrong.py", "import os\n", "F401"),
@@ -92,7 +95,7 @@ def tools_for(path):
     if path.startswith(".github/workflows/"):
         return ["actionlint"]
     if path.endswith((".c", ".h")):
-        return ["clang-tidy", "analyzer"]
+        return ["clang-tidy", "analyzer", *([] if path.startswith("tests/") else ["maps"])]
     if path.endswith(".py") or b"python" in interpreter:
         is_test = "/tests/" in f"/{path}" and not re.match(TYPED_TOOLS, path)
         return ["ruff"] if is_test else ["ruff", "mypy"]

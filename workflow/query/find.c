@@ -3,6 +3,7 @@
  */
 #include "workflow/query/scan/answer.h"
 
+#include "proto/value/counted.h"
 #include "workflow/query/scan/candidates.h"
 #include "workflow/query/scan/details.h"
 #include "workflow/query/scan/names.h"
@@ -66,20 +67,19 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
 
     const bool is_request = page->has_details && run.row.submission.size > 0;
     const bool has_outcome = is_request && run.row.request_outcome.size > 0;
-    const uint32_t pair_count = 8u + query_has_attributes(&run) + 2u * is_request + has_outcome;
-    if (page->has_details) {
-        TRY(details_pack(query, &run, pair_count, &page->row));
-    } else {
-        pack_map(query->scratch, pair_count);
-        query_head_pack(query->scratch, &run);
-    }
+    const struct counted map = counted_map(query->scratch);
+    query_head_pack(query->scratch, &run);
+    if (page->has_details)
+        TRY(details_pack(query, &run, &page->row));
     if (is_request) {
         pack_pair_string(query->scratch, "requestTitle", run_request_title(&run.row));
         pack_pair_string(query->scratch, "requestedBy", run.row.started_by);
     }
     if (has_outcome)
         pack_pair_string(query->scratch, "requestOutcome", run.row.request_outcome);
-    return query_attributes_pack(query, &run);
+    TRY(query_attributes_pack(query, &run));
+    counted_close(map);
+    return PAWL_OK;
 }
 
 static enum pawl_error page_fill(struct query *query, struct page *page)

@@ -1,5 +1,6 @@
 /* The reply to a signal. */
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
@@ -78,7 +79,7 @@ enum pawl_error query_reply(struct query *query, struct query_run *run,
                           "the signal was delivered, but the run finished as %s without a reply",
                           query_status(&run->row));
     const size_t begin = out->size;
-    pack_map(out, 2u + has_reply);
+    const struct counted map = counted_map(out);
     pack_pair_id(out, "run", run->id);
     pack_text(out, "replied");
     pack_bool(out, has_reply);
@@ -86,6 +87,8 @@ enum pawl_error query_reply(struct query *query, struct query_run *run,
         pack_text(out, "reply");
         pack_value(out, bytes_of(row.data + 1, row.size - 1));
     }
+    counted_close(map);
+
     TRY(query_answer_take(query, begin, answer_out));
     return has_reply ? PAWL_OK : PAWL_E_NOT_READY;
 }

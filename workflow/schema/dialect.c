@@ -1,5 +1,6 @@
 #include "workflow/schema/dialect.h"
 
+#include "proto/value/counted.h"
 #include "workflow/schema/hold.h"
 
 #define IS_AMONG(name, ...) is_among(name, (const char *const[]){__VA_ARGS__, NULL})
@@ -191,14 +192,15 @@ void schema_standard_pack(struct bytes schema, struct buffer *out)
     const bool is_nullable = value_map_is_true(schema, BYTES_LITERAL("nullable"));
     for (struct children at = children_of(schema); child_next(&at);)
         counts[placement_of(&at, is_nullable)]++;
-    pack_map(out, counts[PLACEMENT_KEPT] + (counts[PLACEMENT_BRANCH] > 0));
+    const struct counted map = counted_map(out);
     keywords_pack(schema, is_nullable, PLACEMENT_KEPT, out);
-    if (counts[PLACEMENT_BRANCH] == 0)
-        return;
-    pack_text(out, "anyOf");
-    pack_array(out, 2);
-    pack_map(out, counts[PLACEMENT_BRANCH]);
-    keywords_pack(schema, is_nullable, PLACEMENT_BRANCH, out);
-    pack_map(out, 1);
-    pack_pair_string(out, "type", BYTES_LITERAL("null"));
+    if (counts[PLACEMENT_BRANCH] > 0) {
+        pack_text(out, "anyOf");
+        pack_array(out, 2);
+        pack_map(out, counts[PLACEMENT_BRANCH]);
+        keywords_pack(schema, is_nullable, PLACEMENT_BRANCH, out);
+        pack_map(out, 1);
+        pack_pair_string(out, "type", BYTES_LITERAL("null"));
+    }
+    counted_close(map);
 }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "proto/value/counted.h"
 #include "workflow/shape/json_schema.h"
 #include "workflow/shape/walk.h"
 
@@ -108,10 +109,12 @@ static void definitions_pack(struct export *export, struct buffer *out)
         char name[16];
         snprintf(name, sizeof name, "s%u", i);
         pack_text(&pairs, name);
-        shape_keywords_pack(shape, shape->origin > 0, reference_pack, export, &pairs);
+        const struct counted map = counted_map(&pairs);
+        shape_keywords_pack(shape, reference_pack, export, &pairs);
         if (shape->origin > 0)
             pack_pair_string(&pairs, "x-origin",
                              export->flow->definition->tasks[shape->origin - 1]->pointer);
+        counted_close(map);
     }
     pack_text(out, "$defs");
     pack_map(out, export->count);
@@ -131,7 +134,7 @@ enum pawl_error data_flow_pack(const struct data_flow *flow, struct arena *arena
     uint32_t exported = 0;
     if (export.referenced == NULL || export.numbers == NULL)
         return PAWL_E_NO_MEMORY;
-    pack_map(out, flow != NULL ? 5 : 3);
+    const struct counted map = counted_map(out);
     pack_text(out, "valid");
     pack_bool(out, flow != NULL);
     if (flow != NULL) {
@@ -148,5 +151,6 @@ enum pawl_error data_flow_pack(const struct data_flow *flow, struct arena *arena
         if (is_exported(flow, i))
             task_pack(&export, i, out);
     definitions_pack(&export, out);
+    counted_close(map);
     return PAWL_OK;
 }

@@ -1,5 +1,6 @@
 #include "workflow/shape/json_schema.h"
 
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/schema/dialect.h"
 
@@ -209,14 +210,13 @@ static void enum_pack(const struct shape *shape, struct buffer *out)
         pack_null(out);
 }
 
-static uint32_t object_pack(const struct shape *shape, shape_part_writer write, void *user,
-                            struct buffer *out)
+static void object_pack(const struct shape *shape, shape_part_writer write, void *user,
+                        struct buffer *out)
 {
-    uint32_t count = 0, required = 0;
+    uint32_t required = 0;
     if (shape->field_count > 0) {
         pack_text(out, "properties");
         pack_map(out, shape->field_count);
-        count++;
     }
     for (uint32_t i = 0; i < shape->field_count; i++) {
         pack_string(out, shape->fields[i].name);
@@ -226,20 +226,18 @@ static uint32_t object_pack(const struct shape *shape, shape_part_writer write, 
     if (required > 0) {
         pack_text(out, "required");
         pack_array(out, required);
-        count++;
     }
     for (uint32_t i = 0; i < shape->field_count; i++)
         if (!shape->fields[i].is_optional)
             pack_string(out, shape->fields[i].name);
     if (shape->rest != REST_CLOSED)
-        return count;
+        return;
     pack_text(out, "additionalProperties");
     pack_bool(out, false);
-    return count + 1;
 }
 
-static uint32_t array_pack(const struct shape *shape, shape_part_writer write, void *user,
-                           struct buffer *out)
+static void array_pack(const struct shape *shape, shape_part_writer write, void *user,
+                       struct buffer *out)
 {
     const bool has_items = shape->element != &shape_any && shape->element != &shape_never;
     if (shape->position_count > 0) {
@@ -252,46 +250,36 @@ static uint32_t array_pack(const struct shape *shape, shape_part_writer write, v
         pack_text(out, "items");
         write(user, shape->element, out);
     }
-    return (shape->position_count > 0 ? 1U : 0U) + has_items;
 }
 
-void shape_keywords_pack(const struct shape *shape, uint32_t more, shape_part_writer write,
-                         void *user, struct buffer *out)
+void shape_keywords_pack(const struct shape *shape, shape_part_writer write, void *user,
+                         struct buffer *out)
 {
     static const char *const annotations[] = {"title", "description", "format"};
-    struct buffer pairs = {.limit = out->limit};
-    uint32_t count = 0;
-    if (shape->kinds != 0 && (shape->kinds & KIND_BINARY) == 0) {
-        type_pack(shape, &pairs);
-        count++;
-    }
+    if (shape->kinds != 0 && (shape->kinds & KIND_BINARY) == 0)
+        type_pack(shape, out);
     for (size_t i = 0; i < sizeof annotations / sizeof annotations[0]; i++) {
         if (!has(shape->schema, annotations[i]))
             continue;
-        pack_text(&pairs, annotations[i]);
-        pack_value(&pairs, keyword(shape->schema, annotations[i]));
-        count++;
+        pack_text(out, annotations[i]);
+        pack_value(out, keyword(shape->schema, annotations[i]));
     }
-    if (has(shape->schema, "enum")) {
-        enum_pack(shape, &pairs);
-        count++;
-    }
+    if (has(shape->schema, "enum"))
+        enum_pack(shape, out);
     if ((shape->kinds & KIND_OBJECT) != 0)
-        count += object_pack(shape, write, user, &pairs);
+        object_pack(shape, write, user, out);
     if ((shape->kinds & KIND_ARRAY) != 0)
-        count += array_pack(shape, write, user, &pairs);
-    pack_map(out, count + more);
-    pack_value(out, buffer_bytes(&pairs));
-    out->is_failed |= pairs.is_failed;
-    buffer_done(&pairs);
+        array_pack(shape, write, user, out);
 }
 
 /* Shared parts are repeated, so a small shape can have a huge schema. */
 static void part_inline(void *user, const struct shape *part, struct buffer *out)
 {
     uint32_t *written = user;
-    shape_keywords_pack(++*written <= WRITTEN_PARTS_MAX ? part : &shape_any, 0, part_inline, user,
+    const struct counted map = counted_map(out);
+    shape_keywords_pack(++*written <= WRITTEN_PARTS_MAX ? part : &shape_any, part_inline, user,
                         out);
+    counted_close(map);
 }
 
 void shape_schema_pack(const struct shape *shape, struct buffer *out)

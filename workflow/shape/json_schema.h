@@ -10,9 +10,9 @@ const struct shape *shape_of_schema(struct shapes *shapes, struct bytes schema, 
 /* Writes the schema of a field or an element. */
 typedef void (*shape_part_writer)(void *user, const struct shape *part, struct buffer *out);
 
-/* Appends the map of one shape's keywords. The caller then appends `more` pairs of its own. */
-void shape_keywords_pack(const struct shape *shape, uint32_t more, shape_part_writer write,
-                         void *user, struct buffer *out);
+/* Appends one shape's keywords to an open map. */
+void shape_keywords_pack(const struct shape *shape, shape_part_writer write, void *user,
+                         struct buffer *out);
 /* Appends a self-contained schema. */
 void shape_schema_pack(const struct shape *shape, struct buffer *out);
 

@@ -9,6 +9,7 @@
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 #include "workflow/query/query.h"
 #include "workflow/query/why.h"
 #include "workflow/run/control/control.h"
@@ -336,16 +337,13 @@ static void error_pack(const struct simulation *simulation, enum pawl_error erro
     const char *detail = simulation->diag.text;
     const struct reason reason = simulation->reason;
 
-    pack_map(out, 2u + (reason.name.size > 0) + (reason.values.size > 0));
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "code", bytes_string(pawl_error_name(error)));
     pack_pair_string(out, "detail",
                      bytes_string(detail[0] != '\0' ? detail : pawl_error_text(error)));
-    if (reason.name.size > 0)
-        pack_pair_string(out, "reason", reason.name);
-    if (reason.values.size > 0) {
-        pack_text(out, "values");
-        pack_value(out, reason.values);
-    }
+    pack_optional_string(out, "reason", reason.name);
+    pack_optional_value(out, "values", reason.values);
+    counted_close(map);
 }
 
 static void news_pack(const char *key, struct news *news, struct buffer *out)

@@ -6,6 +6,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/requests/commands.h"
 #include "proto/messages/fence_text.h"
+#include "proto/value/counted.h"
 
 struct report_result {
     struct msg_fence fence;
@@ -119,7 +120,7 @@ static void result_pack(const struct report_result *result, struct buffer *out)
     const struct reply_part *part = is_unreleased ? &result->release : &result->report;
     char fence[FENCE_TEXT_BYTES];
     fence_format(&result->fence, fence);
-    pack_map(out, 4u + (part->turn.size > 0));
+    const struct counted map = counted_map(out);
     if (part->turn.size > 0)
         pack_pair_string(out, "turn", part->turn);
     pack_pair_string(out, "fence", bytes_string(fence));
@@ -128,6 +129,7 @@ static void result_pack(const struct report_result *result, struct buffer *out)
     pack_pair_string(out, "detail", part->detail);
     pack_text(out, "retryable");
     pack_bool(out, part->error != PAWL_OK && pawl_error_is_retryable(part->error));
+    counted_close(map);
 }
 
 static void batch_finish(struct partition *partition, struct report_batch *batch,

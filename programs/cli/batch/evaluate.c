@@ -4,6 +4,7 @@
 #include "programs/cli/batch/evaluate.h"
 #include "proto/base/arena.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 
 enum { DISTINCT_MAX = 50, OUTCOME_COUNT = 3 };
@@ -101,12 +102,13 @@ static void results_print(const struct session *session, struct results *results
     pack_array(&out, results->count);
     for (uint32_t i = 0; i < results->count; i++) {
         const struct result_group *group = &results->groups[i];
-        pack_map(&out, 4 + reason_pair_count(group->reason));
+        const struct counted map = counted_map(&out);
         pack_pair_string(&out, "outcome", group->outcome);
         pack_pair_string(&out, "detail", group->detail);
         pack_pair_unsigned(&out, "count", group->count);
         pack_pair_string(&out, "example", group->example);
         reason_pack(&out, group->reason);
+        counted_close(map);
         total += group->count;
     }
 

@@ -3,6 +3,7 @@
 #include "programs/cli/code/turns.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/legacy.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 
 static bool is(struct bytes text, const char *expected)
@@ -46,7 +47,7 @@ static void labelled_pack(struct bytes map, const char *remark, struct bytes val
     char label[CODE_LABEL_BYTES];
     const struct bytes task = value_map_string(map, BYTES_LITERAL("task"));
     struct node_pairs pairs = node_pairs_of(map);
-    pack_map(out, pairs.left + (value.size > 0));
+    const struct counted copy = counted_map(out);
     for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
         pack_string(out, pair.key);
         if (is(pair.key, "type") && text_of(map, "event").size > 0 &&
@@ -59,6 +60,7 @@ static void labelled_pack(struct bytes map, const char *remark, struct bytes val
         pack_text(out, "value");
         pack_value(out, value);
     }
+    counted_close(copy);
 }
 
 static bool is_hidden(struct bytes name, struct bytes task)

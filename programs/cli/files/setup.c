@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 
 /* ---- the settings ---- */
 
@@ -34,18 +35,16 @@ static uint64_t size_of(struct arena *arena, struct bytes node)
     return found != NULL ? count << 10 * (found - units) : 0;
 }
 
-static const char *json_take(struct arena *arena, uint32_t pair_count, struct buffer *pairs)
+static const char *json_take(struct arena *arena, struct counted map)
 {
-    struct buffer value = {0}, json = {0};
-    pack_map(&value, pair_count);
-    buffer_append(&value, pairs->data, pairs->size);
-    memory_require(!value.is_failed && !pairs->is_failed);
-    json_write(buffer_bytes(&value), JSON_COMPACT, &json);
+    struct buffer json = {0};
+    counted_close(map);
+    memory_require(!map.out->is_failed);
+    json_write(buffer_bytes(map.out), JSON_COMPACT, &json);
     memory_require(!json.is_failed);
 
     const char *text = text_of(arena, buffer_bytes(&json));
-    buffer_done(pairs);
-    buffer_done(&value);
+    buffer_done(map.out);
     buffer_done(&json);
     return text;
 }
@@ -74,33 +73,31 @@ static const char *settings_write(const struct file_setup *setup, struct arena *
     static const char *const sizes[][2] = {{"maxFileSize", "maxFileBytes"},
                                            {"maxNamespaceSize", "maxNamespaceBytes"}};
     struct buffer pairs = {0};
-    uint32_t count = 1;
+    const struct counted map = counted_map(&pairs);
     pack_pair_string(&pairs, "directory", bytes_string(setup->directory));
     for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
         const uint64_t size = size_of(arena, member_of(section, sizes[i][0]));
         if (size > 0)
             pack_pair_unsigned(&pairs, sizes[i][1], size);
-        count += size > 0;
     }
 
     if (file_setup_has_identity(setup)) {
         const char *link = texts_format(arena, "%s/parts/files.identity", setup->data);
         pack_pair_string(&pairs, "identity", bytes_string(link));
-        count++;
     }
     if (setup->place == FILES_BUCKET) {
         pack_text(&pairs, "s3");
         bucket_pack(arena, member_of(section, "s3"), base, &pairs);
-        count++;
     }
-    return json_take(arena, count, &pairs);
+    return json_take(arena, map);
 }
 
 struct file_grant file_grant_none(struct arena *arena, const char *why)
 {
     struct buffer pairs = {0};
+    const struct counted map = counted_map(&pairs);
     pack_pair_string(&pairs, "off", bytes_string(why));
-    return (struct file_grant){.settings = json_take(arena, 1, &pairs)};
+    return (struct file_grant){.settings = json_take(arena, map)};
 }
 
 void file_setup_make(struct file_setup *setup, struct arena *arena, struct bytes section,

@@ -7,6 +7,7 @@
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 
 static struct bytes value_of(const struct pawl_answer *answer)
 {
@@ -30,7 +31,7 @@ static void unscheduled_write(struct bytes definition, const char *version, stru
 {
     struct buffer value = {0};
     struct node_pair pair, inner;
-    pack_map(&value, node_pairs_of(definition).left - 1);
+    const struct counted map = counted_map(&value);
     EACH_PAIR (pair, definition) {
         if (bytes_equal(pair.key, BYTES_LITERAL("schedule")))
             continue;
@@ -49,6 +50,7 @@ static void unscheduled_write(struct bytes definition, const char *version, stru
                 pack_value(&value, inner.value);
         }
     }
+    counted_close(map);
 
     out->is_failed |= value.is_failed;
     if (!value.is_failed)

@@ -1,6 +1,7 @@
 #include "programs/cli/types/draft.h"
 
 #include "proto/base/array.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 
 enum json_type { JSON_OBJECT, JSON_ARRAY, JSON_STRING, JSON_NUMBER, JSON_BOOLEAN, JSON_NULL };
@@ -69,7 +70,7 @@ void draft_pack(const struct draft *draft, struct buffer *out)
     }
     for (size_t i = 0; i < draft->member_count; i++)
         required += draft->members[i].draft->example_count == draft->object_count;
-    pack_map(out, 1u + (required > 0) + (draft->member_count > 0) + (draft->items != NULL));
+    const struct counted map = counted_map(out);
     pack_text(out, "type");
     kinds_pack(draft->kinds, out);
     if (required > 0) {
@@ -91,4 +92,5 @@ void draft_pack(const struct draft *draft, struct buffer *out)
         pack_text(out, "items");
         draft_pack(draft->items, out);
     }
+    counted_close(map);
 }

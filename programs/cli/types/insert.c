@@ -6,6 +6,7 @@
 #include "programs/cli/types/text.h"
 #include "proto/base/text_place.h"
 #include "proto/text/yaml.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 
 /* ---- writing ---- */
@@ -163,7 +164,7 @@ static void merged_pack(const struct insertion *insertion, struct bytes map, siz
     const struct bytes key = insertion->keys[depth], child = value_map_part(map, key);
     struct node_pairs pairs = node_pairs_of(map);
     struct node_pair pair;
-    pack_map(out, pairs.left + (child.size == 0));
+    const struct counted copy = counted_map(out);
     while (node_pair_next(&pairs, &pair))
         if (!bytes_equal(pair.key, key)) {
             pack_value(out, pair.key_node);
@@ -171,6 +172,7 @@ static void merged_pack(const struct insertion *insertion, struct bytes map, siz
         }
     pack_string(out, key);
     merged_pack(insertion, child, depth + 1, out);
+    counted_close(copy);
 }
 
 static const struct yaml_place *place_of(const struct insertion *insertion, struct bytes node)

@@ -15,6 +15,7 @@
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/text_place.h"
+#include "proto/value/counted.h"
 #include "runtime/file.h"
 #include "runtime/zones.h"
 #include "workflow/definition/read/node.h"
@@ -206,12 +207,13 @@ static const char *status_of(const struct step_draft *step, enum side side)
 static void subject_pack(const struct subject *subject, struct buffer *rows)
 {
     for (size_t i = 0; i < subject->step_count; i++) {
-        pack_map(rows, 2 + SIDES);
+        const struct counted map = counted_map(rows);
         pack_pair_string(rows, "file", bytes_string(subject->path));
         pack_pair_string(rows, "type", subject->steps[i].type);
         for (enum side side = SIDE_INPUT; side < SIDES; side++)
             pack_pair_string(rows, side_keys[side],
                              bytes_string(status_of(&subject->steps[i], side)));
+        counted_close(map);
     }
 }
 

@@ -13,6 +13,7 @@
 #include "programs/common/shell/text_file.h"
 #include "proto/base/array.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 #include "runtime/clock.h"
 
 enum {
@@ -178,12 +179,14 @@ static void result_print(const struct job *job, const struct pending *pending)
         return;
     }
     struct buffer value = {0};
-    pack_map(&value, 3u + is_new);
+    const struct counted map = counted_map(&value);
     pack_pair_unsigned(&value, "line", pending->line->number);
     pack_pair_string(&value, "result", bytes_string(result));
     pack_pair_string(&value, "workflowId", bytes_string(pending->id));
     if (is_new)
         pack_pair_string(&value, "run", bytes_string(pending->run));
+    counted_close(map);
+
     if (!value.is_failed)
         json_print(buffer_bytes(&value));
     buffer_done(&value);

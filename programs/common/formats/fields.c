@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "proto/value/counted.h"
+
 struct field {
     struct bytes name, value; /* both encoded */
 };
@@ -28,12 +30,9 @@ static uint32_t repeat_count(const struct field *first, const struct field *end)
 static void map_pack(struct field *all, size_t count, struct buffer *out)
 {
     const struct field *end = all + count;
-    uint32_t name_count = 0;
     qsort(all, count, sizeof *all, by_name_and_position);
-    for (const struct field *at = all; at < end; at += repeat_count(at, end))
-        name_count++;
 
-    pack_map(out, name_count);
+    const struct counted map = counted_map(out);
     for (const struct field *at = all; at < end;) {
         uint32_t repeats = repeat_count(at, end);
         pack_value(out, at->name);
@@ -42,6 +41,7 @@ static void map_pack(struct field *all, size_t count, struct buffer *out)
         for (; repeats > 0; repeats--, at++)
             pack_value(out, at->value);
     }
+    counted_close(map);
 }
 
 static bool field_next(struct value_cursor *cursor, struct field *field_out)

@@ -5,6 +5,7 @@
 
 #include "proto/base/suggestion.h"
 #include "proto/messages/fence_text.h"
+#include "proto/value/counted.h"
 #include "proto/value/value.h"
 
 enum name_flag {
@@ -96,8 +97,7 @@ static void fence_pack(struct bytes parts, struct buffer *out)
     pack_text(out, text);
 }
 
-/* Returns the number of pairs that it has appended. */
-static uint32_t field_convert(const struct name *field, struct bytes value, struct buffer *out)
+static void field_convert(const struct name *field, struct bytes value, struct buffer *out)
 {
     struct value_cursor cursor = value_cursor_of(value);
     struct value_head head;
@@ -107,7 +107,7 @@ static uint32_t field_convert(const struct name *field, struct bytes value, stru
     if (value_next(&cursor, &head) != PAWL_OK ||
         ((field->flags & OMIT_NULL) != 0 && head.kind == VALUE_NULL) ||
         (has_fence_parts && number_of(value, "index") == 0))
-        return 0;
+        return;
     pack_text(out, field->standard);
     if (has_fence_parts) {
         fence_pack(value, out);
@@ -122,7 +122,6 @@ static uint32_t field_convert(const struct name *field, struct bytes value, stru
     } else {
         convert(field->schema, value, true, out);
     }
-    return 1;
 }
 
 static void map_convert(enum api_schema schema, struct bytes map, bool renames_fields,
@@ -131,26 +130,21 @@ static void map_convert(enum api_schema schema, struct bytes map, bool renames_f
     const struct name *fence = renames_fields ? name_find(schema, BYTES_LITERAL(".")) : NULL;
     struct value_cursor cursor = value_cursor_of(map);
     struct value_head key;
-    struct buffer pairs = {0};
     struct bytes value;
-    uint32_t count = 0;
+    const struct counted converted = counted_map(out);
     out->is_failed |= value_next(&cursor, &key) != PAWL_OK;
     while (value_next(&cursor, &key) == PAWL_OK && value_take(&cursor, &value) == PAWL_OK) {
         const struct name *field = name_find(schema, key.bytes);
         if (field != NULL && renames_fields) {
-            count += field_convert(field, value, &pairs);
+            field_convert(field, value, out);
         } else if (fence == NULL || !is_fence_part(key.bytes)) {
-            pack_string(&pairs, key.bytes);
-            convert(field != NULL ? field->schema : API_NONE, value, renames_fields, &pairs);
-            count++;
+            pack_string(out, key.bytes);
+            convert(field != NULL ? field->schema : API_NONE, value, renames_fields, out);
         }
     }
     if (fence != NULL)
-        count += field_convert(fence, map, &pairs);
-    pack_map(out, count);
-    buffer_append(out, pairs.data, pairs.size);
-    out->is_failed |= pairs.is_failed;
-    buffer_done(&pairs);
+        field_convert(fence, map, out);
+    counted_close(converted);
 }
 
 static void convert(enum api_schema schema, struct bytes value, bool renames_fields,

@@ -6,6 +6,7 @@
 
 #include "programs/connect/call/values.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 
 enum { ASSERTION_LIFETIME_S = 3600 };
 
@@ -90,11 +91,12 @@ static void header_append(const struct service_account *account, struct buffer *
 {
     struct buffer header = {0};
 
-    pack_map(&header, account->key_id.size > 0 ? 3 : 2);
+    const struct counted map = counted_map(&header);
     pack_pair_string(&header, "alg", KEY("RS256"));
     pack_pair_string(&header, "typ", KEY("JWT"));
     if (account->key_id.size > 0)
         pack_pair_string(&header, "kid", account->key_id);
+    counted_close(map);
     part_take(&header, out);
 }
 
@@ -108,7 +110,7 @@ static void claims_append(const struct service_account *account, struct bytes sc
         value_text_append(scope, &joined);
     }
 
-    pack_map(&claims, subject.size > 0 ? 6 : 5);
+    const struct counted map = counted_map(&claims);
     pack_pair_string(&claims, "iss", account->email);
     pack_pair_string(&claims, "scope", buffer_bytes(&joined));
     pack_pair_string(&claims, "aud", bytes_string(account->token_url));
@@ -116,6 +118,7 @@ static void claims_append(const struct service_account *account, struct bytes sc
     pack_pair_unsigned(&claims, "exp", now_s + ASSERTION_LIFETIME_S);
     if (subject.size > 0)
         pack_pair_string(&claims, "sub", subject);
+    counted_close(map);
 
     claims.is_failed |= joined.is_failed;
     buffer_done(&joined);

@@ -1,6 +1,7 @@
 #include "programs/connect/call/values.h"
 
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 
 static struct value_cursor content_of(struct bytes value, enum value_kind kind)
 {
@@ -43,9 +44,9 @@ uint32_t element_count(struct bytes array)
 
 struct bytes map_overlay(struct arena *arena, struct bytes base, struct bytes over)
 {
-    struct buffer pairs = {0}, map = {0};
+    struct buffer pairs = {0};
     struct bytes name, value;
-    uint32_t count = 0;
+    const struct counted map = counted_map(&pairs);
     for (int is_over = 0; is_over <= 1; is_over++)
         for (struct value_cursor members = members_of(is_over ? over : base);
              member_next(&members, &name, &value);) {
@@ -53,13 +54,11 @@ struct bytes map_overlay(struct arena *arena, struct bytes base, struct bytes ov
                 continue;
             pack_string(&pairs, name);
             pack_value(&pairs, value);
-            count++;
         }
-    pack_map(&map, count);
-    buffer_append(&map, pairs.data, pairs.size);
-    map.is_failed |= pairs.is_failed || base.data == NULL;
-    buffer_done(&pairs);
-    return arena_take(arena, &map);
+    counted_close(map);
+
+    pairs.is_failed |= base.data == NULL;
+    return arena_take(arena, &pairs);
 }
 
 bool is_structured(struct bytes value)

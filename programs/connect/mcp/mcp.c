@@ -5,6 +5,7 @@
 #include "programs/connect/call/values.h"
 #include "programs/connect/mcp/streamable.h"
 #include "programs/connect/mcp/subprocess.h"
+#include "proto/value/counted.h"
 #include "workflow/time/duration.h"
 
 #define DEFAULT_VERSION   "2025-06-18" /* of the workflow specification */
@@ -136,10 +137,12 @@ static struct bytes meta_add(const struct session *session, struct bytes params)
     struct arena *arena = &session->call->arena;
     struct buffer own = {0}, wrapper = {0};
     const struct bytes given = member_of(params, "_meta");
-    pack_map(&own, session->is_stateless ? 4 : 1);
+    const struct counted map = counted_map(&own);
     pack_pair_string(&own, "traceparent", bytes_string(pawl_task_traceparent(session->call->task)));
     if (session->is_stateless)
         introduction_pack(session, &own);
+    counted_close(map);
+
     const struct bytes meta =
         map_overlay(arena, given.size > 0 ? given : value_empty_map, buffer_bytes(&own));
     pack_map(&wrapper, 1);

@@ -4,17 +4,20 @@
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 
 struct bytes rpc_text(struct call *call, const struct rpc *rpc)
 {
     struct buffer message = {0};
-    pack_map(&message, rpc->id != 0 ? 4 : 3);
+    const struct counted map = counted_map(&message);
     pack_pair_string(&message, "jsonrpc", KEY("2.0"));
     if (rpc->id != 0)
         pack_pair_unsigned(&message, "id", rpc->id);
     pack_pair_string(&message, "method", rpc->method);
     pack_text(&message, "params");
     pack_value(&message, rpc->params);
+    counted_close(map);
+
     const struct bytes value = arena_take(&call->arena, &message);
     return value.data != NULL ? json_text_of(&call->arena, value) : value;
 }

@@ -7,6 +7,7 @@
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
 #include "proto/base/array.h"
+#include "proto/value/counted.h"
 
 enum { FILES_BYTES_MAX = 20 << 20, TEXT_FILES_BYTES_MAX = 2 << 20, MARK_BYTES = 16 };
 
@@ -80,10 +81,11 @@ static enum pawl_error file_pack(struct call *call, const struct upload *upload,
     pack_map(out, 2);
     pack_pair_string(out, "type", is_image ? KEY("image_url") : KEY("file"));
     pack_text(out, is_image ? "image_url" : "file");
-    pack_map(out, is_image ? 1 : 2);
+    const struct counted map = counted_map(out);
     if (!is_image)
         pack_pair_string(out, "filename", bytes_string(upload->file.name));
     pack_pair_string(out, is_image ? "url" : "file_data", buffer_bytes(&url));
+    counted_close(map);
 
     out->is_failed |= url.is_failed;
     buffer_done(&url);

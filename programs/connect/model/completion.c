@@ -4,6 +4,7 @@
 
 #include "programs/connect/call/values.h"
 #include "proto/base/limits.h"
+#include "proto/value/counted.h"
 
 /* ---- the response ---- */
 
@@ -176,7 +177,7 @@ enum pawl_error completion_pack(struct call *call, const struct prompt *prompt,
                                 struct buffer *out)
 {
     struct value_cursor tool_calls = elements_of(completion->tool_calls);
-    pack_map(out, completion->value.size > 0 ? 6 : 5);
+    const struct counted map = counted_map(out);
     pack_text(out, "message");
     pack_value(out, completion->message);
     pack_pair_string(out, "text", completion->text);
@@ -194,5 +195,6 @@ enum pawl_error completion_pack(struct call *call, const struct prompt *prompt,
     pack_pair_unsigned(out, "inputTokens", usage->input_tokens);
     pack_pair_unsigned(out, "outputTokens", usage->output_tokens);
     pack_pair_unsigned(out, "totalTokens", usage->total_tokens);
+    counted_close(map);
     return PAWL_OK;
 }

@@ -1,6 +1,7 @@
 #include "programs/connect/model/prompt.h"
 
 #include "programs/connect/call/values.h"
+#include "proto/value/counted.h"
 #include "workflow/schema/dialect.h"
 #include "workflow/schema/schema.h"
 
@@ -144,10 +145,7 @@ enum pawl_error prompt_read(struct call *call, struct prompt *prompt_out)
 static void function_pack(struct bytes function, struct buffer *out)
 {
     struct bytes name, value;
-    uint32_t count = 0;
-    for (struct value_cursor members = members_of(function); member_next(&members, &name, &value);)
-        count++;
-    pack_map(out, count);
+    const struct counted map = counted_map(out);
     for (struct value_cursor members = members_of(function);
          member_next(&members, &name, &value);) {
         pack_string(out, name);
@@ -156,6 +154,7 @@ static void function_pack(struct bytes function, struct buffer *out)
         else
             pack_value(out, value);
     }
+    counted_close(map);
 }
 
 static void tools_pack(struct call *call, struct bytes tools, struct buffer *out)
@@ -192,13 +191,15 @@ static struct bytes limit_rename(struct arena *arena, struct bytes body, struct 
     const struct bytes limit = member_of(options, "max_tokens");
     const bool is_renamed = limit.size > 0 && present(options, "max_completion_tokens").size == 0;
     struct buffer change = {0};
-    pack_map(&change, 1U + is_renamed);
+    const struct counted map = counted_map(&change);
     pack_text(&change, "max_tokens");
     pack_null(&change);
     if (is_renamed) {
         pack_text(&change, "max_completion_tokens");
         pack_value(&change, limit);
     }
+    counted_close(map);
+
     const struct bytes over = arena_take(arena, &change);
     return over.data != NULL ? map_overlay(arena, body, over) : over;
 }
@@ -211,7 +212,7 @@ struct bytes prompt_body(struct call *call, const struct prompt *prompt,
     const bool needs_limit = present(provider->options, "max_completion_tokens").size == 0 &&
                              present(prompt->options, "max_completion_tokens").size == 0;
     struct buffer body = {0};
-    pack_map(&body, 2U + has_tools + has_schema + needs_limit);
+    const struct counted map = counted_map(&body);
     pack_pair_string(&body, "model", bytes_string(provider->model));
     pack_text(&body, "messages");
     pack_value(&body, prompt->messages);
@@ -223,6 +224,8 @@ struct bytes prompt_body(struct call *call, const struct prompt *prompt,
         pack_pair_unsigned(&body, "max_completion_tokens", DEFAULT_REASONING_TOKENS);
     else if (needs_limit)
         pack_pair_unsigned(&body, "max_tokens", DEFAULT_OUTPUT_TOKENS);
+    counted_close(map);
+
     const struct bytes layers[] = {provider->options, prompt->options};
     struct bytes merged = arena_take(&call->arena, &body);
     for (size_t i = 0; i < sizeof layers / sizeof *layers; i++) {

@@ -19,13 +19,14 @@ static void pack_findings(const struct findings *findings, struct buffer *out)
     pack_array(out, (uint32_t)count);
     for (size_t i = 0; i < count; i++) {
         const struct finding *finding = &findings->finding[i];
-        pack_map(out, 4 + reason_pair_count(finding->reason));
+        const struct counted map = counted_map(out);
         pack_text(out, "severity");
         pack_text(out, finding->error != PAWL_OK ? "error" : "warning");
         pack_pair_string(out, "message", bytes_string(finding->diag.text));
         pack_pair_unsigned(out, "line", (uint64_t)finding->diag.line);
         pack_pair_unsigned(out, "column", (uint64_t)finding->diag.column);
         reason_pack(out, finding->reason);
+        counted_close(map);
     }
 }
 

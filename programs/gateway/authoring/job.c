@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 
 void job_done(struct job *job)
 {
@@ -54,8 +55,7 @@ void job_pack_finding(struct job *job, const struct finding *finding)
 {
     struct buffer *out = &job->response;
     const bool has_position = finding->diag.line > 0;
-    pack_map(out, (has_position ? 4U : 2U) + (finding->code != NULL) +
-                      reason_pair_count(finding->reason));
+    const struct counted map = counted_map(out);
     reason_pack(out, finding->reason);
     if (finding->code != NULL)
         pack_pair_string(out, "code", bytes_string(finding->code));
@@ -66,6 +66,7 @@ void job_pack_finding(struct job *job, const struct finding *finding)
         pack_pair_unsigned(out, "line", (uint64_t)finding->diag.line);
         pack_pair_unsigned(out, "column", (uint64_t)finding->diag.column);
     }
+    counted_close(map);
 }
 
 void job_pack_findings(struct job *job, const struct finding *findings, size_t count)

@@ -53,13 +53,14 @@ static void blockers_pack(struct bytes refusals, struct buffer *out)
     pack_array(out, elements.left);
     while (node_element_next(&elements, &refusal)) {
         const bool needs_mapping = value_map_is_true(refusal, BYTES_LITERAL("needsMapping"));
-        pack_map(out, 2U + needs_mapping);
+        const struct counted map = counted_map(out);
         pack_pair_string(out, "task", value_map_string(refusal, BYTES_LITERAL("task")));
         pack_pair_string(out, "reason", value_map_string(refusal, BYTES_LITERAL("because")));
         if (needs_mapping) {
             pack_text(out, "needsMapping");
             pack_bool(out, true);
         }
+        counted_close(map);
     }
 }
 
@@ -164,7 +165,7 @@ enum pawl_error job_evaluate(struct job *job)
     if (is_compiled)
         failure.error = authoring_evaluate(expression, input, variables.values, output_add,
                                            &outputs, &failure.diag);
-    pack_map(&job->response, failure.error == PAWL_OK ? 2 : 3);
+    const struct counted map = counted_map(&job->response);
     pack_text(&job->response, "outputs");
     pack_array(&job->response, outputs.count);
     pack_value(&job->response, buffer_bytes(&outputs.values));
@@ -177,6 +178,8 @@ enum pawl_error job_evaluate(struct job *job)
         pack_text(&job->response, "error");
         job_pack_finding(job, &failure);
     }
+    counted_close(map);
+
     job->response.is_failed |= outputs.values.is_failed;
     buffer_done(&outputs.values);
     return failure.error == PAWL_E_NO_MEMORY ? PAWL_E_NO_MEMORY : PAWL_OK;

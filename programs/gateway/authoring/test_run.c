@@ -2,6 +2,7 @@
  * are those in the request. */
 #include "programs/gateway/authoring/operations.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 
 static const char *status_of(enum played_end end)
@@ -43,7 +44,7 @@ static void steps_pack(const struct played *played, struct buffer *out)
     pack_array(out, (uint32_t)played->step_count);
     for (size_t i = 0; i < played->step_count; i++) {
         const struct played_step *step = &played->steps[i];
-        pack_map(out, step->task.size > 0 ? 4 : 3);
+        const struct counted map = counted_map(out);
         if (step->task.size > 0)
             pack_pair_string(out, "task", step->task);
         pack_pair_string(out, "type", step->type);
@@ -51,6 +52,7 @@ static void steps_pack(const struct played *played, struct buffer *out)
         pack_value(out, step->arguments.size > 0 ? step->arguments : value_null);
         pack_text(out, "compensation");
         pack_bool(out, step->is_compensation);
+        counted_close(map);
     }
 }
 
@@ -78,7 +80,7 @@ static enum pawl_error scenario_run(struct job *job, const struct scenarios *sce
     const char *member = result_member(&played);
     const bool has_task =
         (played.end == PLAYED_ASKS || played.end == PLAYED_UNANSWERED) && played.task.size > 0;
-    pack_map(out, 11U + (member != NULL) + has_task);
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "scenario", scenarios->scenario[number].name);
     pack_text(out, "passed");
     pack_bool(out, findings->count == first);
@@ -99,6 +101,7 @@ static enum pawl_error scenario_run(struct job *job, const struct scenarios *sce
     names_pack("compensations", &played.undone, out);
     names_pack("emitted", &played.emitted, out);
     pack_pair_unsigned(out, "durationMs", played.took_us / 1000);
+    counted_close(map);
     return PAWL_OK;
 }
 

@@ -2,6 +2,7 @@
 
 #include "programs/common/shell/sso_protocol.h"
 #include "programs/gateway/base/members.h"
+#include "proto/value/counted.h"
 
 enum { THREADS_MAX = 16, WAITING_MAX = 2048, SUSPECT_WAITING_MAX = 256 };
 
@@ -21,17 +22,16 @@ struct query *sso_ask(struct sso *sso, const char *operation, const char *const 
 {
     struct query_queue *queue = strcmp(operation, SSO_EXCHANGE) == 0 ? &sso->tokens : &sso->logins;
     struct buffer content = {0};
-    size_t count = 0;
     if (queue->waiting_count >=
         (callers_is_suspect(sso->callers, address) ? SUSPECT_WAITING_MAX : WAITING_MAX))
         return NULL;
-    while (members[count] != NULL)
-        count += 2;
-    pack_map(&content, 2 + (uint32_t)count / 2);
+
+    const struct counted map = counted_map(&content);
     pack_pair_string(&content, "cluster", channel_cluster_key(sso->callers->config->cluster));
     pack_pair_string(&content, "operation", bytes_string(operation));
-    for (size_t i = 0; i < count; i += 2)
+    for (size_t i = 0; members[i] != NULL; i += 2)
         pack_pair_string(&content, members[i], bytes_string(members[i + 1]));
+    counted_close(map);
     return query_start(queue, &content, answered, user);
 }
 

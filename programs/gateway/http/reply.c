@@ -14,6 +14,7 @@
 #include "proto/base/utf8.h"
 #include "proto/reasons/legacy.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 #include "runtime/clock.h"
 
 void reply_headers_add(struct request *request, const char *content_type)
@@ -58,7 +59,7 @@ void problem_write(const struct request *request, const struct problem *problem,
     struct buffer value = {0}, detail = {0};
     utf8_repair(bytes_string(has_detail ? problem->detail : pawl_error_text(problem->error)),
                 &detail);
-    pack_map(&value, 7 + more.count + reason_pair_count(reason));
+    const struct counted map = counted_map(&value);
     pack_pair_string(&value, "type", BYTES_LITERAL("about:blank"));
     pack_pair_string(&value, "title", bytes_string(MHD_get_reason_phrase_for(status_of(problem))));
     pack_pair_unsigned(&value, "status", status_of(problem));
@@ -72,6 +73,8 @@ void problem_write(const struct request *request, const struct problem *problem,
         pack_string(&value, more.key);
         pack_value(&value, more.value);
     }
+    counted_close(map);
+
     if (value.is_failed)
         json_out->is_failed = true;
     else

@@ -3,6 +3,7 @@
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "proto/text/yaml.h"
+#include "proto/value/counted.h"
 
 enum {
     MERGED_DEPTH = 3, /* the document, `paths` or `components`, and a path or a kind of component */
@@ -89,10 +90,7 @@ static bool merge(struct bytes a, struct bytes b, unsigned depth, struct arena *
         return true;
     }
 
-    uint32_t count = old.count;
-    for (uint32_t i = 0; i < added.count; i++)
-        count += map_index_find(old, added.members[i].key).size == 0;
-    pack_map(out, count);
+    const struct counted map = counted_map(out);
 
     for (uint32_t i = 0; i < old.count; i++) {
         const struct indexed_member at = old.members[i];
@@ -110,6 +108,7 @@ static bool merge(struct bytes a, struct bytes b, unsigned depth, struct arena *
             pack_string(out, added.members[i].key);
             pack_value(out, added.members[i].value);
         }
+    counted_close(map);
     return true;
 }
 

@@ -5,6 +5,7 @@
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/openapi/document.h"
+#include "proto/value/counted.h"
 
 struct compiled_shape {
     struct compiled_shape *next;
@@ -29,10 +30,7 @@ static void lists_join(struct bytes a, struct bytes b, struct buffer *out)
 /* Appends the map `under` with the members of `over` laid over it. */
 static void overlay(struct bytes under, struct bytes over, bool is_schema, struct buffer *out)
 {
-    uint32_t count = members_of(under).count;
-    for (struct members at = members_of(over); members_next(&at);)
-        count += value_map_part(under, at.key).size == 0;
-    pack_map(out, count);
+    const struct counted copy = counted_map(out);
     for (struct members at = members_of(under); members_next(&at);) {
         const struct bytes other = value_map_part(over, at.key);
         pack_string(out, at.key);
@@ -48,6 +46,7 @@ static void overlay(struct bytes under, struct bytes over, bool is_schema, struc
             pack_string(out, at.key);
             pack_value(out, at.value);
         }
+    counted_close(copy);
 }
 
 /* Lays a schema, after the parts of its allOf, over *merged. */

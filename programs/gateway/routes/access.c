@@ -4,6 +4,7 @@
 #include "programs/common/admin/credentials.h"
 #include "programs/gateway/http/request_id.h"
 #include "programs/gateway/routes/route.h"
+#include "proto/value/counted.h"
 
 void route_whoami(struct request *request)
 {
@@ -84,11 +85,12 @@ static void on_created(struct request *request, struct pawl_answer *answer)
         secret_derive(request, first);
     out.is_failed = creation->options.kind == PAWL_CREDENTIAL_TOKEN &&
                     credential_join_token(&creation->credential, &creation->join_token) != PAWL_OK;
-    pack_map(&out, creation->options.kind == PAWL_CREDENTIAL_TOKEN ? 3 : 4);
+    const struct counted map = counted_map(&out);
     pack_pair_string(&out, "name", value_map_string(answer_value(answer), BYTES_LITERAL("name")));
     pack_text(&out, "expiresAt");
     pack_value(&out, member_of(answer_value(answer), "expiresAt"));
     pack_secrets(creation, &out);
+    counted_close(map);
     request_reply_take(request, 201, &out);
 }
 

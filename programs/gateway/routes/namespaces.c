@@ -4,6 +4,7 @@
 
 #include "client/lib/receipts.h"
 #include "programs/gateway/routes/route.h"
+#include "proto/value/counted.h"
 
 void route_list_quotas(struct request *request)
 {
@@ -50,7 +51,7 @@ static void pack_quota(struct bytes body, struct buffer *out)
                                            {"maxPayloadBytes", "payload"},
                                            {"maxEventBytes", "events"},
                                            {"startBurst", "burst"}};
-    pack_map(out, members_of(body).count - (member_of(body, "startWindowMs").size > 0));
+    const struct counted map = counted_map(out);
     if (member_of(body, "maxStarts").size > 0)
         pack_start_rate(body, out);
     if (member_of(body, "dedupMs").size > 0) {
@@ -66,6 +67,7 @@ static void pack_quota(struct bytes body, struct buffer *out)
         pack_text(out, names[i][1]);
         pack_value(out, value);
     }
+    counted_close(map);
 }
 
 void route_set_quota(struct request *request)

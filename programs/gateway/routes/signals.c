@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "programs/gateway/base/fields.h"
+#include "proto/value/counted.h"
 
 void route_signal_with_start(struct request *request)
 {
@@ -28,29 +29,16 @@ static void conclude(struct request *request, struct bytes reply)
 {
     static const char *const keys[] = {"id",         "source",  "known",      "run",
                                        "workflowId", "started", "replacedRun"};
-    enum { KEY_COUNT = sizeof keys / sizeof *keys };
     const struct bytes *receipt = request->state;
     struct buffer out = {0};
-    struct bytes values[KEY_COUNT];
-    uint32_t count = 0;
-    for (size_t i = 0; i < KEY_COUNT; i++) {
-        values[i] = value_map_part(*receipt, bytes_string(keys[i]));
-        count += values[i].size > 0;
-    }
 
-    pack_map(&out, count + 1 + (reply.size > 0));
-    for (size_t i = 0; i < KEY_COUNT; i++) {
-        if (values[i].size == 0)
-            continue;
-        pack_text(&out, keys[i]);
-        pack_value(&out, values[i]);
-    }
+    const struct counted map = counted_map(&out);
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+        pack_optional_value(&out, keys[i], value_map_part(*receipt, bytes_string(keys[i])));
     pack_text(&out, "replied");
     pack_bool(&out, reply.size > 0);
-    if (reply.size > 0) {
-        pack_text(&out, "reply");
-        pack_value(&out, reply);
-    }
+    pack_optional_value(&out, "reply", reply);
+    counted_close(map);
     request_reply_take(request, reply.size > 0 ? 200 : 202, &out);
 }
 

@@ -1,6 +1,8 @@
 /* Reading one workflow, and searching and counting many. */
 #include "programs/gateway/routes/route.h"
 
+#include "proto/value/counted.h"
+
 static struct pawl_target target_of(struct request *request)
 {
     return (struct pawl_target){.size = sizeof(struct pawl_target),
@@ -48,11 +50,8 @@ static void reply_search(struct request *request, struct bytes last_page)
     const struct search *search = request->state;
     struct buffer out = {.is_failed = search->workflows.is_failed};
     const struct bytes tasks = value_map_part(last_page, BYTES_LITERAL("tasks"));
-    pack_map(&out, 3u + (search->warning.size > 0) + (tasks.size > 0));
-    if (tasks.size > 0) {
-        pack_text(&out, "tasks");
-        pack_value(&out, tasks);
-    }
+    const struct counted map = counted_map(&out);
+    pack_optional_value(&out, "tasks", tasks);
     if (search->is_count) {
         pack_pair_unsigned(&out, "count", search->count);
     } else {
@@ -66,6 +65,7 @@ static void reply_search(struct request *request, struct bytes last_page)
     pack_bool(&out, value_map_is_true(last_page, BYTES_LITERAL("scans")));
     if (search->warning.size > 0)
         pack_pair_string(&out, "note", search->warning);
+    counted_close(map);
     request_reply_take(request, 200, &out);
 }
 

@@ -7,6 +7,7 @@
 #include "programs/gateway/routes/route.h"
 
 #include "programs/gateway/service/handlers.def"
+#include "proto/value/counted.h"
 
 /* A query keeps its share if the client hangs up, because the reader goes on working. */
 struct pending {
@@ -45,12 +46,13 @@ static void content_pack(struct request *request, struct buffer *out)
     static const char *const parameters[] = {"version",  "attribute", "from",  "until",
                                              "interval", "timeZone",  "sortBy"};
     enum { PARAMETER_COUNT = sizeof parameters / sizeof parameters[0] };
-    pack_map(out, 3 + PARAMETER_COUNT);
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "cluster", channel_cluster_key(request->gateway->config->cluster));
     pack_pair_string(out, "namespace", bytes_string(request->namespace_name));
     pack_pair_string(out, "definition", bytes_string(request_text(request, "name")));
     for (size_t i = 0; i < PARAMETER_COUNT; i++)
         pack_pair_string(out, parameters[i], bytes_string(request_text(request, parameters[i])));
+    counted_close(map);
 }
 
 static void report_ask(struct request *request)

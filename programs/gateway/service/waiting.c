@@ -8,6 +8,7 @@
 #include "programs/gateway/service/handlers.def"
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 
 enum { OK = 200, CREATED = 201, ACCEPTED = 202 };
 
@@ -44,7 +45,7 @@ static void failure_reply(struct request *request, struct bytes result)
     struct buffer members = {0};
     if (reason.size == 0)
         reason = value_map_string(fault, BYTES_LITERAL("title"));
-    pack_map(&members, has_error ? 4 : 3);
+    const struct counted map = counted_map(&members);
     member_copy(result, "namespace", &members);
     member_copy(result, "workflowId", &members);
     member_copy(result, "run", &members);
@@ -52,6 +53,8 @@ static void failure_reply(struct request *request, struct bytes result)
         pack_text(&members, "error");
         pack_value(&members, fault);
     }
+    counted_close(map);
+
     const bool is_fault = text_is(status_of(result), "faulted");
     if (!is_fault)
         (void)diag_fail(&request->diag, PAWL_OK, "the workflow was %.*s", SHOWN(status_of(result)));
@@ -170,7 +173,7 @@ static void started_pack(const struct request *request, struct bytes status, str
                                                                                   : NULL;
     const bool is_queued = value_map_is_true(started, BYTES_LITERAL("queued"));
     const bool has_replaced = member_of(started, "replacedRun").size > 0;
-    pack_map(out, 5u + (ending != NULL) + is_queued + has_replaced);
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "namespace", bytes_string(request->namespace_name));
     member_copy(started, "workflowId", out);
     member_copy(started, "run", out);
@@ -183,6 +186,7 @@ static void started_pack(const struct request *request, struct bytes status, str
         member_copy(started, "replacedRun", out);
     if (ending != NULL)
         member_copy(result, ending, out);
+    counted_close(map);
 }
 
 static void started_conclude(struct request *request, struct bytes status, struct bytes result)

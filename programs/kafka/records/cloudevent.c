@@ -5,6 +5,7 @@
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
 #include "programs/kafka/formats/octets.h"
+#include "proto/value/counted.h"
 
 #define HEADER_PREFIX "ce_"
 
@@ -16,22 +17,17 @@ static bool is_repeated_later(const struct message *message, size_t index)
     return false;
 }
 
-uint32_t headers_pack(const struct message *message, const char *prefix, struct buffer *out)
+void headers_pack(const struct message *message, const char *prefix, struct buffer *out)
 {
-    uint32_t count = 0;
     for (size_t i = 0; i < message->header_count; i++) {
         const struct header *header = &message->headers[i];
         const struct bytes name = bytes_string(header->name);
         if (!bytes_have_prefix(name, bytes_string(prefix)) || !utf8_is_valid(name) ||
             is_repeated_later(message, i))
             continue;
-        count++;
-        if (out == NULL)
-            continue;
         pack_text(out, header->name + strlen(prefix));
         octets_pack(header->value, out);
     }
-    return count;
 }
 
 /* ---- reading ---- */
@@ -109,8 +105,8 @@ static enum pawl_error attributes_pack(const struct message *message, enum recor
         format != FORMAT_TEXT && format != FORMAT_BYTES && !media_type_is_json(type);
     if (message_header(message, "ce_data").data || message_header(message, "ce_data_base64").data)
         return diag_fail(diag, PAWL_E_INVALID, "a header cannot hold the data of a CloudEvent");
-    pack_map(out, headers_pack(message, HEADER_PREFIX, NULL) + has_type + is_base64);
-    (void)headers_pack(message, HEADER_PREFIX, out);
+    const struct counted map = counted_map(out);
+    headers_pack(message, HEADER_PREFIX, out);
     if (has_type) {
         pack_text(out, "datacontenttype");
         octets_pack(is_converted ? BYTES_LITERAL("application/json") : type, out);
@@ -119,6 +115,7 @@ static enum pawl_error attributes_pack(const struct message *message, enum recor
         pack_text(out, "data_base64");
         base64_pack(message->value, out);
     }
+    counted_close(map);
     return PAWL_OK;
 }
 

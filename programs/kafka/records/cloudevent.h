@@ -19,8 +19,8 @@ bool value_has_schema(const struct message *message, enum record_format format,
 void cloudevent_encode(struct bytes event, bool is_data_omitted, struct arena *arena,
                        struct message *message);
 
-/* Packs the headers whose names start with `prefix` as pairs, without the prefix, and returns their
- * number. The last of several with one name counts. With `out` NULL, only counts. */
-uint32_t headers_pack(const struct message *message, const char *prefix, struct buffer *out);
+/* Packs the headers whose names start with `prefix` as pairs, without the prefix. The last of
+ * several with one name counts. */
+void headers_pack(const struct message *message, const char *prefix, struct buffer *out);
 
 #endif

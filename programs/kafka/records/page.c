@@ -4,13 +4,15 @@
 
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
+#include "proto/value/counted.h"
 
 struct exporting {
     const struct mapping *mapping;
     const char *namespace_name;
     struct arena *arena;
     struct exports *exports;
-    struct buffer event; /* the one that is being built */
+    struct buffer event;      /* the one that is being built */
+    struct counted event_map; /* open between event_begin and event_end */
 };
 
 static struct bytes text_of(struct bytes map, const char *key)
@@ -20,12 +22,12 @@ static struct bytes text_of(struct bytes map, const char *key)
 
 /* Starts an event with the required attributes. `definition` may be empty. */
 static void event_begin(struct exporting *exporting, struct bytes id, struct bytes definition,
-                        const char *type_prefix, struct bytes type, uint32_t more_count)
+                        const char *type_prefix, struct bytes type)
 {
     struct buffer *out = &exporting->event;
     char text[2 * NAME_BYTES_MAX + EVENT_TYPE_BYTES_MAX];
     buffer_reset(out);
-    pack_map(out, 4 + more_count);
+    exporting->event_map = counted_map(out);
     pack_pair_string(out, "specversion", BYTES_LITERAL("1.0"));
     pack_pair_string(out, "id", id);
     snprintf(text, sizeof text, "/%s%s%.*s", exporting->namespace_name,
@@ -37,6 +39,7 @@ static void event_begin(struct exporting *exporting, struct bytes id, struct byt
 
 static struct bytes event_end(struct exporting *exporting)
 {
+    counted_close(exporting->event_map);
     return exporting->event.is_failed
                ? bytes_of(NULL, 0)
                : arena_copy(exporting->arena, buffer_bytes(&exporting->event));
@@ -64,8 +67,7 @@ static enum pawl_error gap_export(struct exporting *exporting, struct bytes page
     char id[128];
     snprintf(id, sizeof id, "%s-%lld%.*s", reason, (long long)index,
              cluster != NULL ? (int)(next.data + next.size - cluster) : 0, (const char *)cluster);
-    event_begin(exporting, bytes_string(id), BYTES_LITERAL(""), "pawl.feed.", BYTES_LITERAL("gap"),
-                1);
+    event_begin(exporting, bytes_string(id), BYTES_LITERAL(""), "pawl.feed.", BYTES_LITERAL("gap"));
     pack_text(&exporting->event, "data");
     pack_map(&exporting->event, 2);
     pack_pair_string(&exporting->event, "reason", bytes_string(reason));
@@ -110,7 +112,7 @@ static enum pawl_error emitted_export(struct exporting *exporting, const char *t
                             false};
     if (value_kind_of(export.event) != VALUE_MAP) {
         event_begin(exporting, text_of(history, "detail"), text_of(history, "definition"), "",
-                    text_of(history, "type"), 1);
+                    text_of(history, "type"));
         pack_pair_string(&exporting->event, "time", text_of(history, "time"));
         export.event = event_end(exporting);
         export.is_data_omitted = true;
@@ -128,7 +130,7 @@ static enum pawl_error history_export(struct exporting *exporting, const char *t
     if (schema != API_NONE)
         type = names_standard(API_HistoryEventType, type);
     event_begin(exporting, text_of(history, "id"), text_of(history, "definition"), "pawl.history.",
-                type, 3);
+                type);
     pack_pair_string(&exporting->event, "subject", workflow_id);
     pack_pair_string(&exporting->event, "time", text_of(history, "time"));
     pack_text(&exporting->event, "data");
@@ -157,7 +159,10 @@ enum pawl_error page_export(const struct mapping *mapping, const char *namespace
                             struct bytes page, uint64_t reported_index, struct arena *arena,
                             struct exports *exports_out)
 {
-    struct exporting exporting = {mapping, namespace_name, arena, exports_out, {0}};
+    struct exporting exporting = {.mapping = mapping,
+                                  .namespace_name = namespace_name,
+                                  .arena = arena,
+                                  .exports = exports_out};
     struct node_elements events = node_elements_of(member_of(page, "events"));
     struct bytes history;
     *exports_out = (struct exports){0};

@@ -6,6 +6,7 @@
 #include "programs/kafka/formats/octets.h"
 #include "programs/kafka/records/cloudevent.h"
 #include "proto/base/limits.h"
+#include "proto/value/counted.h"
 
 enum { HEADERS_MAX = 1000 };
 
@@ -60,7 +61,7 @@ static enum pawl_error record_pack(struct decoded *decoded, struct pawl_diag *di
     struct buffer *out = &decoded->record;
     if (message->header_count > HEADERS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "the record has more than %d headers", HEADERS_MAX);
-    pack_map(out, 7U + decoded->has_schema);
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "id", bytes_string(decoded->id));
     pack_pair_string(out, "topic", bytes_string(message->topic));
     pack_pair_unsigned(out, "partition", (uint64_t)message->partition);
@@ -74,13 +75,16 @@ static enum pawl_error record_pack(struct decoded *decoded, struct pawl_diag *di
         TRY(format_decode(decoded->key_format, &decoded->schemas, "key", message->key, out, NULL,
                           diag));
     pack_text(out, "headers");
-    const uint32_t count = headers_pack(message, "", NULL);
-    pack_map(out, count);
-    (void)headers_pack(message, "", out);
-    if (!decoded->has_schema)
-        return PAWL_OK;
-    pack_text(out, "schema");
-    return format_schema_pack(decoded->value_format, &decoded->schemas, message->value, out, diag);
+    const struct counted headers = counted_map(out);
+    headers_pack(message, "", out);
+    counted_close(headers);
+    if (decoded->has_schema) {
+        pack_text(out, "schema");
+        TRY(format_schema_pack(decoded->value_format, &decoded->schemas, message->value, out,
+                               diag));
+    }
+    counted_close(map);
+    return PAWL_OK;
 }
 
 static enum pawl_error parts_decode(struct decoded *decoded, const struct rule_formats *formats,

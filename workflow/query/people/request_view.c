@@ -93,10 +93,7 @@ static void declared_pack(struct buffer *out, struct bytes value, struct bytes s
     }
 
     struct node_pair pair;
-    uint32_t count = 0;
-    for (struct node_pairs at = node_pairs_of(value); node_pair_next(&at, &pair);)
-        count += value_map_part(properties, pair.key).size > 0;
-    pack_map(out, count);
+    const struct counted map = counted_map(out);
     for (struct node_pairs at = node_pairs_of(value); node_pair_next(&at, &pair);) {
         const struct bytes property = value_map_part(properties, pair.key);
         if (property.size == 0)
@@ -104,6 +101,7 @@ static void declared_pack(struct buffer *out, struct bytes value, struct bytes s
         pack_string(out, pair.key);
         declared_pack(out, pair.value, property);
     }
+    counted_close(map);
 }
 
 /* Applies to each member of `fields` its schema in `schemas`. */
@@ -260,11 +258,8 @@ static void view_pack(struct buffer *out, const struct query_run *run, const str
                     {"changes", parts->changes},      {"tasks", parts->tasks},
                     {"holders", parts->holders}};
     const size_t optional_count = sizeof optional / sizeof optional[0];
-    uint32_t count = 6u + is_finished + 2u * is_whole + parts->can_withdraw;
-    for (size_t i = 0; i < optional_count; i++)
-        count += optional[i].value.size > 0;
 
-    pack_map(out, count);
+    const struct counted map = counted_map(out);
     pack_pair_id(out, "id", run->id);
     pack_pair_string(out, "namespace", row->namespace_name);
     pack_pair_string(out, "definition", row->definition);
@@ -277,21 +272,15 @@ static void view_pack(struct buffer *out, const struct query_run *run, const str
         time_pack(row->ended_us, out);
     }
 
-    for (size_t i = 0; i < optional_count; i++) {
-        if (optional[i].value.size == 0)
-            continue;
-        pack_text(out, optional[i].key);
-        pack_value(out, optional[i].value);
-    }
-    if (parts->can_withdraw) {
-        pack_text(out, "cancellable");
-        pack_bool(out, true);
-    }
+    for (size_t i = 0; i < optional_count; i++)
+        pack_optional_value(out, optional[i].key, optional[i].value);
+    pack_optional_flag(out, "cancellable", parts->can_withdraw);
     if (is_whole) {
         pack_pair_string(out, "requestedBy", row->started_by);
         pack_text(out, "truncated");
         pack_bool(out, parts->is_truncated);
     }
+    counted_close(map);
 }
 
 /* A cancelled run stays open while it drains, cleans up and compensates. */

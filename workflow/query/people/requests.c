@@ -1,6 +1,7 @@
 /* All that the permission `request` can read: the offered forms, and the caller's own requests. */
 #include <stdio.h>
 
+#include "proto/value/counted.h"
 #include "workflow/query/people/directory.h"
 #include "workflow/query/people/request_view.h"
 #include "workflow/rows/find.h"
@@ -88,7 +89,7 @@ static enum pawl_error form_pack(struct query *query, struct bytes space, struct
     struct request_form form;
     TRY(wf_request_form_find(&query->rows, space, name, &form, is_whole ? query->diag : NULL));
     const bool has_schema = is_whole && form.schema.size > 0;
-    pack_map(out, 3u + (form.summary.size > 0) + has_schema);
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "namespace", space);
     pack_pair_string(out, "definition", name);
     pack_pair_string(out, "title", form.title);
@@ -98,6 +99,7 @@ static enum pawl_error form_pack(struct query *query, struct bytes space, struct
         pack_text(out, "form");
         TRY(directory_form_pack(query, space, form.schema, asked->viewer.email));
     }
+    counted_close(map);
     return PAWL_OK;
 }
 

@@ -24,8 +24,7 @@ void wf_assignment_pack(const struct msg_handout *step, uint64_t clock_ms, struc
     fence_format(&step->fence, fence);
     traceparent_of_step(step->run, step->step, step->attempt, traceparent);
 
-    pack_map(out, 13u + (step->checkpoint.size > 0) + step->is_of_function +
-                      (step->operation != 0) + (step->rules != 0) + (step->baggage.size > 0));
+    const struct counted map = counted_map(out);
     if (step->rules != 0)
         pack_pair_unsigned(out, "rules", step->rules);
     if (step->is_of_function)
@@ -52,4 +51,5 @@ void wf_assignment_pack(const struct msg_handout *step, uint64_t clock_ms, struc
     pack_bool(out, step->is_at_most_once);
     pack_pair_string(out, "traceparent", bytes_string(traceparent));
     pack_optional_string(out, "baggage", step->baggage);
+    counted_close(map);
 }

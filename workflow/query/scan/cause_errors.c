@@ -5,6 +5,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/utf8.h"
+#include "proto/value/counted.h"
 #include "workflow/rows/find.h"
 
 enum { SCAN_ROWS = 128, DISTINCT_MAX = 1000, LISTED_MAX = 10, DETAIL_BYTES_MAX = 500 };
@@ -89,7 +90,7 @@ static enum pawl_error group_pack(struct query *query, const struct error_group 
     snprintf(id, sizeof id, "%016llx", (unsigned long long)group->id);
 
     const bool has_error = incident.error_type.size > 0;
-    pack_map(out, has_error ? 7 : 4);
+    const struct counted map = counted_map(out);
     pack_pair_string(out, "cause", bytes_string(id));
     pack_pair_unsigned(out, "count", group->count);
     pack_pair_string(out, "detail", utf8_cut(incident.detail, DETAIL_BYTES_MAX));
@@ -99,6 +100,7 @@ static enum pawl_error group_pack(struct query *query, const struct error_group 
         pack_pair_unsigned(out, "status", incident.error_status);
         pack_pair_string(out, "title", incident.error_title);
     }
+    counted_close(map);
     return PAWL_OK;
 }
 

@@ -8,7 +8,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
 
-enum { COUNT_OVERHEAD_BYTES = 80, DETAILS_PAIRS = 2 };
+enum { COUNT_OVERHEAD_BYTES = 80 };
 
 struct task_count {
     struct bytes path;
@@ -122,7 +122,7 @@ static enum pawl_error undo_keys_collect(struct key_list *found, const struct qu
 }
 
 enum pawl_error details_pack(struct query *query, const struct query_run *run,
-                             uint32_t other_pair_count, struct arena *scratch)
+                             struct arena *scratch)
 {
     struct key_list found = {.rows = {.view = query->rows.view, .arena = scratch},
                              .namespace_name = run->row.namespace_name};
@@ -132,8 +132,6 @@ enum pawl_error details_pack(struct query *query, const struct query_run *run,
         TRY(undo_keys_collect(&found, run));
 
     const bool has_keys = run->row.unknown_count > 0 || found.count > 0;
-    pack_map(query->scratch, other_pair_count + DETAILS_PAIRS + has_keys);
-    query_head_pack(query->scratch, run);
     TRY(tasks_pack(query, &run->row, scratch));
 
     struct bytes message;

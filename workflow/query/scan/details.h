@@ -4,11 +4,10 @@
 
 #include "workflow/query/scan/answer.h"
 
-/* Begins the map of a run: its head, `tasks`, `errorMessage` and any `unknownKeys`.
- * `other_pair_count` counts the head and what the caller appends. `scratch` holds the rows that it
- * reads. */
+/* Appends `tasks`, `errorMessage` and any `unknownKeys` to the open map of a run. `scratch` holds
+ * the rows that it reads. */
 MUST_USE enum pawl_error details_pack(struct query *query, const struct query_run *run,
-                                      uint32_t other_pair_count, struct arena *scratch);
+                                      struct arena *scratch);
 
 /* Starts zeroed, and lives in the arena of the query. */
 struct task_counts {

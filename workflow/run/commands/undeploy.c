@@ -3,6 +3,7 @@
  *
  * It also withdraws a version, which keeps its runs but is never the latest, and restores one. */
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
@@ -205,7 +206,7 @@ static enum pawl_error answer_make(struct decide *decide, struct bytes latest)
     struct bytes scheduled;
     TRY(scheduled_version(decide, &scheduled));
     const size_t begin = out->size;
-    pack_map(out, target->operation == UNDEPLOY_DELETE ? 5 : 6);
+    const struct counted map = counted_map(out);
     if (target->operation != UNDEPLOY_DELETE) {
         pack_text(out, "withdrawn");
         pack_bool(out, target->operation == UNDEPLOY_WITHDRAW);
@@ -220,6 +221,7 @@ static enum pawl_error answer_make(struct decide *decide, struct bytes latest)
         pack_null(out);
     pack_text(out, "scheduled");
     pack_bool(out, scheduled.size > 0);
+    counted_close(map);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 

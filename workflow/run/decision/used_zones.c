@@ -1,5 +1,6 @@
 #include "workflow/run/decision/used_zones.h"
 
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
@@ -14,16 +15,14 @@ enum pawl_error wf_used_zones_pack(struct decide *decide, struct bytes *map_out)
 {
     const struct zones *zones = decide->zones.zones;
     const size_t begin = decide->scratch->size;
-    uint32_t count = 0;
-    for (size_t i = 0; i < zones->count; i++)
-        count += zone_is_used(&decide->zones, i);
-    pack_map(decide->scratch, count);
+    const struct counted map = counted_map(decide->scratch);
     for (size_t i = 0; i < zones->count; i++) {
         if (!zone_is_used(&decide->zones, i))
             continue;
         pack_string(decide->scratch, zones->names[i].name);
         pack_integer(decide->scratch, data_sum(&zones->names[i]));
     }
+    counted_close(map);
     return wf_scratch_take(decide, begin, map_out);
 }
 

@@ -4,6 +4,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
 
@@ -135,10 +136,12 @@ enum pawl_error wf_output_filter_offer(struct decide *decide, const struct task 
         return PAWL_OK;
     const size_t begin = decide->scratch->size;
     struct bytes extended;
-    pack_map(decide->scratch, head.count + 1);
+    const struct counted map = counted_map(decide->scratch);
     buffer_append(decide->scratch, members.at, (size_t)(members.end - members.at));
     pack_string(decide->scratch, FILTER_KEY);
     pack_string(decide->scratch, program);
+    counted_close(map);
+
     TRY(wf_scratch_take(decide, begin, &extended));
     if (value_check(extended, NULL, NULL) == PAWL_OK) /* arguments may be at a limit already */
         *arguments = extended;

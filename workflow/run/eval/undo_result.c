@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/value/counted.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/output_filter.h"
@@ -115,10 +116,12 @@ static enum pawl_error render(struct decide *decide, struct run *run, struct lis
         struct value_head head;
         const size_t begin = decide->scratch->size;
         TRY(value_next(&members, &head));
-        pack_map(decide->scratch, head.count + 1);
+        const struct counted map = counted_map(decide->scratch);
         buffer_append(decide->scratch, members.at, (size_t)(members.end - members.at));
         pack_text(decide->scratch, "output");
         pack_value(decide->scratch, place.output);
+        counted_close(map);
+
         TRY(wf_scratch_take(decide, begin, &kept[SLOT_TASK]));
     }
 

@@ -1,5 +1,6 @@
 #include "workflow/run/forms/task_form.h"
 
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 
 enum { CHOICES_MAX = 1000 };
@@ -46,15 +47,12 @@ enum pawl_error wf_task_choices_check(struct bytes arguments, struct pawl_diag *
     return PAWL_OK;
 }
 
-/* Starts a copy of `map`, to which the caller adds a pair for each key that is not NULL. */
-static void copy_begin(struct bytes map, const char *const keys[3], struct buffer *out)
+/* Opens a copy of `map` without those of the keys that are not NULL. The caller closes it. */
+static struct counted copy_begin(struct bytes map, const char *const keys[3], struct buffer *out)
 {
     struct node_pairs pairs = node_pairs_of(map);
     struct node_pair pair;
-    uint32_t count = pairs.left;
-    for (size_t i = 0; i < 3; i++)
-        count += keys[i] != NULL && part_of(map, keys[i]).size == 0;
-    pack_map(out, count);
+    const struct counted copy = counted_map(out);
     while (node_pair_next(&pairs, &pair)) {
         bool is_replaced = false;
         for (size_t i = 0; i < 3; i++)
@@ -64,6 +62,7 @@ static void copy_begin(struct bytes map, const char *const keys[3], struct buffe
             pack_value(out, pair.value);
         }
     }
+    return copy;
 }
 
 static bool has_labels(struct bytes choices)
@@ -83,25 +82,30 @@ static void choices_pack(struct bytes choices, bool is_labelled, struct buffer *
     pack_array(out, at.left);
     while (node_element_next(&at, &choice)) {
         const struct bytes label = value_map_string(choice, BYTES_LITERAL("label"));
-        if (is_labelled) {
-            pack_map(out, 1u + (label.size > 0));
-            pack_text(out, "const");
+        if (!is_labelled) {
+            pack_value(out, choice_value(choice));
+            continue;
         }
+
+        const struct counted map = counted_map(out);
+        pack_text(out, "const");
         pack_value(out, choice_value(choice));
-        if (is_labelled && label.size > 0)
-            pack_pair_string(out, "title", label);
+        pack_optional_string(out, "title", label);
+        counted_close(map);
     }
 }
 
 /* Starts a copy of a schema that is limited to the choices. The caller adds the pair `extra`. */
-static void limited_begin(struct bytes schema, struct bytes choices, const char *extra,
-                          struct buffer *out)
+static struct counted limited_begin(struct bytes schema, struct bytes choices, const char *extra,
+                                    struct buffer *out)
 {
     const bool is_labelled = has_labels(choices);
-    copy_begin(schema, (const char *const[3]){extra, "enum", is_labelled ? "anyOf" : NULL}, out);
+    const struct counted copy = copy_begin(
+        schema, (const char *const[3]){extra, "enum", is_labelled ? "anyOf" : NULL}, out);
     choices_pack(choices, false, out);
     if (is_labelled)
         choices_pack(choices, true, out);
+    return copy;
 }
 
 static void field_pack(struct bytes schema, struct bytes initial, struct bytes choices,
@@ -110,20 +114,25 @@ static void field_pack(struct bytes schema, struct bytes initial, struct bytes c
     const char *extra = initial.size > 0 && value_kind_of(initial) != VALUE_NULL ? "default" : NULL;
     if (choices.size == 0 && extra == NULL) {
         pack_value(out, schema);
-    } else if (choices.size == 0) {
-        copy_begin(schema, (const char *const[3]){extra}, out);
+        return;
+    }
+
+    struct counted copy;
+    if (choices.size == 0) {
+        copy = copy_begin(schema, (const char *const[3]){extra}, out);
     } else if (bytes_equal(value_map_string(schema, BYTES_LITERAL("type")),
                            BYTES_LITERAL("array"))) {
-        copy_begin(schema, (const char *const[3]){extra, "items"}, out);
+        copy = copy_begin(schema, (const char *const[3]){extra, "items"}, out);
         pack_text(out, "items");
-        limited_begin(part_of(schema, "items"), choices, NULL, out);
+        counted_close(limited_begin(part_of(schema, "items"), choices, NULL, out));
     } else {
-        limited_begin(schema, choices, extra, out);
+        copy = limited_begin(schema, choices, extra, out);
     }
     if (extra != NULL) {
         pack_text(out, extra);
         pack_value(out, initial);
     }
+    counted_close(copy);
 }
 
 static bool is_rejection(struct bytes decision)
@@ -143,7 +152,8 @@ void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buf
         pack_value(out, form.size > 0 ? form : value_null);
         return;
     }
-    copy_begin(form, (const char *const[3]){"properties", is_relaxed ? "required" : NULL}, out);
+    const struct counted copy =
+        copy_begin(form, (const char *const[3]){"properties", is_relaxed ? "required" : NULL}, out);
     if (is_relaxed) {
         pack_text(out, "required");
         pack_value(out, required);
@@ -156,6 +166,7 @@ void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buf
         field_pack(field.value, value_map_part(defaults, field.key),
                    value_map_part(choices, field.key), out);
     }
+    counted_close(copy);
 }
 
 bool wf_task_form_implies_object(struct bytes form)

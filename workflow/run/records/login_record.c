@@ -1,6 +1,7 @@
 /* CMD_SERVE_RECORD from a connector: compares and replaces one of its login records. */
 #include <assert.h>
 
+#include "proto/value/counted.h"
 #include "workflow/rows/derived/login_row.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/records/record_row.h"
@@ -143,7 +144,7 @@ enum pawl_error wf_login_record(struct decide *decide)
     }
 
     const size_t begin = decide->scratch->size;
-    pack_map(decide->scratch, 3 + (evicted.type.size > 0));
+    const struct counted map = counted_map(decide->scratch);
     if (evicted.type.size > 0)
         pack_pair_string(decide->scratch, "evictedType", evicted.type);
     pack_pair_unsigned(decide->scratch, "version", record.version);
@@ -151,5 +152,6 @@ enum pawl_error wf_login_record(struct decide *decide)
                        now_us > record.version ? (now_us - record.version) / 1000 : 0);
     pack_text(decide->scratch, "value");
     pack_value(decide->scratch, record.value);
+    counted_close(map);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }

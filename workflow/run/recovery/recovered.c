@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/state/value.h"
 
@@ -32,7 +33,7 @@ static void inputs_pack(struct buffer *out, const struct observed_input *first)
         if (!is_recovered(each))
             continue;
         const bool is_transformed = !bytes_equal(each->raw, each->input);
-        pack_map(out, 2u + is_transformed);
+        const struct counted map = counted_map(out);
         pack_pair_string(out, "position", position_text(each->position, text));
         pack_text(out, "raw");
         pack_value(out, each->raw);
@@ -40,6 +41,7 @@ static void inputs_pack(struct buffer *out, const struct observed_input *first)
             pack_text(out, "input");
             pack_value(out, each->input);
         }
+        counted_close(map);
     }
 }
 

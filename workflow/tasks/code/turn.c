@@ -363,9 +363,6 @@ static void head_pack(const struct code_row *code, const struct turn *turn, stru
     char fence[FENCE_TEXT_BYTES];
     fence_format(&code->fence, fence);
 
-    pack_map(out, 3u + code->has_more + (turn->uncaught.size > 0) + (turn->signals.size > 0) +
-                      (turn->state.size > 0) + (turn->memo.size > 0) + (turn->rules.size > 0) +
-                      (turn->oversized_state.size > 0));
     pack_pair_unsigned(out, "number", code->turn_count);
     pack_pair_string(out, "fence", bytes_string(fence));
     if (code->has_more)
@@ -409,8 +406,10 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
 
     const size_t begin = decide->scratch->size;
     struct queued_cancels queued = {.count = 0};
+    const struct counted map = counted_map(decide->scratch);
     head_pack(code, &turn, decide->scratch);
     TRY(events_apply(decide, run, &turn, begin, &queued));
+    counted_close(map);
     TRY(wf_scratch_take(decide, begin, &row));
     run->row.stored_bytes += row.size;
     TRY(changes_put_new(&decide->changes, TABLE_TAKEN,
