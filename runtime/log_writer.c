@@ -57,6 +57,7 @@ static bool has_work(void)
 
 static void *writer_run(void *unused)
 {
+    (void)pthread_setname_np(pthread_self(), "stderr");
     is_writer_thread = true;
     pthread_mutex_lock(&writer.mutex);
     for (;;) {
@@ -102,7 +103,6 @@ void log_writer_start(void (*report_dropped)(uint64_t line_count))
     if (!is_running)
         return;
 
-    (void)pthread_setname_np(thread, "log");
     (void)pthread_detach(thread);
     (void)pthread_atfork(NULL, NULL, writer_forget);
     (void)atexit(log_writer_flush);

@@ -18,6 +18,7 @@ static struct greeting *next_greeting(struct greeter *greeter)
 static void *greeter_run(void *self)
 {
     struct greeter *greeter = self;
+    (void)pthread_setname_np(pthread_self(), "greeter");
     pthread_mutex_lock(&greeter->mutex);
     while ((greeter->now = next_greeting(greeter)) != NULL) {
         pthread_mutex_unlock(&greeter->mutex);

@@ -75,6 +75,7 @@ static struct reap_item *next_item(struct reaper *reaper)
 static void *reaper_run(void *self)
 {
     struct reaper *reaper = self;
+    (void)pthread_setname_np(pthread_self(), "reaper");
     pthread_mutex_lock(&reaper->mutex);
     for (struct reap_item *item; (item = next_item(reaper)) != NULL;) {
         pthread_mutex_unlock(&reaper->mutex);

@@ -89,6 +89,7 @@ static void *lookup_run(void *self)
     struct lookup *lookup = self;
     struct resolver *resolver = lookup->resolver;
     struct host_addresses result = {.count = 0};
+    (void)pthread_setname_np(pthread_self(), "resolver");
     struct resolver_request *next;
     host_resolve(lookup->host, &result);
     pthread_mutex_lock(&resolver->mutex);

@@ -22,6 +22,8 @@ enum { LOADS_AT_ONCE = 64, LOAD_RESULTS_US = 500 };
 /* A queue of jobs and the thread that empties it. */
 struct lane {
     struct runner *runner;
+    const char *name;
+    void *(*body)(void *);
     pthread_t thread;
     pthread_mutex_t mutex;
     pthread_cond_t has_jobs;
@@ -311,16 +313,24 @@ static void *compute_main(void *user)
 
 /* ---- beginning and end ---- */
 
+/* Each thread names itself. Naming another one writes to /proc, which the sandbox forbids. */
+static void *lane_main(void *user)
+{
+    struct lane *lane = user;
+    (void)pthread_setname_np(pthread_self(), lane->name);
+    return lane->body(lane);
+}
+
 /* The name is what tools show of the thread. */
 static bool lane_start(struct runner *runner, struct lane *lane, void *(*body)(void *),
                        const char *name)
 {
     lane->runner = runner;
+    lane->name = name;
+    lane->body = body;
     pthread_mutex_init(&lane->mutex, NULL);
     pthread_cond_init(&lane->has_jobs, NULL);
-    lane->is_started = pthread_create(&lane->thread, NULL, body, lane) == 0;
-    if (lane->is_started)
-        (void)pthread_setname_np(lane->thread, name);
+    lane->is_started = pthread_create(&lane->thread, NULL, lane_main, lane) == 0;
     return lane->is_started;
 }
 

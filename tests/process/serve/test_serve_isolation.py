@@ -41,6 +41,14 @@ def private(machine: Machine) -> list[str]:
             *([f'signal {pids["node"]}'] if LANDLOCK_VERSION >= 6 else [])]
 
 
+def test_a_confined_node_names_its_threads(test: Any) -> None:
+    [machine] = Site(test).start()
+    threads = Path(f'/proc/{machine.pids()["node"]}/task')
+    names = {'pawld', 'log', 'store', 'load', 'query', 'compute', 'stderr', 'greeter', 'reaper'}
+    wait_until('the names of the threads',
+               lambda: {file.read_text().strip() for file in threads.glob('*/comm')} >= names)
+
+
 @needs_landlock
 def test_a_script_is_confined(test: Any) -> None:
     test.environment.update(TOKEN='first-0123456789abcdef', PATH='/usr/bin:/bin')
