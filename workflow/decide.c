@@ -14,6 +14,7 @@
 #include "workflow/run/reports/unbegun.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/storage/value_cache.h"
 #include "workflow/shape/migration/run_check.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
@@ -166,6 +167,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
     struct decision decision = {.answer = value_null, .draft = {.arena = context->arena}};
     struct decide decide = {
         .engine = engine,
+        .values = engine_values(engine),
         .command = command,
         .context = context,
         .arena = context->arena,
@@ -179,6 +181,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         .fuel_end = MOVE_FUEL,
         .zones = {.zones = engine_zones(engine)},
     };
+    value_cache_begin(decide.values, context->term, context->index);
     enum pawl_error error = wf_permit_command(&decide);
     if (error == PAWL_OK)
         error = context->defect == NULL ? command_decide(&decide) : wf_quarantine(&decide);

@@ -2,8 +2,8 @@
  * decided here.
  *
  * 1. Pure: rows are read through the view, time and randomness arrive in the context, and the same
- * arguments give the same bytes. The struct engine only caches compiled definitions, which rows
- * hold.
+ * arguments give the same bytes. The struct engine only caches what it derives from rows: compiled
+ * definitions, and large values (run/storage/value_cache.h).
  * 2. A decision is events (journal rows) and writes (whole new rows) together with the answer and
  * the hand-outs that leave when it is committed. A rejection writes nothing.
  * 3. A decide that meets a row the view does not hold returns PAWL_E_NOT_LOADED without a trace;

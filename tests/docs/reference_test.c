@@ -15,6 +15,7 @@
 #include "proto/base/limits.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/messages/traceparent.h"
+#include "workflow/expression/data/memo.h"
 #include "workflow/run/eval/text_cache.h"
 #include "workflow/run/storage/unknown_limit.h"
 
@@ -80,6 +81,7 @@ static const struct limit {
     {HEADING, 0, "Caches"},
     {BYTES, DEFINITIONS_CACHED_BYTES_MAX, "Compiled definitions"},
     {BYTES, TEXT_CACHE_BYTES_MAX, "Compiled event filters and keys of limits"},
+    {BYTES, MEMOS_BYTES_MAX, "Large values that runs read repeatedly"},
 };
 
 struct page {
@@ -251,12 +253,11 @@ static void test_reference_limits_page_is_current(void **state)
         else
             limit_print(page.stream, &limits[i]);
     }
-    fputs(
-        "\nA full cache rejects nothing, but steps become slower because the node compiles again. "
-        "Each version\nin use counts once for each namespace. If "
-        "`pawl_definition_cache_misses_total` keeps rising,\nmigrate runs to fewer versions. The "
-        "thread that answers queries has its own caches.\n",
-        page.stream);
+    fputs("\nA full cache rejects nothing, but steps become slower because the node repeats work. "
+          "Each version\nin use counts once for each namespace. If "
+          "`pawl_definition_cache_misses_total` keeps rising,\nmigrate runs to fewer versions. The "
+          "thread that answers queries has its own caches.\n",
+          page.stream);
     page_compare(&page, "docs/reference/limits.md");
 }
 

@@ -130,6 +130,8 @@ pawl_test(workflow_sharing_test SOURCES values/sharing_test.c support/driver.c R
   LIBRARIES support_workflow)
 pawl_test(workflow_lazy_values_test SOURCES values/lazy_values_test.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_value_cache_test SOURCES values/value_cache_test.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_attention_test SOURCES query/attention_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_run_index_test SOURCES query/run_index_test.c support/driver.c ROOMS workflow

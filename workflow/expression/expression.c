@@ -1,6 +1,7 @@
 #include "workflow/expression/expression.h"
 
 #include "workflow/expression/data/extent.h"
+#include "workflow/expression/data/memo.h"
 #include "workflow/expression/data/text.h"
 #include "workflow/expression/machine.h"
 
@@ -111,6 +112,11 @@ struct expression_series *expression_series_new(struct arena *arena)
     if (series != NULL)
         series->work = (struct work){.arena = arena, .extents = &series->extents};
     return series;
+}
+
+void expression_series_use_memos(struct expression_series *series, struct memos *memos)
+{
+    series->extents.memos = memos;
 }
 
 static struct work *series_begin(struct expression_series *series, uint64_t fuel)

@@ -1,6 +1,7 @@
 #include "workflow/expression/data/datum.h"
 
 #include "workflow/expression/data/extent.h"
+#include "workflow/expression/data/opened_note.h"
 #include "workflow/expression/data/work.h"
 
 enum { INDEX_FROM = 16, CAPACITY_MIN = 4, VIEW_BYTES_SMALL = 512 };
@@ -306,8 +307,10 @@ bool datum_open(struct work *work, struct datum container, struct datum *opened_
         return true;
     }
     const uint64_t fuel = work->fuel;
-    if (container.kind == DATUM_ARRAY ? !open_array(work, container, opened_out)
-                                      : !open_object(work, container, opened_out))
+    const container_opener open = container.kind == DATUM_ARRAY ? open_array : open_object;
+    const bool has_memos = work->extents != NULL && work->extents->memos != NULL;
+    if (has_memos ? !opened_note_get(work, container, open, opened_out)
+                  : !open(work, container, opened_out))
         return false;
     const uint32_t place = view_place(work, fuel - work->fuel);
     work->view[place].encoded = encoded;

@@ -1,7 +1,10 @@
 #include "workflow/expression/data/extent.h"
 
+#include <assert.h>
+
 #include "proto/value/value_head.h"
 #include "proto/value/value_scalar.h"
+#include "workflow/expression/data/memo.h"
 
 enum { REMEMBERED_NODES_MIN = 128, NESTED_NODES_MIN = 1024, NESTED_LEVELS_MAX = 3 };
 
@@ -10,6 +13,7 @@ static void promote(struct extents *extents, size_t index, struct extent extent)
 {
     memmove(&extents->known[1], &extents->known[0], index * sizeof extent);
     extents->known[0] = extent;
+    extents->use_count++;
 }
 
 void extent_put(struct extents *extents, struct extent extent)
@@ -81,13 +85,64 @@ bool extent_find(struct extents *extents, const uint8_t *encoded, struct extent 
     return false;
 }
 
+/* The extents that reading a value has remembered: its own, and then those of its large parts. */
+struct extents_note {
+    size_t count;
+    struct extent known[];
+};
+
+/* Repeats the effect of an earlier read. Returns false if there is no note of one. */
+static bool note_replay(struct extents *extents, const uint8_t *encoded, struct extent *extent_out)
+{
+    const struct extents_note *note = memo_note_find(extents->memos, encoded, NOTE_EXTENTS);
+    if (note == NULL)
+        return false;
+
+    for (size_t i = note->count; i-- > 0;)
+        extent_put(extents, note->known[i]);
+    *extent_out = note->known[0];
+    return true;
+}
+
+/* Notes a read that has just remembered `put_count` extents. */
+static void note_add(struct extents *extents, struct extent read, uint64_t put_count)
+{
+    const size_t count = put_count < EXTENTS_MAX ? (size_t)put_count : EXTENTS_MAX;
+    extents->memos->read_bytes += read.size;
+    if (count == 0)
+        return;
+
+    assert(extents->known[0].encoded == read.encoded);
+    struct extents_note *note = memo_note_add(extents->memos, read.encoded, NOTE_EXTENTS,
+                                              sizeof *note + count * sizeof read);
+    if (note == NULL)
+        return;
+    note->count = count;
+    memcpy(note->known, extents->known, count * sizeof read);
+}
+
+/* Reads and remembers an extent that the series does not know. */
+static bool extent_learn(struct extents *extents, struct value_cursor cursor,
+                         struct extent *extent_out)
+{
+    if (extents->memos != NULL && note_replay(extents, cursor.at, extent_out))
+        return true;
+
+    const uint64_t uses_before = extents->use_count;
+    if (!extent_read(extents, cursor, extent_out))
+        return false;
+    extent_put(extents, *extent_out);
+    if (extents->memos != NULL)
+        note_add(extents, *extent_out, extents->use_count - uses_before);
+    return true;
+}
+
 bool extent_get(struct work *work, struct value_cursor cursor, struct extent *extent_out)
 {
     if (extent_find(work->extents, cursor.at, extent_out))
         return work_charge_elements(work, 1);
-    if (!extent_read(work->extents, cursor, extent_out))
+    if (!extent_learn(work->extents, cursor, extent_out))
         return work_limit(work, "its input is no value");
-    extent_put(work->extents, *extent_out);
     /* This loop, with its inlined decoder, takes half the time of looking at an element. */
     return work_charge_elements(work, 1 + extent_out->node_count / 2);
 }

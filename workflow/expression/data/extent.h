@@ -13,8 +13,12 @@ struct extent {
 
 enum { EXTENTS_MAX = 16 };
 
+struct memos;
+
 struct extents {
     struct extent known[EXTENTS_MAX]; /* most recently used first */
+    uint64_t use_count;               /* how often an extent was put first */
+    struct memos *memos;              /* NULL: nothing outlives the series */
 };
 
 /* Finds the extent of the value at the cursor. Requires work->extents. Returns false on a limit. */

@@ -49,6 +49,7 @@ typedef enum pawl_error (*data_checker)(struct decide *decide, struct run *run,
 
 struct decide {
     struct engine *engine;
+    struct value_cache *values; /* NULL: a query evaluates, without that cache */
     const struct command *command;
     const struct command_context *context;
     struct arena *arena;

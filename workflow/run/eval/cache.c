@@ -7,6 +7,7 @@
 #include "workflow/definition/clauses/task.h"
 #include "workflow/rows/planted.h"
 #include "workflow/run/decision/command.h"
+#include "workflow/run/storage/value_cache.h"
 
 /* Of each entry: the unused end of its arena, and its own structs. */
 enum { OVERHEAD_BYTES = 4 << 10 };
@@ -30,6 +31,7 @@ struct engine {
     size_t cached_bytes;
     uint64_t miss_count;
     struct text_cache texts;
+    struct value_cache values;
 };
 
 static void cached_free(struct cached *cached)
@@ -115,6 +117,7 @@ void engine_discard_cache(struct engine *engine)
     engine->by_use.first = engine->by_use.last = NULL;
     engine->cached_bytes = 0;
     text_cache_clear(&engine->texts);
+    value_cache_clear(&engine->values);
 }
 
 void engine_know_zones(struct engine *engine, const struct zones *zones)
@@ -135,6 +138,11 @@ const struct zones *engine_zones(const struct engine *engine)
 struct text_cache *engine_texts(struct engine *engine)
 {
     return &engine->texts;
+}
+
+struct value_cache *engine_values(struct engine *engine)
+{
+    return &engine->values;
 }
 
 struct cache_figures engine_cache_figures(const struct engine *engine)

@@ -1,4 +1,4 @@
-/* The cache of compiled definitions. It and text_cache.h are all that an engine keeps.
+/* The cache of compiled definitions. An engine keeps only it, text_cache.h and value_cache.h.
  *
  * 1. An entry is found by the very bytes of its row: the document, which names itself.
  * 2. Entries go, least recently used first, only before a decision begins; one in use never goes.
@@ -13,6 +13,7 @@
 #include "workflow/time/zone.h"
 
 struct engine;
+struct value_cache;
 
 /* An engine that runs the kinds of tasks of a table (definition/clauses/kind.h). NULL: no
  * memory. */
@@ -20,6 +21,7 @@ struct engine *engine_of_kinds(const struct task_kind *const kinds[]);
 const struct task_kind *const *engine_kinds(const struct engine *engine);
 const struct zones *engine_zones(const struct engine *engine);
 struct text_cache *engine_texts(struct engine *engine);
+struct value_cache *engine_values(struct engine *engine);
 
 /* Makes room in the cache. Definitions that the engine returned earlier become invalid. */
 void engine_trim(struct engine *engine);

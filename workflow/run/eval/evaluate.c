@@ -8,6 +8,7 @@
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/storage/value_cache.h"
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
@@ -132,10 +133,16 @@ static enum pawl_error workflow_variable(struct decide *decide, struct run *run,
     pack_text(buffer, "definition");
     pack_value(buffer, run->definition->value);
     pack_text(buffer, "input");
-    pack_value(buffer, input);
+    const size_t input_at = buffer->size;
     pack_text(buffer, "startedAt");
     time_descriptor_pack(self->started_us, buffer);
-    TRY(wf_scratch_take(decide, begin, &run->workflow_variable));
+    if (buffer->is_failed)
+        return PAWL_E_NO_MEMORY;
+
+    const struct bytes head = bytes_of(buffer->data + begin, input_at - begin);
+    const struct bytes tail = bytes_of(buffer->data + input_at, buffer->size - input_at);
+    buffer->size = begin;
+    TRY(value_cache_workflow(decide, head, input, tail, &run->workflow_variable));
     *out = run->workflow_variable;
     return PAWL_OK;
 }
@@ -253,9 +260,15 @@ static bool has_large_dot(const struct place *place)
 
 static enum pawl_error series_open(struct decide *decide, struct run *run)
 {
+    if (run->series != NULL)
+        return PAWL_OK;
+
+    run->series = expression_series_new(decide->arena);
     if (run->series == NULL)
-        run->series = expression_series_new(decide->arena);
-    return run->series != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+        return PAWL_E_NO_MEMORY;
+    if (decide->values != NULL)
+        expression_series_use_memos(run->series, &decide->values->memos);
+    return PAWL_OK;
 }
 
 /* Like wf_light_get, as part of the run's series. */

@@ -6,6 +6,7 @@
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/storage/sharing.h"
+#include "workflow/run/storage/value_cache.h"
 
 _Static_assert(VALUE_INLINED_BYTES_MAX < SHARED_BYTES_MIN, "the source of a patch needs a row");
 
@@ -33,6 +34,8 @@ static enum pawl_error slot_fill(struct decide *decide, struct run *run, struct 
     if (slot->deferred != NULL)
         return expression_series_encode(run->series, slot->deferred, &decide->fuel_spent,
                                         &slot->value);
+    if (slot->value.size >= CACHED_VALUE_BYTES_MIN)
+        return value_cache_fill(decide, run, slot);
     return stored_value_get(&decide->changes, run->id, slot->number, &slot->value);
 }
 
