@@ -13,8 +13,11 @@ enum { MESSAGE_HEAD_MAX = 3 };
 
 /* Everything before `at` is content, and there shall be room for so much more; a buffer with less
  * than that below its limit counts as full. The place to go on, NULL: failed. */
-static inline uint8_t *room_make(struct buffer *out, const uint8_t *at, size_t room)
+static inline uint8_t *room_make(struct buffer *out, uint8_t *at, size_t room)
 {
+    if (!out->is_failed && room <= (size_t)(out->data + out->capacity - at))
+        return at;
+
     out->size = (size_t)(at - out->data);
     if (buffer_extend(out, room) == NULL)
         return NULL;

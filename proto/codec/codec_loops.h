@@ -292,22 +292,34 @@ static ALWAYS_INLINE uint64_t fields_required(const struct field *fields, size_t
     return required;
 }
 
-/* Keys are looked at in their one-byte form only: any other is left as well. */
+static ALWAYS_INLINE bool decoder_has_pair(const struct decoder *decoder)
+{
+    return decoder->pair_count > 0 && decoder->cursor.at != decoder->cursor.end;
+}
+
+/* Keys are looked at in their one-byte form only: any other is left as well. Most fields are
+ * absent, so such a field costs one comparison, and none after the last pair. */
 static ALWAYS_INLINE enum pawl_error fields_decode(const struct field *fields, size_t field_count,
                                                    struct decoder *decoder, uint8_t *message)
 {
     decoder->required = fields_required(fields, field_count);
+    if (!decoder_has_pair(decoder))
+        return PAWL_OK;
+
+    uint8_t key = *decoder->cursor.at;
     UNROLLED
     for (size_t i = 0; i < field_count; i++) {
         const struct field *field = &fields[i];
-        if (decoder->cursor.at == decoder->cursor.end)
-            return PAWL_OK;
-        if (decoder->pair_count == 0 || *decoder->cursor.at != field->key || field->key >= 0x80)
+        if (key != field->key || field->key >= 0x80)
             continue;
         decoder->cursor.at++;
         decoder->pair_count--;
         decoder->seen |= (uint64_t)1 << i;
         TRY(field_decode(decoder, field, message));
+
+        if (!decoder_has_pair(decoder))
+            return PAWL_OK;
+        key = *decoder->cursor.at;
     }
     return PAWL_OK;
 }

@@ -1,6 +1,7 @@
 #include "proto/messages/peer_messages.h"
 
 #include "proto/base/limits.h"
+#include "proto/codec/codec_loops.h"
 #include "proto/messages/client_messages.h"
 #include "proto/messages/key_text.h"
 
@@ -81,7 +82,8 @@ static const struct field raft_fields[] = {
     FIELD(struct msg_raft, level, 30, FIELD_U32, .meaning = "what the sender understands"),
     FIELD(struct msg_raft, level_max, 31, FIELD_U32, .meaning = "the sender's max-cluster-version"),
 };
-const struct schema schema_raft = SCHEMA("raft", struct msg_raft, raft_fields);
+SCHEMA_LOOPS(raft)
+const struct schema schema_raft = SCHEMA_LOOPED("raft", struct msg_raft, raft);
 
 static const struct field piece_fields[] = {
     FIELD(struct msg_piece, partition, 1, FIELD_U32, .meaning = "which partition"),
