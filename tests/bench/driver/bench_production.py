@@ -1,7 +1,8 @@
-"""Measure pawl as installed, against the last release and, if installed, Restate.
+"""Measure pawl as installed, against the last release and one and three Restate nodes.
 
 Three `pawl serve` with default settings run orders of 2 kB through the TypeScript SDK, with random
-IDs, five attributes and 20 namespaces. The exit status is 1 only if pawl failed."""
+IDs, five attributes and 20 namespaces. Restate is omitted unless it is installed.
+The exit status is 1 only if pawl failed."""
 
 import argparse
 import json
@@ -18,12 +19,14 @@ from harness import BUILD, CURRENT, ROOT, BenchError, build, cluster, last_relea
 from options import add_json, add_number, add_shared
 from production_job import node
 
-PARTS = ('pawl', 'statistics', 'release', 'restate', 'steps', 'idle', 'growth', 'versions')
+RIVALS = tuple(production_rivals.NODE_COUNTS)
+PARTS = ('pawl', 'statistics', 'release', *RIVALS, 'steps', 'idle', 'growth', 'versions')
 NAMES = {
     'pawl': 'pawl',
     'statistics': 'pawl without statistics',
     'release': 'the last release',
     'restate': 'Restate',
+    'restate-cluster': 'three Restate nodes',
 }
 
 Systems = dict[str, Callable[[], Figures]]
@@ -48,8 +51,8 @@ def choose_systems(options: argparse.Namespace) -> Systems:
         'statistics': partial(load, CURRENT, False),
         'release': lambda: load(last_release(), True),
     }
-    if bench_restate.is_installed():
-        loads['restate'] = partial(production_rivals.measure_restate, options)
+    for name in RIVALS if bench_restate.is_installed() else ():
+        loads[name] = partial(production_rivals.measure_restate, options, name)
     systems = {name: each for name, each in loads.items() if is_chosen(options, name)}
 
     if is_chosen(options, 'steps'):
@@ -68,7 +71,7 @@ def compare(results: Results) -> Figures:
     rows: list[tuple[str, str, str, Callable[[Figures], float]]] = [
         *(
             (f'{label}, against {NAMES[base]}', 'pawl', base, figure)
-            for base in ('release', 'restate')
+            for base in ('release', *RIVALS)
             for label, figure in (
                 ('steps/s', rate),
                 ('CPU us per step of all processes', partial(cpu_us, 'all')),
@@ -123,9 +126,10 @@ def describe_setting(options: argparse.Namespace, results: Results) -> list[str]
         f'SDKs on Node.js {run(node(), "--version").strip()}',
         f'pawl ran on three pawl serve, after {options.age} earlier runs',
     ]
-    if 'restate' in results:
-        restate = production_rivals.describe_restate(options)
-        lines.append(f'Restate ran on an empty store: {restate}')
+    for name in RIVALS:
+        if name in results:
+            restate = production_rivals.describe_restate(options, name)
+            lines.append(f'{NAMES[name]} ran on an empty store: {restate}')
     return lines
 
 
@@ -163,6 +167,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     ):
         parser.add_argument(name, choices=parts, nargs='+', action='extend', default=[], help=text)
     bench_restate.add_partitions(parser)
+    add_number(parser, 'cluster-partitions', 2, 'partitions of the three Restate nodes')
     add_json(parser)
 
 
@@ -183,5 +188,5 @@ def main(options: argparse.Namespace) -> None:
         'failed': errors,
     }
     print(json.dumps(report, indent=2) if options.json else describe(report))
-    if errors.keys() - {'restate'}:
+    if errors.keys() - set(RIVALS):
         raise BenchError('a run of pawl failed')

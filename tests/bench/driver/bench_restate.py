@@ -4,6 +4,7 @@ The handler is a process with Restate's JavaScript SDK."""
 
 import argparse
 import contextlib
+import json
 import os
 import shutil
 from collections.abc import Iterator
@@ -35,9 +36,9 @@ def node() -> Path:
 
 @dataclass(frozen=True)
 class Restate:
-    pid: int
+    pids: list[int]
     directory: Path
-    ingress_port: int
+    ingress_ports: list[int]
     admin_port: int
     handler_port: int
 
@@ -47,29 +48,50 @@ class Restate:
         def attempt() -> int | None:
             deployment = {'uri': f'http://127.0.0.1:{self.handler_port}'}
             answer = peers.fetch(self.admin_port, '/deployments', deployment)
-            return None if answer is None else self.ingress_port
+            return None if answer is None else self.admin_port
+
+        peers.wait_for_port('Restate', attempt, self.directory)
+
+    def await_service(self, name: str) -> None:
+        """Waits until the ingress of every node knows a registered service."""
+
+        def attempt() -> int | None:
+            answers = [peers.fetch(port, '/restate/health') or '' for port in self.ingress_ports]
+            return self.admin_port if all(f'"{name}"' in each for each in answers) else None
 
         peers.wait_for_port('Restate', attempt, self.directory)
 
 
 @contextlib.contextmanager
-def started(partitions: int) -> Iterator[Restate]:
-    ingress, admin, cluster, handler = free_ports(4)
+def started(partitions: int, node_count: int = 1, **settings: str) -> Iterator[Restate]:
+    """Starts nodes with all roles. A majority of them syncs each record of the log."""
+    handler, *ports = free_ports(1 + 3 * node_count)
+    ingress, admin, fabric = ports[0::3], ports[1::3], ports[2::3]
+    addresses = [f'http://127.0.0.1:{port}' for port in fabric]
     program = next(MODULES.glob('@restatedev/restate-server-linux-*/bin/restate-server'))
-    with (
-        work_directory() as directory,
-        server(
-            [program, '--base-dir', directory / 'data', '--node-name', 'bench'],
-            directory / 'server.log',
-            RESTATE_INGRESS__BIND_ADDRESS=f'127.0.0.1:{ingress}',
-            RESTATE_ADMIN__BIND_ADDRESS=f'127.0.0.1:{admin}',
-            RESTATE_BIND_ADDRESS=f'127.0.0.1:{cluster}',
-            RESTATE_DEFAULT_NUM_PARTITIONS=str(partitions),
-            RESTATE_LISTEN_MODE='tcp',
-            RESTATE_DISABLE_TELEMETRY='true',
-        ) as pid,
-    ):
-        yield Restate(pid, directory, ingress, admin, handler)
+
+    with work_directory() as directory, contextlib.ExitStack() as stack:
+        servers = (
+            server(
+                [program, '--base-dir', directory / 'data', '--node-name', f'n{k}'],
+                directory / f'n{k}.log',
+                RESTATE_INGRESS__BIND_ADDRESS=f'127.0.0.1:{ingress[k]}',
+                RESTATE_ADMIN__BIND_ADDRESS=f'127.0.0.1:{admin[k]}',
+                RESTATE_BIND_ADDRESS=f'127.0.0.1:{fabric[k]}',
+                RESTATE_ADVERTISED_HOST='127.0.0.1',
+                RESTATE_ADVERTISED_ADDRESS=addresses[k],
+                RESTATE_METADATA_CLIENT__ADDRESSES=json.dumps(addresses),
+                RESTATE_AUTO_PROVISION=json.dumps(k == 0),
+                RESTATE_DEFAULT_REPLICATION=str(node_count // 2 + 1),
+                RESTATE_DEFAULT_NUM_PARTITIONS=str(partitions),
+                RESTATE_LISTEN_MODE='tcp',
+                RESTATE_DISABLE_TELEMETRY='true',
+                **settings,
+            )
+            for k in range(node_count)
+        )
+        pids = [stack.enter_context(each) for each in servers]
+        yield Restate(pids, directory, ingress, admin[0], handler)
 
 
 def measure(partitions: int, seconds: int, *words: object) -> Figures:
@@ -79,10 +101,10 @@ def measure(partitions: int, seconds: int, *words: object) -> Figures:
         handler: list[object] = [node(), script, restate.handler_port]
         with server(handler, restate.directory / 'worker.log', RESTATE_LOGGING='ERROR') as pid:
             restate.register()
-            pids = [restate.pid, pid]
+            pids = [*restate.pids, pid]
 
             def load(length: int) -> Figures:
-                return peers.load('restate_steps', restate.ingress_port, pids, length, *words)
+                return peers.load('restate_steps', restate.ingress_ports[0], pids, length, *words)
 
             warm_until_steady(load)
             return load(seconds)

@@ -105,7 +105,8 @@ def test_production_counts_all_processes_and_compares_only_what_was_measured():
     assert (own['steps_per_s'], own['cpu_us_per_step']['servers']) == (300, 1000)
 
     ratios = bench_production.compare({
-        'pawl': [own], 'release': [production(500, 2, 8000)], 'restate': [production(50, 9, 0)]})
+        'pawl': [own], 'release': [production(500, 2, 8000)], 'restate': [production(50, 9, 0)],
+        'restate-cluster': [production(25, 9, 0)]})
     assert {label: row['ratio'] for label, row in ratios.items()} == pytest.approx({
         'steps/s, against the last release': 2,
         'CPU us per step of all processes, against the last release': 0.5,
@@ -113,7 +114,10 @@ def test_production_counts_all_processes_and_compares_only_what_was_measured():
         'store bytes per finished run, against the last release': 0.75,
         'steps/s, against Restate': 20,
         'CPU us per step of all processes, against Restate': 14 / 21 / 20,
-        'CPU us per step of all servers, against Restate': 3 / 10 / 20})
+        'CPU us per step of all servers, against Restate': 3 / 10 / 20,
+        'steps/s, against three Restate nodes': 40,
+        'CPU us per step of all processes, against three Restate nodes': 14 / 21 / 40,
+        'CPU us per step of all servers, against three Restate nodes': 3 / 10 / 40})
     own |= {'runs': 3, 'node_memory_mb': 50, 'statistics_catch_up_s': 0.25}
     lines = bench_production.describe({'setting': ['two cores'], 'systems': {'pawl': own},
                                        'ratios': ratios, 'failed': {'restate': ['down']}})

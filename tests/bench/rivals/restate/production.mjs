@@ -26,7 +26,8 @@ if (role === 'worker') {
     headers: { 'content-type': 'application/json' },
   };
   await load(async (namespace, order) => {
-    const url = `http://127.0.0.1:${settings.port}/${namespace}/${order.orderId}/run`;
+    const port = settings.ports[settings.namespaces.indexOf(namespace) % settings.ports.length];
+    const url = `http://127.0.0.1:${port}/${namespace}/${order.orderId}/run`;
     const response = await new Promise((resolve, reject) => {
       request(url, options, resolve).on('error', reject).end(JSON.stringify(order));
     });
