@@ -22,6 +22,11 @@ enum issued_kind {
     ISSUED_COUNT = 'c',   /* nothing -> what counts towards ISSUED_MAX, in 8 bytes */
     ISSUED_BY_KEY = 'k',  /* half of the key -> struct credential_row */
     ISSUED_BY_NAME = 'n', /* name -> struct credential_row with only `key`, or with `is_blocked` */
+    /* Contacts, which authenticate no client; see workflow/run/forms/contacts.h. */
+    ISSUED_REQUESTER = 'r', /* name -> struct credential_row, without the permission `work` */
+    ISSUED_SUBJECT = 's',   /* subject -> the name of its contact */
+    ISSUED_TOTAL = 't',     /* nothing -> the number of contacts, in 8 bytes */
+    ISSUED_CANDIDATE = 'w', /* name -> struct credential_row, with the permission `work` */
 };
 
 /* Returns a row key, whose data is NULL if there is no memory. */

@@ -112,6 +112,8 @@ pawl_test(workflow_human_test SOURCES tasks/human_test.c support/driver.c ROOMS 
   LIBRARIES support_workflow)
 pawl_test(workflow_human_access_test SOURCES tasks/human_access_test.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_contacts_test SOURCES tasks/contacts_test.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_requests_test SOURCES tasks/requests_test.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_human_options_test SOURCES tasks/human_options_test.c support/driver.c

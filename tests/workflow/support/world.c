@@ -301,6 +301,8 @@ const struct decision *world_decide(struct world *world, const struct command *c
                                       .seed = {world->index * 77, world->index * 1001},
                                       .dispatch = world->dispatch,
                                       .by = world->by,
+                                      .by_key =
+                                          world->by != NULL ? world->by->key : bytes_of(NULL, 0),
                                       .defect = world->defect};
     struct buffer with_misses = {.limit = 0}, without = {.limit = 0}, after = {.limit = 0};
     if (world->misses_rows)

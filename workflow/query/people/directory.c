@@ -2,6 +2,7 @@
 
 #include "proto/messages/issued.h"
 #include "proto/value/counted.h"
+#include "workflow/run/forms/contacts.h"
 #include "workflow/run/forms/submission.h"
 
 enum { ROWS_MAX = 5000, PEOPLE_BYTES_MAX = 128 << 10 };
@@ -17,11 +18,36 @@ static bool is_allowed(const struct directory_entry *entry, enum verb verb, stru
     return rights_allow(&entry->viewer.rights, verb, space, bytes_of(NULL, 0));
 }
 
-static enum pawl_error entry_add(struct query *query, struct bytes value,
+/* While a person is signed in, the directory has the credential instead of the contact. */
+static enum pawl_error contact_counts(struct query *query, const struct credential_row *contact,
+                                      bool *counts_out)
+{
+    struct credential_row session;
+    const enum pawl_error error =
+        changes_get_row(&query->rows, TABLE_CREDENTIAL, issued_key_of(query->arena, contact->key),
+                        &schema_credential_row, &session);
+    if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
+        return error;
+
+    *counts_out = error == PAWL_E_NOT_FOUND || session.rights.count == 0;
+    return *counts_out ? contact_is_backed(&query->rows, contact, 0, counts_out) : PAWL_OK;
+}
+
+static enum pawl_error entry_add(struct query *query, const struct row *stored,
                                  struct directory *directory)
 {
+    const enum issued_kind kind = issued_kind_of(stored->key);
+    const bool is_contact = kind == ISSUED_CANDIDATE || kind == ISSUED_REQUESTER;
+    if (kind != ISSUED_NONE && kind != ISSUED_BY_KEY && !is_contact)
+        return PAWL_OK;
+
     struct credential_row row;
-    TRY(codec_decode(&schema_credential_row, value, query->arena, &row, query->diag));
+    bool counts = true;
+    TRY(codec_decode(&schema_credential_row, stored->value, query->arena, &row, query->diag));
+    if (is_contact)
+        TRY(contact_counts(query, &row, &counts));
+    if (!counts)
+        return PAWL_OK;
 
     struct directory_entry *entry = ARENA_NEW(query->arena, struct directory_entry);
     if (entry == NULL)
@@ -46,12 +72,16 @@ enum pawl_error directory_read(struct query *query, struct directory *directory_
         return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_CREDENTIAL, none, end, ROWS_MAX, rows, &count));
 
-    directory_out->first = NULL;
-    for (; i < count && query->arena->used < ARENA_BYTES_MAX / 4; i++) {
-        const enum issued_kind kind = issued_kind_of(rows[i].key);
-        if (kind == ISSUED_NONE || kind == ISSUED_BY_KEY)
-            TRY(entry_add(query, rows[i].value, directory_out));
+    static const enum issued_kind contacts[] = {ISSUED_CANDIDATE, ISSUED_REQUESTER};
+    for (size_t k = 0; k < sizeof contacts / sizeof contacts[0] && count < ROWS_MAX; k++) {
+        size_t added;
+        TRY(contacts_scan(&query->rows, contacts[k], ROWS_MAX - count, rows + count, &added));
+        count += added;
     }
+
+    directory_out->first = NULL;
+    for (; i < count && query->arena->used < ARENA_BYTES_MAX / 4; i++)
+        TRY(entry_add(query, &rows[i], directory_out));
     directory_out->is_complete = i == count && count < ROWS_MAX;
     return PAWL_OK;
 }

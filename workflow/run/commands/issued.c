@@ -8,6 +8,7 @@
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/forms/contacts.h"
 
 #define SHOWN(text) (int)(text).size, (const char *)(text).data
 
@@ -373,6 +374,7 @@ enum pawl_error wf_issued_put(struct decide *decide, struct credential_row *row_
         return key_reject(decide);
     TRY(replacement_check(decide, &keyed, "key"));
     if (row->rights.count == 0) {
+        TRY(wf_contact_delete_subject(decide, row->subject));
         *row = keyed;
         return primary_disable(decide, row, is_changed_out);
     }
@@ -396,6 +398,7 @@ enum pawl_error wf_issued_put(struct decide *decide, struct credential_row *row_
         TRY(name_claim(decide, row, &named, &keyed));
     if (decide->command->credential.scoped_key.size > 0 && decide->context->level >= LEVEL_SUBJECTS)
         return scoped_put(decide, row, extended, is_changed_out);
+    TRY(wf_contact_store(decide, row));
     return key_store(decide, row, extended);
 }
 
@@ -414,8 +417,11 @@ enum pawl_error wf_issued_check_unused(struct decide *decide)
 
 enum pawl_error wf_issued_expire(struct decide *decide, struct bytes key)
 {
-    struct credential_row row;
-    TRY(row_get(decide, issued_key_of(decide->arena, key), &row));
+    struct credential_row row = {0};
+    if (issued_kind_of(key) != ISSUED_NONE)
+        TRY(wf_contact_delete(decide, issued_suffix(key)));
+    else
+        TRY(row_get(decide, issued_key_of(decide->arena, key), &row));
     if (credential_has_expired(&row, decide->context->now_us))
         TRY(credential_remove(decide, &row));
     return changes_delete(&decide->changes, TABLE_TIMER,
@@ -438,8 +444,10 @@ enum pawl_error wf_issued_block(struct decide *decide, struct bytes name, bool i
     *is_matched_out = old.subject.size > 0;
     if (old.is_blocked)
         return PAWL_OK;
+    TRY(wf_contact_delete(decide, name));
     if (old.key.size > 0) {
         TRY(credential_remove(decide, &old));
+        TRY(wf_contact_delete_subject(decide, old.subject));
         TRY(changes_put(&decide->changes, TABLE_CREDENTIAL,
                         issued_key(decide->arena, ISSUED_BLOCKED, old.subject),
                         arena_copy(decide->arena, name)));

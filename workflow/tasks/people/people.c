@@ -19,6 +19,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/forms/contacts.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/value.h"
@@ -114,7 +115,14 @@ static enum pawl_error credential_offer(struct search *search, const struct cred
     if (!is_wanted(search, row))
         return PAWL_OK;
 
-    /* A user of single sign-on can have several credentials under one name. */
+    bool is_backed = true;
+    if (row->issuer.size > 0)
+        TRY(contact_is_backed(&search->decide->changes, row, search->decide->context->now_us,
+                              &is_backed));
+    if (!is_backed)
+        return PAWL_OK;
+
+    /* A user of single sign-on can have a contact and several credentials under one name. */
     size_t at = 0;
     while (at < search->count && bytes_compare(search->people[at].name, row->name) < 0)
         at++;
@@ -142,6 +150,8 @@ static enum pawl_error issued_offer(struct search *search, struct bytes name)
         error =
             changes_get_row(&decide->changes, TABLE_CREDENTIAL,
                             issued_key_of(decide->arena, row.key), &schema_credential_row, &row);
+    if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && !is_wanted(search, &row)))
+        error = contact_find(&decide->changes, name, &row);
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
 
@@ -156,7 +166,7 @@ static enum pawl_error rows_offer(struct search *search, const struct row *rows,
     enum pawl_error error = PAWL_OK;
     for (size_t i = 0; i < count && error == PAWL_OK; i++) {
         const enum issued_kind kind = issued_kind_of(rows[i].key);
-        if (kind != ISSUED_NONE && kind != ISSUED_BY_KEY)
+        if (kind != ISSUED_NONE && kind != ISSUED_BY_KEY && kind != ISSUED_CANDIDATE)
             continue;
 
         struct credential_row row;
@@ -181,12 +191,16 @@ static enum pawl_error credentials_search(struct search *search)
     size_t count;
     TRY(view->scan(view->self, TABLE_CREDENTIAL, none, end, ROWS_MAX, rows, &count));
     TRY(rows_offer(search, rows, count));
-    if (count < ROWS_MAX)
-        return PAWL_OK;
 
-    /* The scan has missed only issued credentials, which have an index by name but not by group. */
+    const bool has_groups = search->wanted.groups.count > 0;
+    if (has_groups && count < ROWS_MAX) {
+        TRY(contacts_scan(&decide->changes, ISSUED_CANDIDATE, ROWS_MAX, rows, &count));
+        TRY(rows_offer(search, rows, count));
+    }
+
+    /* A scan misses only users of single sign-on, who have an index by name but not by group. */
     static_assert(CREDENTIALS_MAX < ROWS_MAX, "ordinary credentials sort first");
-    if (search->wanted.groups.count > 0)
+    if (has_groups && count == ROWS_MAX)
         return wf_fault(decide, PROBLEM_VALIDATION,
                         "cannot find the members of a group among %d or more credentials; name "
                         "the users, or use a mailing list",
