@@ -9,6 +9,7 @@ static const char *const kind_names[CONSEQUENCE_KINDS] = {
     [CONSEQUENCE_DEADLINE_EXPIRED] = "deadline-expired",
     [CONSEQUENCE_DEADLINE_RENEWED] = "deadline-renewed",
     [CONSEQUENCE_DEADLINE_KEPT] = "deadline-kept",
+    [CONSEQUENCE_VALUE_OUTDATED] = "value-outdated",
     [CONSEQUENCE_VALUE_CHANGED] = "value-changed",
     [CONSEQUENCE_VALUE_KEPT] = "value-kept",
     [CONSEQUENCE_INPUT_CHANGED] = "input-changed",

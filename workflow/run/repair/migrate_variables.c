@@ -20,6 +20,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/repair/consequences.h"
 #include "workflow/run/repair/migrate_data.h"
+#include "workflow/run/repair/outdated_values.h"
 #include "workflow/run/repair/variables.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
@@ -177,6 +178,8 @@ enum pawl_error wf_variables_plan(struct decide *decide, struct run *run,
     *plan_out = (struct variables_plan){decide, run, to, NULL};
     if (bytes_equal(to->version, run->row.version))
         return PAWL_OK;
+
+    TRY(wf_outdated_values_report(decide, run, to));
     if (to->on_migrate != NULL && !run_is_queued(&run->row))
         return contexts_visit(plan_out, context_plan);
 

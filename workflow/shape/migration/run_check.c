@@ -2,6 +2,7 @@
 
 #include "proto/base/array.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/decision/decision.h"
@@ -213,14 +214,19 @@ static enum pawl_error tokens_check(struct run_check *check)
         return limit_report(check);
     if (missing.text[0] == '\0')
         return PAWL_OK;
-    return wf_reject(
-        check->decide, PAWL_E_CONFLICT,
-        REASON_WITH(check->decide->arena, MIGRATION_LACKS_DATA,
-                    named_text("version", check->run->definition->version),
-                    named_string("reads", missing.text)),
-        "cannot migrate to version %.*s: %s, which this run does not have; nothing "
-        "was changed; set the missing data, or add a default with '//' to the new version",
-        TEXT_OF(check->run->definition->version), missing.text);
+
+    const struct definition *to = check->run->definition;
+    const char *remedy =
+        definition_is_designed(to) && to->on_migrate != NULL
+            ? "supply the new fields, or let the run finish in its version"
+            : "set the missing data, or add a default with '//' to the new version";
+    return wf_reject(check->decide, PAWL_E_CONFLICT,
+                     REASON_WITH(check->decide->arena, MIGRATION_LACKS_DATA,
+                                 named_text("version", check->run->definition->version),
+                                 named_string("reads", missing.text)),
+                     "cannot migrate to version %.*s: %s, which this run does not have; nothing "
+                     "was changed; %s",
+                     TEXT_OF(check->run->definition->version), missing.text, remedy);
 }
 
 /* Returns the lowest index of a task that the run is at, or can still reach. */
