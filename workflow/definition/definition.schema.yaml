@@ -644,6 +644,10 @@ $defs:
       context:
         description: The branches read and write one $context, instead of a copy each.
         const: shared
+      background:
+        description: The branches of a competing fork that cannot win.
+        type: array
+        items: { type: string }
   emitMetadata:
     type: object
     additionalProperties: false

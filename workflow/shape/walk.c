@@ -2,6 +2,7 @@
  * repeat until no state grows after it was used. That is how jumps, loops and retries converge. */
 #include "workflow/shape/walk.h"
 
+#include "workflow/definition/read/background.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/shape/json_schema.h"
 #include "workflow/shape/leaf.h"
@@ -338,7 +339,8 @@ static struct state branches_visit(struct walk *walk, struct scope scope)
         const struct state end = list_visit(walk, branch, start_of(scope), scope.variables);
         walk->flow->tasks[branch].branch_end = end;
         outputs[i] = end.data;
-        all.data = shape_union(walk->shapes, all.data, end.data);
+        if (!branch_is_background(task, walk->flow->definition->tasks[branch]))
+            all.data = shape_union(walk->shapes, all.data, end.data);
         all.context = shape_union(walk->shapes, all.context, end.context);
         branch = walk->flow->definition->tasks[branch]->last + 1;
     }

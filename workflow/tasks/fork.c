@@ -9,9 +9,11 @@
  * of competing ones only the winner's counts.
  * 4. An error that leaves a branch is one of the fork, and ends the others.
  * 5. With `context: shared`, rule 3 does not apply: the branches use the $context around the fork.
+ * 6. A background branch of a competing fork cannot win. It waits as in rule 1.
  */
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/background.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
@@ -69,12 +71,41 @@ static enum pawl_error fork_read(struct compile *compile, struct bytes node, str
     return PAWL_OK;
 }
 
+static enum pawl_error background_read(struct compile *compile, struct bytes names,
+                                       const struct task *task)
+{
+    const struct fork_spec *spec = task->spec;
+    TRY(node_want_array(compile, names, "'background'"));
+    compile_need_level(compile, LEVEL_TASK_CONTACTS);
+
+    uint32_t count = 0;
+    for (uint32_t i = task->index + 1; i < compile->task_count; i++)
+        count += compile->tasks[i]->owner == task->index &&
+                 branch_is_background(task, compile->tasks[i]);
+
+    const char *problem = NULL;
+    if (!spec->is_competing)
+        problem = "needs 'compete: true'";
+    else if (count != node_elements_of(names).left)
+        problem = "must list names of this fork's branches, each once";
+    else if (count == spec->count)
+        problem = "must leave a branch that can win";
+    if (problem == NULL)
+        return PAWL_OK;
+
+    return compile_fail(compile, names, PAWL_E_INVALID,
+                        FINDING(compile, INVALID_VALUE, named_string("key", "background")),
+                        "'background' %s", problem);
+}
+
 static enum pawl_error fork_read_metadata(struct compile *compile, struct bytes node,
                                           struct task *task)
 {
-    static const struct key_rule rules[] = {{"context", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {{"context", NULL}, {"background", NULL}, {NULL, NULL}};
     struct bytes part, mode;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of a 'fork'", rules));
+    if (node_get(node, "background", &part))
+        CHECK(compile, background_read(compile, part, task));
     if (!node_get(node, "context", &part))
         return PAWL_OK;
 
@@ -194,6 +225,16 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
     return PAWL_OK;
 }
 
+static bool can_win(const struct run *run, const struct token *token)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    const struct task *fork = wf_run_task(run, frame);
+    const struct task *branch = run->definition->tasks[fork->first];
+    for (uint32_t i = 0; i < frame->branch; i++)
+        branch = run->definition->tasks[branch->last + 1];
+    return !branch_is_background(fork, branch);
+}
+
 /* A branch has ended. */
 static enum pawl_error fork_resume(struct decide *decide, struct run *run, struct token *token,
                                    uint32_t value)
@@ -207,7 +248,7 @@ static enum pawl_error fork_resume(struct decide *decide, struct run *run, struc
     token->row.value = value;
     if (!spec->is_competing)
         TRY(ends_find(decide, run, token, &ends, &are_all));
-    if (!are_all) {
+    if (spec->is_competing ? !can_win(run, token) : !are_all) {
         wf_token_wait(token, BRANCH_JOINED);
         token->row.joined_us = decide->context->now_us;
         return PAWL_OK;
@@ -231,7 +272,7 @@ static enum pawl_error fork_is_finishing(struct decide *decide, struct run *run,
 {
     const struct fork_spec *spec = wf_run_task(run, wf_token_top(token))->spec;
     struct ends ends;
-    *is_last_out = true;
+    *is_last_out = can_win(run, token);
     return spec->is_competing ? PAWL_OK : ends_find(decide, run, token, &ends, is_last_out);
 }
 

@@ -69,7 +69,7 @@ static unsigned pick(struct author *author, unsigned below)
     return (unsigned)draw(author, below);
 }
 
-static void elements_write(struct author *author, bool are_branches);
+static unsigned elements_write(struct author *author, bool are_branches);
 static void list_write(struct author *author)
 {
     elements_write(author, false);
@@ -236,11 +236,13 @@ bool author_shares_contexts;
 
 static void fork_write(struct author *author)
 {
-    say(author, "fork: { compete: %s, branches: ", chance(author, 30) ? "true" : "false");
-    elements_write(author, true);
+    const bool competes = chance(author, 30);
+    say(author, "fork: { compete: %s, branches: ", competes ? "true" : "false");
+    const unsigned count = elements_write(author, true);
     say(author, " }");
     if (author_shares_contexts && chance(author, 70))
-        say(author, ", metadata: { pawl: { context: shared } }");
+        say(author, ", metadata: { pawl: { context: shared%s } }",
+            competes && count % 2 == 0 ? ", background: [ t0 ]" : "");
 }
 
 /* Whoever listens for it hears of it while it is kept, and that is not long. */
@@ -428,7 +430,7 @@ static void common_write(struct author *author, unsigned count)
     }
 }
 
-static void elements_write(struct author *author, bool are_branches)
+static unsigned elements_write(struct author *author, bool are_branches)
 {
     const uint64_t around = author->place;
     part_begin(author, around, 0);
@@ -446,6 +448,7 @@ static void elements_write(struct author *author, bool are_branches)
     say(author, " ]");
     author->depth--;
     part_begin(author, around, 9);
+    return count;
 }
 
 /* Its tasks are simple ones: they are there as often as it applies. */

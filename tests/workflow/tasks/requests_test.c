@@ -419,13 +419,19 @@ static void test_people_and_holders_need_cluster_version_15(void **state)
     const char *people =
         DRIVER_HEAD("b", "1.0.0", "") "do: [ a: { call: pawl.people, with: { users: [ b ] } } ]";
 
+    const char *background = DRIVER_HEAD(
+        "c", "1.0.0", "") "do: [ k: { metadata: { pawl: { background: [ a ] } }, fork: { compete: "
+                          "true, branches: [ a: { wait: PT1S }, b: { wait: PT2S } ] } } ]";
+
     driven.level = 14;
+    assert_int_equal(driver_try_deploy(background), PAWL_E_VERSION);
     assert_int_equal(driver_try_deploy(holders), PAWL_E_VERSION);
     assert_int_equal(driver_try_deploy(people), PAWL_E_VERSION);
 
     driven.level = 15;
     driver_deploy(holders);
     driver_deploy(people);
+    driver_deploy(background);
 }
 
 int main(void)

@@ -1,6 +1,7 @@
 #include "workflow/definition/analysis/counterpart.h"
 
 #include "workflow/definition/calls/connector.h"
+#include "workflow/definition/read/background.h"
 #include "workflow/definition/read/node.h"
 
 bool task_is_in_catch(const struct definition *definition, const struct task *task)
@@ -300,6 +301,9 @@ bool counterpart_has_branches(const struct counterparts *found, const struct tas
     const struct task *other = found->to->tasks[found->there[task->index]];
     uint32_t a = task->first, b = other->first;
     while (a != 0 && a <= task->last && b <= other->last && found->there[a] == b) {
+        if (branch_is_background(task, found->from->tasks[a]) !=
+            branch_is_background(other, found->to->tasks[b]))
+            return false;
         a = found->from->tasks[a]->last + 1;
         b = found->to->tasks[b]->last + 1;
     }

@@ -1,6 +1,7 @@
 #include "workflow/definition/analysis/dead_code.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/background.h"
 #include "workflow/definition/read/designer_name.h"
 #include "workflow/expression/truth.h"
 #include "workflow/time/duration.h"
@@ -261,7 +262,8 @@ static bool fork_returns(const struct flow_check *check, const struct task *task
     bool is_any = task->last == task->index, is_all = true;
     for (uint32_t i = task->index + 1; i <= task->last; i++)
         if (is_list_of(check, i, task)) {
-            is_any |= check->outcomes[i] != 0;
+            is_any |=
+                check->outcomes[i] != 0 && !branch_is_background(task, check->compile->tasks[i]);
             is_all &= check->outcomes[i] != 0;
         }
     return value_map_is_true(part_of(task->source, "fork"), BYTES_LITERAL("compete")) ? is_any

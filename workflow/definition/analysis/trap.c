@@ -7,6 +7,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/analysis/program_check.h"
+#include "workflow/definition/read/background.h"
 #include "workflow/definition/read/compile.h"
 
 /* ---- Where the flow goes. ---- */
@@ -213,7 +214,8 @@ static bool races_deadline(const struct compile *compile, const struct task *for
                            BYTES_LITERAL("compete")))
         return false;
     for (uint32_t i = fork->index + 1; i <= fork->last; i = compile->tasks[i]->last + 1)
-        if (i != branch->index && is_deadline_branch(compile, compile->tasks[i]))
+        if (i != branch->index && !branch_is_background(fork, compile->tasks[i]) &&
+            is_deadline_branch(compile, compile->tasks[i]))
             return true;
     return false;
 }

@@ -6,6 +6,7 @@
 #include "workflow/shape/behaviour/abandoned.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/background.h"
 #include "workflow/shape/behaviour/support/route.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
@@ -76,7 +77,8 @@ static enum pawl_error race_check(const struct review *review, const struct task
             continue;
 
         for (uint32_t i = race->index + 1; i <= race->last; i = tasks[i]->last + 1)
-            if (i != loser && is_left(review, sequel, race, i))
+            if (i != loser && !branch_is_background(race, tasks[i]) &&
+                is_left(review, sequel, race, i))
                 return REVIEW_WARN(
                     review, race->name, abandoned(review, race, sequel.step),
                     "if '%.*s' wins, '%.*s' may have taken effect and is not compensated; call "

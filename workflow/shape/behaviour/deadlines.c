@@ -1,6 +1,7 @@
 #include "workflow/shape/behaviour/deadlines.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/background.h"
 #include "workflow/definition/read/problem.h"
 #include "workflow/expression/syntax/walk.h"
 #include "workflow/shape/behaviour/support/paths.h"
@@ -185,7 +186,8 @@ static enum pawl_error race_check(const struct review *review, const struct task
         return PAWL_OK;
 
     for (uint32_t i = fork->index + 1; i <= fork->last; i = tasks[i]->last + 1)
-        if (is_timer(review, tasks[i]) && !is_reminder(review, tasks[i]))
+        if (is_timer(review, tasks[i]) && !is_reminder(review, tasks[i]) &&
+            !branch_is_background(fork, tasks[i]))
             TRY(overdue_check(review, overdue, fork, i));
     return PAWL_OK;
 }

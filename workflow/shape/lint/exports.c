@@ -1,6 +1,7 @@
 #include "workflow/shape/lint/exports.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/background.h"
 #include "workflow/shape/lint/field_use.h"
 #include "workflow/shape/lint/remedy.h"
 #include "workflow/tasks/kinds.h"
@@ -183,10 +184,14 @@ static bool branch_can_finish(const struct check *check, const struct copy *copy
 {
     struct task *const *tasks = check->compile->tasks;
     const struct fork_spec *spec = copy->owner->spec;
+    if (branch_is_background(copy->owner, copy->scope))
+        return false;
+
     uint64_t limit_us = UINT64_MAX;
     for (uint32_t i = copy->owner->first; spec->is_competing && i <= copy->owner->last;
          i = tasks[i]->last + 1)
-        if (wait_us(tasks[i]) > 0 && wait_us(tasks[i]) < limit_us)
+        if (wait_us(tasks[i]) > 0 && wait_us(tasks[i]) < limit_us &&
+            !branch_is_background(copy->owner, tasks[i]))
             limit_us = wait_us(tasks[i]);
     for (uint32_t i = copy->scope->index; i <= copy->scope->last; i++) {
         const struct foreach_spec *each = foreach_of(tasks[i]);

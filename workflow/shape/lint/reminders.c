@@ -1,6 +1,7 @@
 #include "workflow/shape/lint/reminders.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/background.h"
 #include "workflow/expression/syntax/walk.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
@@ -163,7 +164,8 @@ static enum pawl_error rival_check(struct compile *compile, const struct task *a
                          "less, or extend the deadline",
                          TEXT_OF(rival->name), TEXT_OF(answer->name)));
         compile_mark_code(compile);
-    } else if (wins_unnoticed(compile, rival)) {
+    } else if (!branch_is_background(compile->tasks[rival->owner], rival) &&
+               wins_unnoticed(compile, rival)) {
         TRY(compile_warn(compile, rival->name,
                          FINDING(compile, WINNING_REMINDER, named_text("branch", rival->name),
                                  named_text("task", answer->name), named_text("wait", delay->name)),

@@ -5,6 +5,7 @@
  * passes repeat until none does, which covers jumps back and loops. */
 #include "workflow/shape/migration/producers.h"
 
+#include "workflow/definition/read/background.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
@@ -73,7 +74,9 @@ static struct producer_set fork_visit(struct search *search, const struct task *
     const struct fork_spec *spec = task->spec;
     struct producer_set winners = {{0}};
     for (uint32_t i = 0, branch = task->first; i < spec->count; i++) {
-        set_add(&winners, list_visit(search, branch, input));
+        const struct producer_set end = list_visit(search, branch, input);
+        if (!branch_is_background(task, search->definition->tasks[branch]))
+            set_add(&winners, end);
         branch = search->definition->tasks[branch]->last + 1;
     }
     return spec->is_competing ? winners : set_of(task);

@@ -1,5 +1,6 @@
 #include "workflow/shape/behaviour/support/route.h"
 
+#include "workflow/definition/read/background.h"
 #include "workflow/tasks/specs.h"
 
 /* Marks the target of the flow. Returns true if the flow finishes the list instead. */
@@ -18,7 +19,8 @@ static bool fork_follow(struct route *route, const struct task *fork)
     const struct fork_spec *spec = fork->spec;
     uint32_t finished = 0;
     for (uint32_t i = 0, branch = fork->first; i < spec->count; i++) {
-        finished += route_enter(route, branch);
+        finished += route_enter(route, branch) &&
+                    !branch_is_background(fork, route->review->compile->tasks[branch]);
         branch = route->review->compile->tasks[branch]->last + 1;
     }
 
