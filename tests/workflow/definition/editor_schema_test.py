@@ -30,7 +30,7 @@ BEYOND = [
     r"is not a valid cron expression", r"without a 'schedule'$",
     r"there is no workflow data yet$", r"of every event, or of none$",
     r"^'commit' needs 'defaults: safe'", r"^a step with 'atMostOnce' .* cannot be 'harmless'",
-    r"^'form' cannot contain expressions"]
+    r"^'form' cannot contain expressions", r"^'background' must list names"]
 
 
 def lint(pawl, documents):

@@ -401,10 +401,10 @@ static const char *const document_options[] = {
     "attributes", "defaults", "limits", "onFault",  "onMigrate", "onSet", "priority",
     "record",     "request",  "runBy",  "schedule", "steps",     "tool",  NULL};
 static const char *const task_option_names[] = {
-    "atMostOnce",   "attemptTimeout", "callback", "collect",  "commit", "compensate",
-    "compensateOn", "concurrency",    "context",  "failFast", "gather", "harmless",
-    "keep",         "onFault",        "priority", "record",   "since",  "signalsOnly",
-    "tolerate",     "until",          NULL};
+    "atMostOnce",  "attemptTimeout", "background",  "callback", "collect",  "commit",
+    "compensate",  "compensateOn",   "concurrency", "context",  "failFast", "gather",
+    "harmless",    "keep",           "onFault",     "priority", "record",   "since",
+    "signalsOnly", "tolerate",       "until",       NULL};
 
 static enum pawl_error stray_options_find(struct compile *compile, struct bytes owner,
                                           const char *const *names)
