@@ -16,7 +16,8 @@
     "      groups: [ boss ]\n"                                                                     \
     "      except: [ eve ]\n"                                                                      \
     "      show: { note: '${ .note }', scan: { $file: test/abc987, name: hotel.pdf } }\n"          \
-    "      form: { properties: { approved: { type: boolean } } }\n"
+    "      form: { properties: { approved: { type: boolean }, fee: {} } }\n"                       \
+    "      defaults: { fee: '${ if .n == 1 then 7300 else null end }' }\n"
 #define PAGE ", fields: { city: {}, legs: { items: { properties: { fare: {} } } } }"
 #define ZURICH                                                                                     \
     "{\"n\": 1, \"city\": \"Zürich\", \"note\": \"urgent\", \"salary\": \"secret\","               \
@@ -78,11 +79,13 @@ static void test_a_search_reads_only_what_the_task_shows(void **state)
     const char *id = submit(ZURICH);
     (void)submit("{\"n\": 2}");
 
-    const char *const shown[] = {"no1", "ZÜR", " urgent\tjourney  REX ", "84.5 hotel", id};
+    const char *const shown[] = {
+        "no1", "ZÜR", " urgent\tjourney  REX ", "84.5 hotel", "84,50 7,300.00 7.300", id};
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++)
         assert_string_equal(open_titles(MIA, shown[i]), "[\"No1.\"]");
 
-    const char *const others[] = {"secret", "hidden", "boss", "eve", "987", "urgent no2", ".*"};
+    const char *const others[] = {"secret", "hidden", "boss",       "eve",
+                                  "987",    "84.60",  "urgent no2", ".*"};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)
         assert_string_equal(open_titles(MIA, others[i]), "[]");
 

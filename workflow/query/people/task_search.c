@@ -43,12 +43,50 @@ static void value_add(struct buffer *out, struct bytes value)
     }
 }
 
+/* A default is visible only if the form has its field. */
+static void defaults_add(struct buffer *out, struct bytes arguments)
+{
+    const struct bytes defaults = value_map_part(arguments, BYTES_LITERAL("defaults"));
+    const struct bytes form = value_map_part(arguments, BYTES_LITERAL("form"));
+    struct node_pairs fields = node_pairs_of(value_map_part(form, BYTES_LITERAL("properties")));
+    for (struct node_pair field; node_pair_next(&fields, &field);)
+        value_add(out, value_map_part(defaults, field.key));
+}
+
+enum { AMOUNT_BYTES_MAX = 32 };
+
+/* Spells an amount such as 1,000.50 or 1.000,50 as JSON does. Returns any other word unchanged. */
+static struct bytes amount_normalize(struct bytes word, char plain[AMOUNT_BYTES_MAX])
+{
+    size_t size = 0;
+    bool has_cents = false;
+    if (word.size > AMOUNT_BYTES_MAX)
+        return word;
+
+    for (size_t i = 0; i < word.size; i++) {
+        const char each = (char)word.data[i];
+        if (each >= '0' && each <= '9') {
+            plain[size++] = each;
+        } else if ((each != '.' && each != ',') || i == 0 || word.size - i < 3) {
+            return word;
+        } else if (word.size - i == 3) {
+            plain[size++] = '.';
+            has_cents = true;
+        }
+    }
+
+    while (has_cents && plain[size - 1] == '0')
+        size--;
+    return bytes_of(plain, has_cents && plain[size - 1] == '.' ? size - 1 : size);
+}
+
 /* All that the viewer sees of a task. */
 struct visible {
     struct id128 run; /* it is a part of the task's ID, and the reference of a request */
     struct bytes title;
-    struct bytes data;    /* `show`, or the answer */
-    struct bytes verdict; /* the word for a boolean answer */
+    struct bytes data;      /* `show`, or the answer */
+    struct bytes arguments; /* of an open task */
+    struct bytes verdict;   /* the word for a boolean answer */
     struct request_brief request;
 };
 
@@ -67,15 +105,19 @@ static enum pawl_error match(struct query *query, struct task_search *search,
     text_add(out, visible->request.title);
     text_add(out, visible->request.requester);
     value_add(out, visible->data);
+    defaults_add(out, visible->arguments);
     value_add(out, visible->request.fields);
     TRY(query_answer_take(query, begin, &text));
 
     for (struct bytes rest = search->words; rest.size > 0 && *is_match_out;) {
         const struct bytes word = filter_word_take(&rest);
         struct id128 id;
-        search->cost += text.size * word.size;
+        char plain[AMOUNT_BYTES_MAX];
+        const struct bytes amount = amount_normalize(word, plain);
+        const bool is_amount = !bytes_equal(amount, word);
+        search->cost += text.size * (word.size + (is_amount ? amount.size : 0));
         *is_match_out = (id128_parse(word, &id) && id128_equal(id, visible->run)) ||
-                        filter_contains(text, word);
+                        filter_contains(text, word) || (is_amount && filter_contains(text, amount));
     }
     return PAWL_OK;
 }
@@ -90,7 +132,8 @@ enum pawl_error task_search_open(struct query *query, struct task_search *search
 
     struct visible visible = {.run = found->run.id,
                               .title = value_map_string(arguments, BYTES_LITERAL("title")),
-                              .data = value_map_part(arguments, BYTES_LITERAL("show"))};
+                              .data = value_map_part(arguments, BYTES_LITERAL("show")),
+                              .arguments = arguments};
     TRY(request_brief_find(query, &found->run, search->words.size > 0, &visible.request));
     TRY(match(query, search, &visible, is_packed_out));
 
