@@ -76,7 +76,7 @@ export function isGenerated(document: unknown, pointer: string): boolean {
   return tail !== undefined || (part !== undefined && part !== 'block' && part !== 'on');
 }
 
-/** Reports whether the task is the wait by which a sent notice outlasts its human task. */
+/** Reports whether the task is the endless wait that follows a notice in some stored designs. */
 export const isSentNotice = (pointer = '') =>
   mayBeInBlock(pointer) && parseName(taskName(pointer)).part === 'notified';
 

@@ -20,6 +20,7 @@ import {
   when,
 } from '../../../test/support/kit';
 import type { Block } from './process';
+import { read } from './read';
 import { definitionOf, failuresOf, problemsExcept, verdictsOf } from '../../../test/support/engine';
 
 const mailTo = (to: string, text = 'Hi') =>
@@ -91,6 +92,22 @@ test.each([
   expect(failuresOf(process, scenario)).toEqual([]);
   const [verdict] = verdictsOf([{ definition: definitionOf(process), scenarios: { scenario } }]);
   expect(verdict?.path).toContain('task-mail');
+});
+
+test('a notice that ends in an endless wait still runs, and opens as a block', () => {
+  const blocks = [person('task', { notify: 'mail.main' })];
+  const process = { ...processOf([], blocks, 'Done'), origin: 'https://pawl.example.com' };
+  const wait = { 'task-notified': { wait: 'P36500D', then: 'task-notified' } };
+  const text = JSON.stringify(definitionOf(process), (key, value: { do: object[] }) => {
+    if (key === 'task-notice') return { do: [...value.do, wait] };
+    return key === 'background' ? undefined : value;
+  });
+  const definition: unknown = JSON.parse(text);
+
+  expect(read(definition)).toEqual(process);
+  expect(JSON.stringify(definition)).toContain('P36500D');
+  const scenario = { steps: { task: gives({}, 'PT1H') }, expect: { took: 'PT1H' } };
+  expect(verdictsOf([{ definition, scenarios: { scenario } }])).toMatchObject([{ failures: [] }]);
 });
 
 const CITY = 'In {request.city}';

@@ -1,12 +1,13 @@
 // Tells the candidates of a task about it by mail.
 //
-// The notice must neither delay nor stop the request. It therefore runs beside the task, as a
-// reminder does, ignores every error, and then waits until the task's answer ends it.
-import { askCall, expression, type Scope } from './calls';
+// The notice must neither delay nor stop the request. It therefore runs beside the task, in a
+// branch that cannot win their race, and ignores every error.
+import { isObject, valueAt } from '../../lib/json';
+import { askCall, expression, mapValues, type Scope } from './calls';
 import { ADDRESS, ADDRESS_INPUT, startFields, TASK_LINK } from './facts';
 import { REQUEST, type Ask, type Block } from './process';
 import type { Members } from './record';
-import { partName } from './taskNames';
+import { parseName, partName } from './taskNames';
 import { task, type Task } from './tasks';
 import { readerOf, textOf } from './values';
 
@@ -43,8 +44,30 @@ export function noticeTasks(block: Block & Ask, scope: Scope): Task[] {
     }),
   ];
   const failed = task(partName(id, 'unnotified'), { set: expression('{}') });
-  return [
-    task(partName(id, 'notify'), { try: sending, catch: { do: [failed] } }),
-    task(partName(id, 'notified'), { wait: 'P36500D', then: partName(id, 'notified') }),
+  return [task(partName(id, 'notify'), { try: sending, catch: { do: [failed] } })];
+}
+
+/**
+ * In some stored designs, an endless wait keeps a notice from winning. Returns the definition with
+ * background branches in their place, as the next edit writes it.
+ */
+export function withBackgroundNotices(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withBackgroundNotices);
+  if (!isObject(value)) return value;
+
+  const body = mapValues(value, withBackgroundNotices);
+  const [branches, options] = [
+    valueAt(body, 'fork', 'branches'),
+    valueAt(body, 'metadata', 'pawl'),
   ];
+  if (!Array.isArray(branches) || !isObject(options)) return body;
+
+  const [[name, branch] = ['']] = Object.entries((branches.at(-1) ?? {}) as Task);
+  const tasks: unknown[] = Array.isArray(branch?.do) ? branch.do : [];
+  const [last = ''] = Object.keys(tasks.at(-1) ?? {});
+  if (parseName(name).part === 'notice' && parseName(last).part === 'notified') {
+    tasks.pop();
+    options.background = [name];
+  }
+  return body;
 }

@@ -4,6 +4,7 @@ import { isObject, valueAt } from '../../lib/json';
 import { isEqual } from '../edit/changes';
 import { isDesigned, settingsOf } from './marker';
 import { withoutOnMigrate } from './migration';
+import { withBackgroundNotices } from './notices';
 import { REQUEST, type Block, type Process } from './process';
 import { idOfPart, keepsRecord, parseName, partName } from './taskNames';
 import type { Task } from './tasks';
@@ -116,7 +117,8 @@ export function remember<T extends { value: unknown }>(source: T, process: Proce
 export function read(definition: unknown): Process | undefined {
   if (!isObject(definition) || !isDesigned(definition)) return undefined;
   try {
-    if (!known.has(definition)) known.set(definition, readOrThrow(definition));
+    if (!known.has(definition))
+      known.set(definition, readOrThrow(withBackgroundNotices(definition)));
   } catch (error) {
     // The settings are text that anyone can edit, so they may have any shape.
     if (!(error instanceof TypeError)) throw error;

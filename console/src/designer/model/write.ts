@@ -234,11 +234,14 @@ function waiting(block: Block, scope: Scope): Task[] {
     compete: true,
     branches: rivals.map((each, at) => task(partName(id, 'rival', at), { do: each })),
   };
-  if (block.kind === 'ask' && block.notify !== undefined)
+  const pawl: Members = { ...SHARED.pawl };
+  if (block.kind === 'ask' && block.notify !== undefined) {
     fork.branches.push(task(partName(id, 'notice'), { do: noticeTasks(block, scope) }));
+    pawl.background = [partName(id, 'notice')];
+  }
   const tasks =
     fork.branches.length > 1
-      ? [task(partName(id, 'race'), { fork, metadata: SHARED })]
+      ? [task(partName(id, 'race'), { fork, metadata: { pawl } })]
       : (rivals[0] ?? []);
 
   const written = writtenBy(block);
