@@ -46,20 +46,23 @@ function childrenOf(pid: number): { pid: number; words: string[] }[] {
  * Returns a `pawl` whose nodes keep their leader and their workers' leases on a slow machine.
  * `pawl dev` takes no node settings, but it prefers the `pawld` in its own folder.
  */
-function installWithLongTimeouts(folder: string): string {
+function installWithLongTimeouts(folder: string, settings: string): string {
   const timing = 'PAWLD_WORKER_LEASE=10m PAWLD_ELECTION_TIMEOUT=3s';
-  const script = `#!/bin/sh\n${timing} exec '${join(BUILD, 'bin/pawld')}' "$@"\n`;
+  const script = `#!/bin/sh\n${timing} ${settings} exec '${join(BUILD, 'bin/pawld')}' "$@"\n`;
   writeFileSync(join(folder, 'pawld'), script, { mode: 0o755 });
   const pawl = join(folder, 'pawl-dev');
   cpSync(join(BUILD, 'bin/pawl'), pawl, { dereference: true });
   return pawl;
 }
 
-export async function startCluster(...options: string[]): Promise<Cluster> {
+export const startCluster = (...options: string[]) => startClusterWith('', options);
+
+/** `settings` are environment variables for the nodes, as a shell takes them. */
+export async function startClusterWith(settings: string, options: string[] = []): Promise<Cluster> {
   const home = mkdtempSync(join(tmpdir(), 'pawl-console-'));
   const PATH = [join(BUILD, 'bin'), process.env.PATH].join(delimiter);
   const dev = spawn(
-    installWithLongTimeouts(home),
+    installWithLongTimeouts(home, settings),
     ['dev', '--listen', '127.0.0.1:0', '-o', 'json', ...options],
     {
       env: { ...process.env, PATH, XDG_CONFIG_HOME: home },
