@@ -16,6 +16,7 @@ import {
   Toggle,
 } from './controls';
 import { FieldsEditor } from './FieldsEditor';
+import { FormPreview } from './FormPreview';
 
 const PERIODS = ['hour', 'day', 'working day', 'week', 'month', 'year'] as const;
 const TIMES_SHOWN = 5;
@@ -125,6 +126,7 @@ export function ProcessInspector(props: { title: string; onRename: (title: strin
       )}
       <Section title="Fields">
         <FieldsEditor noun="field" fields={fields} onChange={setFields} />
+        <FormPreview process={process} />
       </Section>
       {request && (
         <Section title="The page of a request">
