@@ -355,6 +355,8 @@ test('a migration asks about new fields, approved values and deadlines', async (
   await dialog.getByLabel('Cost centre').fill('4711');
   await expect(beside(page)).toContainText('Allowance keeps its approved value');
 
+  await dialog.getByLabel('If an approved value').selectOption('');
+  await expect(beside(page)).toContainText(/has been approved.*Allowance: 1200 → 120/);
   await dialog.getByLabel('If an approved value').selectOption('change');
   await expect(beside(page)).toContainText('Allowance: 1200 → 120');
   await expect(beside(page)).toContainText('“filing” keeps its old deadline');
@@ -394,6 +396,79 @@ test('a field that a later task fills in is no obstacle in a comparison', async 
   const diff = await cluster.api<Schemas['DefinitionDiff']>('POST', '/v1/authoring/diff', body);
   const names = diff.migrationBlockers.flatMap(({ task }) => /\/(\w+)$/.exec(task)?.[1] ?? []);
   expect(names).toEqual(['late', 'pay']);
+});
+
+test('Edit data names the items that have used the old value', async ({ page, cluster }) => {
+  const fields = [
+    kit.field('centre'),
+    kit.field('lines', 'list', { columns: [kit.field('city')] }),
+  ];
+  const pay = kit.service('pay', { action: kit.request('pay', { centre: '{request.centre}' }) });
+  const design = kit.processOf(fields, [kit.each('e', 'lines', pay)], 'Paid');
+  const run = await started(cluster, 'items', design, {
+    centre: 'A',
+    lines: [{ city: 'Rome' }, { city: 'Oslo' }],
+  });
+  await run.serve('api.company');
+
+  await page.goto(`/n/items/workflow?run=${run.run}`);
+  await (await openAction(page, 'Edit data')).getByLabel('centre').fill('B');
+  await expect(beside(page)).toContainText('not repeated: “pay” for earlier items.');
+});
+
+test('a bulk migration asks for the new fields', async ({ page, cluster }) => {
+  const fields = [kit.field('city'), kit.field('centre', 'text', { label: 'Cost centre' })];
+  const pay = kit.service('pay', {
+    action: kit.request('pay', { city: '{request.city}', centre: '{request.centre}' }),
+  });
+  const first = kit.processOf(fields.slice(0, 1), [kit.person('filing')], 'Paid');
+  const run = await started(cluster, 'bulk', first, { city: 'Rome' });
+  await run.deploy(kit.processOf(fields, [...first.blocks, pay], 'Paid'), '1.1.0');
+
+  await page.goto('/n/bulk/workflows?q=definition+%3D+rental');
+  await button(page, 'Bulk action').click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Action', { exact: true }).selectOption('migrate');
+  await dialog.getByLabel('Target version').selectOption('1.1.0');
+  await button(dialog, 'Evaluate').click();
+  await expect(dialog.getByRole('table')).toContainText('“pay” reads Cost centre');
+
+  await dialog.getByRole('region', { name: 'New fields' }).getByRole('textbox').fill('4711');
+  await look(page, 'bulk-fields');
+  await submit(page, 'Migrate 1 workflow');
+  await expect
+    .poll(() => cluster.api('GET', `/v1/namespaces/bulk/runs/${run.run}`))
+    .toMatchObject({ version: '1.1.0' });
+  await run.decide({});
+  expect(await run.serve('api.company')).toMatchObject({ body: { city: 'Rome', centre: '4711' } });
+});
+
+test('a run says that a notice was not sent, until the task is answered', async ({
+  page,
+  cluster,
+}) => {
+  const blocks = ['first', 'second', 'third'].map((id) => kit.person(id, { notify: 'mail.main' }));
+  const design = { ...kit.processOf([], blocks, 'Done'), origin: cluster.url };
+  const run = await started(cluster, 'notices', design, {});
+  const warning = page.locator('.notice', { hasText: 'were not notified' });
+  await page.goto(`/n/notices/workflow?run=${run.run}`);
+  await expect(warning).toContainText('first: None of its people');
+  await look(page, 'unnotified');
+
+  await cluster.api('POST', '/v1/credentials', {
+    name: 'notified',
+    email: 'ada@example.com',
+    permissions: ['notices/work'],
+    groups: ['staff'],
+  });
+  await run.decide({});
+  const error = { type: 'communication', status: 550, effect: 'none', retryable: false };
+  await serve(cluster, '/v1/namespaces/notices', 'mail.main', { outcome: 'failed', error });
+  await expect(warning.locator('p')).toHaveText([/^second: The notice has failed/]);
+
+  await run.decide({});
+  await run.serve('mail.main');
+  await expect(warning).toBeHidden();
 });
 
 test('a form has people, times, several choices and comparisons', async ({ page, cluster }) => {

@@ -42,7 +42,7 @@ export function ChoiceControl({ field, label, required, error, value, onChange }
   );
 }
 
-/** A user of single sign-on is listed only while signed in, so another name can be typed. */
+/** A user of single sign-on is listed only after a login, so another name can be typed. */
 function PersonControl({ field, label, required, error, value, onChange }: ControlProps) {
   const list = useId();
   const { people = [], description } = field;

@@ -64,7 +64,10 @@ function WithdrawDialog({ request, onClose }: { request: Request; onClose: () =>
   );
   return (
     <Dialog title="Withdraw this request?" footer={footer} onClose={onClose}>
-      <p>Its open approvals are cancelled. You cannot reopen it, but you can submit a new one.</p>
+      <p>
+        Its open approvals are cancelled, and what was done for it is undone where possible. You
+        cannot reopen it, but you can submit a new one.
+      </p>
       {withdraw.error && <ErrorState error={withdraw.error} />}
     </Dialog>
   );

@@ -20,7 +20,7 @@ export default function NewFields({ document, record, value, onChange }: NewFiel
   if (!form) return null;
 
   return (
-    <section className="stack" aria-label="New fields">
+    <section className="card card-body stack" aria-label="New fields">
       <h3>New fields</h3>
       <p className="muted">They start empty unless you fill them in.</p>
       <SchemaForm

@@ -3,6 +3,7 @@ import { usedBy } from '../designer/model/decisions/uses';
 import { isComputed, isScalar, REQUEST, type Block } from '../designer/model/process';
 import { read } from '../designer/model/read';
 import { allBlocks, isApproval, placesOf, recordsOf } from '../designer/model/tree';
+import { taskName } from '../lib/format';
 import { stringifyJson, valueAt } from '../lib/json';
 import { Notice } from '../ui';
 import { ownerOf } from './names';
@@ -46,10 +47,17 @@ export default function RecordChanges({
     return loop?.block.kind === 'each' ? keyOf(`${loop.records.at(-1)}.${loop.block.list}`) : key;
   };
   const passed = new Set(events.map(({ task }) => ownerOf(document, task ?? '')?.id));
-  for (const task of current) passed.delete(ownerOf(document, task)?.id);
+  const open = new Set(current.map((task) => ownerOf(document, task)?.id));
+
+  // The block at which a loop stands has also run for the earlier items.
+  const ofItems = new Set(
+    events
+      .filter(({ event, items }) => event === 'step-completed' && items?.length)
+      .map(({ task = '' }) => taskName(task)),
+  );
   const users = allBlocks(process.blocks).filter(
     (block) =>
-      passed.has(block.id) &&
+      (open.has(block.id) ? ofItems : passed).has(block.id) &&
       actsOnValues(block) &&
       usedBy(block, around).some((ref) => changed.some(({ field }) => field.key === keyOf(ref))),
   );
@@ -63,7 +71,10 @@ export default function RecordChanges({
       {users.length > 0 && (
         <p>
           Already done with the old values, and not repeated:{' '}
-          {users.map(({ title }) => `“${title}”`).join(', ')}.
+          {users
+            .map(({ id, title }) => `“${title}”${open.has(id) ? ' for earlier items' : ''}`)
+            .join(', ')}
+          .
         </p>
       )}
     </Notice>

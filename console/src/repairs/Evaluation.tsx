@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { api, type Schemas } from '../api/client';
 import { capitalize, formatNumber } from '../lib/format';
+import { withLabels } from '../process/names';
 import { useNamespace } from '../shell/session';
 import { Button, Empty, ErrorState, Table } from '../ui';
 
@@ -39,10 +40,12 @@ async function evaluate(
 interface EvaluationProps {
   request: Schemas['BatchRequest'];
   disabledReason?: string;
+  /** The target of a migration, whose blocks and fields the results name. */
+  target?: unknown;
 }
 
 /** Shows on request what a batch would do. A change of the batch clears the results. */
-export function Evaluation({ request, disabledReason }: EvaluationProps) {
+export function Evaluation({ request, disabledReason, target }: EvaluationProps) {
   const namespace = useNamespace();
   const body = { ...request, rate: undefined, reason: undefined };
   const { data, error, isFetching, refetch } = useQuery({
@@ -69,7 +72,7 @@ export function Evaluation({ request, disabledReason }: EvaluationProps) {
           columns={[
             { header: 'Outcome', cell: (row) => capitalize(row.outcome) },
             { header: 'Count', right: true, cell: (row) => formatNumber(row.count) },
-            { header: 'Detail', cell: (row) => capitalize(row.detail) },
+            { header: 'Detail', cell: (row) => capitalize(withLabels(target, row.detail)) },
             { header: 'Example', cell: (row) => <span className="wrap">{row.example}</span> },
           ]}
         />

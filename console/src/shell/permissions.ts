@@ -6,7 +6,7 @@ function parse(permission: string): { namespace: string; verb: string } {
   return { namespace, verb };
 }
 
-function matches(pattern: string, name: string): boolean {
+export function matches(pattern: string, name: string): boolean {
   return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : pattern === name;
 }
 
@@ -25,6 +25,9 @@ export function allows(permissions: readonly string[], verb: Verb, namespace: st
 export function allowsSomewhere(permissions: readonly string[], verb: Verb): boolean {
   return permissions.map(parse).some((own) => own.verb === 'admin' || grants(own.verb, verb));
 }
+
+export const isIssuer = (permissions: readonly string[]) =>
+  permissions.some((each) => parse(each).verb === 'issue');
 
 /** Whether the inbox is the only page that works with these permissions. */
 export function hasOnlyInbox(permissions: readonly string[]): boolean {

@@ -347,3 +347,54 @@ test('a computed value neither becomes empty nor moves with the date', async () 
   ]);
   await expect(migrate(design('today()', '5 + fee'))).rejects.toThrow('total would become empty');
 });
+
+test.each([1, 2])(
+  'a migration names the finished items of a loop with %i lanes',
+  async (atATime) => {
+    const design = (rate: number) => {
+      const cost = kit.field('cost', 'integer', { formula: `nights * ${rate}` });
+      const columns = [kit.field('city'), kit.later('nights', 'integer'), cost];
+      const loop = kit.each('e', 'lines', kit.person('entry', { fields: ['nights'] }));
+      return kit.processOf(
+        [kit.field('lines', 'list', { columns })],
+        [{ ...loop, atATime } as Block],
+        'Done',
+      );
+    };
+    const workflowId = `items-${atATime}`;
+    await deploy(definitionOf(design(300), workflowId, 0));
+    const input = { lines: [{ city: 'Rome' }, { city: 'Oslo' }] };
+    const { tasks } = await send('start', { definition: workflowId, workflowId, input });
+
+    await deploy(definitionOf(design(30), workflowId, 1));
+    await deploy(withoutOnMigrate(definitionOf(design(30), workflowId, 2)));
+    await deploy(definitionOf(design(300), workflowId, 3));
+    const outdated = async (at: number) => {
+      const options = { version: `${at}.0.0`, dryRun: true };
+      const { answer } = await send('control', { workflowId, action: 'migrate', options });
+      return answer.consequences?.find(({ kind }) => kind === 'value-outdated')?.message;
+    };
+
+    expect(await outdated(1)).toBeUndefined();
+    await send('decide', { workflowId, task: tasks?.[0]?.id, output: { nights: 2 } });
+    expect(await outdated(1)).toContain("'cost' is not computed again in the items");
+    expect(await outdated(2)).toContain('without updates');
+    expect(await outdated(3)).toBeUndefined();
+  },
+);
+
+test('a waiting task gains a notice, and migrates again after that has finished', async () => {
+  const workflowId = 'notice';
+  for (const [at, notify] of [undefined, 'mail.main', 'mail.other'].entries())
+    await deploy(
+      definitionOf(kit.processOf([], [kit.person('clerk', { notify })], 'Done'), workflowId, at),
+    );
+  const { tasks } = await send('start', { definition: workflowId, workflowId, version: '0.0.0' });
+
+  for (const version of ['1.0.0', '2.0.0'])
+    await send('control', { workflowId, action: 'migrate', options: { version } });
+  expect((await send('why', { workflowId })).answer.waits).toHaveLength(1);
+
+  await send('decide', { workflowId, task: tasks?.[0]?.id, output: {} });
+  expect((await send('why', { workflowId })).answer).toMatchObject({ status: 'completed' });
+});

@@ -1,7 +1,7 @@
 // Warns of the connectors, workers and people that a process needs and the cluster does not have.
 import { useQuery } from '@tanstack/react-query';
 import { api, type Schemas } from '../../api/client';
-import { allows } from '../../shell/permissions';
+import { allows, isIssuer, matches } from '../../shell/permissions';
 import { useDenial } from '../../shell/session';
 import { Notice } from '../../ui';
 import { useStepTypes } from '../deployed';
@@ -39,13 +39,17 @@ async function readGroups(namespace: string, signal: AbortSignal): Promise<Prese
     after = page.next ?? undefined;
   } while (after);
 
+  // An issuer stands for its users of single sign-on, and has patterns for their groups.
+  const addressed = all.filter(({ email, permissions }) => email ?? isIssuer(permissions));
   const groupsOf = (members: Credential[]) => staffedGroups(members, namespace, Date.now());
-  return { groups: groupsOf(all), mailable: groupsOf(all.filter(({ email }) => email)) };
+  return { groups: groupsOf(all), mailable: groupsOf(addressed) };
 }
 
 /** Only a run knows a group that comes from a field. */
 const absent = (names: string[] = [], known?: string[]) =>
-  names.filter((name) => known && !refsIn(name).length && !known.includes(name));
+  names.filter(
+    (name) => known && !refsIn(name).length && !known.some((pattern) => matches(pattern, name)),
+  );
 
 function missingFor(block: Block, { stepTypes, groups, mailable }: Present): string[] {
   if (block.custom) return [];

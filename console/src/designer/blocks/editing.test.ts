@@ -158,6 +158,7 @@ test('a deployment names what is known to be missing', () => {
   );
 
   expect(missingIn(process, {})).toEqual([]);
+  expect(missingIn(process, { groups: ['*'] })).toEqual([]);
   expect(missingIn(process, { stepTypes: ['api.company'], groups: ['staff'] })).toEqual([
     'a, b: No connector serves the mail server "main".',
     'c: No connector serves the service "bank".',

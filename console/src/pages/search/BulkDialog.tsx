@@ -6,7 +6,7 @@ import { ActionDialog } from '../../forms/ActionDialog';
 import { JsonField } from '../../forms/JsonField';
 import { capitalize, plural } from '../../lib/format';
 import { tryParseJson } from '../../lib/json';
-import { BulkMigration, type Migration } from '../../repairs/BulkMigration';
+import { BulkMigration, useTarget, type Migration } from '../../repairs/BulkMigration';
 import { BulkSettlement, type Effect } from '../../repairs/BulkSettlement';
 import { ErrorChoice } from '../../repairs/ErrorChoice';
 import { Evaluation } from '../../repairs/Evaluation';
@@ -107,6 +107,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
   const total = narrowed === undefined ? undefined : count.data;
   const error = existing.error ?? count.error ?? errors.error;
   const [operation, setOperation] = useState<Operation>('retry');
+  const { target } = useTarget(operation === 'migrate' ? narrowed : undefined, migration.version);
   const [form, setForm] = useState({
     rate: '100/s',
     reason: '',
@@ -258,7 +259,12 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
         />
       )}
       {operation === 'migrate' && narrowed && (
-        <BulkMigration query={narrowed} value={migration} onChange={setMigration} />
+        <BulkMigration
+          query={narrowed}
+          isListed={isListed}
+          value={migration}
+          onChange={setMigration}
+        />
       )}
       {operation === 'signal' && (
         <>
@@ -270,7 +276,7 @@ export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
         {input('rate', '[1-9][0-9]{0,6}\\/[smh]')}
       </Field>
       <ReasonField value={form.reason} onChange={set('reason')} />
-      <Evaluation request={body} disabledReason={obstacle} />
+      <Evaluation request={body} target={target} disabledReason={obstacle} />
     </ActionDialog>
   );
 }

@@ -20,7 +20,7 @@ export function Unreachable({ workflow }: { workflow: Schemas['Workflow'] }) {
       }
     >
       Assigned to {[...new Set(tasks.map(candidatesOf))].join(', ')}. Check the spelling, the
-      permissions and the exclusions. A user of single sign-on counts only while signed in.
+      permissions and the exclusions. A user of single sign-on counts after the first login.
     </Notice>
   );
 }

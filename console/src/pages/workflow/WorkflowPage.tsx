@@ -36,6 +36,7 @@ import {
   type Operation,
 } from './actions/operations';
 import { UnknownOutcomes } from './UnknownOutcomes';
+import { Unnotified } from './Unnotified';
 import { Unreachable } from './Unreachable';
 import { Warnings } from './Warnings';
 import { Why } from './Why';
@@ -197,6 +198,7 @@ function RunView({ state }: { state: RunState }) {
           {waits.some(({ reason }) => reason === 'human-task') && (
             <Unreachable workflow={workflow} />
           )}
+          {blocks !== undefined && <Unnotified blocks={blocks} events={history.data?.events} />}
           <UnknownOutcomes workflow={workflow} waits={waits} />
           <Warnings events={history.data?.events} />
           <Summary workflow={workflow} blocks={blocks} />

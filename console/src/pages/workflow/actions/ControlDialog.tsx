@@ -276,9 +276,17 @@ export function ControlDialog({
   const warning =
     followsRecord && result?.warning?.reason === 'arguments-computed' ? undefined : result?.warning;
   const choose = (changed: Choices) => setChoices({ ...choices, ...changed });
-  const asksApproved =
-    'keepApproved' in choices ||
-    (dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-approved');
+  const needsChoice =
+    dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-approved';
+  const asksApproved = 'keepApproved' in choices || needsChoice;
+
+  // The operator sees both values before choosing one.
+  const ifChanged = useDryRun(
+    live.workflow,
+    operation,
+    needsChoice ? { ...body, changeApproved: true } : undefined,
+  );
+  const changed = (result ?? ifChanged?.data)?.variables;
   const notes = (
     <>
       {dryRun?.error && (
@@ -287,11 +295,11 @@ export function ControlDialog({
       {warning && <Notice tone="warning">{capitalize(withTitles(blocks, warning.message))}</Notice>}
       {edit.notes}
       <Consequences list={result?.consequences} blocks={target} />
-      {blocks !== undefined && result?.variables && (
+      {blocks !== undefined && changed && (
         <Suspense>
           <RecordChanges
             document={blocks}
-            variables={result.variables}
+            variables={changed}
             events={events}
             current={opened.current}
           />

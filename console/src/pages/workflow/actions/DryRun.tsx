@@ -27,6 +27,11 @@ export function DryRun({
   const { pendingCompensations, affectedChildren, awaitedChildren = [], tasks = [] } = result;
   const unsettled = (result.unknownOutcomes ?? 0) - (result.noteCount ?? 0);
   const shown = (value: unknown) => (blocks && value === null ? 'empty' : stringifyJson(value));
+  // A block keeps its place even if its generated tasks get other paths.
+  const moved = tasks.filter(
+    ({ before, after, effect }) =>
+      !blocks || effect !== 'continues' || titleOf(blocks, before) !== titleOf(blocks, after),
+  );
   const status = (
     <span className="row">
       <StatusBadge status={workflow.status} />
@@ -84,7 +89,7 @@ export function DryRun({
             {after === undefined ? <strong>removed</strong> : <ins>{shown(after)}</ins>}
           </code>,
         ]),
-        ...tasks.map(({ before, after, effect }): [string, string] => [
+        ...moved.map(({ before, after, effect }): [string, string] => [
           titleOf(blocks, before) || 'Workflow',
           sentence(effect) + (after && ` at ${blocks ? titleOf(blocks, after) : after}`),
         ]),
