@@ -2,6 +2,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/shape/behaviour/decisions.h"
+#include "workflow/shape/behaviour/support/route.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
@@ -36,6 +37,48 @@ static bool must_not_repeat(const struct review *review, const struct task *task
     return review_is_write(review, task);
 }
 
+struct return_search {
+    const struct task *round;
+    bool is_found;
+};
+
+static bool return_find(struct route *route, const struct task *task)
+{
+    struct return_search *search = route->user;
+    if (!task_contains(search->round, task->index))
+        return false;
+    if (task->kind != &task_raise)
+        return true;
+
+    /* These are the designer's Finish, Stop and Expire. Any other error may send the work back. */
+    const struct bytes error = value_map_part(value_map_part(task->source, BYTES_LITERAL("raise")),
+                                              BYTES_LITERAL("error"));
+    int64_t status;
+    const bool is_final = value_integer(value_map_part(error, BYTES_LITERAL("status")), &status) &&
+                          (status == 200 || status == 409 || status == 410);
+    search->is_found |= !is_final;
+    return true;
+}
+
+/* Returns false if no "Send back" can follow a step of blocks, as in the branch of a rejection. */
+static bool may_be_sent_back(const struct review *review, const struct task *step)
+{
+    struct return_search search = {.round = NULL};
+    bool has_siblings = false; /* other branches or items, which take their own paths */
+    for (const struct task *task = step; task->index != 0;
+         task = review->compile->tasks[task->owner]) {
+        has_siblings |= task->kind->has_branches || task->items != NULL;
+        if (task_is_round(review, task))
+            search = (struct return_search){task, has_siblings};
+    }
+    if (search.round == NULL || search.is_found)
+        return true;
+
+    struct route route = {.review = review, .enters = return_find, .user = &search};
+    route_leave(&route, step, &step->flow);
+    return search.is_found;
+}
+
 static enum pawl_error round_check(const struct review *review, const struct task *target,
                                    const struct task *jump)
 {
@@ -58,7 +101,8 @@ static enum pawl_error round_check(const struct review *review, const struct tas
         const bool is_compensated = compensates && task->compensation != NULL;
         if (task->condition != NULL || (task != target && task_is_round(review, task)))
             i = task->last;
-        else if (task->call_type.size > 0 && !is_compensated && must_not_repeat(review, task))
+        else if (task->call_type.size > 0 && !is_compensated && must_not_repeat(review, task) &&
+                 (!task_is_round(review, target) || may_be_sent_back(review, task)))
             TRY(REVIEW_WARN(review, task->name,
                             FINDING(compile, WRITE_IN_ROUND, named_text("task", task->name),
                                     named_text("target", target->name)),
