@@ -9,14 +9,20 @@ import { expect, expectAccessible } from './fixtures';
 import { addField, field, group, problems, screenshot, type } from './support/analyst';
 import { addInside, addNamed, card, choose, insert } from './support/blocks';
 import type { Cluster } from './support/cluster';
-import { begin, deploy, step, testIn } from './support/company';
+import { addColumn, answer, begin, deploy, openTask, step, testIn } from './support/company';
 import type { Office } from './support/office';
 import { button } from './support/pages';
 
 const API = '/v1/namespaces/staff';
 const LETTER = Buffer.from('%PDF-1.7 An offer');
 
-const test = testIn('staff', { '/letters': LETTER });
+const REPLIES = {
+  '/letters': LETTER,
+  '/managers/traveller': { manager: 'chief' },
+  '/bookings/Atlantis': 422,
+};
+
+const test = testIn('staff', REPLIES);
 
 test.use({ viewport: { width: 1440, height: 900 } });
 test.describe.configure({ timeout: 900_000 });
@@ -40,20 +46,78 @@ async function addUndo(page: Page, path: string): Promise<void> {
   await insert(group(page, 'Undo'), 'Path', 'Reference');
 }
 
+async function addTo(page: Page, branch: string, kind: string, name: string): Promise<void> {
+  await button(page, `Add a block to ${branch}`).click();
+  await button(page.getByRole('dialog'), new RegExp(`^${kind} `)).click();
+  await type(page, 'Name', name);
+}
+
+async function fillMail(page: Page, to: string, subject: string): Promise<void> {
+  await type(page, 'Mail server', 'office');
+  await insert(page, 'To', to);
+  await type(page, 'Subject', subject);
+}
+
+async function addFormula(page: Page, label: string, formula: string): Promise<void> {
+  const added = await addField(page, label, 'Money');
+  await choose(added, 'Value', 'A formula');
+  await type(added, 'Formula', formula);
+}
+
+/** Adds a "Send back" to an earlier form, without a correction of the request itself. */
+async function sendBackTo(page: Page, form: string): Promise<void> {
+  await button(page, 'Add “Send back”').click();
+  const corrected = page.getByRole('group', { name: /^The requester first corrects/ });
+  for (const box of await corrected.getByRole('checkbox').all()) await box.uncheck();
+  await choose(page, 'Back to', form);
+}
+
+async function attach(page: Page, name: string): Promise<void> {
+  const file = { name, mimeType: 'text/plain', buffer: Buffer.from(name) };
+  await page.locator('input[type=file]').last().setInputFiles(file);
+  await expect(page.getByText(/Attached/).last()).toContainText(name);
+}
+
+async function complete(page: Page, label = 'Complete'): Promise<void> {
+  await button(page, label).click();
+  await expect(button(page, label)).toBeHidden();
+}
+
+/** Returns the names of the rows in the table of endings. */
+async function endingsOf(page: Page): Promise<string[]> {
+  await button(page, 'Deploy').click();
+  await expect(page.getByRole('dialog')).toContainText('already deployed');
+  const rows = page.getByRole('table', { name: 'Endings' }).locator('tbody tr');
+  return rows.evaluateAll((all) => all.map((each) => each.ariaLabel ?? ''));
+}
+
 const decoded = (mail: string) => mail.replace(/=(\n|$)/g, '').replaceAll('=3D', '=');
 
-/** Returns the entries that no undo has removed, and clears the books. */
+/** Returns the accepted entries that no undo has removed, and clears the books. */
 function closeBooks({ requests, bodies }: Office): string[] {
-  let entries: string[] = [];
+  const entries: string[] = [];
   for (const request of requests.splice(0)) {
-    const [method, kind = ''] = request.split(/ ?\//);
-    if (method === 'DELETE') entries = entries.filter((entry) => !entry.startsWith(kind));
-    else entries.push(`${kind} ${Object.values(bodies.shift() as object).join()}`);
+    const [method, kind = '', place] = request.split(/ ?\//);
+    if (method === 'POST') {
+      const values = Object.values(bodies.shift() as object).join();
+      if (place !== 'Atlantis') entries.push(`${kind} ${values}`);
+    } else if (method === 'DELETE') {
+      const at = entries.findIndex((entry) => entry.startsWith(kind));
+      if (at < 0) entries.push(`needless ${request}`);
+      else entries.splice(at, 1);
+    }
   }
   return entries.sort();
 }
 
+const expectOutcome = (cluster: Cluster, id: string, outcome: string) =>
+  expect
+    .poll(() => cluster.api('GET', `${API}/runs/${id}/result`))
+    .toMatchObject({ status: 'completed', output: { outcome } });
+
 interface Story {
+  /** Its row in the table of endings. */
+  ending: string;
   /** The answers to the tasks, in order. */
   answers: (string | object)[];
   /** The task whose deadline then passes. */
@@ -63,20 +127,26 @@ interface Story {
   outcome: string;
 }
 
+interface Stage {
+  cluster: Cluster;
+  office: Office;
+  requester: Page;
+  /** The name of the definition, its endings, and the input of most stories. */
+  name: string;
+  endings: string[];
+  usual: object;
+}
+
 /** Runs each story in a copy of the deployed definition, in which one deadline may be short. */
-async function play(
-  cluster: Cluster,
-  office: Office,
-  requester: Page,
-  name: string,
-  usual: object,
-  stories: Story[],
-): Promise<void> {
+async function play(stage: Stage, stories: Story[]): Promise<void> {
+  const { cluster, office, requester, name, endings, usual } = stage;
+  expect.soft(new Set(stories.map(({ ending }) => ending))).toEqual(new Set(endings));
+
   const { definition } = await cluster.api<Schemas['Definition']>(
     'GET',
     `${API}/definitions/${name}`,
   );
-  for (const [at, { answers, late, input, books, outcome }] of stories.entries()) {
+  for (const [at, { ending, answers, late, input, books, outcome }] of stories.entries()) {
     const copy = JSON.stringify(definition, (key, value: object | null) => {
       if (key === 'version') return `2.0.${at}`;
       return key === late && value && 'call' in value
@@ -87,20 +157,26 @@ async function play(
     const id = await submit(cluster, requester, name, { ...usual, ...input });
 
     for (const given of answers) {
-      const openTask = async () => {
+      const taskId = async () => {
         const { tasks } = await cluster.api<{ tasks: { id: string }[] }>('GET', `${API}/tasks`);
         return tasks.find((task) => task.id.startsWith(id))?.id;
       };
-      await expect.poll(openTask).toBeDefined();
+      await expect.poll(taskId).toBeDefined();
       const data = typeof given === 'string' ? { answer: given, reason: 'Because' } : given;
-      await cluster.api('POST', `${API}/tasks/${await openTask()}/complete`, { data });
+      await cluster.api('POST', `${API}/tasks/${await taskId()}/complete`, { data });
     }
 
-    await expect
-      .poll(() => cluster.api('GET', `${API}/runs/${id}/result`))
-      .toMatchObject({ status: 'completed', output: { outcome } });
-    expect(closeBooks(office), `story ${at}`).toEqual(books);
+    await expectOutcome(cluster, id, outcome);
+    expect(closeBooks(office), ending).toEqual(books);
   }
+}
+
+/** Submits the start form that the page shows, and returns the ID of the request. */
+async function submitForm(page: Page): Promise<string> {
+  await button(page, 'Submit').click();
+  await page.locator('a[href*="request="]').first().click();
+  await page.waitForURL(/request=/);
+  return new URL(page.url()).searchParams.get('request') ?? '';
 }
 
 async function submit({ url }: Cluster, requester: Page, definition: string, input: object) {
@@ -111,6 +187,24 @@ async function submit({ url }: Cluster, requester: Page, definition: string, inp
 }
 
 const LATE = 'No answer in time';
+const END = 'The end is reached';
+
+/** The endings of a first approval whose "Send back" gets no correction. */
+const uncorrected = (title: string): Story[] => [
+  {
+    ending: `${title}: Send back, then given up`,
+    answers: ['Send back', 'Give up'],
+    outcome: 'Withdrawn',
+    books: [],
+  },
+  {
+    ending: `${title}: Send back, then no correction`,
+    answers: ['Send back'],
+    late: `${title.toLowerCase()}_correction2`,
+    outcome: 'Not corrected in time',
+    books: [],
+  },
+];
 
 test('a travel request has right books at every ending', async ({
   page,
@@ -128,26 +222,41 @@ test('a travel request has right books at every ending', async ({
     await choose(advance, 'Ask for it', 'Only if Needs advance is Yes');
     await field(advance, 'Count it as 0 while it is empty').check();
     await addLater(page, 'Quote', 'Money');
-    await addLater(page, 'Spent', 'Money');
-    const balance = await addField(page, 'Balance', 'Money');
-    await choose(balance, 'Value', 'A formula');
-    await type(balance, 'Formula', 'Spent - Advance');
+    await addLater(page, 'Manager', 'Person');
+    const receipts = await addField(page, 'Receipts', 'List');
+    await choose(receipts, 'Value', 'Filled in by a later block');
+    await addColumn(receipts, 'Amount', 'Money');
+    const scan = await addColumn(receipts, 'Scan', 'File');
+    await scan.getByText('Limits and help').click();
+    await field(scan, 'Optional').check();
+    await addFormula(page, 'Spent', 'sum(Receipts.Amount)');
+    await addFormula(page, 'Balance', 'Spent - Advance');
+    await addFormula(page, 'Surplus', 'Advance - Spent');
 
-    await addNamed(page, 'Approval', 'Manager');
-    await type(page, 'Groups', 'leads');
+    await addNamed(page, 'Service', 'Find');
+    await type(page, 'Service', 'company');
+    await choose(page, 'Method', 'GET');
+    await type(page, 'Path', '/managers/');
+    await insert(page, 'Path', 'Requester');
+    await choose(page, 'Fill a field', 'Manager');
+    await addNamed(page, 'Approval', 'Permit');
+    await insert(page, 'Users', 'Manager');
     await field(page, 'Notify them by mail, with a link to the task').check();
     await type(page, 'Mail server', 'office');
     await button(page, 'Add “Send back”').click();
 
     await addNamed(page, 'Parallel', 'Prepare');
     await addInside(page, 'Prepare, branch 1', 'Form', 'Quotation');
-    await type(page, 'Groups', 'leads');
+    await type(page, 'Groups', 'agents');
     await letChange(page, 'Quote');
     await addNamed(page, 'Approval', 'Check');
-    await type(page, 'Groups', 'leads');
+    await insert(page, 'Users', 'Manager');
+    await sendBackTo(page, 'Quotation');
     await addNamed(page, 'Service', 'Book');
-    await post(page, '/bookings', 'Quote');
+    await post(page, '/bookings/', 'Quote');
+    await insert(page, 'Path', 'Destination');
     await addUndo(page, '/bookings');
+    await button(page, 'Add an error exit').click();
     await addInside(page, 'Prepare, branch 2', 'Choice', 'Cash');
     await choose(page, 'Add a condition on', 'Needs advance');
     await choose(page, 'Value', 'Yes');
@@ -158,18 +267,34 @@ test('a travel request has right books at every ending', async ({
     await choose(page, 'Counted', 'After Last day, 09:00');
     await addNamed(page, 'Form', 'Expenses');
     await field(page, 'It is for the requester').check();
-    await letChange(page, 'Spent');
+    await letChange(page, 'Receipts');
     await addNamed(page, 'Approval', 'Review');
-    await type(page, 'Groups', 'leads');
-    await addNamed(page, 'Service', 'Settle');
-    await post(page, '/balances', 'Balance');
-    await select(page, 'Manager');
+    await type(page, 'Groups', 'finance');
+    await sendBackTo(page, 'Expenses');
+
+    for (const [amount, name, path] of [
+      ['Balance', 'Refund', '/refunds'],
+      ['Surplus', 'Collect', '/claims'],
+    ] as const) {
+      await addInside(page, 'the process', 'Choice', `Any ${amount}`);
+      await choose(page, 'Add a condition on', amount);
+      await type(page, 'Value', '0');
+      await addTo(page, 'Case 1', 'Service', name);
+      await post(page, path, amount);
+    }
+    await addInside(page, 'the process', 'Mail', 'Tell');
+    await page.getByLabel(/^It runs after every outcome/).check();
+    await fillMail(page, 'Requester’s address', 'Closed as ');
+    await insert(page, 'Subject', 'Outcome');
+    await select(page, 'Permit');
     await expect(problems(page)).toContainText('Its effect stays after "Quotation: Deadline"');
     await expect(problems(page)).toContainText('It is undone after "Review: Reject"');
   });
 
   const traveller = await colleague('traveller@example.com', 'request');
-  const chief = await colleague('chief@example.com', 'work', 'leads');
+  const chief = await colleague('chief@example.com', 'work');
+  const agent = await colleague('agent@example.com', 'work', 'agents');
+  const auditor = await colleague('auditor@example.com', 'work', 'finance');
   await step(page, 'travel-endings', async () => {
     await button(page, 'Deploy').click();
     await expect(row(page, 'Review: Reject').getByRole('cell')).toContainText([
@@ -193,15 +318,19 @@ test('a travel request has right books at every ending', async ({
     ['Review', 'Answer Reject'],
   ] as const) {
     await select(page, block);
-    await button(page, `Add a block to ${branch}`).click();
-    await button(page.getByRole('dialog'), /^Service /).click();
-    await type(page, 'Name', 'Reclaim');
+    await addTo(page, branch, 'Service', 'Reclaim');
     await post(page, '/claims', 'Advance');
   }
   await deploy(page);
+  const endings = await endingsOf(page);
 
   const input = { destination: 'Turin', lastDay: '2020-03-05', needsAdvance: true, advance: 500 };
-  const id = await submit(cluster, traveller, 'travel', input);
+  await traveller.goto('/inbox?view=new&namespace=staff&form=travel');
+  await field(traveller, 'Destination').fill('Turin');
+  await field(traveller, 'Last day').fill('2020-03-05');
+  await choose(traveller, 'Needs advance', 'Yes');
+  await traveller.getByLabel(/^Advance/).fill('500');
+  const id = await submitForm(traveller);
   await expect.poll(() => office.mails).toEqual([expect.stringContaining('To: chief@example.com')]);
   const link = /http:\S+/.exec(decoded(office.mails.join()))?.[0] ?? 'about:blank';
 
@@ -210,57 +339,101 @@ test('a travel request has right books at every ending', async ({
     await expect(traveller.getByRole('heading', { level: 1 })).toHaveText(
       'Travel: Turin, 2020-03-05',
     );
-    await expect(traveller.getByText(/^With the group leads since/)).toBeVisible();
+    await expect(traveller.getByText(/^With chief since/)).toBeVisible();
   });
   await page.goto(`/n/staff/workflow?run=${id}`);
-  await expect(card(page, 'Manager')).toHaveAttribute('data-state', 'current');
-  await expect(page.getByText('Manager: Notice').first()).toBeVisible();
-  await expect(page.getByText(/^Waiting for a/)).toHaveText(['Waiting for a decision at Manager']);
+  await expect(card(page, 'Permit')).toHaveAttribute('data-state', 'current');
+  await expect(page.getByText('Permit: Notice').first()).toBeVisible();
+  await expect(page.getByText(/^Waiting for a/)).toHaveText(['Waiting for a decision at Permit']);
   await screenshot(page, 'travel-run');
 
   await step(chief, 'travel-link', async () => {
     await chief.goto(link.replace('view=task', 'view=requests'));
-    await chief.getByLabel('Reason').fill('No budget');
-    await button(chief, 'Reject').click();
-    await expect(button(chief, 'Reject')).toBeHidden();
+    await complete(chief, 'Approve');
     await chief.goto(link);
     await expect(chief.getByText('No task of this request waits for you')).toBeVisible();
   });
 
-  const quoted = ['Approve', { quote: 1100 }];
-  const spent = [...quoted, 'Approve', { spent: 720.5 }];
+  // The quotation and the expenses are each sent back once.
+  for (const [quote, verdict] of [
+    ['1400', 'Send back'],
+    ['1100', 'Approve'],
+  ] as const) {
+    await openTask(agent, 'Quotation');
+    await agent.getByLabel(/^Quote/).fill(quote);
+    await complete(agent);
+    await answer(chief, 'Check', verdict, 'Compared with other offers');
+  }
+  await auditor.setViewportSize({ width: 390, height: 800 });
+  for (const [amount, verdict] of [
+    ['600', 'Send back'],
+    ['120.50', 'Approve'],
+  ] as const) {
+    await openTask(traveller, 'Expenses');
+    await button(traveller, 'Add to Receipts').click();
+    await traveller
+      .getByLabel(/^Amount/)
+      .last()
+      .fill(amount);
+    await attach(traveller, `receipt-${amount}.txt`);
+    await complete(traveller);
+    await answer(auditor, 'Review', verdict, 'Compared with the receipts');
+  }
+
   const trip = ['advances 500', 'bookings 1100'];
+  await expectOutcome(cluster, id, 'Done');
+  expect(closeBooks(office)).toEqual([...trip, 'refunds 220.5']);
+  expect(office.mails).toContainEqual(expect.stringMatching(/Subject: Closed as ?Done/));
+
+  const quoted = ['Approve', { quote: 1100 }];
+  const spent = [...quoted, 'Approve', { receipts: [{ amount: 600 }, { amount: 120.5 }] }];
   const corrected = { ...input, answer: 'Submit again', advance: 900 };
-  await play(cluster, office, traveller, 'travel', input, [
-    { answers: [], late: 'manager', outcome: LATE, books: [] },
-    { answers: ['Send back', 'Give up'], outcome: 'Withdrawn', books: [] },
+  await play({ cluster, office, requester: traveller, name: 'travel', endings, usual: input }, [
+    { ending: 'Permit: Reject', answers: ['Reject'], outcome: 'Rejected', books: [] },
+    { ending: 'Permit: Deadline', answers: [], late: 'permit', outcome: LATE, books: [] },
+    ...uncorrected('Permit'),
     {
-      answers: ['Send back'],
-      late: 'manager_correction2',
-      outcome: 'Not corrected in time',
+      ending: 'Quotation: Deadline',
+      answers: ['Approve'],
+      late: 'quotation',
+      outcome: LATE,
       books: [],
     },
-    { answers: ['Approve'], late: 'quotation', outcome: LATE, books: [] },
-    { answers: [...quoted, 'Reject'], outcome: 'Rejected', books: [] },
-    { answers: quoted, late: 'check', outcome: LATE, books: [] },
+    { ending: 'Check: Reject', answers: [...quoted, 'Reject'], outcome: 'Rejected', books: [] },
+    { ending: 'Check: Deadline', answers: quoted, late: 'check', outcome: LATE, books: [] },
     {
+      ending: 'Book: Refused',
+      input: { destination: 'Atlantis' },
+      answers: [...quoted, 'Approve'],
+      outcome: 'Refused',
+      books: [],
+    },
+    {
+      ending: 'Expenses: Deadline',
       answers: [...quoted, 'Approve'],
       late: 'expenses',
       outcome: LATE,
       books: [...trip, 'claims 500'],
     },
-    { answers: [...spent, 'Reject'], outcome: 'Rejected', books: [...trip, 'claims 500'] },
-    { answers: spent, late: 'review', outcome: LATE, books: trip },
     {
+      ending: 'Review: Reject',
+      answers: [...spent, 'Reject'],
+      outcome: 'Rejected',
+      books: [...trip, 'claims 500'],
+    },
+    { ending: 'Review: Deadline', answers: spent, late: 'review', outcome: LATE, books: trip },
+    {
+      ending: END,
       answers: ['Send back', corrected, ...spent, 'Approve'],
       outcome: 'Done',
-      books: ['advances 900', 'balances -179.5', 'bookings 1100'],
+      books: ['advances 900', 'bookings 1100', 'claims 179.5'],
     },
     {
+      ending: END,
       input: { needsAdvance: false, advance: undefined },
       answers: [...spent, 'Approve'],
       outcome: 'Done',
-      books: ['balances 720.5', 'bookings 1100'],
+      books: ['bookings 1100', 'refunds 720.5'],
     },
   ]);
 });
@@ -277,6 +450,15 @@ test('a job offer keeps its limit, and mails the letter of a service', async ({
     await addField(page, 'Salary', 'Money');
     await addField(page, 'Manager', 'Person');
     await addLater(page, 'Letter', 'File');
+    await addLater(page, 'Signed copy', 'File');
+    await button(page, 'Preview the start form').click();
+    await expect(page.getByRole('dialog').locator('label')).toContainText([
+      'Candidate',
+      'Salary',
+      'Manager',
+    ]);
+    await screenshot(page, 'offer-preview');
+    await page.keyboard.press('Escape');
 
     await addNamed(page, 'Choice', 'Band');
     await choose(page, 'Add a condition on', 'Salary');
@@ -292,52 +474,74 @@ test('a job offer keeps its limit, and mails the letter of a service', async ({
     await choose(page, 'Fill a field', 'Letter');
     await page.getByLabel(/^Harmless/).check();
     await addNamed(page, 'Mail', 'Send');
-    await type(page, 'Mail server', 'office');
-    await insert(page, 'To', 'Candidate');
-    await type(page, 'Subject', 'Our offer');
+    await fillMail(page, 'Candidate', 'Our offer');
     await field(group(page, 'Attachments'), 'Letter').check();
 
     await addNamed(page, 'Approval', 'Reply');
     await field(page, 'It is for the requester').check();
     await type(group(page, 'Answer Reject'), 'Outcome', 'Declined');
-    await addNamed(page, 'Service', 'Hire');
+    await letChange(page, 'Signed copy');
+    await button(page, 'Add a reminder').click();
+    await select(page, 'Reminder');
+    await fillMail(page, 'Candidate', 'Please answer our offer');
+    await addInside(page, 'the process', 'Service', 'Hire');
     await post(page, '/employees', 'Salary');
     await addNamed(page, 'Mail', 'Tell');
-    await type(page, 'Mail server', 'office');
-    await insert(page, 'To', 'Manager');
+    await fillMail(page, 'Manager', 'Hired');
     await type(page, 'To groups', 'payroll');
-    await type(page, 'Subject', 'Hired');
+    await field(group(page, 'Attachments'), 'Signed copy').check();
     await expect(problems(page)).toHaveText('No problems');
   });
 
   const recruiter = await colleague('recruiter', 'request');
-  await colleague('grace@example.com', 'work');
+  const grace = await colleague('grace@example.com', 'work');
   await colleague('wages@example.com', 'work', 'payroll');
   await deploy(page);
+  const endings = await endingsOf(page);
 
-  const input = { candidate: 'new@example.org', salary: 85_000, manager: 'grace' };
-  const corrected = (salary: number) => ['Send back', { ...input, answer: 'Submit again', salary }];
-  await play(cluster, office, recruiter, 'offer', input, [
-    { answers: corrected(250_000), outcome: 'Too high', books: [] },
-    { answers: ['Reject'], outcome: 'Rejected', books: [] },
-    { answers: ['Send back', 'Give up'], outcome: 'Withdrawn', books: [] },
+  await recruiter.goto('/inbox?view=new&namespace=staff&form=offer');
+  await field(recruiter, 'Candidate').fill('new@example.org');
+  await recruiter.getByLabel(/^Salary/).fill('85000');
+  await field(recruiter, 'Manager').fill('grace');
+  const id = await submitForm(recruiter);
+
+  await answer(grace, 'Check', 'Send back', 'Offer more');
+  await openTask(recruiter, 'Correct');
+  await recruiter.getByLabel(/^Salary/).fill('90000');
+  await complete(recruiter, 'Submit again');
+  await answer(grace, 'Check', 'Approve');
+
+  // The candidate has no login, so the recruiter enters the answer.
+  await openTask(recruiter, 'Reply');
+  await attach(recruiter, 'signed.txt');
+  await complete(recruiter, 'Approve');
+  await expectOutcome(cluster, id, 'Done');
+  expect(closeBooks(office)).toEqual(['employees 90000', 'letters 90000']);
+  expect(office.mails.at(-1)).toMatch(/To: grace@example.com,\s+wages@example.com.*signed\.txt/s);
+
+  const usual = { candidate: 'new@example.org', salary: 85_000, manager: 'grace' };
+  const raised = { ...usual, answer: 'Submit again', salary: 250_000 };
+  const others = endings.filter((ending) => ending !== END);
+  await play({ cluster, office, requester: recruiter, name: 'offer', endings: others, usual }, [
+    { ending: 'Band: Case 1', answers: ['Send back', raised], outcome: 'Too high', books: [] },
+    { ending: 'Check: Reject', answers: ['Reject'], outcome: 'Rejected', books: [] },
+    { ending: 'Check: Deadline', answers: [], late: 'check', outcome: LATE, books: [] },
+    ...uncorrected('Check'),
     {
-      answers: ['Send back'],
-      late: 'check_correction2',
-      outcome: 'Not corrected in time',
-      books: [],
+      ending: 'Reply: Reject',
+      answers: ['Approve', 'Reject'],
+      outcome: 'Declined',
+      books: ['letters 85000'],
     },
-    { answers: [], late: 'check', outcome: LATE, books: [] },
-    { answers: ['Approve', 'Reject'], outcome: 'Declined', books: ['letters 85000'] },
-    { answers: ['Approve'], late: 'reply', outcome: LATE, books: ['letters 85000'] },
     {
-      answers: [...corrected(90_000), 'Approve', 'Approve'],
-      outcome: 'Done',
-      books: ['employees 90000', 'letters 90000'],
+      ending: 'Reply: Deadline',
+      answers: ['Approve'],
+      late: 'reply',
+      outcome: LATE,
+      books: ['letters 85000'],
     },
   ]);
 
   const offers = office.mails.filter((mail) => mail.includes('To: new@example.org'));
   expect(offers).toEqual(Array(3).fill(expect.stringContaining(LETTER.toString('base64'))));
-  expect(office.mails.at(-1)).toMatch(/To: grace@example.com,\s+wages@example.com/);
 });

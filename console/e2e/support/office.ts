@@ -44,7 +44,10 @@ function receiveMail(socket: Socket, mails: string[]): void {
     });
 }
 
-/** With `replies`, which are by path, the directory is also the named service `company`. */
+/**
+ * With `replies`, which are by path, the directory is also the named service `company`. A number
+ * there is a status.
+ */
 export async function startOffice(
   cluster: Cluster,
   namespace: string,
@@ -66,9 +69,10 @@ export async function startOffice(
       if (body) bodies.push(tryParseJson(body).value ?? body);
       const email = `employee-${/(\d+)\?/.exec(url)?.[1]}@example.com`;
       const reply = replies?.[url] ?? { email };
+      const status = typeof reply === 'number' ? reply : 200;
       const isDocument = reply instanceof Buffer;
       response
-        .writeHead(headers.authorization === `Bearer ${TOKEN}` ? 200 : 401, {
+        .writeHead(headers.authorization === `Bearer ${TOKEN}` ? status : 401, {
           'Content-Type': isDocument ? 'application/pdf' : 'application/json',
         })
         .end(isDocument ? reply : JSON.stringify(reply));
