@@ -9,8 +9,10 @@ const NO = kit.stop('No');
 const AGAIN = kit.answer('Again', kit.back('form'));
 const LINES = kit.field('lines', 'list', { columns: [kit.field('item')] });
 
-const boss = (...content: (Block | Exit)[]) => kit.person('boss', {}, kit.answer('Yes'), kit.answer('Other', ...content), AGAIN);
-const clerk = (...content: (Block | Exit)[]) => kit.person('clerk', {}, kit.answer('Yes'), kit.answer('Other', ...content));
+const boss = (...content: (Block | Exit)[]) =>
+  kit.person('boss', {}, kit.answer('Yes'), kit.answer('Other', ...content), AGAIN);
+const clerk = (...content: (Block | Exit)[]) =>
+  kit.person('clerk', {}, kit.answer('Yes'), kit.answer('Other', ...content));
 
 test.each<[boolean, Block[]]>([
   [false, [boss(PAY, NO)]],

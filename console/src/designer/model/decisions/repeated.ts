@@ -12,7 +12,9 @@ export function repeatedIn(blocks: Block[], isFollowed = false): Block[] {
 
     // A body or a reminder runs beside other branches or items, which take their own paths.
     const inner = block.branches.flatMap(({ on, blocks: held, exit }) =>
-      on === 'body' || on === 'reminder' ? allBlocks(held) : repeatedIn(held, exit ? exit.kind === 'back' : isLater),
+      on === 'body' || on === 'reminder'
+        ? allBlocks(held)
+        : repeatedIn(held, exit ? exit.kind === 'back' : isLater),
     );
     return [block, ...inner];
   });
