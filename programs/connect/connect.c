@@ -96,11 +96,11 @@ static enum pawl_error call_run(struct service *service, struct call *call, stru
     if (resource != NULL) { /* its arguments are workflow data, which must not name secrets */
         const struct api *api = &service->apis[resource - service->resources.at];
         call->arguments = bytes_of(input, size);
-        if (api->type != NULL)
-            return api_run(call, api, output);
-        return provider != NULL
-                   ? model_run(call, provider, output)
-                   : mail_run(call, &service->accounts[resource - service->resources.at], output);
+        if (api->type == NULL && provider == NULL)
+            return mail_run(call, &service->accounts[resource - service->resources.at], output);
+
+        TRY(result_privacy_read(call));
+        return provider != NULL ? model_run(call, provider, output) : api_run(call, api, output);
     }
     const char *url;
     TRY(callback_url_make(call, &url));
@@ -113,6 +113,7 @@ static enum pawl_error call_run(struct service *service, struct call *call, stru
     if (error == PAWL_E_INVALID)
         return call_refuse(call, "configuration", "%s", diag.text);
     TRY(error);
+    TRY(result_privacy_read(call));
     return connection_find(pawl_task_type(call->task))->run(call, output);
 }
 

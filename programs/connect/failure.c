@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "programs/common/exec/outcome.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/response_data.h"
 #include "proto/base/utf8.h"
@@ -54,13 +55,12 @@ static void doubt_report(struct call *call)
 /* The errors of parsers and expressions quote their input too, so the whole message is replaced. */
 static void response_withhold(struct call *call)
 {
-    char status[40] = "";
+    char status[60] = "";
     if (call->response.answer.status != 0)
-        snprintf(status, sizeof status, " with status %ld", call->response.answer.status);
+        snprintf(status, sizeof status, " after a response with status %ld",
+                 call->response.answer.status);
 
-    snprintf(call->detail, sizeof call->detail,
-             "%s has failed after a response%s; the step is 'sensitive', so the cause is not "
-             "recorded",
+    snprintf(call->detail, sizeof call->detail, "%s has failed%s; " OUTCOME_WITHHELD,
              pawl_task_type(call->task), status);
     call->acceptance = NULL;
     call->response = (struct step_response){0};
@@ -70,7 +70,7 @@ void failure_report(struct call *call)
 {
     struct pawl_problem *problem = &call->problem;
     assert(problem->type != NULL && problem->detail == call->detail);
-    if (call->privacy == PRIVACY_ANSWERED)
+    if (call->privacy == PRIVACY_ANSWERED || call->privacy == PRIVACY_REDUCED)
         response_withhold(call);
     if (call->is_unconfirmed) {
         doubt_report(call);

@@ -463,7 +463,7 @@ static enum pawl_error outcome_take(const struct process *process, struct progra
     space_explain(process, program);
     mask(call, &program->output);
     mask(call, &program->errors);
-    outcome_fail(call->task, program);
+    outcome_fail(call->task, program, call->privacy != PRIVACY_NONE);
     call->is_ended = true;
     return PAWL_OK;
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "client/worker/assignment.h"
+#include "programs/common/exec/outcome.h"
 #include "programs/common/exec/serving.h"
 #include "programs/common/exec/step_warning.h"
 #include "programs/sql/copy/copy.h"
@@ -24,6 +25,7 @@ static const struct {
     [FAILURE_INVALID] = {"configuration", NULL},
     [FAILURE_ROW_COUNT] = {"validation", "Unexpected row count"},
     [FAILURE_TOO_LARGE] = {"runtime", "Result too large"},
+    [FAILURE_EXPRESSION] = {"expression", NULL},
     [FAILURE_KEY_REUSED] = {"runtime", "Key already used"},
     [FAILURE_OTHER] = {"runtime", NULL},
 };
@@ -34,13 +36,23 @@ static bool is_cancelled(void *user)
     return pawl_task_is_withdrawn(running->task) || ending_now_ms() >= running->ending.at_ms;
 }
 
+/* A database quotes rows in its errors, such as the one that violates a constraint. */
+static const char *cause_of(const struct transaction *transaction)
+{
+    const enum failure_kind kind = transaction->failure.kind;
+    const bool quotes_nothing = !transaction->has_begun || kind == FAILURE_ROW_COUNT ||
+                                kind == FAILURE_EXPRESSION || kind == FAILURE_KEY_REUSED;
+    return transaction->is_sensitive && !quotes_nothing ? OUTCOME_WITHHELD
+                                                        : transaction->failure.text;
+}
+
 /* A transaction in doubt restarts instead of failing, so a failure normally has no effect. */
 static void failure_report(struct pawl_task *task, const struct transaction *transaction)
 {
     const struct failure *failure = &transaction->failure;
     char title[16], detail[sizeof failure->text + 200];
     snprintf(title, sizeof title, "SQLSTATE %s", failure->sqlstate);
-    snprintf(detail, sizeof detail, "%s: %s; %s", pawl_task_type(task), failure->text,
+    snprintf(detail, sizeof detail, "%s: %s; %s", pawl_task_type(task), cause_of(transaction),
              transaction->is_unreadable ? "the step may have committed"
                                         : "this attempt committed nothing");
     const struct pawl_problem problem = {
@@ -96,6 +108,7 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
     struct transaction transaction = {.pool = &database->pool,
                                       .store = service->store,
                                       .output_filter = bytes_string(assignment_output_filter(task)),
+                                      .is_compensation = assignment_is_compensation(task),
                                       .namespace = pawl_task_namespace(task),
                                       .key = pawl_task_idempotency_key(task),
                                       .watch = {.is_cancelled = is_cancelled, .user = &running}};

@@ -841,6 +841,7 @@ $defs:
           integer or a list of those. A compensation names the key of its step.
       reverseShared:
         description: If true, a compensation also reverses work that another run has reported.
+      sensitive: { description: 'If true, only output.as is recorded.' }
   human:
     type: object
     required: [title]
@@ -1028,6 +1029,7 @@ $defs:
       format: { enum: [text, json, xml, base64] }
       store: { description: The path of a list in the result that becomes a file., type: string }
       localNames: { description: 'If true, XML names lose their prefixes.', type: boolean }
+      sensitive: { description: 'If true, only output.as is recorded.', type: boolean }
   fileWrite:
     type: object
     required: [name]
@@ -1175,6 +1177,7 @@ $defs:
     additionalProperties: false
     properties:
       protocolVersion: { type: string }
+      sensitive: { description: 'If true, only output.as is recorded.', type: boolean }
       method:
         enum:
           - tools/list
@@ -1224,10 +1227,11 @@ $defs:
       - { required: [shell] }
       - { required: [script] }
       - { required: [container] }
-      - { required: [workflow], properties: { return: { const: none } } }
+      - { required: [workflow], properties: { return: { const: none }, sensitive: false } }
     properties:
       await: { description: 'Otherwise the workflow goes on at once.', type: boolean }
       return: { enum: [stdout, stderr, code, all, none] }
+      sensitive: { description: 'If true, only output.as is recorded.', type: boolean }
       inputs: { description: Files for the program's folder., $ref: '#/$defs/computedMap' }
       outputs: { description: The files that it writes., type: array, items: { type: string } }
       workflow:

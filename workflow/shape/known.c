@@ -59,7 +59,8 @@ static const char argument_schemas[] =
         "statements: "
         LIST(CLOSED("sql", "sql: {}, " PARAMETERS ", expect: " CLOSED("rows", "rows: {}") ","
             " file: " CLOSED("name", "name: {}, type: {}, delimiter: {}, exact: " FLAG))) ","
-        " readOnly: " FLAG ", businessKey: {}, barrier: " FLAG ", reverseShared: " FLAG) "\n"
+        " readOnly: " FLAG ", businessKey: {}, barrier: " FLAG ", reverseShared: " FLAG ","
+        " sensitive: " FLAG) "\n"
     "copyArguments: " CLOSED("copy, into",
         "copy: " CLOSED("from, query, key",
             "from: {}, query: {}, " PARAMETERS ", key: {type: array}, rows: {}") ","
@@ -70,7 +71,7 @@ static const char argument_schemas[] =
         " table: " CLOSED("rows, columns", "rows: {type: array}, columns: "
             LIST(CLOSED("field", "field: {}, title: {}, currency: {}")))) "\n"
     "modelArguments: " CLOSED("",
-        "messages: {type: array}, schema: {}, options: {}, files: {}, tools: "
+        "messages: {type: array}, schema: {}, options: {}, files: {}, sensitive: " FLAG ", tools: "
         LIST(OBJECT("", "name: {}, description: {}, parameters: {}, strict: {}"))) "\n";
 /* clang-format on */
 

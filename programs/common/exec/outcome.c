@@ -165,7 +165,16 @@ static void ending_tell(const struct program *program, struct buffer *out)
     utf8_keep_last(errors, WORDS_BYTES_MAX, out);
 }
 
-void outcome_fail(struct pawl_task *task, const struct program *program)
+static void texts_withhold(const struct program *program, struct texts *texts)
+{
+    const struct program silent = {.exit_code = program->exit_code, .signal = program->signal};
+    buffer_reset(&texts->title);
+    buffer_reset(&texts->detail);
+    ending_tell(&silent, &texts->detail);
+    text_add(&texts->detail, "; " OUTCOME_WITHHELD);
+}
+
+void outcome_fail(struct pawl_task *task, const struct program *program, bool is_sensitive)
 {
     struct pawl_problem problem = {.size = sizeof problem};
     struct texts texts = {.detail = {0}};
@@ -176,7 +185,9 @@ void outcome_fail(struct pawl_task *task, const struct program *program)
     if (json_read(buffer_bytes(&program->output), NULL, &object, NULL) == PAWL_OK &&
         value_kind_of(buffer_bytes(&object)) == VALUE_MAP)
         wrong = problem_read(buffer_bytes(&object), &problem, &texts);
-    if (texts.detail.size == 0)
+    if (is_sensitive)
+        texts_withhold(program, &texts);
+    else if (texts.detail.size == 0)
         ending_tell(program, &texts.detail);
     if (wrong != NULL) {
         text_add(&texts.detail, "; of its problem object, this member has a wrong type: ");
@@ -266,7 +277,7 @@ void outcome_report(struct pawl_task *task, const struct program *program)
     struct buffer value = {0};
     const struct bytes output = buffer_bytes(&program->output);
     if (program->exit_code != 0) {
-        outcome_fail(task, program);
+        outcome_fail(task, program, false);
         return;
     }
     enum pawl_error error = PAWL_OK;

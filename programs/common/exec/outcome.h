@@ -25,9 +25,12 @@ struct outcome_code {
 /* The last row has no name. */
 extern const struct outcome_code outcome_codes[];
 
+#define OUTCOME_WITHHELD "the step is 'sensitive', so the cause is not recorded"
+
 /* End the task as its program ended; the same for one whose exit code is not 0. */
 void outcome_report(struct pawl_task *task, const struct program *program);
-void outcome_fail(struct pawl_task *task, const struct program *program);
+/* The error of a sensitive step has no text of the program, apart from its type. */
+void outcome_fail(struct pawl_task *task, const struct program *program, bool is_sensitive);
 /* Fails a step that took effect, but whose result is too large or invalid. */
 void outcome_undeliverable(struct pawl_task *task, const char *detail);
 /* Fails a step whose program could not be started or watched. */

@@ -44,14 +44,8 @@ enum pawl_error reduction_evaluate(struct bytes program, struct bytes input, str
     return error == PAWL_OK || error == PAWL_E_NO_MEMORY ? error : PAWL_E_EXPRESSION;
 }
 
-enum pawl_error reduction_apply(struct bytes filter, struct buffer *result, struct pawl_diag *diag)
-{
-    if (result->is_failed || value_check(buffer_bytes(result), NULL, diag) != PAWL_E_LIMIT)
-        return PAWL_OK;
-    return filter.size > 0 ? reduction_force(filter, result, diag) : PAWL_E_LIMIT;
-}
-
-enum pawl_error reduction_force(struct bytes filter, struct buffer *result, struct pawl_diag *diag)
+static enum pawl_error filter_apply(struct bytes filter, struct buffer *result,
+                                    struct pawl_diag *diag)
 {
     struct buffer reduced = {0};
     pack_map(&reduced, 2);
@@ -65,4 +59,37 @@ enum pawl_error reduction_force(struct bytes filter, struct buffer *result, stru
 
     /* The output may fit only without the filter beside it. */
     return value_check(buffer_bytes(result), NULL, diag) == PAWL_OK ? PAWL_OK : PAWL_E_EXPRESSION;
+}
+
+enum pawl_error reduction_apply(struct bytes filter, struct buffer *result, struct pawl_diag *diag)
+{
+    if (result->is_failed || value_check(buffer_bytes(result), NULL, diag) != PAWL_E_LIMIT)
+        return PAWL_OK;
+    return filter.size > 0 ? filter_apply(filter, result, diag) : PAWL_E_LIMIT;
+}
+
+const char *reduction_read_sensitive(struct bytes arguments, struct bytes filter,
+                                     bool is_compensation, bool *is_sensitive_out)
+{
+    const struct bytes given = value_map_part(arguments, BYTES_LITERAL("sensitive"));
+    *is_sensitive_out = false;
+    if (given.size > 0 && !value_boolean(given, is_sensitive_out))
+        return "'sensitive' must be true or false";
+    if (*is_sensitive_out && filter.size == 0 && !is_compensation)
+        return "'sensitive' needs an 'output.as' of up to 4 KiB that reads only '.' and names no "
+               "time zone";
+    return NULL;
+}
+
+enum pawl_error reduction_apply_sensitive(struct bytes filter, bool is_compensation,
+                                          struct buffer *result, struct pawl_diag *diag)
+{
+    if (result->is_failed)
+        return PAWL_OK;
+    if (!is_compensation)
+        return filter_apply(filter, result, diag);
+
+    buffer_reset(result);
+    pack_null(result);
+    return PAWL_OK;
 }

@@ -1,4 +1,4 @@
-/* Reduces a result that is too large to store with the task's `output.as`.
+/* Reduces a result that is sensitive, or too large to store, with the task's `output.as`.
  * workflow/run/eval/output_filter.h describes the engine's side. */
 #ifndef PAWL_RESULTS_REDUCTION_H
 #define PAWL_RESULTS_REDUCTION_H
@@ -17,8 +17,12 @@ MUST_USE enum pawl_error reduction_evaluate(struct bytes program, struct bytes i
  * PAWL_E_LIMIT if `filter` is empty, and PAWL_E_EXPRESSION if it fails or leaves too much. */
 MUST_USE enum pawl_error reduction_apply(struct bytes filter, struct buffer *result,
                                          struct pawl_diag *diag);
-/* The same for a result of any size. */
-MUST_USE enum pawl_error reduction_force(struct bytes filter, struct buffer *result,
-                                         struct pawl_diag *diag);
+
+/* Reads a step's argument `sensitive`. Returns NULL, or why the step must not run. */
+const char *reduction_read_sensitive(struct bytes arguments, struct bytes filter,
+                                     bool is_compensation, bool *is_sensitive_out);
+/* Like reduction_apply, for a result of any size. That of a compensation becomes null. */
+MUST_USE enum pawl_error reduction_apply_sensitive(struct bytes filter, bool is_compensation,
+                                                   struct buffer *result, struct pawl_diag *diag);
 
 #endif

@@ -75,7 +75,6 @@ static enum pawl_error arguments_check(struct call *call)
     TRY(kind_check(call, "redact", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "redirect", VALUE_BOOL, "true or false"));
     TRY(kind_check(call, "repeatable", VALUE_BOOL, "true or false"));
-    TRY(kind_check(call, "sensitive", VALUE_BOOL, "true or false"));
 
     const struct bytes form = value_map_string(call->arguments, KEY("output"));
     if (has_argument(call, "output") &&

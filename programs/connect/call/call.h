@@ -85,6 +85,7 @@ struct call {
         PRIVACY_NONE,
         PRIVACY_UNANSWERED, /* the step is `sensitive`, and no error can quote its response yet */
         PRIVACY_ANSWERED,
+        PRIVACY_REDUCED, /* its result is only the output */
     } privacy;
     struct pawl_problem problem;
     char detail[4096];

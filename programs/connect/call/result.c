@@ -29,31 +29,37 @@ static const char *remedy_of(const char *type)
 
 enum pawl_error result_privacy_read(struct call *call)
 {
-    if (!value_map_is_true(call->arguments, KEY("sensitive")))
-        return PAWL_OK;
+    bool is_sensitive;
+    const char *obstacle =
+        reduction_read_sensitive(call->arguments, result_filter(call),
+                                 assignment_is_compensation(call->task), &is_sensitive);
+    if (is_sensitive && assignment_callback_token(call->task) != NULL)
+        obstacle = "'sensitive' cannot reduce the result of a callback";
+    if (obstacle != NULL)
+        return call_refuse(call, "configuration", "%s; no request was sent", obstacle);
 
-    call->privacy = PRIVACY_UNANSWERED;
-    if (assignment_callback_token(call->task) != NULL)
-        return call_refuse(call, "configuration",
-                           "'sensitive' cannot reduce the result of a callback; no request was "
-                           "sent");
-    if (result_filter(call).size == 0 && !assignment_is_compensation(call->task))
-        return call_refuse(call, "configuration",
-                           "'sensitive' needs an 'output.as' of up to 4 KiB that reads only '.' "
-                           "and names no time zone; no request was sent");
+    call->privacy = is_sensitive ? PRIVACY_UNANSWERED : PRIVACY_NONE;
     return PAWL_OK;
 }
 
-static enum pawl_error result_reduce(const struct call *call, struct buffer *result,
+void result_privacy_begin(struct call *call)
+{
+    if (call->privacy == PRIVACY_UNANSWERED)
+        call->privacy = PRIVACY_ANSWERED;
+}
+
+static enum pawl_error result_reduce(struct call *call, struct buffer *result,
                                      struct pawl_diag *diag)
 {
-    if (call->privacy == PRIVACY_NONE || result->is_failed)
+    if (call->privacy == PRIVACY_NONE)
         return reduction_apply(result_filter(call), result, diag);
-    if (!assignment_is_compensation(call->task))
-        return reduction_force(result_filter(call), result, diag);
+    if (call->privacy == PRIVACY_REDUCED)
+        return PAWL_OK;
 
-    buffer_reset(result); /* nothing reads the result of a compensation */
-    pack_null(result);
+    result_privacy_begin(call);
+    TRY(reduction_apply_sensitive(result_filter(call), assignment_is_compensation(call->task),
+                                  result, diag));
+    call->privacy = PRIVACY_REDUCED;
     return PAWL_OK;
 }
 

@@ -9,6 +9,8 @@ struct bytes result_filter(const struct call *call);
 /* Reads the argument `sensitive`, with which every result is reduced. Fails the call if it cannot
  * be. */
 MUST_USE enum pawl_error result_privacy_read(struct call *call);
+/* Call this as soon as an error could quote the response. A sensitive step then withholds it. */
+void result_privacy_begin(struct call *call);
 /* Leaves a result that is within the limits of a value as it is. Fails the call if a larger one
  * has no filter, if the filter fails, or if its output is still too large. */
 MUST_USE enum pawl_error result_fit(struct call *call, struct buffer *result);

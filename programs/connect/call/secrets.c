@@ -212,7 +212,7 @@ static enum pawl_error secret_read(const struct filling *filling, struct bytes w
         return diag_fail(filling->diag, PAWL_E_INVALID, "a secret without a name");
     if (bytes_equal(name, BYTES_LITERAL(FILES_GUARD)) ||
         bytes_equal(name, BYTES_LITERAL(RESULTS_GUARD)) ||
- bytes_equal(name, BYTES_LITERAL(SENSITIVE_GUARD))) {
+        bytes_equal(name, BYTES_LITERAL(SENSITIVE_GUARD))) {
         *value_out = value_null;
         return PAWL_OK;
     }

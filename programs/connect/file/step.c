@@ -133,9 +133,11 @@ static enum pawl_error document_load(struct call *call, const struct upload *upl
     struct pawl_diag diag = {0};
     struct buffer content = {0};
     enum pawl_error error = upload_append(call, upload, &content);
-    if (error == PAWL_OK)
+    if (error == PAWL_OK) {
+        result_privacy_begin(call);
         error = document_parse(call, buffer_bytes(&content), bytes_string(upload->file.type),
                                output, &diag);
+    }
     buffer_done(&content);
 
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)

@@ -177,8 +177,8 @@ static enum pawl_error request_send(struct call *call, struct request *request,
     struct answer answer = {.status = 0};
     const enum pawl_error error =
         authenticate_and_send(call, authentication, request, keeps_redirects, &answer);
-    if (call->privacy != PRIVACY_NONE && (answer.status != 0 || answer.is_redirected))
-        call->privacy = PRIVACY_ANSWERED;
+    if (answer.status != 0 || answer.is_redirected)
+        result_privacy_begin(call);
     const bool is_success = answer.status >= 200 && answer.status <= (keeps_redirects ? 399 : 299);
     if (is_success && request->is_write && keeps_redirects) /* the definition accepts any 3xx */
         effect_answer(&call->effect, PAWL_EFFECT_DONE);
@@ -228,7 +228,6 @@ enum pawl_error http_send(struct call *call, struct request *request, struct byt
     if (value_map_is_true(call->arguments, KEY("localNames")) && !bytes_equal(form, KEY("xml")))
         return call_refuse(call, "configuration", "'localNames' needs 'output: xml'");
     TRY(stored_list_check(call));
-    TRY(result_privacy_read(call));
 
     request->is_at_most_once = call_is_at_most_once(call);
     request->is_write = !method_is_read(request->method) || call_declares_effect(call);

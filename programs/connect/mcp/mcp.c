@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "programs/connect/call/result.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/mcp/streamable.h"
 #include "programs/connect/mcp/subprocess.h"
@@ -322,6 +323,7 @@ static enum pawl_error converse(struct session *session, struct rpc rpc, struct 
     struct reply reply;
     if (!session->is_stateless)
         TRY(handshake(session));
+    result_privacy_begin(call);
     TRY(request_send(session, rpc, &reply));
     /* The tool did not run, because its schema wants some arguments in headers too. */
     if (is_tool_call && reply.status == 400 && error_code(&reply) == CODE_HEADER_MISMATCH)

@@ -129,8 +129,9 @@ enum pawl_error prompt_read(struct call *call, struct prompt *prompt_out)
                                   .schema = present(call->arguments, "schema"),
                                   .options = present(call->arguments, "options")};
     const char *reserved = provider_reserved_option(prompt_out->options);
-    TRY(keys_check(call, call->arguments, NAMES("messages", "tools", "schema", "options", "files"),
-                   "a model step has messages, tools, schema, options and files"));
+    TRY(keys_check(call, call->arguments,
+                   NAMES("messages", "tools", "schema", "options", "files", "sensitive"),
+                   "a model step has messages, tools, schema, options, files and sensitive"));
     TRY(messages_check(call, prompt_out->messages));
     TRY(tools_check(call, prompt_out));
     if (prompt_out->options.size > 0 && value_kind_of(prompt_out->options) != VALUE_MAP)

@@ -5,6 +5,7 @@
 
 #include "client/worker/assignment.h"
 #include "programs/common/transfer/url.h"
+#include "programs/connect/call/result.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/content.h"
@@ -258,6 +259,7 @@ static enum pawl_error body_post(struct call *call, const struct provider *provi
     /* A redirect is not followed, because the operator has named only this address. */
     call->is_resource = true;
     TRY(authenticate_and_send(call, policy, &request, true, &answer));
+    result_privacy_begin(call);
     const enum pawl_error error =
         json_value_of(&call->arena, answer.body, &response_limits, response_out, &diag);
     const struct bytes message = error_message(*response_out);

@@ -20,6 +20,7 @@ enum failure_kind {
     FAILURE_INVALID, /* a statement, an argument or a setting */
     FAILURE_ROW_COUNT,
     FAILURE_TOO_LARGE,
+    FAILURE_EXPRESSION, /* the `output.as` of a sensitive step */
     FAILURE_KEY_REUSED, /* the key stands for other, shared or compensated work */
     FAILURE_OTHER,
 };

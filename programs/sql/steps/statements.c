@@ -1,5 +1,6 @@
 #include "programs/sql/steps/statements.h"
 
+#include "programs/common/results/reduction.h"
 #include "programs/sql/steps/business.h"
 #include "programs/sql/steps/export.h"
 #include "programs/sql/steps/keyword.h"
@@ -226,13 +227,23 @@ static bool flag_read(struct bytes map, const char *key, bool *flag_out, struct 
            failure_set(failure, FAILURE_INVALID, "'%s' must be true or false", key);
 }
 
+static bool sensitive_read(struct bytes arguments, struct transaction *transaction)
+{
+    const char *obstacle =
+        reduction_read_sensitive(arguments, transaction->output_filter,
+                                 transaction->is_compensation, &transaction->is_sensitive);
+    return obstacle == NULL || failure_set(&transaction->failure, FAILURE_INVALID, "%s", obstacle);
+}
+
 bool statements_read(struct bytes arguments, struct arena *arena, struct transaction *transaction)
 {
     struct failure *failure = &transaction->failure;
     struct node_elements elements;
-    if (!keys_check(arguments,
-                    NAMES("statements", "readOnly", "barrier", "businessKey", "reverseShared"),
-                    "statements, readOnly, barrier, businessKey and reverseShared", failure) ||
+    if (!keys_check(
+            arguments,
+            NAMES("statements", "readOnly", "barrier", "businessKey", "reverseShared", "sensitive"),
+            "statements, readOnly, barrier, businessKey, reverseShared and sensitive", failure) ||
+        !sensitive_read(arguments, transaction) ||
         !flag_read(arguments, "readOnly", &transaction->is_read_only, failure) ||
         !flag_read(arguments, "barrier", &transaction->has_barrier, failure) ||
         !flag_read(arguments, "reverseShared", &transaction->reverses_shared, failure) ||

@@ -156,8 +156,13 @@ static bool result_fit(struct transaction *transaction, struct buffer *result)
     struct pawl_diag diag = {0};
     enum pawl_error error =
         result->is_failed ? PAWL_E_NO_MEMORY : value_check(buffer_bytes(result), NULL, &diag);
-    if (error == PAWL_E_LIMIT)
+    if (transaction->is_sensitive && (error == PAWL_OK || error == PAWL_E_LIMIT))
+        error = reduction_apply_sensitive(transaction->output_filter, transaction->is_compensation,
+                                          result, &diag);
+    else if (error == PAWL_E_LIMIT)
         error = reduction_apply(transaction->output_filter, result, &diag);
+    if (error == PAWL_E_EXPRESSION && transaction->is_sensitive)
+        return failure_set(failure, FAILURE_EXPRESSION, "'output.as' has failed on the result");
     if (error == PAWL_E_EXPRESSION)
         return failure_set(failure, FAILURE_TOO_LARGE, "'output.as' cannot reduce the result: %s",
                            diag.text);

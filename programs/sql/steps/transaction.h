@@ -38,6 +38,7 @@ struct transaction {
     struct bytes business_key; /* encoded with the namespace; empty: none */
     const char *business_name; /* for errors */
     bool is_read_only, has_barrier, reverses_shared;
+    bool is_sensitive, is_compensation;
     struct watch watch; /* transaction_run sets the deadline */
     /* Does the work with transaction_execute, and appends one value to `result`. It runs again
      * after each restart. On a failure, it fills in `failure` and returns false. */

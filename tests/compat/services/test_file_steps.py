@@ -32,7 +32,9 @@ def test_a_released_connector_sends_nothing(test: Test, today: Programs, release
                  *({'call': 'pawl.file.read', 'with': {**file, **more}}
                    for more in ({'format': 'base64'}, {'format': 'json', 'store': '.'}))]
     if release.has_keyed_schedules:
-        tasks = [{'call': 'http', 'with': {**request, 'sensitive': True}, 'output': {'as': '.a'}}]
+        tasks = [{'call': 'http', 'with': {**request, 'sensitive': True}, 'output': {'as': '.a'}},
+                 {'run': {'shell': {'command': f'touch {marker}'}, 'sensitive': True}},
+                 {'call': 'pawl.file.read', 'with': {**file, 'sensitive': True}}]
     test.cluster(1).form()
     release.programs().use(test)
     test.spawn('connector', test.words('connect', *types, '--allow', '127.0.0.1'))

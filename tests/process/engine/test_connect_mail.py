@@ -69,6 +69,9 @@ def case_a_table_keeps_text_as_text(test):
         'A &lt;b&gt;', 'price', '&lt;script&gt;&amp;', '12505.50 EUR', '', '3.00 EUR', 'Yes',
         '0.125 EUR']
 
+    error = shop.error(only(mail('a@example.com', sensitive=True)))
+    assert "unknown argument 'sensitive'" in error['detail']
+
     for empty in ([], [{'item': None, 'price': None}], [{'item': 'gift'}]):
         shop.result(only(mail('a@example.com', table={'columns': columns, 'rows': empty})))
         assert len(server.take()) == 1

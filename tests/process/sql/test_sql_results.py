@@ -135,3 +135,28 @@ def case_a_slow_upload_does_not_repeat_its_query(test, dialect):
     assert service.error(sql_task(*export, resource='short'))['type'] == 'timeout'
     assert len(uploads) == 2
     assert len(server.query('select * from items')) == 1
+
+
+def case_a_sensitive_step_records_only_its_output(test, dialect):
+    server, service, _ = start(test, dialect)
+    server.script("create table cards (card varchar(20) primary key, tier varchar(20));\n"
+                  "insert into cards values ('VISA-42', 'gold')")
+
+    def outcome(sql, program='.results[0].rows[0].tier', sensitive=True, **options):
+        name = service.begin({**sql_task(sql, sensitive=sensitive, **options),
+                              'output': {'as': program}})
+        answer = service.outcome(name).json
+        assert ('VISA' in test.pawl_ok('-o', 'json', 'wf', 'history', name).out) != sensitive
+        return answer
+
+    # The second step with the business key gets the stored result.
+    for options in ({'sensitive': False}, {'readOnly': True}, *[{'businessKey': 'a'}] * 2):
+        assert outcome('select * from cards', **options) == 'gold'
+    for sensitive in (False, True):
+        error = outcome('insert into cards select * from cards', sensitive=sensitive)
+        assert error['title'].startswith('SQLSTATE 23')
+
+    assert outcome('delete from cards', 'error')['type'].endswith('expression')
+    assert "needs an 'output.as'" in outcome('delete from cards', '$input')['detail']
+    assert len(server.query('select * from cards')) == 1
+    assert 'VISA' not in service.program.log()

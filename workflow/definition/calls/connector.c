@@ -47,6 +47,12 @@ static enum pawl_error program_check(const struct compile *compile, struct bytes
     if (node_get(node, "await", &part))
         (void)value_boolean(part, &is_awaited);
 
+    if (!is_awaited && value_map_is_true(node, BYTES_LITERAL("sensitive")))
+        return compile_fail(compile, node_key(node, "sensitive"), PAWL_E_INVALID,
+                            FINDING(compile, CONFLICTING_KEYS, named_string("key", "sensitive"),
+                                    named_string("otherKey", "await")),
+                            "a program that is not awaited has no result; remove 'sensitive'");
+
     const char *key = node_get(node, "inputs", &part) ? "inputs" : "outputs";
     if (is_awaited || !node_get(node, key, &part))
         return PAWL_OK;
@@ -193,7 +199,8 @@ SHAPE(mcp_client, .takes = SHAPE_MAP,
 SHAPE(mcp, .takes = SHAPE_MAP,
       FIELDS(MAYBE("protocolVersion", text), NEEDED("method", mcp_method),
              MAYBE("parameters", parameters), MAYBE("timeout", duration),
-             NEEDED("transport", mcp_transport), MAYBE("client", mcp_client)));
+             NEEDED("transport", mcp_transport), MAYBE("client", mcp_client),
+             MAYBE("sensitive", truth)));
 
 /* ---- files ---- */
 
@@ -205,7 +212,7 @@ SHAPE(file_rows, .takes = SHAPE_MAP,
 SHAPE(value_format, .takes = SHAPE_WORD, WORDS("text", "json", "xml", "base64"));
 SHAPE(file_read, .takes = SHAPE_MAP,
       FIELDS(NEEDED("file", computed_map), MAYBE("format", value_format), MAYBE("store", text),
-             MAYBE("localNames", truth)));
+             MAYBE("localNames", truth), MAYBE("sensitive", truth)));
 SHAPE(file_write, .takes = SHAPE_MAP,
       FIELDS(NEEDED("name", text), MAYBE("type", text), MAYBE("text", text), MAYBE("$base64", text),
              MAYBE("rows", anything), MAYBE("columns", anything), MAYBE("delimiter", text),
@@ -216,10 +223,12 @@ SHAPE(file_write, .takes = SHAPE_MAP,
 
 SHAPE(returned, .takes = SHAPE_WORD, WORDS("stdout", "stderr", "code", "all", "none"));
 #define PROGRAM(KEY, WHAT)                                                                         \
-    FIELDS(NEEDED(KEY, WHAT), MAYBE("await", truth), MAYBE("return", returned))
+    FIELDS(NEEDED(KEY, WHAT), MAYBE("await", truth), MAYBE("return", returned),                    \
+           MAYBE("sensitive", truth)),                                                             \
+    .check = program_check
 #define PROGRAM_WITH_FILES(KEY, WHAT)                                                              \
     FIELDS(NEEDED(KEY, WHAT), MAYBE("await", truth), MAYBE("return", returned),                    \
-           MAYBE("inputs", computed_map), MAYBE("outputs", texts)),                                \
+           MAYBE("inputs", computed_map), MAYBE("outputs", texts), MAYBE("sensitive", truth)),     \
     .check = program_check
 
 SHAPE(program_arguments, .takes = SHAPE_LIST | SHAPE_MAP | SHAPE_FREE_MAP, .inner = &text);
