@@ -121,6 +121,12 @@ def test_the_chart_archives_a_run_with_its_file(test: Any) -> None:
     test.pawl_ok('wf', 'start', 'archive', '--id', 'old', '-i', json.dumps(file), namespace='shop')
     test.pawl_ok('wf', 'terminate', 'old', namespace='shop')
 
+    [suspension] = (name for kind, name in objects if kind == 'Job')
+    assert 'claimName' not in json.dumps(objects['Job', suspension])
+    assert release.start(objects, suspension).wait() == 0
+    assert 'suspended in shop' in test.pawl_ok('retention', 'ls').out
+    test.pawl_ok('retention', 'resume', namespace='shop')
+
     job, folder = release.start(objects, 'pawl-archive'), release.volume('archive')
     assert job.wait() == 0, job.log()
     assert 'suspended in shop' in test.pawl_ok('retention', 'ls').out

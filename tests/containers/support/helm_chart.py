@@ -23,4 +23,4 @@ def pods(objects: dict) -> dict:
     """Returns the pod templates, by the name of their owner."""
     return {name: found['spec'].get('jobTemplate', found)['spec']['template']
             for (kind, name), found in objects.items()
-            if kind in ('CronJob', 'Deployment', 'StatefulSet')}
+            if kind in ('CronJob', 'Job', 'Deployment', 'StatefulSet')}

@@ -37,6 +37,21 @@ spec:
             - name: archive
               persistentVolumeClaim:
                 claimName: {{ required "archives need archive.claim" $archive.claim | quote }}
+{{- if $pairs }}
+{{- $plain := merge (deepCopy .Values.archive) (dict "credential" (dict "key" "admin.pawl")) }}
+{{- $pod := include "pawl.suspension" (list . "archive" $plain $env) }}
+---
+# Retention must stop now, and not only when a scheduled job has mounted its volumes. A job cannot
+# be changed, so its name depends on its pod.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "pawl.name" . }}-suspend-{{ sha256sum $pod | trunc 8 }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "pawl.labels" $this | nindent 4 }}
+spec:
+  template: {{- $pod | nindent 4 }}
+{{- end }}
 {{- if .Values.prometheusRule.enabled }}
 {{- $job := printf "{namespace=%q, cronjob=\"%s-archive\"}" .Release.Namespace
   (include "pawl.name" .) }}
@@ -59,4 +74,18 @@ spec:
             part: archive
             cluster: {{ print .Release.Namespace "/" (include "pawl.name" .) | quote }}
 {{- end }}
+{{- end }}
+
+{{- define "pawl.suspension" -}}
+{{- $this := initial . -}}
+{{ include "pawl.pod" $this }}
+  restartPolicy: OnFailure
+  containers:
+    - name: suspend
+      {{- include "pawl.container" . | nindent 6 }}
+      command: [bash, -c, {{ (first .).Files.Get "files/suspend.sh" | quote }}]
+      {{- include "pawl.mounts" $this | nindent 6 }}
+        - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }
+  {{- include "pawl.volumes" $this | nindent 2 }}
+    - {{ include "pawl.secrets" (append $this list) | indent 6 | trim }}
 {{- end }}
