@@ -163,7 +163,7 @@ enum pawl_error question_list(struct pawl *pawl, enum request_kind kind,
         .query = bytes_string(list.query),
         .is_count = kind == REQUEST_FIND,
         .asked_us = question_now_us(),
-        .has_details = list.has_details,
+        .has_details = list.has_details || kind == REQUEST_DEFINITION_LIST, /* see schema_list */
     };
     if (kind == REQUEST_LIST && message.query.size > 0)
         kind = REQUEST_FIND; /* nodes of earlier releases know the other */

@@ -448,7 +448,9 @@ static const struct field list_fields[] = {
     FIELD(struct msg_list, asked_us, 8, FIELD_U64,
           .meaning = "of FIND: the moment that `2h ago` counts from"),
     FIELD(struct msg_list, has_details, 9, FIELD_BOOL,
-          .meaning = "of LIST and FIND: with tasks and errors"),
+          .meaning =
+              "of LIST and FIND: with tasks and errors; of DEFINITION_LIST: the client knows "
+              "that `observe` permits it"),
 };
 const struct schema schema_list = SCHEMA("list", struct msg_list, list_fields);
 

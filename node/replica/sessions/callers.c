@@ -88,6 +88,15 @@ enum pawl_error caller_permit(const struct credential_row *by, enum verb verb,
     return rights_refuse(by->name, verb, namespace_name, type, diag);
 }
 
+/* A gateway of 0.6.0 serves statistics, with the values of attributes, to any caller who may list
+ * the definitions. Later clients draw no such conclusion, and say so in their request. */
+static bool is_taken_for_read(uint8_t request, struct bytes body, struct arena *arena)
+{
+    struct msg_list list;
+    return request == REQUEST_DEFINITION_LIST &&
+           (codec_decode(&schema_list, body, arena, &list, NULL) != PAWL_OK || !list.has_details);
+}
+
 /* `read` includes `observe`. A caller that has neither is told that it needs `read`. */
 static enum verb verb_needed(const struct credential_row *by, uint8_t request)
 {
@@ -100,7 +109,8 @@ static enum verb verb_needed(const struct credential_row *by, uint8_t request)
 enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t request,
                                    struct bytes body, struct arena *arena, struct pawl_diag *diag)
 {
-    const enum verb verb = verb_needed(by, request);
+    const enum verb verb =
+        is_taken_for_read(request, body, arena) ? VERB_READ : verb_needed(by, request);
     const struct bytes none = {NULL, 0};
     struct bytes namespace_name = none;
     if (NODE_MUTANT(READ_BY_ANYBODY))
