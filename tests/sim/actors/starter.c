@@ -62,7 +62,7 @@ static void trace(const struct host *host, const struct intent *intent,
         [REQUEST_PUBLISH] = "event for", [REQUEST_LIMIT] = "limit",
         [REQUEST_QUOTA] = "quota",       [REQUEST_BATCH] = "batch",
         [REQUEST_SCHEDULE] = "schedule", [REQUEST_RETENTION_SET] = "retention",
-        [REQUEST_SIGNAL] = "signal"};
+        [REQUEST_SIGNAL] = "signal",     [REQUEST_RETENTION_SUSPEND] = "suspension"};
     static const char *const acts[] = {
         [CONTROL_CANCEL] = "cancel", [CONTROL_TERMINATE] = "terminate",
         [CONTROL_PAUSE] = "pause",   [CONTROL_RESUME] = "resume",

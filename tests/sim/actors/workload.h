@@ -26,6 +26,7 @@ struct intent {
     uint32_t ballast_bytes; /* ... that nobody reads */
     uint64_t sizes;         /* of a `set`: draws the size of an input; 0: it sets variables */
     uint32_t keep_s;        /* of a retention */
+    enum retention_change retention_change;
     enum schedule_act schedule_act;
     enum limit_act limit_act; /* of the type `step`, in workload.c; input: which limits */
     bool is_of_key;           /* a pause, or its end */

@@ -75,10 +75,62 @@ static struct bytes act_of(struct sim *sim, uint64_t index, const struct entry *
     return act;
 }
 
+static bool is_suspension_change(const struct audit_row *row)
+{
+    return bytes_equal(row->act, BYTES_LITERAL("retention-changed")) && row->reason.size > 0;
+}
+
+/* Goes by the audit log, so that it does not trust the flag that the engine keeps. */
+static bool is_retention_suspended(const struct chain *chain, struct rows_snapshot *snapshot,
+                                   struct bytes namespace_name, struct arena *arena)
+{
+    bool is_suspended = false;
+    struct bytes value;
+    for (uint64_t number = 1; chain->port.get(chain->port.self, snapshot, TABLE_AUDIT,
+                                              key_audit(arena, number), &value) == PAWL_OK;
+         number++) {
+        struct audit_row row;
+        if (codec_decode(&schema_audit_row, value, arena, &row, NULL) == PAWL_OK &&
+            is_suspension_change(&row) && bytes_equal(row.detail, namespace_name))
+            is_suspended = bytes_equal(row.reason, BYTES_LITERAL("suspended"));
+    }
+    return is_suspended;
+}
+
+/* While retention is suspended, only a command or a batch deletes a run. */
+static void suspension_check(struct sim *sim, uint64_t index, const struct entry *entry,
+                             struct bytes act, struct arena *arena)
+{
+    const struct chain *chain = &sim->chain;
+    if (bytes_equal(act, BYTES_LITERAL("workflow-deleted")) ||
+        does(&(struct rule){.table = TABLE_BATCH}, entry))
+        return;
+
+    for (size_t i = 0; i < entry->write_count; i++) {
+        const struct row_write *write = &entry->writes[i];
+        struct run_row run;
+        struct bytes value;
+        if (write->table != TABLE_INSTANCE)
+            continue;
+        if (!write->is_deleted && run_row_read(write->value, arena, &run) == PAWL_OK &&
+            run.status != RUN_FORGOTTEN)
+            continue;
+
+        struct rows_snapshot *before = chain_snapshot(chain, index - 1);
+        if (chain->port.get(chain->port.self, before, TABLE_INSTANCE, write->key, &value) ==
+                PAWL_OK &&
+            run_row_read(value, arena, &run) == PAWL_OK && run.status != RUN_FORGOTTEN &&
+            is_retention_suspended(chain, before, run.namespace_name, arena))
+            sim_fail(sim, "P1", "entry %llu deletes %.*s while retention is suspended", (ull)index,
+                     (int)run.workflow_id.size, (const char *)run.workflow_id.data);
+    }
+}
+
 void trail_entry(struct sim *sim, uint64_t index, const struct entry *entry)
 {
     struct arena arena = {0};
     const struct bytes act = act_of(sim, index, entry, &arena);
+    suspension_check(sim, index, entry, act, &arena);
     for (size_t i = 0; i < RULES; i++) {
         const bool is_said = bytes_equal(act, rules[i].act), is_done = does(&rules[i], entry);
         if (is_said && !is_done)
@@ -107,7 +159,8 @@ static size_t count_acts(struct sim *sim, struct bytes act, struct bytes detail)
          number++) {
         struct audit_row row;
         if (codec_decode(&schema_audit_row, value, &arena, &row, NULL) == PAWL_OK)
-            found += bytes_equal(row.act, act) && bytes_equal(row.detail, detail);
+            found += bytes_equal(row.act, act) && bytes_equal(row.detail, detail) &&
+                     !is_suspension_change(&row);
     }
     arena_done(&arena);
     return found;
