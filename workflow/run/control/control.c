@@ -283,7 +283,7 @@ static enum pawl_error run_delete(struct decide *decide, struct run *run)
     if (is_needed)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(NEEDED_BY_PARENT),
                          "its parent workflow may still compensate it; delete the parent first");
-    if (decide->command->control.is_archived)
+    if (decide->command->control.is_archived && decide->context->level >= LEVEL_ARCHIVED_RETENTION)
         TRY(wf_audit_hourly(decide, run->row.namespace_name, "workflows-archived"));
     else
         TRY(wf_audit_with_reason(decide, run->row.namespace_name, "workflow-deleted",
