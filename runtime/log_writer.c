@@ -25,7 +25,23 @@ static struct {
 } writer = {.mutex = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
 
 static _Atomic bool is_running;
+static _Atomic uint64_t lost_count;
 static _Thread_local bool is_writer_thread;
+
+/* Counts the lines as lost, and returns their number. */
+static uint64_t lines_lose(struct bytes lines)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < lines.size; i++)
+        count += lines.data[i] == '\n';
+    lost_count += count;
+    return count;
+}
+
+uint64_t log_writer_lost_count(void)
+{
+    return lost_count;
+}
 
 static void write_all(struct bytes text)
 {
@@ -36,7 +52,8 @@ static void write_all(struct bytes text)
     if (is_shared)
         pthread_mutex_lock(&order);
 
-    for (size_t done = 0; done < text.size;) {
+    size_t done = 0;
+    while (done < text.size) {
         const ssize_t count = write(STDERR_FILENO, text.data + done, text.size - done);
         if (count >= 0)
             done += (size_t)count;
@@ -45,6 +62,8 @@ static void write_all(struct bytes text)
         else if (errno != EINTR)
             break; /* this error could only be reported here */
     }
+    if (done < text.size)
+        (void)lines_lose(bytes_of(text.data + done, text.size - done));
 
     if (is_shared)
         pthread_mutex_unlock(&order);
@@ -122,8 +141,7 @@ void log_writer_put(struct bytes lines)
         memcpy(queues[writer.filling] + writer.size, lines.data, lines.size);
         writer.size += lines.size;
     } else {
-        for (size_t i = 0; i < lines.size; i++)
-            writer.dropped_count += lines.data[i] == '\n';
+        writer.dropped_count += lines_lose(lines);
     }
     pthread_mutex_unlock(&writer.mutex);
     pthread_cond_broadcast(&writer.changed);

@@ -24,5 +24,7 @@ void log_writer_put(struct bytes lines);
 void log_writer_put_output(struct bytes output);
 /* Waits for at most a second until the queue is written. exit() does this too, but not _exit(). */
 void log_writer_flush(void);
+/* Returns how many lines this process has dropped or failed to write, as on a full disk. */
+uint64_t log_writer_lost_count(void);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "node/host/usage.h"
 #include "node/replica/admin/metrics.h"
+#include "runtime/log_writer.h"
 
 static struct bytes problem_if(bool is_so, const char *problem)
 {
@@ -25,6 +26,7 @@ struct report *health_report(const struct health_source *source)
                                          .connections_max = source->connections_max,
                                          .cpu_seconds = usage.cpu_seconds,
                                          .resident_bytes = usage.resident_bytes,
+                                         .log_lines_lost = log_writer_lost_count(),
                                          .uptime_seconds = (double)source->uptime_us / 1e6};
     struct report *report = report_new();
     if (report == NULL)

@@ -318,6 +318,15 @@ groups:
         annotations:
           summary: The part {{ $labels.part }} fails or does not finish
           runbook: docs/operating/alerts.md#pawlarchivefailing
+      - alert: PawlLogLinesLost
+        expr: |
+          increase(pawl_log_lines_lost_total[1h]) > 0
+          or increase(pawl_gateway_log_lines_lost_total[1h]) > 0
+          or increase(pawl_serve_log_lines_lost_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The log of {{ $labels.instance }} has lost lines
+          runbook: docs/operating/alerts.md#pawlloglineslost
       - alert: PawlPartRestarting
         expr: |
           increase(pawl_part_restarts_total[15m]) > 3

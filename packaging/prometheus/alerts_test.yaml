@@ -479,6 +479,10 @@ tests:
       - {series: 'pawl_part_ready{part="gateway"}', values: 1x22 0x8}
       - {series: 'pawl_part_ready{part="archive/bad"}', values: 0x30}
       - {series: 'pawl_part_ready{part="archive"}', values: 1x14 0x16}
+      - {series: 'pawl_log_lines_lost_total{part="node"}', values: 0x20 9x10}
+      - {series: 'pawl_log_lines_lost_total{part="good"}', values: 9x30}
+      - {series: 'pawl_gateway_log_lines_lost_total{part="gateway"}', values: 0x20 9x10}
+      - {series: 'pawl_serve_log_lines_lost_total{part="bad"}', values: 0x20 9x10}
       - {series: 'pawl_part_restarts_total{part="bad"}', values: 0+1x30}
       - {series: 'pawl_part_restarts_total{part="good"}', values: 0x20 2x10}
       - {series: 'pawl_serve_reload_rejected{part="bad"}', values: 1x30}
@@ -494,6 +498,9 @@ tests:
           - {labels: '{alertname="PawlPartDown", part="bad"}', value: 1}
           - {labels: '{alertname="PawlPartNotReady", part="files"}', value: 1}
           - {labels: '{alertname="PawlArchiveFailing", part="archive/bad"}', value: 1}
+          - {labels: '{alertname="PawlLogLinesLost", part="node"}', value: 1}
+          - {labels: '{alertname="PawlLogLinesLost", part="gateway"}', value: 1}
+          - {labels: '{alertname="PawlLogLinesLost", part="bad"}', value: 1}
           - {labels: '{alertname="PawlPartRestarting", part="bad"}', value: 1}
           - {labels: '{alertname="PawlReloadRejected", part="bad"}', value: 1}
           - {labels: '{alertname="PawlFilesDiffer", part="bad"}', value: 1}

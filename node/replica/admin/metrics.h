@@ -11,6 +11,7 @@ struct node_figures {
     size_t connections, connections_max;
     double cpu_seconds, uptime_seconds;
     size_t resident_bytes;
+    uint64_t log_lines_lost;
 };
 
 /* Append all of them as a text in Prometheus' format; replica NULL: the node has no cluster yet. By

@@ -7,6 +7,7 @@
 
 #include "programs/common/shell/session.h"
 #include "proto/text/json.h"
+#include "runtime/log_writer.h"
 #include "runtime/prometheus.h"
 #include "runtime/tcp.h"
 
@@ -58,6 +59,9 @@ static void metrics_write(struct exchange *exchange)
                       served->is_file_outdated);
     prometheus_single(out, "pawl_serve_maintenance", "gauge", "1 if this machine is in maintenance",
                       NULL, served->maintenance != MAINTENANCE_OFF);
+    prometheus_single(out, "pawl_serve_log_lines_lost_total", "counter",
+                      "Log lines lost because standard error was blocked or failed", NULL,
+                      (double)log_writer_lost_count());
     if (served->backup_max_age_s > 0) {
         prometheus_single(out, "pawl_backup_max_age_seconds", "gauge",
                           "Twice the interval of backups", NULL, (double)served->backup_max_age_s);

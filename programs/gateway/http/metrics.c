@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "runtime/log_writer.h"
 #include "runtime/prometheus.h"
 
 enum { STATUSES_MAX = 32, BOUND_COUNT = 10 };
@@ -122,6 +123,9 @@ void metrics_write(const struct metrics *metrics, uint32_t connection_count, uin
     prometheus_single(out, "pawl_gateway_requests_in_flight", "gauge",
                       "Requests in progress, including parked ones", NULL,
                       (double)metrics->request_count);
+    prometheus_single(out, "pawl_gateway_log_lines_lost_total", "counter",
+                      "Log lines lost because standard error was blocked or failed", NULL,
+                      (double)log_writer_lost_count());
     prometheus_single(out, "pawl_gateway_connections", "gauge", "Open HTTP connections", NULL,
                       connection_count);
     prometheus_single(out, "pawl_gateway_credentials", "gauge",
