@@ -405,6 +405,13 @@ components:
           type: array
           description: In a dry run of `set` on a designed process, the steps with the old values.
           items: {$ref: '#/components/schemas/OutdatedStep'}
+        files:
+          type: array
+          description: >-
+            In a dry run of a deletion, the stored files to which the runs refer, as `NAMESPACE/ID`.
+            The deletion leaves them. Absent without the permission `read`, with more than 1,000
+            children, or if a run could not be read.
+          items: {type: string}
       example:
         workflowId: order-17
         run: &id 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42

@@ -1,6 +1,7 @@
 /* Operations on one workflow, on the incidents of a cause, and on a batch. */
 #include <stdlib.h>
 
+#include "programs/gateway/routes/deletion_preview.h"
 #include "programs/gateway/routes/route.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/value/counted.h"
@@ -44,7 +45,8 @@ void route_delete_workflow(struct request *request)
     control.is_dry_run = request_flag(request, "dryRun");
     if (request_flag(request, "children"))
         control.act = PAWL_ACT_DELETE_WITH_CHILDREN;
-    REQUEST_CALL(request, request_relay, pawl_control, &control);
+    REQUEST_CALL(request, control.is_dry_run ? deletion_preview_relay : request_relay, pawl_control,
+                 &control);
 }
 
 /* ---- incidents ---- */

@@ -122,8 +122,12 @@ type ControlResult struct {
 	// The number of unconsumed signals that the command discards.
 	DiscardedSignals int64 `json:"discardedSignals,omitempty"`
 	// The number of running steps that a drain awaits.
-	Draining int64        `json:"draining,omitempty"`
-	Input    *ValueChange `json:"input,omitempty"`
+	Draining int64 `json:"draining,omitempty"`
+	// In a dry run of a deletion, the stored files to which the runs refer, as "NAMESPACE/ID". The
+	// deletion leaves them. Absent without the permission "read", with more than 1,000 children,
+	// or if a run could not be read.
+	Files []string     `json:"files,omitempty"`
+	Input *ValueChange `json:"input,omitempty"`
 	// How many of the "unknownOutcomes" are notes, which need no operator.
 	NoteCount int64 `json:"noteCount,omitempty"`
 	// The number that keep their arguments, although the target version differs.

@@ -89,6 +89,7 @@ class ControlResult(TypedDict):
     noteCount: NotRequired[int]
     consequences: NotRequired[list[Consequence]]
     outdatedSteps: NotRequired[list[OutdatedStep]]
+    files: NotRequired[list[str]]
 
 
 class DefinitionWarning(TypedDict):

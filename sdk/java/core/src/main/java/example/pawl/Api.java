@@ -43,7 +43,7 @@ public final class Api {
       @Nullable Long unsettledChildCount, @Nullable SetWarning warning,
       @Nullable Long renewedCompensations, @Nullable Long outdatedCompensations, boolean committed,
       @Nullable Long noteCount, @Nullable List<Consequence> consequences,
-      @Nullable List<OutdatedStep> outdatedSteps) {
+      @Nullable List<OutdatedStep> outdatedSteps, @Nullable List<String> files) {
     /** Sets the components of later releases to null or false. */
     public ControlResult(String workflowId, String run, String status, long pendingCompensations,
         @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -54,7 +54,7 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, null, null, null, false, null, null, null, null, null, null,
-          false, null, null, null);
+          false, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -69,7 +69,7 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
-          dataUnchecked, draining, unknownOutcomes, null, null, null, null, false, null, null,
+          dataUnchecked, draining, unknownOutcomes, null, null, null, null, false, null, null, null,
           null);
     }
 
@@ -88,7 +88,7 @@ public final class Api {
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
-          renewedCompensations, outdatedCompensations, false, null, null, null);
+          renewedCompensations, outdatedCompensations, false, null, null, null, null);
     }
   }
 
