@@ -23,6 +23,7 @@ struct endpoint {
     const char *namespace_name; /* NULL: that of the server's handle */
     struct pawl *pawl;          /* for that namespace; set before the server starts */
     struct file_store *store;   /* likewise */
+    bool logs_payloads;         /* likewise */
     struct scheme scheme;
     size_t body_bytes_max;
     enum body_format body;

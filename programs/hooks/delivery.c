@@ -235,6 +235,8 @@ static enum pawl_error rules_apply(struct reading *reading, struct arena *scratc
                                .traceparent = post_header(reading->post, "traceparent"),
                                .now_us = clock_wall_us()};
     struct rule_run run = {&input, scratch, HEAVY_FUEL};
+    if (!endpoint->logs_payloads)
+        input.withheld_error = "an expression of the rule has failed; " CAUSE_WITHHELD;
     members_pack(reading);
     TRY(description_set(reading, reading->id, &input));
 

@@ -5,6 +5,8 @@
 #include "programs/common/rules/request.h"
 #include "programs/hooks/body.h"
 
+#define CAUSE_WITHHELD "the cause can quote the delivery, so only the setting 'payloads' logs it"
+
 struct delivery {
     bool is_read;               /* its body and query; a later error is one of the rule */
     const struct in_rule *rule; /* NULL: none applies */

@@ -212,6 +212,8 @@ static enum pawl_error program_open(struct program *program, const struct argume
     program->tls_paths = (struct tls_paths){values[OPTION_TLS_CERT], values[OPTION_TLS_KEY], NULL};
     if ((values[OPTION_TLS_CERT] == NULL) != (values[OPTION_TLS_KEY] == NULL))
         return diag_fail(diag, PAWL_E_INVALID, "TLS needs both --tls-cert and --tls-key");
+    for (size_t i = 0; i < program->config.endpoint_count; i++)
+        program->config.endpoints[i].logs_payloads = values[OPTION_PAYLOADS] != NULL;
     TRY(file_store_open(&program->store, diag));
     TRY(descriptors_reserve(server->connections_max, diag));
     TRY(certificate_update(program, diag));

@@ -86,8 +86,8 @@ struct sending {
     char run[REQUEST_UUID_BYTES]; /* the run that it started, now or earlier; empty: unknown */
 };
 
-static struct sending request_deliver(struct pawl *pawl, const struct request *request,
-                                      struct pawl_diag *diag)
+static struct sending request_deliver(struct pawl *pawl, const struct endpoint *endpoint,
+                                      const struct request *request, struct pawl_diag *diag)
 {
     struct pawl_answer *answer = NULL;
     const enum pawl_error error = request_call(pawl, request, &answer, diag);
@@ -98,6 +98,9 @@ static struct sending request_deliver(struct pawl *pawl, const struct request *r
         outcome == OUTCOME_ACKNOWLEDGED && answer != NULL ? pawl_answer_text(answer, "run") : NULL;
     if (run != NULL)
         snprintf(sending.run, sizeof sending.run, "%s", run);
+    if (!endpoint->logs_payloads && request_error_can_quote(error))
+        (void)diag_fail(diag, error, "the cluster has rejected its data with %s; " CAUSE_WITHHELD,
+                        pawl_error_name(error));
     pawl_answer_free(answer);
 
     /* The default workflow ID is the request ID, so only an earlier delivery can have used it. */
@@ -120,11 +123,11 @@ static struct sending request_deliver(struct pawl *pawl, const struct request *r
     return sending;
 }
 
-static struct reply single_answer(struct pawl *pawl, const struct request *request,
-                                  const struct post *post, struct buffer *content_out,
-                                  struct pawl_diag *diag)
+static struct reply single_answer(struct pawl *pawl, const struct endpoint *endpoint,
+                                  const struct request *request, const struct post *post,
+                                  struct buffer *content_out, struct pawl_diag *diag)
 {
-    const struct sending sending = request_deliver(pawl, request, diag);
+    const struct sending sending = request_deliver(pawl, endpoint, request, diag);
     if (request->rule->await_ms == 0 || sending.reply.verdict != VERDICT_ACCEPTED)
         return sending.reply;
 
@@ -148,15 +151,16 @@ static int rank_of(struct reply reply)
 
 /* Sends the items in order. One that fails does not hold back the others, and each has its own
  * request ID, so a redelivery adds only those that have not taken effect. */
-static struct reply batch_answer(struct pawl *pawl, const struct delivery *delivery,
-                                 struct pawl_diag *diag)
+static struct reply batch_answer(struct pawl *pawl, const struct endpoint *endpoint,
+                                 const struct delivery *delivery, struct pawl_diag *diag)
 {
     struct reply reply = skipped;
     struct pawl_diag decisive = {0};
     size_t number = 0, done_count = 0;
     for (size_t i = 0; i < delivery->request_count; i++) {
         struct pawl_diag cause = {0};
-        const struct sending sending = request_deliver(pawl, &delivery->requests[i], &cause);
+        const struct sending sending =
+            request_deliver(pawl, endpoint, &delivery->requests[i], &cause);
         done_count += sending.reply.status == MHD_HTTP_OK;
         if (i == 0 || rank_of(sending.reply) > rank_of(reply)) {
             reply = sending.reply;
@@ -211,9 +215,9 @@ struct reply webhook_answer(struct pawl *pawl, const struct endpoint *endpoint,
     else if (delivery.request_count == 0)
         reply = skipped;
     else if (delivery.rule->items != NULL)
-        reply = batch_answer(pawl, &delivery, diag);
+        reply = batch_answer(pawl, endpoint, &delivery, diag);
     else
-        reply = single_answer(pawl, delivery.requests, post, content_out, diag);
+        reply = single_answer(pawl, endpoint, delivery.requests, post, content_out, diag);
     if (reply.status == MHD_HTTP_OK && content_out->size == 0 && endpoint->scheme.is_reply_empty)
         pack_text(content_out, "");
     delivery_done(&delivery);

@@ -173,6 +173,15 @@ static void request_answered(struct pawl_answer *answer, void *user)
                        pawl_answer_detail(answer));
 }
 
+/* A record without a rule has failed in a condition, or could not be decoded. */
+static const char *reason_to_log(const struct record *record)
+{
+    const bool is_decoded = record->request.rule != NULL || record->error == PAWL_E_EXPRESSION;
+    if (is_decoded && request_error_can_quote(record->error))
+        return "its header pawl_reason has the cause";
+    return record->reason != NULL ? record->reason : "";
+}
+
 static void dead_letter_settle(struct record *record, rd_kafka_resp_err_t error)
 {
     struct partition *partition = record->partition;
@@ -185,7 +194,7 @@ static void dead_letter_settle(struct record *record, rd_kafka_resp_err_t error)
     bridge_log(partition->delivery->bridge, "warn",
                "offset %lld in partition %d of %s went to the dead-letter topic: %s: %s",
                (long long)record->entry.offset, partition->number, partition->topic->name,
-               pawl_error_name(record->error), record->reason != NULL ? record->reason : "");
+               pawl_error_name(record->error), reason_to_log(record));
     window_answer(&partition->window, &record->entry, OUTCOME_ACKNOWLEDGED, clock_monotonic_ms());
 }
 

@@ -7,11 +7,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import pytest
 from cluster import wait_until
 from contract import Api
 from gateway import Gateway, token_of
-from marked import ENTRANCES, Marked, markers_in
+from marked import Marked, markers_in
 from mcp_client import Mcp
+from traces import Receiver, Traces
 
 Call = tuple[str, Any, dict[str, Any]]
 
@@ -33,7 +35,7 @@ OMITTED = {
     'events.detail', 'events.value', 'expected.value', 'steps.input', 'value.data',
     'value.instance', 'value.message', 'value.title', 'value.variables', 'waits.log',
     'waits.progress', 'waits.task', 'workflows.attributes', 'workflows.requestOutcome',
-    'workflows.requestTitle', 'workflows.requestedBy'}
+    'workflows.requestTitle', 'workflows.requestedBy', '.files'}
 
 
 def calls_of(marked: Marked) -> Iterator[Call]:
@@ -99,7 +101,7 @@ def check_every_answer(marked: Marked, tokens: dict[str, str]) -> None:
             missing |= omitted(full.json, reduced.json)
 
     assert not leaks, '\n'.join(map(str, leaks))
-    assert seen == ENTRANCES
+    assert seen == marked.entrances
     assert missing == OMITTED
     assert markers_in(marked.api.triggerSchedule(name='plain:1', status=400))
 
@@ -167,8 +169,27 @@ def check_the_log_of_reads(marked: Marked) -> None:
     assert 'list' not in operations('hearing'), 'its row has no payload'
 
 
-def test_only_read_reveals_payloads(test: Any) -> None:
-    marked = Marked(test)
+def check_the_files_of_a_deletion(marked: Marked) -> None:
+    preview = marked.api.deleteWorkflow(workflowId='done', dryRun=True, children=True)
+    assert preview['files'] == [marked.file['$file']]
+    assert marked.api.deleteWorkflow(workflowId='heard', dryRun=True)['files'] == []
+
+
+def check_the_traces(marked: Marked) -> None:
+    for run in marked.runs.values():  # a span is exported when it ends
+        marked.api.request('terminateRun', {}, run=run)
+
+    receiver = Receiver(marked.test).start()
+    Traces(marked.test, f'{receiver.url}/plain').start().catch_up()
+    Traces(marked.test, f'{receiver.url}/full', '--payloads').start().catch_up()
+    assert len(receiver.spans('/plain')) > len(marked.runs)
+    assert not markers_in(receiver.requests('/plain'))
+    assert markers_in(receiver.requests('/full')) >= {'input', 'output', 'kafka', 'row', 'mail'}
+
+
+@pytest.mark.parametrize('has_services', [False, pytest.param(True, marks=pytest.mark.slow)])
+def test_only_read_reveals_payloads(test: Any, has_services: bool) -> None:
+    marked = Marked(test, has_services)
     roles = {'reader': 'read,control', 'operator': 'observe,control,lab/read',
              'controller': 'control', 'other': 'start,signal,deploy,callback,work,request,lab/read'}
     tokens = {name: token_of(test, name, can, 'shop') for name, can in roles.items()}
@@ -178,6 +199,7 @@ def test_only_read_reveals_payloads(test: Any) -> None:
     check_searches(marked, operator)
     check_a_copy_without_payloads_deletes_nothing(marked, operator)
     check_the_tools(marked, operator)
+    check_the_files_of_a_deletion(marked)
     check_every_answer(marked, tokens)
     check_the_log_of_reads(marked)
 
@@ -188,9 +210,12 @@ def test_only_read_reveals_payloads(test: Any) -> None:
                if at['definition'] == 'order')
     assert api.resolveIncidents({'resolution': 'skip'}, cause=cause, token=operator)['resolved']
 
+    if has_services:
+        check_the_traces(marked)
     assert not markers_in(marked.node.get('/metrics'))
     assert not {program.name: markers_in(program.log()) for program in test.programs
                 if markers_in(program.log())}
+    assert marked.send_webhooks('--payloads').log().count('zqrejected') >= 2
 
 
 def test_observe_needs_the_cluster_version_and_the_log_is_optional(test: Any) -> None:
@@ -209,7 +234,7 @@ def test_observe_needs_the_cluster_version_and_the_log_is_optional(test: Any) ->
 
 
 def test_a_blocked_log_delays_no_read_and_counts_the_lost_lines(test: Any) -> None:
-    cluster, pid_file = test.cluster(1), Path(test.path('reader.pid'))
+    cluster, pid_file = test.watched(1), Path(test.path('reader.pid'))
     [node] = cluster.nodes
     node.more += ['--log-reads']
     node.within = ['bash', '-c', 'exec "$@" 2> >(echo $BASHPID > "$0"; exec cat)', str(pid_file)]
@@ -230,3 +255,5 @@ def test_a_blocked_log_delays_no_read_and_counts_the_lost_lines(test: Any) -> No
     lost = wait_until('the notice', lambda: re.findall(r'was blocked" lines=(\d+)\n', node.said()))
     written = node.said().count('msg="payloads read"')
     assert written < 50 * 200 <= written + int(lost[0])
+    wait_until('the metric',
+               lambda: f'pawl_log_lines_lost_total {lost[0]}' in str(node.get('/metrics')))

@@ -468,9 +468,20 @@ static void archive_add(struct plan *plan, const char *space, struct bytes age)
     ADD(words, "--names=standard");
 }
 
+/* Both would be relative paths that do not exist, and fail only at the first pass. */
+static void archive_place_check(struct plan *plan)
+{
+    const struct bytes to = member_of(SETTING("archive"), "to");
+    if (strstr(TEXT(to), "://") != NULL)
+        REJECT(&plan->config, to, "'to' must be a directory, not a URL; mount the storage");
+    else if (strncmp(TEXT(to), "~/", 2) == 0)
+        REJECT(&plan->config, to, "'to' does not expand '~'; write the full path");
+}
+
 static void archives_add(struct plan *plan)
 {
     struct node_pair pair;
+    archive_place_check(plan);
     archive_add(plan, NULL, bytes_of(NULL, 0));
     EACH_PAIR (pair, SETTING("namespaces"))
         if (member_of(pair.value, "archiveAfter").size > 0)
@@ -501,6 +512,8 @@ static void hooks_add(struct plan *plan)
     section_attach(plan, spec, "", plan->config.document.root);
     public_port_add(plan, spec, PORT_WEBHOOKS);
     options_pass(plan, spec, SETTING("webhooks"));
+    if (plan->config.is_dev && member_of(SETTING("webhooks"), "payloads").size == 0)
+        ADD(words, "--payloads");
 }
 
 /* ---- the parts of a namespace ---- */

@@ -22,6 +22,7 @@
              OPT(MAX_CONNECTIONS, "Maximum number of connections (default: 512)"),                 \
              OPT(READ_TIMEOUT, "Time in which a sender must send its request (default: 10s)"),     \
              OPT(SHUTDOWN_DELAY, "Time to keep serving after SIGTERM, while /readyz fails"),       \
+             OPT(PAYLOADS, "Log why a delivery was rejected even if that quotes its data"),        \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "A file that sends each payment to the workflow of its order:\n"                   \
                 "  in:\n"                                                                          \

@@ -151,6 +151,21 @@ static bool output_add(void *user, struct bytes value)
     return ++outputs->count <= RULE_ITEMS_MAX && !outputs->values->is_failed;
 }
 
+/* An error that the rule's own code spells out, such as "${ .id } is null", has no data in it. */
+static bool is_literal_of(const struct expression *expression, struct bytes error)
+{
+    const struct bytes code = expression_text(expression);
+    struct buffer literal = {0};
+    if (value_kind_of(error) != VALUE_STRING)
+        return false;
+
+    json_write(error, JSON_COMPACT, &literal);
+    const bool is_found =
+        !literal.is_failed && memmem(code.data, code.size, literal.data, literal.size) != NULL;
+    buffer_done(&literal);
+    return is_found;
+}
+
 /* Gives either the first output in `value_out`, or all in `outputs`; the other one is NULL. */
 static enum pawl_error run_evaluate(struct rule_run *run, const struct expression *expression,
                                     struct bytes data, struct bytes *value_out,
@@ -167,9 +182,16 @@ static enum pawl_error run_evaluate(struct rule_run *run, const struct expressio
                                                .fuel = &run->fuel,
                                                .arena_bytes_max = HEAVY_ARENA_MAX,
                                                .now_us = input->now_us};
-    return outputs != NULL
-               ? expression_evaluate_each(expression, &context, output_add, outputs, NULL, diag)
-               : expression_evaluate(expression, &context, value_out, NULL, diag);
+    struct bytes raised = value_null;
+    const enum pawl_error error =
+        outputs != NULL
+            ? expression_evaluate_each(expression, &context, output_add, outputs, &raised, diag)
+            : expression_evaluate(expression, &context, value_out, &raised, diag);
+
+    if (error == PAWL_E_EXPRESSION && input->withheld_error != NULL &&
+        !is_literal_of(expression, raised))
+        return diag_fail(diag, error, "%s", input->withheld_error);
+    return error;
 }
 
 enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule, bool *is_match_out,
@@ -290,4 +312,9 @@ enum request_outcome request_outcome(const struct request *request, enum pawl_er
         error == PAWL_E_EXPRESSION || error == PAWL_E_NOT_FOUND || error == PAWL_E_EXISTS ||
         error == PAWL_E_CONFLICT || error == PAWL_E_QUOTA_PAYLOAD || error == PAWL_E_INTERNAL;
     return is_about_message ? OUTCOME_REJECTED : OUTCOME_RETRY;
+}
+
+bool request_error_can_quote(enum pawl_error error)
+{
+    return error == PAWL_E_EXPRESSION || error == PAWL_E_INVALID;
 }

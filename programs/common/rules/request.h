@@ -19,6 +19,8 @@ struct rule_input {
     struct bytes event;       /* $event: the attributes of a CloudEvent, or null */
     struct bytes traceparent; /* text; may be empty */
     uint64_t now_us;
+    /* Replaces an error of an expression that can quote the message; NULL: nothing does. */
+    const char *withheld_error;
 };
 
 struct request {
@@ -70,5 +72,7 @@ MUST_USE enum pawl_error request_call(struct pawl *pawl, const struct request *r
 /* Classifies pawl's answer to a request. */
 enum request_outcome request_outcome(const struct request *request, enum pawl_error error,
                                      struct reason reason);
+/* Returns true if the text of this error, from a rule or from pawl, can quote the message. */
+bool request_error_can_quote(enum pawl_error error);
 
 #endif

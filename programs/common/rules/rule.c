@@ -305,7 +305,7 @@ static enum pawl_error split_read(const struct reading *reading, struct bytes no
 
     TRY(value_compile(reading, node,
                       " | if type == \"array\" then .[] else error(\"'split' must give a list, "
-                      "as in ${ .events }, but gave \" + type) end",
+                      "as in ${ .events }\") end",
                       &rule->items));
     rule->is_identified_by_query |= reads_query(rule->items);
     return PAWL_OK;

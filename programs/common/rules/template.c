@@ -94,6 +94,17 @@ static enum pawl_error expression_append(const struct template_context *context,
 }
 
 /* A null would give many records the same ID, such as "order-null". */
+/* The message is a single literal, so that it can be logged; see is_literal_of in request.c. */
+static void null_error_append(struct buffer *code, struct bytes expression)
+{
+    struct buffer message = {0};
+    buffer_append(&message, expression.data, expression.size);
+    code_append(&message, " is null");
+    literal_append(code, buffer_bytes(&message));
+    code->is_failed |= message.is_failed;
+    buffer_done(&message);
+}
+
 static enum pawl_error string_append(const struct template_context *context, struct bytes node,
                                      struct bytes text, struct buffer *code)
 {
@@ -107,8 +118,8 @@ static enum pawl_error string_append(const struct template_context *context, str
         code_append(code, "+(");
         TRY(expression_append(context, node, expression, code));
         code_append(code, "|if . == null then error(");
-        literal_append(code, expression);
-        code_append(code, "+\" is null\") else tostring end)+");
+        null_error_append(code, expression);
+        code_append(code, ") else tostring end)+");
     }
     literal_append(code, bytes_of(text.data + at, text.size - at));
     code_append(code, ")");

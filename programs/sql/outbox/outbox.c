@@ -91,9 +91,10 @@ static void rows_report(struct round *round)
         outbox->metrics[OUTBOX_REJECTED] += row->state == ROW_REJECTED;
         finished += row->state == ROW_DELIVERED || row->state == ROW_REJECTED;
         retried += is_retried;
-        if (row->state == ROW_REJECTED)
-            log_print("warn", "%s: row %lld of pawl_outbox is rejected: %s", name,
-                      (long long)row->seq, row->error);
+        if (row->state == ROW_REJECTED) /* the cause can quote the payload */
+            log_print("warn",
+                      "%s: row %lld of pawl_outbox is rejected: its column 'error' has the cause",
+                      name, (long long)row->seq);
         else if (is_retried && should_warn(&outbox->retry_warned_at_ms))
             log_print("warn", "%s: row %lld of pawl_outbox will be sent again: %s", name,
                       (long long)row->seq, row->error);

@@ -6,11 +6,14 @@ import json
 import re
 from typing import Any
 
+from bridge import Bridge, kafka_start, wait_committed
 from cluster import wait_until
 from contract import Api
+from databases import SqlService, server_start
 from gateway import Gateway
 from hooks import Hooks
 from http_worker import Worker, offer_form, serve
+from mail_server import MailServer
 from stats import Stats
 from stored_files import StoredFiles
 from stub import Stub
@@ -20,6 +23,8 @@ ENTRANCES = {
     'event', 'correlation', 'task', 'shown', 'answer', 'form', 'filename', 'content', 'schedule',
     'variable', 'progress', 'log', 'state', 'argument', 'expression', 'query', 'webhook', 'raised',
     'instance', 'response'}
+SERVICES = {'kafka', 'outbox', 'row', 'mail'}
+REJECTED = 'rejected'  # in messages that never reach a run
 ERROR = {'type': 'https://example.com/declined', 'status': 402, 'retryable': False,
          'title': 'zqtitle', 'detail': 'zqdetail', 'message': 'zqmessage', 'data': ['zqdata']}
 SAFE = 'defaults: safe'
@@ -55,19 +60,31 @@ DEFINITIONS = {
             call: pawl.human
             with: {title: '${ .title }', users: [eve], show: {text: '${ .text }'}}"""),
     'calling': (SAFE, "[send: {call: http, with: {method: post, endpoint: '${ .url }'}}]"),
+    'sourced': ("attributes: {size: '${ .size // 1 | tonumber }'}", '[rest: {wait: PT1H}]'),
+    'querying': (SAFE, """
+        - find: {call: sql.shop, with: {statements: [sql: select * from cards]}}
+        - copy: {call: sql.shop, with: {statements: [sql: insert into cards table cards]}}"""),
+    'mailing': (SAFE, """
+        - send: {call: mail.office, with: {to: '${ .to }', subject: a, text: b}}
+        - again: {call: mail.office, with: {to: '${ .rejected[0].address }', subject: a, text: b}}
+        """),
     'cart': (SAFE, '[function: {call: pawl.code}]'),
 }
+START = {'definition': 'sourced', 'workflowId': '${ .id }-${ .part // 1 | tonumber }'}
+# The rule fails on the first one, and the cluster rejects the second one.
+UNUSABLE = [{'id': 'a', 'part': 'zqrejected'}, {'id': 'b', 'size': 'zqrejected'}]
 WEBHOOKS = {'namespace': 'shop',
             'in': [{'path': '/in', 'verify': {'scheme': 'token', 'secret': {'env': 'HOOK_SECRET'}},
-                    'start': {'definition': 'hearing', 'workflowId': '${ .id }'}}]}
+                    'start': START}]}
 
 
 def markers_in(text: Any) -> set[str]:
-    return {name for name in re.findall(r'zq([a-z]+)', str(text)) if name in ENTRANCES}
+    return set(re.findall(r'zq([a-z]+)', str(text))) & {*ENTRANCES, *SERVICES, REJECTED}
 
 
 class Marked:
-    def __init__(self, test: Any) -> None:
+    def __init__(self, test: Any, has_services: bool = False) -> None:
+        self.entrances = ENTRANCES | SERVICES if has_services else ENTRANCES
         self.test, self.files = test, StoredFiles(test)
         cluster = test.watched(1, worker_lease='10m')
         self.node = cluster.nodes[0]
@@ -82,7 +99,11 @@ class Marked:
         self.start_waits()
         self.start_function()
         self.call_service()
-        self.send_webhook()
+        self.send_webhooks()
+        if has_services:
+            self.send_records()
+            self.use_database()
+            self.send_mail()
 
         # Under this version, the attributes of the schedule's input cannot be computed.
         self.api.setSchedule({'cron': '0 0 1 1 *', 'input': {'a': 'zqschedule'}}, name='plain:1')
@@ -163,13 +184,52 @@ class Marked:
         self.test.defer(stub.close)
         self.test.spawn('connector', self.test.words('connect', 'http', '--allow', '127.0.0.1',
                                                      namespace='shop'))
-        self.api.start('calling', 'calling', {'url': stub.at('/pay')})
-        self.api.getWorkflowResult(workflowId='calling', headers={'Prefer': 'wait=60'}, status=409)
+        self.run_to_incident('calling', {'url': stub.at('/pay')})
 
-    def send_webhook(self) -> None:
+    def send_webhooks(self, *options: str) -> Hooks:
         secret = 'abcd' * 8
-        hooks = Hooks(self.test, self.test.write('hooks.yaml', json.dumps(WEBHOOKS)),
+        hooks = Hooks(self.test, self.test.write('hooks.yaml', json.dumps(WEBHOOKS)), *options,
                       environment={'HOOK_SECRET': secret}).start()
         headers = {'Authorization': f'Bearer {secret}', 'Content-Type': 'application/json'}
         status = hooks.post('/in', json.dumps({'id': 'hooked', 'key': 'zqwebhook'}), headers)
         assert status // 100 == 2, status
+        assert [hooks.post('/in', json.dumps(each), headers) for each in UNUSABLE] == [422, 422]
+        assert hooks.post('/in', '{"id": zqrejected}', headers) == 400
+        return hooks
+
+    def send_records(self) -> None:
+        kafka = kafka_start(self.test, False, {'in': 1, 'dead': 1})
+        rules = f"in: [{json.dumps({'topic': 'in', 'start': START})}]\ndeadLetterTopic: dead"
+        Bridge(self.test, kafka, rules).start()
+        records = [*UNUSABLE, {'id': 'record', 'key': 'zqkafka'}]
+        kafka.produce('in', [{'value': json.dumps(each)} for each in records])
+        wait_committed(kafka, 'in', [len(records)])
+        assert [markers_in(letter['headers']['pawl_reason'])
+                for letter in kafka.consume('dead')] == [{REJECTED}] * 2
+
+    def use_database(self) -> None:
+        server = server_start(self.test, 'postgresql')
+        server.create_schema()
+        server.script("create table cards (a text unique);\ninsert into cards values ('zqrow')")
+        for row in [*UNUSABLE, {'id': 'row', 'key': 'zqoutbox'}]:
+            server.query("insert into pawl_outbox (topic, payload) values ('in', %s)",
+                         json.dumps(row))
+
+        resource = {'url': server.url(), 'outbox': [{'topic': 'in', 'start': START}]}
+        SqlService(self.test, {'shop': resource}).start('-n', 'shop')
+        wait_until('the outbox', lambda: [markers_in(row) for row in server.query(
+            'select error from pawl_outbox')] == [{REJECTED}] * 2)
+        self.run_to_incident('querying', {})
+
+    def send_mail(self) -> None:
+        server = MailServer()
+        self.test.defer(server.close)
+        office = {'url': server.listen('smtp', None), 'from': 'a@example.com', 'tls': False}
+        path = self.test.write('mail.yaml', json.dumps({'mail': {'office': office}}))
+        self.test.spawn('mailer', self.test.words('connect', '--resources', path, namespace='shop'))
+        self.run_to_incident('mailing', {'to': ['zqmail@example.com', 'gone.zqmail@example.com']})
+
+    def run_to_incident(self, name: str, value: Any) -> None:
+        self.api.start(name, name, value)
+        self.api.getWorkflowResult(workflowId=name, headers={'Prefer': 'wait=60'}, status=409)
+        assert markers_in(self.api.explainWorkflow(workflowId=name)), 'the error quotes its marker'

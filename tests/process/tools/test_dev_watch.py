@@ -182,7 +182,7 @@ def test_the_reason_of_a_rejected_webhook_is_printed(test):
     test.environment.update(TMPDIR=test.directory, TOKEN='first-0123456789abcdef')
     [port] = free_ports(1)
     rule = {'path': '/in', 'verify': {'scheme': 'token', 'secret': {'env': 'TOKEN'}},
-            'start': {'definition': 'sample'}}
+            'start': {'definition': 'sample', 'input': '${ error(.card) }'}}
     dev, _ = start_project(test, test.write('pawl.yaml', json.dumps({
         'ports': {'webhooks': port}, 'namespaces': {'default': {'webhooks': {'in': [rule]}}}})))
     assert f'Webhooks:  http://127.0.0.1:{port}\n' in dev.log()
@@ -192,6 +192,11 @@ def test_the_reason_of_a_rejected_webhook_is_printed(test):
         urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
             f'http://127.0.0.1:{port}/in', b'{}')
     wait_until('the reason', lambda: re.search(r'\nwarning: answered 401 at /in: \w', dev.log()))
+    with pytest.raises(urllib.error.HTTPError):
+        urllib.request.build_opener(urllib.request.ProxyHandler({})).open(urllib.request.Request(
+            f'http://127.0.0.1:{port}/in', b'card=VISA',
+            {'Authorization': 'Bearer first-0123456789abcdef'}))
+    wait_until('the quoted value', lambda: 'answered 422 at /in: VISA' in dev.log())
     assert 'listening' not in dev.log()
     dev.terminate()
     assert dev.wait() == 0
