@@ -141,7 +141,8 @@ static void add_forgetting(struct workload *workload, const struct random *root,
     for (uint64_t changes = random_below(&random, 4); changes > 0; changes--) {
         struct intent *change = intent_add(workload);
         *change = (struct intent){.kind = REQUEST_RETENTION_SUSPEND, .request = random_id(&random)};
-        change->at_us = random_between(&random, plan->start_from_us, plan->start_until_us + SECONDS(20));
+        change->at_us =
+            random_between(&random, plan->start_from_us, plan->start_until_us + SECONDS(20));
         change->retention_change = changes % 2 == 1 ? RETENTION_SUSPEND : RETENTION_RESUME;
     }
 }
@@ -626,7 +627,8 @@ void workload_encode(const struct intent *intent, struct buffer *out)
     }
     if (intent->kind == REQUEST_RETENTION_SET || intent->kind == REQUEST_RETENTION_SUSPEND) {
         const struct msg_retention retention = {.namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
-                                                .keep_s = intent->keep_s, .change = (uint8_t)intent->retention_change};
+                                                .keep_s = intent->keep_s,
+                                                .change = (uint8_t)intent->retention_change};
         codec_encode(&schema_retention, &retention, out);
         return;
     }
