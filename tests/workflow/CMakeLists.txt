@@ -1,6 +1,11 @@
 pawl_support(workflow SOURCES support/world.c ROOMS workflow)
 pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledger/scopes.c
-  ledger/steps.c ledger/calls.c ledger/commits.c ROOMS workflow)
+  ledger/steps.c ledger/calls.c ledger/commits.c ledger/debts.c ledger/effects.c
+  ledger/identities.c ledger/keys.c ROOMS workflow)
+pawl_test(workflow_ledger_test SOURCES ledger/clauses_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow support_ledger)
+pawl_test(workflow_identity_test SOURCES repair/identity_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 
 add_subdirectory(sizes)
 
@@ -274,7 +279,7 @@ pawl_test(workflow_callback_test SOURCES run/callback_random_test.c ROOMS workfl
 pawl_mutants(callback workflow_callback_test by-key by-worker)
 
 math(EXPR repair_seeds "${random_seeds} * 10")
-pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/effects.c support/inspect.c
+pawl_test(workflow_repair_test SOURCES run/repair_random_test.c support/inspect.c
   support/shapes.c support/designs.c repair/advice.c repair/scenario.c repair/settle.c
   ROOMS workflow LIBRARIES support_workflow support_ledger ARGS --seeds ${repair_seeds})
 set_tests_properties(workflow_repair_test PROPERTIES LABELS random TIMEOUT 1800)

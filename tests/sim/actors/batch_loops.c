@@ -1,10 +1,10 @@
 /* Starts runs with a concurrent loop whose items retry, compensate, fail and run children. An
- * operator pauses and retries them, and then cancels them. effects.h checks the outcome. */
+ * operator pauses and retries them, and then cancels them. books.h checks the outcome. */
 #include <stdio.h>
 
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/actors/workload.h"
-#include "tests/workflow/support/effects.h"
+#include "tests/workflow/ledger/effects.h"
 
 enum { RUN_COUNT = 3, PAUSE_US_MAX = 8000000 };
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "tests/workflow/support/effects.h"
+#include "tests/workflow/ledger/effects.h"
 
 #define HEAD(name)                                                                                 \
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " name ", version: '1.0.0' }\n"

@@ -2,7 +2,7 @@
 #include "proto/messages/remote_messages.h"
 #include "tests/sim/actors/workload.h"
 #include "tests/sim/functions/functions.h"
-#include "tests/workflow/support/effects.h"
+#include "tests/workflow/ledger/effects.h"
 
 static uint32_t duration_us(struct random *random, struct bytes type)
 {

@@ -1,5 +1,5 @@
 /* Starts a random designed process (designs.h), and migrates its runs between two versions. The
- * effect ledgers (books.h, effects.h) check the outcome. */
+ * effect ledger (books.h) checks the outcome. */
 #include <assert.h>
 #include <stdio.h>
 

@@ -9,7 +9,7 @@
 #include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
-#include "tests/workflow/support/effects.h"
+#include "tests/workflow/ledger/effects.h"
 
 enum {
     STEP_TYPES_MAX = 32,

@@ -1,9 +1,9 @@
 /* The simulator's checkers accept a correct history, and reject a similar one that is wrong. */
 #include "tests/node/replica/single.h"
+#include "tests/sim/check/cluster/read_verdict.h"
 #include "tests/sim/check/engine/stalls.h"
 #include "tests/workflow/recovery/steps.h"
-#include "tests/workflow/support/effects.h"
-#include "workflow/rows/event.h"
+#include "tests/workflow/support/play.h"
 
 static void a_stall_counts_only_while_the_cluster_has_a_quorum(void **state)
 {
@@ -31,61 +31,66 @@ static void a_stall_counts_only_while_the_cluster_has_a_quorum(void **state)
     single_end(&node);
 }
 
-/* ---- the ledger of effects ---- */
-
-static struct effects ledger;
-static size_t followed_count;
-
-/* Gives the ledger the records that are new. */
-static void ledger_follow(void)
+static struct read_outcome answered(enum pawl_error error, bool is_fresh, uint64_t state)
 {
-    const struct view view = world_view(&driven);
-    size_t count = 0;
-    for (size_t i = 0; i < driven.shelf.count; i++) {
-        struct journal_record record;
-        if (driven.shelf.row[i].table != TABLE_JOURNAL || ++count <= followed_count)
-            continue;
+    struct buffer map = {.limit = 0};
+    pack_map(&map, 2);
+    pack_text(&map, "fresh");
+    pack_bool(&map, is_fresh);
+    pack_pair_unsigned(&map, "state", state);
 
-        assert_int_equal(journal_record_read(driven.shelf.row[i].value, &driven.lasting, &record),
-                         PAWL_OK);
-        if (!effects_follow(&ledger, &view, &record))
-            fail_msg("%s", ledger.violation);
-    }
-    followed_count = count;
+    const struct read_outcome outcome = {error, arena_copy(&driven.lasting, buffer_bytes(&map))};
+    buffer_done(&map);
+    return outcome;
 }
 
-static void a_compensation_with_an_operators_arguments_counts(void **state)
+static void a_pending_input_excuses_no_wrong_state(void **state)
 {
-    const struct bytes types[] = {world_type(&driven.lasting, "test", EFFECT_APPLY),
-                                  world_type(&driven.lasting, "test", EFFECT_REVERT)};
+    const struct read_outcome pending = answered(PAWL_E_NOT_READY, false, 2);
+    const struct read_outcome fresh = answered(PAWL_OK, true, 2);
     (void)state;
-    assert_int_equal(dispatch_session_put(driven.dispatch, world_id(1), types, 2, 9), PAWL_OK);
-    steps_start(PLAIN DO(
-        TASK("a", "call: " EFFECT_APPLY ", with: { item: 1 }, metadata: { pawl: "
-                  "{ compensate: { call: " EFFECT_REVERT ", with: { n: '${ $output + 1 }' } } } }")
-            TASK("rest", "wait: P1D")));
-    ledger_follow();
+    assert_int_equal(read_judge(REQUEST_STATE, pending, fresh), READ_RIGHT);
+
+    assert_int_equal(read_judge(REQUEST_STATE, pending, answered(PAWL_OK, true, 1)),
+                     READ_WRONG_ANSWER);
+    assert_int_equal(read_judge(REQUEST_STATE, fresh, answered(PAWL_OK, false, 2)),
+                     READ_WRONG_ANSWER);
+    assert_int_equal(read_judge(REQUEST_STATE, pending, pending), READ_WRONG_ERROR);
+    assert_int_equal(read_judge(REQUEST_RESULT, pending, fresh), READ_WRONG_ERROR);
+}
+
+static const char *rows_violation(void)
+{
+    static struct play play;
+    play = (struct play){.world = driven};
+    (void)play_rows_check(&play);
+    return play.violation;
+}
+
+static void an_attempt_timer_belongs_only_to_its_own_attempt(void **state)
+{
+    (void)state;
+    steps_start(PLAIN DO(TASK("a", "call: work, metadata: { pawl: { attemptTimeout: PT5S } }") TASK(
+        "b", "call: work, metadata: { pawl: { attemptTimeout: PT5S } }")));
+    const struct shelf_row *timer = world_first(&driven, TABLE_TIMER);
+    const struct bytes key = arena_copy(&driven.lasting, timer->key);
+    const struct bytes value = arena_copy(&driven.lasting, timer->value);
+    assert_int_equal(timer_key_due_us(key), driven.now_us + 5000000);
+    assert_string_equal(rows_violation(), "");
+
     step_complete("/a/");
-    ACCEPTED(CONTROL_CANCEL);
+    assert_string_equal(rows_violation(), "");
 
-    ACCEPTED(CONTROL_SET, .input = BYTES_LITERAL("\x81\xa1n\x07"));
-    ACCEPTED(CONTROL_RETRY);
-    ledger_follow();
-    struct effects unfinished = ledger;
-    assert_false(effects_are_settled(&unfinished));
-
-    step_complete("/undo");
-    ledger_follow();
-    STATUS("cancelled");
-    assert_true(effects_are_settled(&ledger));
-    effects_done(&ledger);
+    world_put(&driven, TABLE_TIMER, key, value);
+    assert_string_equal(rows_violation(), "a timer belongs to nobody");
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(a_stall_counts_only_while_the_cluster_has_a_quorum),
-        CASE(a_compensation_with_an_operators_arguments_counts),
+        CASE(a_pending_input_excuses_no_wrong_state),
+        CASE(an_attempt_timer_belongs_only_to_its_own_attempt),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "proto/base/random.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "tests/workflow/ledger/entries.h"
 #include "workflow/definition/read/node.h"
@@ -99,6 +100,17 @@ bool books_look_up(struct books *books, struct bytes key)
 
 /* ---- runs ---- */
 
+static_assert(LEVEL_STEP_IDENTITY == LEVEL_NOTES, "`keeps_notes` tells both");
+
+/* Searches all runs, because a fork may have become the parent. */
+static struct book_entry *call_find(const struct books *books, const struct run_row *child)
+{
+    struct book_entry *call = books->tracked;
+    while (call != NULL && !(book_is_child(call) && id128_equal(call->child, child->request)))
+        call = call->track.next;
+    return call;
+}
+
 static struct book_run *run_add(struct books *books, const struct view *view, struct id128 id,
                                 const struct run_row *row)
 {
@@ -108,11 +120,16 @@ static struct book_run *run_add(struct books *books, const struct view *view, st
         origin = origin->next;
     struct book_run *run = ARENA_NEW(&books->arena, struct book_run);
     assert(run != NULL);
-    *run = (struct book_run){.next = books->runs,
-                             .id = id,
-                             .namespace_name = arena_copy(&books->arena, row->namespace_name),
-                             .origin = origin,
-                             .expects_notes = row->keeps_notes};
+    *run = (struct book_run){
+        .next = books->runs,
+        .id = id,
+        .namespace_name = arena_copy(&books->arena, row->namespace_name),
+        .origin = origin,
+        .expects_notes = row->keeps_notes,
+        .has_identities = row->keeps_notes,
+        .is_tracked = books->tracked_prefix != NULL &&
+                      bytes_have_prefix(row->definition, bytes_string(books->tracked_prefix)),
+        .call = call_find(books, row)};
     if (origin != NULL) {
         const struct bytes input =
             value_map_part(book_show(books, view, run), BYTES_LITERAL("input"));
@@ -193,7 +210,7 @@ static void run_follow(const struct book_page *page, const struct journal_event 
         run->outcome = event->kind;
 }
 
-/* A fork may take over the compensations of the steps in its copied history. effects.h follows
+/* A fork may take over the compensations of the steps in its copied history. debts.c follows
  * them from there. */
 static void replay_follow(const struct books *books, const struct journal_event *event)
 {
@@ -228,15 +245,36 @@ static void names_check(const struct book_page *page)
         book_name_check(page->books, shown, entry);
 }
 
+static void event_follow(const struct book_page *page, const struct journal_event *event)
+{
+    if (page->run->is_tracked)
+        book_debt_follow(page, event);
+    if (page->run->is_tracked && !page->is_past)
+        book_key_follow(page, event);
+    if (page->definition == NULL)
+        return;
+
+    if (page->is_past) {
+        replay_follow(page->books, event);
+        doubt_copy(page, event);
+        return;
+    }
+    book_scope_follow(page, event);
+    book_step_follow(page, event);
+    run_follow(page, event);
+}
+
 bool books_follow(struct books *books, const struct view *view, const struct journal_record *record)
 {
     const struct changes rows = {.view = view, .arena = &books->scratch};
+    struct run_row row;
     struct book_page page = {.books = books,
                              .view = view,
                              .run = book_run_find(books, record->run),
                              .events = record->events.elements,
-                             .event_count = record->events.count};
-    struct run_row row;
+                             .event_count = record->events.count,
+                             .row = &row,
+                             .is_past = record->is_past};
     arena_reset(&books->scratch);
     if (find_run(&rows, record->run, &row) != PAWL_OK)
         return books->violation[0] == '\0';
@@ -244,22 +282,16 @@ bool books_follow(struct books *books, const struct view *view, const struct jou
         page.run = run_add(books, view, record->run, &row);
     page.run->expects_notes &= !row.is_quarantined;
     if (wf_definition_get(books->engine, &rows, &row, &page.definition, NULL) != PAWL_OK)
-        return books->violation[0] == '\0'; /* the version of a finished run was deleted */
-    if (book_is_forced(&page, bytes_of(NULL, 0)))
+        page.definition = NULL; /* the version of a finished run was deleted */
+    if (page.definition != NULL && book_is_forced(&page, bytes_of(NULL, 0)))
         for (struct book_entry *entry = page.run->entries; entry != NULL; entry = entry->next)
             entry->may_be_cut |=
                 entry->is_in_scope || page.run->compensates_widely || page.run->is_migrated;
-    for (size_t i = 0; i < page.event_count; i++) {
-        const struct journal_event *event = &page.events[i];
-        if (record->is_past) {
-            replay_follow(books, event);
-            doubt_copy(&page, event);
-            continue;
-        }
-        book_scope_follow(&page, event);
-        book_step_follow(&page, event);
-        run_follow(&page, event);
-    }
+    for (size_t i = 0; i < page.event_count; i++)
+        event_follow(&page, &page.events[i]);
+    if (page.definition == NULL)
+        return books->violation[0] == '\0';
+
     names_check(&page);
     if (run_status_is_open(row.status))
         page.run->outcome = 0;

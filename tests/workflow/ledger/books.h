@@ -31,9 +31,26 @@
  *   resent         A step that its worker reported as done, and an at-most-once step that may have
  *                  happened, are dispatched again only if an operator has allowed that.
  *   phantom        An effect that an operator has ruled out is not compensated.
+ *   misnamed       The history events of a step have one identity, which is the path in its key.
  *
- * The ledger reads definitions, assignments, history events and the answers of `show`. It never
- * reads a run's tokens, stored compensations or unknown outcomes. */
+ * The following clauses apply to tracked definitions (effects.h), and need only the history:
+ *
+ *   owed           A cancelled run leaves no completed effect, and neither do its children. A fork
+ *                  that takes over compensations takes over that obligation. `skip`, `terminate`
+ *                  and a commit waive it; arguments that cannot be computed and a result that
+ *                  cannot be delivered do not.
+ *   miscompensated An effect is compensated at most once, under a key that no other compensation
+ *                  has, and with the arguments that were first captured.
+ *   rekeyed        A task gets a new key only after a move or a compensation. A compensation in
+ *                  another branch only counts once it has reached that task.
+ *   reused         A completed key recurs only when a `try` runs again, and a key that was
+ *                  compensated or replaced never does.
+ *   miscollected   The results of a batch loop are complete and in order, and exactly the failed
+ *                  items were compensated.
+ *
+ * The ledger reads definitions, assignments, history events, the original paths of migrated tasks
+ * and the answers of `show`. It never reads a run's tokens, stored compensations or unknown
+ * outcomes. */
 #ifndef PAWL_TESTS_WORKFLOW_LEDGER_BOOKS_H
 #define PAWL_TESTS_WORKFLOW_LEDGER_BOOKS_H
 
@@ -51,11 +68,16 @@ struct books {
     struct engine *engine;
     uint64_t random;
     bool rejects_retried_children; /* the lint warning about a `try` around a child is no excuse */
+    const char *tracked_prefix;    /* of the names of tracked definitions; NULL: there are none */
+    bool checks_only_tracked;      /* the other clauses do not apply, as after a restore */
+
     struct book_run *runs;
+    struct book_entry *tracked; /* of all runs */
     struct arena arena, scratch;
-    uint64_t effect_count, named_count;
+    uint64_t effect_count, named_count, compensated_count;
     struct book_tally tally; /* of the last audit */
     char violation[400];     /* the first one; empty: none */
+    const char *promise;     /* that it breaks */
 };
 
 void books_done(struct books *books);
@@ -74,10 +96,12 @@ void books_straggle(struct books *books, uint64_t odds);
 bool books_look_up(struct books *books, struct bytes key);
 
 /* Follows one history record. `view` holds the rows after the entry that wrote the record. Returns
- * false if there is a violation, as does the next function. */
+ * false if there is a violation, as do the next functions. */
 bool books_follow(struct books *books, const struct view *view,
                   const struct journal_record *record);
 /* Checks the families whose runs have all finished. */
 bool books_audit(struct books *books, const struct view *view);
+/* Checks that no tracked effect is left, after every run that accepts `cancel` was cancelled. */
+bool books_are_settled(struct books *books);
 
 #endif

@@ -8,11 +8,53 @@
 
 enum { LISTED_MAX = 200 };
 
+static void violation_note(struct books *books, const char *promise, const char *what,
+                           struct bytes subject)
+{
+    if (books->violation[0] != '\0')
+        return;
+    books->promise = promise;
+    (void)snprintf(books->violation, sizeof books->violation, "%s: %s", what,
+                   arena_string(&books->scratch, subject));
+}
+
 void book_violation(struct books *books, const char *what, struct bytes subject)
 {
-    if (books->violation[0] == '\0')
-        (void)snprintf(books->violation, sizeof books->violation, "%s: %s", what,
-                       arena_string(&books->scratch, subject));
+    if (!books->checks_only_tracked)
+        violation_note(books, "P22", what, subject);
+}
+
+void book_tracked_violation(struct books *books, const char *what, struct bytes subject)
+{
+    violation_note(books, "P8", what, subject);
+}
+
+bool book_contains(struct bytes text, const char *part)
+{
+    return text.size > 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
+}
+
+struct bytes book_name_of(struct bytes path)
+{
+    const uint8_t *slash = path.size > 1 ? memrchr(path.data, '/', path.size) : NULL;
+    return bytes_of(slash, slash != NULL ? (size_t)(path.data + path.size - slash) : 0);
+}
+
+struct bytes book_ancestor_of(struct bytes path, unsigned count)
+{
+    for (; count > 0; count--)
+        path.size -= book_name_of(path).size;
+    return path;
+}
+
+struct book_assignment *book_tracked_assignment(const struct books *books,
+                                                const struct msg_fence *fence)
+{
+    for (const struct book_run *run = books->runs; run != NULL; run = run->next)
+        for (struct book_assignment *each = run->assignments; each != NULL; each = each->next)
+            if (each->tracked != NULL && fence_equal(&each->fence, fence))
+                return each;
+    return NULL;
 }
 
 struct book_run *book_run_find(const struct books *books, struct id128 id)

@@ -5,12 +5,32 @@
 #include "tests/workflow/ledger/books.h"
 #include "workflow/definition/clauses/task.h"
 
+enum { RUN_TEXT_BYTES = 36 }; /* the prefix of an idempotency key */
+
+/* What the history says about a step with an `item`, or a child, of a tracked definition. */
+struct book_track {
+    struct book_entry *next; /* in books.tracked */
+    struct bytes task;       /* at its first dispatch */
+    uint32_t step;           /* likewise; any other step of a child compensates it */
+
+    /* See debts.c: */
+    struct book_run *debtor, *heir;
+    bool is_waived;
+
+    /* See keys.c: */
+    struct bytes item, revert_key;
+    bool is_applied, is_reverted;
+    bool may_recur, may_be_replaced, is_replaced;
+};
+
 /* The work under one idempotency key, or all work of one child. */
 struct book_entry {
     struct book_entry *next;
     struct book_run *run;
     struct id128 child; /* its workflow ID; none: a worker's step */
     struct bytes key, work, task;
+    struct bytes identity; /* of its task; see identities.c */
+    struct book_track track;
     struct bytes holder; /* the task that declares its compensation; empty: it has none */
     bool is_harmless, is_at_most_once; /* by its declaration */
 
@@ -57,6 +77,9 @@ struct book_entry {
 struct book_assignment {
     struct book_assignment *next;
     struct book_entry *entry;
+    struct book_entry *tracked; /* the tracked work that it does or compensates, or NULL */
+    struct book_run *copied_by; /* the newest fork whose history has it, if it is tracked */
+    struct bytes identity;      /* in the event of its dispatch */
     struct msg_fence fence;
     struct bytes key; /* of a compensation; empty for a child's */
     uint32_t step;
@@ -88,6 +111,12 @@ struct book_run {
     bool is_given_up, is_migrated, is_independent;
     bool expects_notes;      /* it has started at LEVEL_NOTES, and was never quarantined */
     bool compensates_widely; /* a compensation may have covered running branches */
+    bool has_identities;     /* it has started at LEVEL_STEP_IDENTITY */
+
+    bool is_tracked;         /* then also: */
+    struct book_entry *call; /* like `origin`, but it stays; NULL: it is no child */
+    uint8_t last_outcome;    /* like `outcome`, but it ignores failures and reopening */
+    bool was_set;            /* an operator may have supplied the arguments of a compensation */
 };
 
 /* One history record while it is read. */
@@ -95,9 +124,11 @@ struct book_page {
     struct books *books;
     const struct view *view;
     struct book_run *run;
+    const struct run_row *row;
     const struct definition *definition;
     const struct journal_event *events;
     size_t event_count;
+    bool is_past; /* a fork has copied it */
 };
 
 static inline bool book_is_child(const struct book_entry *entry)
@@ -114,7 +145,16 @@ static inline bool book_remains(const struct book_entry *entry)
 /* ---- entries.c ---- */
 
 void book_violation(struct books *books, const char *what, struct bytes subject);
+/* Notes the violation of a clause about tracked definitions. */
+void book_tracked_violation(struct books *books, const char *what, struct bytes subject);
+bool book_contains(struct bytes text, const char *part);
+/* Returns the last segment of a path, with its slash; empty for the root. */
+struct bytes book_name_of(struct bytes path);
+/* Returns a path without its last `count` segments. */
+struct bytes book_ancestor_of(struct bytes path, unsigned count);
 /* These return NULL if there is none. */
+struct book_assignment *book_tracked_assignment(const struct books *books,
+                                                const struct msg_fence *fence);
 struct book_run *book_run_find(const struct books *books, struct id128 id);
 struct book_assignment *book_assignment_of(const struct book_run *run, uint32_t step);
 const struct task *book_task_find(const struct definition *definition, struct bytes pointer);
@@ -155,6 +195,27 @@ void book_commit_describe(const struct book_page *page, struct book_entry *step,
 void book_commit_follow(const struct book_entry *step);
 /* Checks work whose compensation is being dispatched. */
 void book_commit_check(struct books *books, const struct book_entry *work);
+
+/* ---- identities.c ---- */
+
+/* Whether an event of `run` is about the task of a tracked entry. */
+bool book_is_same_task(const struct book_run *run, const struct book_entry *entry,
+                       const struct journal_event *event);
+/* Whether a migration has moved the entry's task into `scope`. */
+bool book_has_moved_into(const struct book_page *page, const struct book_entry *entry,
+                         struct bytes scope);
+void book_identity_check(const struct book_page *page, const struct journal_event *event);
+
+/* ---- keys.c and debts.c ---- */
+
+/* Checks a dispatch, whose entry is `own`. Returns the tracked work that it concerns, or NULL. */
+struct book_entry *book_key_check(const struct book_page *page, const struct journal_event *event,
+                                  const struct msg_handout *handout, struct book_entry *own);
+void book_key_follow(const struct book_page *page, const struct journal_event *event);
+/* Starts to track an entry at its first dispatch. */
+void book_track_start(const struct book_page *page, const struct journal_event *event,
+                      struct book_entry *entry);
+void book_debt_follow(const struct book_page *page, const struct journal_event *event);
 
 /* ---- steps.c and scopes.c ---- */
 

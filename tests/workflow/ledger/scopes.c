@@ -6,21 +6,9 @@
 #include "tests/workflow/ledger/entries.h"
 #include "workflow/definition/read/node.h"
 
-static bool contains(struct bytes text, const char *part)
-{
-    return text.size > 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
-}
-
-/* Returns the last segment of a task's path, with its slash; empty for the root. */
-static struct bytes name_of(struct bytes pointer)
-{
-    const uint8_t *slash = pointer.size > 1 ? memrchr(pointer.data, '/', pointer.size) : NULL;
-    return bytes_of(slash, slash != NULL ? (size_t)(pointer.data + pointer.size - slash) : 0);
-}
-
 struct bytes book_iteration_of(struct bytes work, struct bytes scope)
 {
-    const struct bytes name = name_of(scope);
+    const struct bytes name = book_name_of(scope);
     for (size_t end = name.size; name.size > 0 && end < work.size; end++) {
         if (memcmp(work.data + end - name.size, name.data, name.size) != 0 ||
             (work.data[end] != '/' && work.data[end] != '['))
@@ -89,21 +77,6 @@ static void abandoned_check(const struct book_page *page, const struct journal_e
     }
 }
 
-/* Whether a migration has moved the entry's task into `scope`. Its name has stayed the same. */
-static bool has_moved_into(const struct book_page *page, const struct book_entry *entry,
-                           struct bytes scope)
-{
-    if (!page->run->is_migrated)
-        return false;
-
-    for (uint32_t i = 1; i < page->definition->task_count; i++) {
-        const struct bytes pointer = page->definition->tasks[i]->pointer;
-        if (book_is_inside(pointer, scope) && bytes_equal(name_of(pointer), name_of(entry->task)))
-            return true;
-    }
-    return false;
-}
-
 /* A function's `compensate` can wait, so a later operation can fail after its effect before the
  * compensation starts. Until the function consumes that error, an operator can repeat the step
  * under its key, so it is not owed. The clause `hidden` still requires that it is named. */
@@ -140,7 +113,7 @@ static void start_follow(const struct book_page *page, const struct journal_even
         const bool is_inside = book_is_inside(entry->task, pointer);
 
         /* The steps of a compensated scope are new work when the scope runs again. */
-        if (is_inside || has_moved_into(page, entry, pointer))
+        if (is_inside || book_has_moved_into(page, entry, pointer))
             entry->may_be_repeated |= !book_is_child(entry) && task->index != 0;
         if (!is_inside)
             continue;
@@ -203,7 +176,7 @@ static void retry_follow(const struct book_page *page, const struct task *task)
             continue;
         entry->is_current = entry->is_due = false;
         entry->may_be_repeated |=
-            contains(entry->task, "/catch/") || (book_is_child(entry) && is_warned);
+            book_contains(entry->task, "/catch/") || (book_is_child(entry) && is_warned);
     }
 }
 
@@ -225,13 +198,14 @@ static void incident_follow(const struct book_page *page, const struct journal_e
         /* A task that waits for an operator has not finished, although its step may have. */
         if (is_meant(page, event, entry) && !entry->is_undoing)
             entry->is_current = false;
-        if (is_meant(page, event, entry) && contains(event->detail, "may have taken effect") &&
+        if (is_meant(page, event, entry) && book_contains(event->detail, "may have taken effect") &&
             book_is_named(shown, entry->key, true)) {
             entry->had_incident = true;
             reach_follow(entry);
         }
     }
-    if (contains(event->detail, "is quarantined")) /* which takes all steps from their workers */
+    if (book_contains(event->detail,
+                      "is quarantined")) /* which takes all steps from their workers */
         for (const struct book_assignment *each = page->run->assignments; each != NULL;
              each = each->next)
             each->entry->is_doubtful |= each->is_held && !each->is_compensation;
@@ -308,7 +282,7 @@ static void settlement_follow(const struct book_page *page, const struct journal
 
 static void command_follow(const struct book_page *page, const struct journal_event *event)
 {
-    const bool is_from_parent = contains(event->detail, "the workflow that runs this one");
+    const bool is_from_parent = book_contains(event->detail, "the workflow that runs this one");
     const bool repeats = value_map_is_true(event->value, BYTES_LITERAL("repeat"));
     if (!is_from_parent && page->run->outcome == EV_WORKFLOW_FAULTED)
         independence_follow(page->run);
@@ -350,7 +324,7 @@ void book_scope_follow(const struct book_page *page, const struct journal_event 
         start_follow(page, event, task);
     else if (event->kind == EV_TASK_COMPLETED &&
              (task->is_commit ||
-              (page->definition->is_code && contains(event->detail, DETAIL_COUNT_COMMITTED))))
+              (page->definition->is_code && book_contains(event->detail, DETAIL_COUNT_COMMITTED))))
         commit_follow(page, task);
     else if (event->kind == EV_TIMER_FIRED && task->catch_spec != NULL &&
              bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_RETRY)))

@@ -6,7 +6,7 @@
 #include "tests/workflow/ledger/entries.h"
 #include "workflow/run/state/fault.h"
 
-enum { RUN_TEXT_BYTES = 36, DEFAULT_ATTEMPTS = 10 };
+enum { DEFAULT_ATTEMPTS = 10 };
 
 static const struct bytes undo_suffix = BYTES_INITIAL("/undo");
 
@@ -97,9 +97,13 @@ static void worker_assign(const struct book_page *page, const struct journal_eve
             book_violation(page->books, "resent: an operator has confirmed the compensation", key);
         assignment->key = arena_copy(&page->books->arena, key);
         assignment->entry = earlier != NULL ? earlier->entry : compensated_find(page, &handout);
+        assignment->tracked = book_key_check(page, event, &handout, NULL);
+        if (assignment->entry == NULL)
+            assignment->entry = assignment->tracked;
         return;
     }
     assignment->entry = entry_get(page, key);
+    assignment->tracked = book_key_check(page, event, &handout, assignment->entry);
     assignment->is_at_most_once = handout.is_at_most_once;
     assignment->entry->is_at_most_once = handout.is_at_most_once;
 
@@ -122,11 +126,16 @@ static void child_assign(const struct book_page *page, const struct journal_even
         for (const struct book_assignment *each = run->assignments; each != NULL; each = each->next)
             if (!each->is_compensation && id128_equal(each->entry->child, event->session)) {
                 assignment->entry = each->entry;
+                assignment->tracked = each->tracked;
                 assignment->is_compensation = run != page->run || each->step != event->step;
                 return;
             }
     assignment->entry = entry_get(page, bytes_string(id));
     assignment->entry->child = event->session;
+    if (page->run->is_tracked) {
+        assignment->tracked = assignment->entry;
+        book_track_start(page, event, assignment->entry);
+    }
 }
 
 static void dispatch_follow(const struct book_page *page, const struct journal_event *event)
@@ -136,10 +145,12 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
 
     struct book_assignment *assignment = ARENA_NEW(&page->books->arena, struct book_assignment);
     assert(assignment != NULL);
-    *assignment = (struct book_assignment){.next = page->run->assignments,
-                                           .fence = event->fence,
-                                           .step = event->step,
-                                           .is_held = true};
+    *assignment =
+        (struct book_assignment){.next = page->run->assignments,
+                                 .identity = arena_copy(&page->books->arena, event_identity(event)),
+                                 .fence = event->fence,
+                                 .step = event->step,
+                                 .is_held = true};
     if (memchr(event->type.data, ':', event->type.size) != NULL)
         child_assign(page, event, assignment);
     else
@@ -153,6 +164,7 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
             book_violation(page->books, "resent: no operator has allowed that", entry->key);
         entry->is_ruled_out = entry->is_dropped = false;
         entry->lost_with = NULL;
+        entry->identity = assignment->identity;
         for (const struct book_doubt *doubt = page->run->doubts; doubt != NULL; doubt = doubt->next)
             entry->is_doubtful |= doubt->step == event->step;
         entry->is_in_branch |= book_branch_of(page->definition, event->task) != NULL;
@@ -324,6 +336,7 @@ void book_step_follow(const struct book_page *page, const struct journal_event *
                                    EV_STEP_SKIPPED,   EV_STEP_RETURNED, EV_STEP_HANDED_OVER,
                                    EV_STEP_DETACHED,  EV_LEASE_LOST};
     struct book_assignment *assignment = book_assignment_of(page->run, event->step);
+    book_identity_check(page, event);
     if (assignment != NULL && event->kind == EV_REPORT_REJECTED)
         book_late_report_follow(event, assignment);
 

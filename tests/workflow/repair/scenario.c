@@ -16,9 +16,9 @@ uint64_t repair_draw(struct scenario *scenario, uint64_t below)
 
 void repair_fail(struct scenario *scenario, const char *what, const char *detail)
 {
-    char *violation = scenario->ledger.violation;
+    char *violation = scenario->books.violation;
     if (violation[0] == '\0')
-        (void)snprintf(violation, sizeof scenario->ledger.violation, "%s: %.340s", what, detail);
+        (void)snprintf(violation, sizeof scenario->books.violation, "%s: %.340s", what, detail);
 }
 
 static void record_follow(struct scenario *scenario, struct bytes value)
@@ -32,9 +32,7 @@ static void record_follow(struct scenario *scenario, struct bytes value)
         scenario->runs[scenario->run_count++] = record.run;
     if (scenario->is_shown)
         inspect_print(&record);
-    (void)effects_follow(&scenario->ledger, &view, &record);
-    if (!books_follow(&scenario->books, &view, &record))
-        repair_fail(scenario, "ledger", scenario->books.violation);
+    (void)books_follow(&scenario->books, &view, &record);
 }
 
 void repair_audit(struct scenario *scenario)
@@ -43,8 +41,7 @@ void repair_audit(struct scenario *scenario)
     while (repair_timer_fire(scenario, 0)) /* messages between runs */
         continue;
     books_straggle(&scenario->books, 1);
-    if (!books_audit(&scenario->books, &view))
-        repair_fail(scenario, "ledger", scenario->books.violation);
+    (void)books_audit(&scenario->books, &view);
 }
 
 const struct decision *repair_decide(struct scenario *scenario, struct command command)

@@ -3,7 +3,7 @@
 #define PAWL_TESTS_WORKFLOW_REPAIR_SCENARIO_H
 
 #include "tests/workflow/ledger/books.h"
-#include "tests/workflow/support/effects.h"
+#include "tests/workflow/ledger/effects.h"
 #include "tests/workflow/support/inspect.h"
 #include "tests/workflow/support/shapes.h"
 #include "workflow/definition/clauses/task.h"
@@ -13,8 +13,7 @@ enum { RUNS_MAX = 256 };
 
 struct scenario {
     struct world world;
-    struct effects ledger; /* it also has the first violation of any other check */
-    struct books books;
+    struct books books; /* it also has the first violation of any other check */
     struct id128 runs[RUNS_MAX];
     size_t run_count;
     uint64_t outcome_count; /* of a step; five of them are failures */

@@ -67,7 +67,7 @@ static bool is_stuck(struct scenario *scenario, struct id128 run)
 void repair_cancel_all(struct scenario *scenario)
 {
     bool has_progress = true;
-    for (int round = 0; has_progress && scenario->ledger.violation[0] == '\0'; round++) {
+    for (int round = 0; has_progress && scenario->books.violation[0] == '\0'; round++) {
         if (round == CLEANUP_ROUNDS_MAX)
             repair_fail(scenario, "cancelling does not finish", "too many rounds");
         repair_dispatch(scenario);
@@ -85,12 +85,12 @@ void repair_cancel_all(struct scenario *scenario)
         if (is_stuck(scenario, scenario->runs[i]))
             repair_fail(scenario, "a cancelled family has an open run", id);
     }
-    (void)effects_are_settled(&scenario->ledger);
+    (void)books_are_settled(&scenario->books);
 }
 
 void repair_recover(struct scenario *scenario)
 {
-    for (int round = 0; round < RECOVERY_ROUNDS && scenario->ledger.violation[0] == '\0'; round++) {
+    for (int round = 0; round < RECOVERY_ROUNDS && scenario->books.violation[0] == '\0'; round++) {
         repair_dispatch(scenario);
         if (repair_timer_fire(scenario, 0) || repair_step_finish(scenario, false))
             continue;

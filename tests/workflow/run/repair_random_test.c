@@ -1,6 +1,6 @@
 /* An operator retries, moves, forks, skips and cancels runs of random definitions (shapes.h) while
  * their steps complete and fail, and defects quarantine them. Finally every run is cancelled.
- * effects.h and books.h check the outcome.
+ * books.h checks the outcome.
  *
  *   workflow_repair_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--batches]
  *                        [--families] [--effects] [--blocks]
@@ -189,11 +189,10 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     world_init(world);
     world->random = seed * 0xd1342543de82ef95u;
     world->misses_rows = seed % 8 == 0;
-    scenario->ledger = (struct effects){.effects = NULL};
     scenario->books =
         (struct books){.engine = world->engine,
                        .random = seed,
-
+                       .tracked_prefix = "",
                        .rejects_retried_children = scenario->rejects_retried_children};
     scenario->run_count = 0;
     scenario->is_migrating = scenario->has_families && repair_draw(scenario, 6) == 0;
@@ -256,15 +255,15 @@ static bool scenario_run(struct scenario *scenario, uint64_t seed)
 {
     scenario_start(scenario, seed);
     const uint64_t action_count = 10 + repair_draw(scenario, ACTIONS);
-    for (uint64_t i = 0; i < action_count && scenario->ledger.violation[0] == '\0'; i++)
+    for (uint64_t i = 0; i < action_count && scenario->books.violation[0] == '\0'; i++)
         action_take(scenario);
     if (scenario->has_families && repair_draw(scenario, 2) == 0)
         repair_audit(scenario);
     if (scenario->has_families && repair_draw(scenario, 2) == 0)
         repair_recover(scenario);
-    if (scenario->ledger.violation[0] == '\0')
+    if (scenario->books.violation[0] == '\0')
         repair_cancel_all(scenario);
-    scenario->compensated_count += scenario->ledger.compensated_count;
+    scenario->compensated_count += scenario->books.compensated_count;
     scenario->effect_count += scenario->books.effect_count;
     scenario->named_count += scenario->books.named_count;
     scenario->tally.notes += scenario->books.tally.notes;
@@ -272,9 +271,8 @@ static bool scenario_run(struct scenario *scenario, uint64_t seed)
     scenario->tally.missed_losses += scenario->books.tally.missed_losses;
     scenario->tally.needless_calls += scenario->books.tally.needless_calls;
     books_done(&scenario->books);
-    effects_done(&scenario->ledger);
     world_done(&scenario->world);
-    return scenario->ledger.violation[0] == '\0';
+    return scenario->books.violation[0] == '\0';
 }
 
 static bool mutant_choose(struct scenario *scenario, const char *name)
@@ -356,7 +354,7 @@ int main(int argc, char **argv)
         (void)snprintf(seed_line, sizeof seed_line, "seed %" PRIu64 ": aborted\n", seed);
         if (scenario_run(&scenario, seed))
             continue;
-        printf("seed %" PRIu64 ": %s\n", seed, scenario.ledger.violation);
+        printf("seed %" PRIu64 ": %s\n", seed, scenario.books.violation);
         if (is_mutant)
             return 0;
         failure_count++;

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "proto/base/random.h"
-#include "tests/workflow/support/effects.h"
+#include "tests/workflow/ledger/effects.h"
 
 struct writer {
     struct buffer *text;

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "proto/base/random.h"
-#include "tests/workflow/support/effects.h"
+#include "tests/workflow/ledger/effects.h"
 #include "tests/workflow/support/sizes.h"
 
 enum { DEPTH_MAX = 3 };

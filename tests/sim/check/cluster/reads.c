@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "tests/sim/check/cluster/read_verdict.h"
 #include "tests/sim/sim.h"
 
 typedef unsigned long long ull;
@@ -74,18 +75,14 @@ void reads_answered(struct sim *sim, const struct operation *operation,
         return;
     enum pawl_error error =
         reads_ask(sim, answer->index, operation->kind, buffer_bytes(&operation->body), &expected);
-    /* The pending input may have arrived after the read, so only the state itself is certain. */
-    struct bytes given = answer->answer;
-    if (operation->kind == REQUEST_STATE && error == PAWL_E_NOT_READY) {
-        error = PAWL_OK;
-        expected = value_map_part(expected, BYTES_LITERAL("state"));
-        given = value_map_part(given, BYTES_LITERAL("state"));
-    }
-    if (error != answer->error)
+    const enum read_verdict verdict =
+        read_judge(operation->kind, (struct read_outcome){error, expected},
+                   (struct read_outcome){answer->error, answer->answer});
+    if (verdict == READ_WRONG_ERROR)
         sim_fail(sim, "P10", "%s as of %llu was answered with %s; the log says %s",
                  reads_kind_name(operation->kind), (ull)answer->index,
                  pawl_error_name(answer->error), error == PAWL_OK ? "OK" : pawl_error_name(error));
-    else if (!bytes_equal(expected, given))
+    else if (verdict == READ_WRONG_ANSWER)
         sim_fail(sim, "P10", "%s as of %llu was not answered with what the log says",
                  reads_kind_name(operation->kind), (ull)answer->index);
     else if (operation->kind == REQUEST_FIND && error == PAWL_OK)

@@ -31,6 +31,7 @@ void promises_begin(struct promises *promises)
     *promises = (struct promises){.engine = engine_new()};
     assert(promises->engine != NULL);
     promises->books.engine = promises->engine;
+    promises->books.tracked_prefix = SIM_REPAIRED;
 }
 
 void promises_done(struct promises *promises)
@@ -43,7 +44,6 @@ void promises_done(struct promises *promises)
     }
     free(promises->stories);
     books_done(&promises->books);
-    effects_done(&promises->effects);
     arena_done(&promises->arena);
     engine_free(promises->engine);
 }
@@ -799,14 +799,13 @@ static void effects_checked(const struct page *page, const struct journal_record
     const struct story *story = story_find(page->promises, record->run);
     struct rows_view over = {.rows = &chain->port, .snapshot = chain_snapshot(chain, page->index)};
     const struct view view = rows_view_of(&over);
-    struct effects *effects = &page->promises->effects;
-    if (story != NULL && story->is_in_ledger && !effects_follow(effects, &view, record))
-        sim_fail(page->sim, "P8", "entry %llu: %s", (ull)page->index, effects->violation);
+
     /* With a mender, all nodes have the release that names unknown outcomes. */
     struct books *books = &page->promises->books;
-    if (story != NULL && page->sim->plan.has_mender && chain->first == 0 &&
+    books->checks_only_tracked = !page->sim->plan.has_mender || chain->first != 0;
+    if (story != NULL && (story->is_in_ledger || !books->checks_only_tracked) &&
         !books_follow(books, &view, record))
-        sim_fail(page->sim, "P22", "entry %llu: %s", (ull)page->index, books->violation);
+        sim_fail(page->sim, books->promise, "entry %llu: %s", (ull)page->index, books->violation);
 }
 
 void promises_audit(struct sim *sim)
@@ -816,7 +815,8 @@ void promises_audit(struct sim *sim)
                              .snapshot = chain_snapshot(chain, chain_last_index(chain))};
     const struct view view = rows_view_of(&over);
     struct books *books = &sim->promises.books;
-    if (chain->first == 0 && !books_audit(books, &view)) /* a restore forgets effects */
+    if (sim->plan.has_mender && chain->first == 0 &&
+        !books_audit(books, &view)) /* a restore forgets effects */
         sim_fail(sim, "P22", "%s", books->violation);
     sim->totals.figures[TOTAL_EFFECTS] += books->effect_count;
     sim->totals.figures[TOTAL_EFFECTS_NAMED] += books->named_count;

@@ -13,7 +13,7 @@
  *       its definition says, also by the true time unless wall clocks were set forward
  *   P8  undos come in reverse order of their captures, one at a time, each once; a run that undoes
  *       all leaves nothing that the runs have done which it had started and awaited
- *       (for SIM_REPAIRED, whose runs are moved back, effects.h checks the compensations)
+ *       (for SIM_REPAIRED, whose runs are moved back, books.h checks the compensations)
  *   P9  a run that was cancelled begins nothing but undos, and ends when all is undone; one that is
  *       paused begins nothing; nor does one long whose parent waits for it no more, nor one at all
  *       whose ancestor stopped waiting while the cluster was paused
@@ -26,7 +26,7 @@
 #include "proto/messages/peer_messages.h"
 #include "tests/sim/check/engine/attempts.h"
 #include "tests/workflow/ledger/books.h"
-#include "tests/workflow/support/effects.h"
+#include "tests/workflow/ledger/effects.h"
 
 struct sim;
 
@@ -80,7 +80,7 @@ struct story { /* of one run */
     bool is_function;       /* the effect ledger alone follows its compensations */
     bool is_doubted;        /* an operator decides about its only compensation */
     bool is_accepted;       /* its last step has failed after its effect */
-    bool is_in_ledger;      /* `undos` stays empty: promises.effects follows the run */
+    bool is_in_ledger;      /* `undos` stays empty: promises.books follows the run */
     uint64_t first_set_index, last_set_index; /* of the entries with `set --input`; 0: none */
     struct story_report *reports;
     size_t report_count, report_capacity;
@@ -93,7 +93,6 @@ struct promises {
     struct arena arena;
     struct story *stories;
     size_t story_count, story_capacity;
-    struct effects effects;
     struct books books;
 };
 

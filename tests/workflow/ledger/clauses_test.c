@@ -1,0 +1,469 @@
+/* Each clause of the ledger accepts a correct history, and rejects one that was falsified.
+ *
+ * The mutants of workflow_repair_test prove the clauses `reversed`, `missed`, `failed`, `unretried`
+ * and `resent`. */
+#include <stdio.h>
+
+#include "proto/messages/peer_messages.h"
+#include "proto/text/json.h"
+#include "tests/workflow/ledger/effects.h"
+#include "tests/workflow/ledger/entries.h"
+#include "tests/workflow/recovery/steps.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/rows/event.h"
+
+#define STEP(name, arguments)                                                                      \
+    TASK(name, "call: " EFFECT_APPLY ", with: { " arguments                                        \
+               " }, metadata: { pawl: { " EFFECT_COMPENSATION " } }")
+#define REST TASK("rest", "wait: P1D")
+#define OUTCOME(item, failed)                                                                      \
+    STEP("sum", "count: 1, outcomes: [ { item: " #item ", failed: " #failed " } ]")
+
+static struct books books;
+static size_t followed_count;
+static uint8_t hidden_kind; /* the ledger does not see events of this kind */
+static void (*falsify)(struct journal_event *event);
+
+/* Gives the ledger the records that are new. */
+static void follow(void)
+{
+    const struct view view = world_view(&driven);
+    size_t count = 0;
+    for (size_t i = 0; i < driven.shelf.count; i++) {
+        if (driven.shelf.row[i].table != TABLE_JOURNAL || ++count <= followed_count)
+            continue;
+
+        struct journal_record record;
+        assert_int_equal(journal_record_read(driven.shelf.row[i].value, &driven.lasting, &record),
+                         PAWL_OK);
+        struct journal_event *events = record.events.elements;
+        for (size_t at = 0; at < record.events.count; at++) {
+            if (events[at].kind == hidden_kind)
+                events[at] = (struct journal_event){.kind = EV_DECISION_CONTINUED};
+            if (falsify != NULL)
+                falsify(&events[at]);
+        }
+        (void)books_follow(&books, &view, &record);
+    }
+    followed_count = count;
+}
+
+static void start(const char *source)
+{
+    const struct bytes types[] = {world_type(&driven.lasting, "test", EFFECT_APPLY),
+                                  world_type(&driven.lasting, "test", EFFECT_REVERT)};
+    assert_int_equal(dispatch_session_put(driven.dispatch, world_id(1), types, 2, 9), PAWL_OK);
+    steps_start(source);
+    follow();
+}
+
+static void finish(const char *part, struct msg_report report)
+{
+    report.run = step_find(part)->handout.run;
+    report.fence = step_find(part)->handout.fence;
+    books_report(&books, &report);
+    assert_int_equal(step_report(part, report), PAWL_OK);
+    follow();
+}
+
+static void complete(const char *part)
+{
+    finish(part, (struct msg_report){.outcome = REPORT_COMPLETED, .output = value_empty_map});
+}
+
+static void reject(const char *part)
+{
+    finish(part, (struct msg_report){.outcome = REPORT_FAILED,
+                                     .fault = {.status = 503, .effect = EFFECT_NONE}});
+}
+
+static void control(uint8_t act)
+{
+    ACCEPTED(act);
+    follow();
+}
+
+/* Shows the ledger a dispatch that the engine has not made. */
+static void redispatch(struct msg_handout handout)
+{
+    const struct book_page page = {.books = &books, .run = books.runs};
+    assert_non_null(book_key_check(&page, NULL, &handout, NULL));
+}
+
+static struct bytes value_of(const char *json)
+{
+    struct buffer value = {.limit = 0};
+    assert_int_equal(json_read(bytes_string(json), NULL, &value, NULL), PAWL_OK);
+    const struct bytes kept = arena_copy(&driven.lasting, buffer_bytes(&value));
+    buffer_done(&value);
+    return kept;
+}
+
+/* Returns the arguments of a compensation. */
+static struct bytes naming(struct bytes effect, struct bytes run)
+{
+    char json[300];
+    (void)snprintf(json, sizeof json, "{\"effect\": \"%.*s\", \"run\": \"%.*s\"}", TEXT_OF(effect),
+                   RUN_TEXT_BYTES, (const char *)run.data);
+    return value_of(json);
+}
+
+/* Completes `a`, and cancels the run. The compensation is then running. */
+static void saga_cancel(void)
+{
+    start(PLAIN DO(STEP("a", "item: 1") REST));
+    complete("/a/");
+    control(CONTROL_CANCEL);
+}
+
+/* ---- the workers' books ---- */
+
+static void a_completion_is_not_recorded(bool is_wrong)
+{
+    hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
+    start(PLAIN DO(STEP("a", "")));
+    complete("/a/");
+}
+
+static void no_worker_has_compensated(bool is_wrong)
+{
+    saga_cancel();
+    (is_wrong ? step_complete : complete)("/undo");
+}
+
+static void a_compensation_has_no_outcome(bool is_wrong)
+{
+    start(PLAIN DO(STEP("a", "") COMPENSATE));
+    complete("/a/");
+    hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
+    complete("/undo");
+}
+
+static void no_compensation_has_started(bool is_wrong)
+{
+    hidden_kind = is_wrong ? EV_COMPENSATION_STARTED : 0;
+    start(PLAIN DO(STEP("a", "") COMPENSATE));
+    complete("/a/");
+}
+
+static void two_steps_do_one_work(bool is_wrong)
+{
+    start(is_wrong ? PLAIN DO(STEP("a", "work: /x") STEP("b", "work: /x"))
+                   : PLAIN DO(STEP("a", "work: /x") STEP("b", "work: /y")));
+    complete("/a/");
+    complete("/b/");
+}
+
+static void a_step_is_named_without_a_cause(bool is_wrong)
+{
+    hidden_kind = is_wrong ? EV_STEP_ABANDONED : 0;
+    start(SAFE DO(STEP("a", "")));
+    control(CONTROL_TERMINATE);
+}
+
+static void effect_change(struct journal_event *event)
+{
+    if (event->kind == EV_STEP_FAILED)
+        event->effect = EFFECT_UNKNOWN;
+}
+
+static void another_effect_is_recorded(bool is_wrong)
+{
+    falsify = is_wrong ? effect_change : NULL;
+    start(PLAIN DO(STEP("a", "")));
+    reject("/a/");
+}
+
+static void denial_insert(struct journal_event *event)
+{
+    char json[300];
+    if (event->kind != EV_WAIT_STARTED)
+        return;
+    (void)snprintf(json, sizeof json, "{\"effect\": \"none\", \"steps\": [{\"key\": \"%.*s\"}]}",
+                   TEXT_OF(step_find("/a/")->handout.idempotency_key));
+    *event = (struct journal_event){
+        .kind = EV_CONTROLLED, .type = BYTES_LITERAL("settle"), .value = value_of(json)};
+}
+
+static void a_denied_step_is_compensated(bool is_wrong)
+{
+    falsify = is_wrong ? denial_insert : NULL;
+    saga_cancel();
+}
+
+/* ---- debts ---- */
+
+static void a_cancel_omits_a_compensation(bool is_wrong)
+{
+    saga_cancel();
+    hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
+    complete("/undo");
+}
+
+static void a_cancel_omits_the_work_of_a_child(bool is_wrong)
+{
+    driver_deploy(DRIVER_HEAD("inner", "1.0.0", "") DO(STEP("a", "item: 1")));
+    start(PLAIN DO(CHILD("child", "inner") REST));
+    complete("/a/");
+    control(CONTROL_CANCEL);
+    if (!is_wrong)
+        complete("/undo");
+    (void)books_are_settled(&books);
+}
+
+static void a_fork_omits_an_inherited_compensation(bool is_wrong)
+{
+    start(PLAIN DO(STEP("a", "item: 1") WORK("b")));
+    complete("/a/");
+    control(CONTROL_TERMINATE);
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("b"), .new_id = BYTES_LITERAL("w"));
+    follow();
+    control(CONTROL_CANCEL);
+    hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
+    complete("/undo");
+}
+
+static void a_compensation_with_an_operators_arguments_is_unfinished(bool is_wrong)
+{
+    start(PLAIN DO(TASK("a", "call: " EFFECT_APPLY ", with: { item: 1 }, metadata: { pawl: "
+                             "{ compensate: { call: " EFFECT_REVERT
+                             ", with: { n: '${ $output + 1 }' } } } }") REST));
+    complete("/a/");
+    control(CONTROL_CANCEL);
+    ACCEPTED(CONTROL_SET, .input = value_of("{\"n\": 7}"));
+    control(CONTROL_RETRY);
+
+    if (!is_wrong)
+        complete("/undo");
+    (void)books_are_settled(&books);
+}
+
+/* ---- keys ---- */
+
+static void a_completed_compensation_is_sent_again(bool is_wrong)
+{
+    saga_cancel();
+    if (is_wrong)
+        complete("/undo");
+    redispatch(step_find("/undo")->handout);
+}
+
+static void a_compensation_changes_its_arguments(bool is_wrong)
+{
+    saga_cancel();
+    const struct bytes key = driven.handouts[0].handout.idempotency_key;
+    struct msg_handout again = step_find("/undo")->handout;
+    again.input =
+        naming(key, is_wrong ? BYTES_LITERAL("00000000-0000-0000-0000-000000000000") : key);
+    redispatch(again);
+}
+
+static void a_compensation_changes_its_key(bool is_wrong)
+{
+    saga_cancel();
+    struct msg_handout again = step_find("/undo")->handout;
+    again.idempotency_key.size -= is_wrong;
+    redispatch(again);
+}
+
+static void two_compensations_share_a_key(bool is_wrong)
+{
+    start(PLAIN DO(STEP("a", "item: 1") STEP("b", "item: 1") COMPENSATE));
+    complete("/a/");
+    complete("/b/");
+
+    const struct bytes key = driven.handouts[is_wrong ? 0 : 1].handout.idempotency_key;
+    struct msg_handout again = step_find("/undo")->handout;
+    again.input = naming(key, key);
+    redispatch(again);
+}
+
+/* Completes `a`, and moves the run back to it. */
+static void move_back(void)
+{
+    start(PLAIN DO(STEP("a", "item: 1") REST));
+    complete("/a/");
+    ACCEPTED(CONTROL_MOVE, .task = BYTES_LITERAL("/do/0/a"), .input = value_empty_map);
+    follow();
+}
+
+static void a_key_changes_without_a_move(bool is_wrong)
+{
+    hidden_kind = is_wrong ? EV_CONTROLLED : 0;
+    move_back();
+}
+
+static void a_replaced_key_recurs(bool is_wrong)
+{
+    move_back();
+    redispatch(driven.handouts[is_wrong ? 0 : 1].handout);
+}
+
+static void a_compensated_key_recurs(bool is_wrong)
+{
+    saga_cancel();
+    redispatch(driven.handouts[is_wrong ? 0 : 1].handout);
+}
+
+static void a_key_recurs_without_a_retry(bool is_wrong)
+{
+    hidden_kind = is_wrong ? EV_TIMER_FIRED : 0;
+    start(PLAIN DO(GUARD(STEP("a", "item: 1") STEP("b", ""), "retry: { delay: PT1S }")));
+    complete("/a/");
+    reject("/b/");
+    driver_advance_ms(1000);
+}
+
+/* ---- loops ---- */
+
+#define CLAIM STEP(EFFECT_ITEM_TASK, "item: 0")
+
+static void a_failed_item_is_kept(bool is_wrong)
+{
+    start(is_wrong ? PLAIN DO(CLAIM OUTCOME(0, true)) : PLAIN DO(CLAIM OUTCOME(0, false)));
+    complete(EFFECT_ITEM_TASK);
+}
+
+static void a_completed_item_is_compensated(bool is_wrong)
+{
+    start(is_wrong ? PLAIN DO(CLAIM COMPENSATE OUTCOME(0, false))
+                   : PLAIN DO(CLAIM COMPENSATE OUTCOME(0, true)));
+    complete(EFFECT_ITEM_TASK);
+    complete("/undo");
+}
+
+static void a_result_is_out_of_order(bool is_wrong)
+{
+    start(is_wrong ? PLAIN DO(OUTCOME(1, false)) : PLAIN DO(OUTCOME(0, false)));
+}
+
+/* ---- migrations ---- */
+
+static void identity_drop(struct journal_event *event)
+{
+    event->original_task = bytes_of(NULL, 0);
+}
+
+/* Gives the tasks of a run of `a` and `rest` other paths. */
+static void migrate(void)
+{
+    driver_deploy(DRIVER_HEAD("w", "2.0.0", "")
+                      DO(TASK("new", "set: { n: 1 }") STEP("a", "item: 1") REST));
+    ACCEPTED(CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0"));
+    follow();
+}
+
+static void a_step_completes_under_another_identity(bool is_wrong)
+{
+    falsify = is_wrong ? identity_drop : NULL;
+    start(PLAIN DO(STEP("a", "item: 1") REST));
+    migrate();
+    complete("/a/");
+}
+
+static void a_compensation_has_another_identity(bool is_wrong)
+{
+    a_step_completes_under_another_identity(false);
+    falsify = is_wrong ? identity_drop : NULL;
+    control(CONTROL_CANCEL);
+    complete("/undo");
+}
+
+/* Only a run of an older cluster is excused by the name of its task. */
+static void a_skip_has_only_the_name_of_its_task(bool is_wrong)
+{
+    driven.level = is_wrong ? LEVEL_STEP_IDENTITY : LEVEL_STEP_IDENTITY - 1;
+    falsify = identity_drop;
+    books.checks_only_tracked = true;
+
+    start(PLAIN DO(STEP("a", "item: 1") REST));
+    complete("/a/");
+    migrate();
+    control(CONTROL_CANCEL);
+    control(CONTROL_SKIP);
+    STATUS("cancelled");
+}
+
+/* ---- the test ---- */
+
+struct violation {
+    void (*play)(bool is_wrong);
+    const char *message; /* its beginning */
+};
+
+static const char *verdict_of(const struct violation *violation, bool is_wrong)
+{
+    assert_int_equal(driver_setup(NULL), 0);
+    books = (struct books){.engine = driven.engine, .tracked_prefix = ""};
+    followed_count = hidden_kind = 0;
+    falsify = NULL;
+
+    violation->play(is_wrong);
+    follow();
+    const struct view view = world_view(&driven);
+    (void)books_audit(&books, &view);
+
+    books_done(&books);
+    (void)driver_teardown(NULL);
+    return books.violation;
+}
+
+static void only_the_wrong_history_is_rejected(void **state)
+{
+    const struct violation *violation = *state;
+    assert_string_equal(verdict_of(violation, false), "");
+
+    const char *verdict = verdict_of(violation, true);
+    if (strncmp(verdict, violation->message, strlen(violation->message)) != 0)
+        fail_msg("expected '%s', but the ledger says '%s'", violation->message, verdict);
+}
+
+static void a_count_must_match_its_list(void **state)
+{
+    (void)state;
+    assert_true(book_is_count_right(value_of("{\"unknownOutcomes\": 1, \"unknownSteps\": [{}]}")));
+    assert_false(book_is_count_right(value_of("{\"unknownOutcomes\": 2, \"unknownSteps\": [{}]}")));
+}
+
+#define REJECTS(play, message)                                                                     \
+    {                                                                                              \
+        .name = #play, .test_func = only_the_wrong_history_is_rejected,                            \
+        .initial_state = &(struct violation)                                                       \
+        {                                                                                          \
+            play, message                                                                          \
+        }                                                                                          \
+    }
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        REJECTS(a_completion_is_not_recorded, "hidden"),
+        REJECTS(no_worker_has_compensated, "uncompensated"),
+        REJECTS(a_compensation_has_no_outcome, "interrupted"),
+        REJECTS(no_compensation_has_started, "unprovoked"),
+        REJECTS(two_steps_do_one_work, "repeated"),
+        REJECTS(a_step_is_named_without_a_cause, "needless"),
+        REJECTS(another_effect_is_recorded, "misrecorded"),
+        REJECTS(a_denied_step_is_compensated, "phantom"),
+        REJECTS(a_cancel_omits_a_compensation, "owed"),
+        REJECTS(a_cancel_omits_the_work_of_a_child, "owed"),
+        REJECTS(a_fork_omits_an_inherited_compensation, "owed"),
+        REJECTS(a_compensation_with_an_operators_arguments_is_unfinished, "owed"),
+        REJECTS(a_completed_compensation_is_sent_again, "miscompensated: the effect is"),
+        REJECTS(a_compensation_changes_its_arguments, "miscompensated: other arguments"),
+        REJECTS(a_compensation_changes_its_key, "miscompensated: the compensation has two"),
+        REJECTS(two_compensations_share_a_key, "miscompensated: another compensation"),
+        REJECTS(a_key_changes_without_a_move, "rekeyed"),
+        REJECTS(a_replaced_key_recurs, "reused: the key recurs after its task"),
+        REJECTS(a_compensated_key_recurs, "reused: the key recurs after its compensation"),
+        REJECTS(a_key_recurs_without_a_retry, "reused: completed work"),
+        REJECTS(a_failed_item_is_kept, "miscollected: a failed item"),
+        REJECTS(a_completed_item_is_compensated, "miscollected: a completed item"),
+        REJECTS(a_result_is_out_of_order, "miscollected: the results"),
+        REJECTS(a_step_completes_under_another_identity, "misnamed: the events"),
+        REJECTS(a_compensation_has_another_identity, "misnamed: the identity"),
+        REJECTS(a_skip_has_only_the_name_of_its_task, "owed"),
+        CASE(a_count_must_match_its_list),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
