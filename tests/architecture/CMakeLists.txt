@@ -13,6 +13,9 @@ if(Python3_FOUND AND NOT PAWL_SANITIZE AND CMAKE_GENERATOR STREQUAL "Ninja")
   add_test(NAME architecture_state_model
            COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/state_model.py
                    ${PROJECT_SOURCE_DIR})
+  add_test(NAME architecture_declarations
+           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/declarations.py
+                   ${PROJECT_SOURCE_DIR})
   get_directory_property(checks TESTS)
   set_tests_properties(${checks} PROPERTIES LABELS plain)
 endif()

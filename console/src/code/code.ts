@@ -3,6 +3,7 @@
  * generated tasks start with "pawl-", and a code step's output describes the tasks that follow it.
  */
 
+import { DETAIL } from '../api/details';
 import { valueAt } from '../lib/json';
 import type { HistoryEvent } from '../pages/workflow/history/history';
 
@@ -42,7 +43,7 @@ export function withLines(events: readonly HistoryEvent[]): HistoryEvent[] {
   return events.map((event) => {
     if (event.event === 'step-completed' && isGenerated(event.task) && lineOf(event.value))
       output = event.value;
-    return /^(step-scheduled|(wait|listen)-started)$/.test(event.event) && event.detail !== 'undo'
+    return /^(step-scheduled|(wait|listen)-started)$/.test(event.event) && event.detail !== DETAIL.COMPENSATION
       ? { ...event, code: { line: lineOf(output), arguments: argumentsOf(output, event) } }
       : event;
   });

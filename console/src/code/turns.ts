@@ -1,5 +1,6 @@
 /** Reads the operations of a function from the turns in its run's history. */
 
+import { DETAIL } from '../api/details';
 import { valueAt } from '../lib/json';
 
 export interface Operation {
@@ -45,7 +46,7 @@ export function operationsOf(history: readonly Recorded[]): Operation[] {
   const compensations = new Set<number | undefined>();
   const results = new Map<unknown, unknown>();
   for (const { event, time, value, items, step, detail } of history) {
-    if (event === 'step-scheduled' && detail === 'undo') compensations.add(step);
+    if (event === 'step-scheduled' && detail === DETAIL.COMPENSATION) compensations.add(step);
     if (COMPLETIONS.includes(event) && !compensations.has(step)) results.set(items?.[0], value);
 
     const events = event === 'turn-accepted' && valueAt(value, 'events');

@@ -1,7 +1,8 @@
 /** Derives how tasks ended. The history has no event for the end of a container or a `listen`. */
 
+import { DETAIL } from '../../../api/details';
 import type { Overlay } from '../../../diagram/Diagram';
-import type { HistoryEvent } from './history';
+import { isCompensation, type HistoryEvent } from './history';
 
 export const VISITS = new Set<HistoryEvent['event']>([
   'task-completed',
@@ -24,7 +25,7 @@ export function deleteAround(tasks: Set<string>, task: string): void {
   for (const each of tasks) if (isWithin(task, each)) tasks.delete(each);
 }
 
-const isVisit = ({ event, detail }: HistoryEvent) => VISITS.has(event) && detail !== 'undo';
+const isVisit = (entry: HistoryEvent) => VISITS.has(entry.event) && !isCompensation(entry);
 
 const isStart = (entry: HistoryEvent) =>
   isVisit(entry) && /^(step-scheduled|wait-started|listen-started)/.test(entry.event);
@@ -32,7 +33,7 @@ const isStart = (entry: HistoryEvent) =>
 const isCompletion = ({ event, detail }: HistoryEvent) =>
   event === 'step-completed' ||
   event === 'event-consumed' ||
-  (event === 'timer-fired' && detail === 'wait');
+  (event === 'timer-fired' && detail === DETAIL.TIMER_WAIT);
 
 /** Finds where the items of loops still waited. Another item may have completed the same task. */
 function waitingItemsOf(events: readonly HistoryEvent[]): string[] {
@@ -83,7 +84,7 @@ export function endingsOf(events: readonly HistoryEvent[]): Overlay {
   const caught = new Set<string>();
   const compensable = new Set<string>();
   for (const entry of events) {
-    const { event, task = '', detail } = entry;
+    const { event, task = '' } = entry;
     if (isVisit(entry) || event === 'task-faulted')
       for (const tasks of [skipped, caught]) deleteAround(tasks, task);
     if (isVisit(entry)) compensable.delete(task);
@@ -91,7 +92,7 @@ export function endingsOf(events: readonly HistoryEvent[]): Overlay {
     if (isCompletion(entry)) unfinished.delete(task);
     if (event === 'fault-caught') caught.add(task);
     // From here on, a skip concerns the compensation or the result, and not the task's work.
-    if (event === 'step-completed' || event === 'compensation-captured' || detail === 'undo')
+    if (event === 'step-completed' || event === 'compensation-captured' || isCompensation(entry))
       compensable.add(task);
     if (event === 'step-skipped' && !compensable.has(task)) skipped.add(task);
   }

@@ -1,6 +1,7 @@
 /** Loads a run's history incrementally: the newest page first, then earlier and later ones. */
 
 import type { Schemas } from '../../../api/client';
+import { DETAIL } from '../../../api/details';
 
 export type HistoryEvent = Schemas['HistoryEvent'] & {
   /** Identifies the event in this tab; it does not change when earlier events are loaded. */
@@ -11,6 +12,10 @@ export type HistoryEvent = Schemas['HistoryEvent'] & {
   chosen?: string;
 };
 
+/** Whether the event schedules a compensation. A case of a `switch` can have the same detail. */
+export const isCompensation = ({ event, detail }: Pick<HistoryEvent, 'event' | 'detail'>) =>
+  event === 'step-scheduled' && detail === DETAIL.COMPENSATION;
+
 /** Returns the detail for display. The stored ones of a compensation say "undo" and "2 undone". */
 export function detailOf({
   event,
@@ -18,13 +23,13 @@ export function detailOf({
   chosen,
 }: Pick<HistoryEvent, 'event' | 'detail' | 'chosen'>) {
   if (chosen !== undefined) return chosen;
-  if (event === 'step-scheduled' && detail === 'undo') return 'compensation';
+  if (isCompensation({ event, detail })) return 'compensation';
   return event === 'compensation-completed' ? detail?.replace(/ .*/, ' compensated') : detail;
 }
 
 /** An exit is an error that a definition raises and catches to leave a part of itself. */
 export const isExit = ({ event, detail }: Pick<HistoryEvent, 'event' | 'detail'>) =>
-  event === 'task-faulted' && detail === 'exit';
+  event === 'task-faulted' && detail === DETAIL.EXIT;
 
 export interface History {
   events: HistoryEvent[];

@@ -3,7 +3,7 @@
 import type { Graph } from '../../../diagram/graph';
 import { taskName } from '../../../lib/format';
 import { isObject, valueAt } from '../../../lib/json';
-import type { HistoryEvent } from './history';
+import { isCompensation, type HistoryEvent } from './history';
 
 /** Prefixes the path of a task without a counterpart, so that it matches none in the diagram. */
 const REMOVED = 'Removed from the definition: ';
@@ -61,7 +61,7 @@ function withCompensations(events: readonly HistoryEvent[], aligned: HistoryEven
   const steps = new Set<number | undefined>();
   events.forEach((event, index) => {
     if (event.event === 'compensation-captured') captured.set(event.task, aligned[index]?.task);
-    if (event.event === 'step-scheduled' && event.detail === 'undo') steps.add(event.step);
+    if (isCompensation(event)) steps.add(event.step);
     const task = captured.get(event.task);
     if (task && (steps.has(event.step) || event.event.startsWith('compensation-step-')))
       aligned[index] = { ...event, task };

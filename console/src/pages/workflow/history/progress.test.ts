@@ -227,3 +227,8 @@ test.each([
   );
   expect(bars(events)).toEqual([`/guard/a listen ${state} 0-1`]);
 });
+
+test('a case named undo is no compensation', () => {
+  const chosen = history(['task-completed', '/choose', undefined, 'undo']);
+  expect(overlayOf(chosen, []).path).toEqual(['/choose']);
+});

@@ -1,12 +1,12 @@
 /** Derives what the diagram and the timeline show from a run's history. */
 
+import { DETAIL } from '../../../api/details';
 import type { Overlay } from '../../../diagram/Diagram';
 import { deleteAround, endingsOf, isEnd, isWithin, VISITS } from './endings';
-import { isExit, type HistoryEvent } from './history';
+import { isCompensation, isExit, type HistoryEvent } from './history';
 
 export { isWithin };
 
-const isCompensation = (event: HistoryEvent) => event.detail === 'undo';
 
 const isDispatch = ({ event }: HistoryEvent) =>
   event === 'step-dispatched' || event === 'human-task-opened';
@@ -47,7 +47,7 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
     // An operator's retry dispatches the step without scheduling it again.
     const isRepeated = isDispatch(event) && !scheduled.has(step);
     if (isRepeated || event.event === 'step-scheduled') scheduled.set(step, event);
-    else if (CLOSES[event.event] && scheduled.get(step)?.detail !== 'undo') scheduled.delete(step);
+    else if (CLOSES[event.event] && scheduled.get(step)?.detail !== DETAIL.COMPENSATION) scheduled.delete(step);
     const isVisit = isRepeated || (VISITS.has(event.event) && !isCompensation(event));
     const place = `${task} ${event.items?.join() ?? ''}`;
     // A `raise`, or an expression that fails, leaves no other trace.
@@ -124,7 +124,7 @@ const distance = ({ first }: Span, timer: HistoryEvent) =>
   Math.abs(Date.parse(first.dueAt ?? first.time) - timeOf(timer));
 
 const isGathering = ({ event, detail }: HistoryEvent) =>
-  event === 'event-consumed' || (event === 'timer-fired' && detail === 'gather');
+  event === 'event-consumed' || (event === 'timer-fired' && detail === DETAIL.TIMER_GATHER);
 
 interface OpenSpan {
   span: Span;
@@ -148,8 +148,8 @@ class SpanList {
   add(event: HistoryEvent, next?: HistoryEvent): void {
     this.followRun(event);
     this.followDeadline(event);
-    if (event.event === 'timer-fired' && event.detail === 'drain') return; // The step is abandoned next.
-    if (event.event === 'timer-fired' && event.detail === 'retry' && this.requeue(event)) return;
+    if (event.event === 'timer-fired' && event.detail === DETAIL.TIMER_DRAIN) return; // The step is abandoned next.
+    if (event.event === 'timer-fired' && event.detail === DETAIL.TIMER_RETRY && this.requeue(event)) return;
     const [opens, instant, closes] = [
       OPENS[event.event],
       INSTANTS[event.event],
@@ -254,7 +254,7 @@ class SpanList {
 
   /** A human task or a `listen` has not failed if the run catches its timeout. */
   private followDeadline({ event, task = '', detail }: HistoryEvent): void {
-    if (event === 'timer-fired' && detail === 'timeout') {
+    if (event === 'timer-fired' && detail === DETAIL.TIMER_TIMEOUT) {
       const waiting = [...this.open.values()].map(({ span }) => span);
       this.timedOut = waiting.find(
         ({ kind, first, opened }) => first.task === task && (kind === 'listen' || opened),
