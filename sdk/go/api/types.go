@@ -276,6 +276,8 @@ type FeedEvent struct {
 	// The index of the item in each "for" around the task, outermost first.
 	Items     []int64 `json:"items,omitempty"`
 	Namespace string  `json:"namespace,omitempty"`
+	// The path that identifies a step's task across migrations, if it differs from "task".
+	OriginalTask string `json:"originalTask,omitempty"`
 	// Another attempt can help after this failure.
 	Retryable bool   `json:"retryable,omitempty"`
 	Run       string `json:"run,omitempty"`
@@ -432,6 +434,8 @@ type HistoryEvent struct {
 	Inferred bool `json:"inferred,omitempty"`
 	// The index of the item in each "for" around the task, outermost first.
 	Items []int64 `json:"items,omitempty"`
+	// The path that identifies a step's task across migrations, if it differs from "task".
+	OriginalTask string `json:"originalTask,omitempty"`
 	// Another attempt can help after this failure.
 	Retryable bool  `json:"retryable,omitempty"`
 	Step      int64 `json:"step,omitempty"`

@@ -278,6 +278,7 @@ class FeedEvent(TypedDict):
     retryable: NotRequired[bool]
     inferred: NotRequired[bool]
     warning: NotRequired[str]
+    originalTask: NotRequired[str]
     valueOmitted: NotRequired[bool]
 
 
@@ -306,6 +307,7 @@ class HistoryEvent(TypedDict):
     retryable: NotRequired[bool]
     inferred: NotRequired[bool]
     warning: NotRequired[str]
+    originalTask: NotRequired[str]
 
 
 class RequestDecision(TypedDict):

@@ -164,7 +164,7 @@ public final class Api {
       @Nullable Object value, @Nullable Instant dueAt, @Nullable String assignee,
       @Nullable String traceparent, @Nullable String fence, boolean valueOmitted,
       @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred,
-      @Nullable String warning) {
+      @Nullable String warning, @Nullable String originalTask) {
     /** Sets the components of later releases to null or false. */
     public FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
         @Nullable String run, @Nullable String definition, @Nullable String version,
@@ -175,7 +175,7 @@ public final class Api {
         @Nullable String traceparent, @Nullable String fence, boolean valueOmitted) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, null, null, false, false, null);
+          valueOmitted, null, null, false, false, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -189,7 +189,7 @@ public final class Api {
         @Nullable List<Long> items) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, items, null, false, false, null);
+          valueOmitted, items, null, false, false, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -203,7 +203,22 @@ public final class Api {
         @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, items, effect, retryable, inferred, null);
+          valueOmitted, items, effect, retryable, inferred, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
+        @Nullable String run, @Nullable String definition, @Nullable String version,
+        @Nullable Map<String, Object> attributes, @Nullable Instant startedAt, String event,
+        Instant time, @Nullable String task, @Nullable String type, @Nullable Long step,
+        @Nullable Long attempt, @Nullable String actor, @Nullable String detail,
+        @Nullable Object value, @Nullable Instant dueAt, @Nullable String assignee,
+        @Nullable String traceparent, @Nullable String fence, boolean valueOmitted,
+        @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred,
+        @Nullable String warning) {
+      this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
+          task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
+          valueOmitted, items, effect, retryable, inferred, warning, null);
     }
   }
 
@@ -236,14 +251,14 @@ public final class Api {
       @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
       @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
       @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred,
-      @Nullable String warning) {
+      @Nullable String warning, @Nullable String originalTask) {
     /** Sets the components of later releases to null or false. */
     public HistoryEvent(String event, Instant time, @Nullable String task, @Nullable String type,
         @Nullable Long step, @Nullable Long attempt, @Nullable String actor,
         @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
         @Nullable String assignee, @Nullable String traceparent, @Nullable String fence) {
       this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
-          traceparent, fence, null, null, false, false, null);
+          traceparent, fence, null, null, false, false, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -253,7 +268,7 @@ public final class Api {
         @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
         @Nullable List<Long> items) {
       this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
-          traceparent, fence, items, null, false, false, null);
+          traceparent, fence, items, null, false, false, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -263,7 +278,18 @@ public final class Api {
         @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
         @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
       this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
-          traceparent, fence, items, effect, retryable, inferred, null);
+          traceparent, fence, items, effect, retryable, inferred, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public HistoryEvent(String event, Instant time, @Nullable String task, @Nullable String type,
+        @Nullable Long step, @Nullable Long attempt, @Nullable String actor,
+        @Nullable String detail, @Nullable Object value, @Nullable Instant dueAt,
+        @Nullable String assignee, @Nullable String traceparent, @Nullable String fence,
+        @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred,
+        @Nullable String warning) {
+      this(event, time, task, type, step, attempt, actor, detail, value, dueAt, assignee,
+          traceparent, fence, items, effect, retryable, inferred, warning, null);
     }
   }
 
