@@ -27,8 +27,7 @@ add_executable(sim
   actors/processes.c ../workflow/support/designs.c)
 target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_client support_ledger)
 
-pawl_test(checkers_test SOURCES check/checkers_test.c ../workflow/support/play.c
-  ../workflow/support/play_signals.c ../workflow/support/deeds.c ../workflow/support/taken.c
+pawl_test(checkers_test SOURCES check/checkers_test.c
   ../workflow/support/driver.c ../workflow/recovery/steps.c ROOMS replica
   LIBRARIES support_replica support_workflow support_ledger)
 pawl_test(function_ledger_test SOURCES check/function_ledger_test.c ../workflow/code/function.c

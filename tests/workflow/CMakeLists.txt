@@ -4,6 +4,10 @@ pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledge
   ledger/identities.c ledger/keys.c ROOMS workflow)
 pawl_test(workflow_ledger_test SOURCES ledger/clauses_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow support_ledger)
+pawl_support(play SOURCES support/play.c support/play_person.c support/play_work.c
+  support/author.c support/deeds.c support/taken.c support/play_signals.c ROOMS workflow)
+pawl_test(workflow_timer_owners_test SOURCES run/timer_owners_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_play support_workflow support_ledger)
 pawl_test(workflow_identity_test SOURCES repair/identity_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 
@@ -244,9 +248,8 @@ elseif(PAWL_ALL_SEEDS)
 else()
   set(random_seeds 30)
 endif()
-pawl_test(workflow_random_test SOURCES run/engine_random_test.c support/play.c support/play_person.c
-  support/play_work.c support/author.c support/deeds.c support/taken.c support/play_signals.c
-  ROOMS workflow LIBRARIES support_workflow support_ledger ARGS --seeds ${random_seeds} TIMEOUT 600)
+pawl_test(workflow_random_test SOURCES run/engine_random_test.c ROOMS workflow
+  LIBRARIES support_play support_workflow support_ledger ARGS --seeds ${random_seeds} TIMEOUT 600)
 add_test(NAME workflow_random_migrating_test
          COMMAND workflow_random_test --migrating --seeds ${random_seeds})
 math(EXPR options_seeds "${random_seeds} / 2")

@@ -43,7 +43,8 @@ export function withLines(events: readonly HistoryEvent[]): HistoryEvent[] {
   return events.map((event) => {
     if (event.event === 'step-completed' && isGenerated(event.task) && lineOf(event.value))
       output = event.value;
-    return /^(step-scheduled|(wait|listen)-started)$/.test(event.event) && event.detail !== DETAIL.COMPENSATION
+    return /^(step-scheduled|(wait|listen)-started)$/.test(event.event) &&
+      event.detail !== DETAIL.COMPENSATION
       ? { ...event, code: { line: lineOf(output), arguments: argumentsOf(output, event) } }
       : event;
   });

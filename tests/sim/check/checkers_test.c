@@ -3,7 +3,6 @@
 #include "tests/sim/check/cluster/read_verdict.h"
 #include "tests/sim/check/engine/stalls.h"
 #include "tests/workflow/recovery/steps.h"
-#include "tests/workflow/support/play.h"
 
 static void a_stall_counts_only_while_the_cluster_has_a_quorum(void **state)
 {
@@ -59,38 +58,11 @@ static void a_pending_input_excuses_no_wrong_state(void **state)
     assert_int_equal(read_judge(REQUEST_RESULT, pending, fresh), READ_WRONG_ERROR);
 }
 
-static const char *rows_violation(void)
-{
-    static struct play play;
-    play = (struct play){.world = driven};
-    (void)play_rows_check(&play);
-    return play.violation;
-}
-
-static void an_attempt_timer_belongs_only_to_its_own_attempt(void **state)
-{
-    (void)state;
-    steps_start(PLAIN DO(TASK("a", "call: work, metadata: { pawl: { attemptTimeout: PT5S } }") TASK(
-        "b", "call: work, metadata: { pawl: { attemptTimeout: PT5S } }")));
-    const struct shelf_row *timer = world_first(&driven, TABLE_TIMER);
-    const struct bytes key = arena_copy(&driven.lasting, timer->key);
-    const struct bytes value = arena_copy(&driven.lasting, timer->value);
-    assert_int_equal(timer_key_due_us(key), driven.now_us + 5000000);
-    assert_string_equal(rows_violation(), "");
-
-    step_complete("/a/");
-    assert_string_equal(rows_violation(), "");
-
-    world_put(&driven, TABLE_TIMER, key, value);
-    assert_string_equal(rows_violation(), "a timer belongs to nobody");
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(a_stall_counts_only_while_the_cluster_has_a_quorum),
         CASE(a_pending_input_excuses_no_wrong_state),
-        CASE(an_attempt_timer_belongs_only_to_its_own_attempt),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,7 +3,7 @@
  * At first that is the run that dispatched the step, and through it each ancestor. A fork copies a
  * part of the history, and becomes the heir of the work in that part. If it takes over the
  * compensations, it then becomes the debtor. For example, a run completes `a` and `b`, and is
- * forked before `b`: a cancel of the fork must compensate `a`, and one of the first run only `b`. */
+ * forked before `b`: a cancel of the fork must compensate `a`, and one of the original only `b`. */
 #include <assert.h>
 
 #include "tests/workflow/ledger/effects.h"

@@ -7,7 +7,6 @@ import { isCompensation, isExit, type HistoryEvent } from './history';
 
 export { isWithin };
 
-
 const isDispatch = ({ event }: HistoryEvent) =>
   event === 'step-dispatched' || event === 'human-task-opened';
 
@@ -47,7 +46,8 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
     // An operator's retry dispatches the step without scheduling it again.
     const isRepeated = isDispatch(event) && !scheduled.has(step);
     if (isRepeated || event.event === 'step-scheduled') scheduled.set(step, event);
-    else if (CLOSES[event.event] && scheduled.get(step)?.detail !== DETAIL.COMPENSATION) scheduled.delete(step);
+    else if (CLOSES[event.event] && scheduled.get(step)?.detail !== DETAIL.COMPENSATION)
+      scheduled.delete(step);
     const isVisit = isRepeated || (VISITS.has(event.event) && !isCompensation(event));
     const place = `${task} ${event.items?.join() ?? ''}`;
     // A `raise`, or an expression that fails, leaves no other trace.
@@ -149,7 +149,8 @@ class SpanList {
     this.followRun(event);
     this.followDeadline(event);
     if (event.event === 'timer-fired' && event.detail === DETAIL.TIMER_DRAIN) return; // The step is abandoned next.
-    if (event.event === 'timer-fired' && event.detail === DETAIL.TIMER_RETRY && this.requeue(event)) return;
+    if (event.event === 'timer-fired' && event.detail === DETAIL.TIMER_RETRY && this.requeue(event))
+      return;
     const [opens, instant, closes] = [
       OPENS[event.event],
       INSTANTS[event.event],
