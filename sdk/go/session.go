@@ -216,8 +216,18 @@ func (s *session) post(route string, body []byte, timeout time.Duration) attempt
 	}
 }
 
-// poll sends one poll and applies its response.
+// poll does not count one stale poll as a failure: the leader has only seen it twice, because a
+// gateway or a proxy has repeated it.
 func (s *session) poll(ctx context.Context, waits bool) *Error {
+	failure := s.pollOnce(ctx, waits)
+	if failure != nil && failure.Code == "STALE" {
+		return s.pollOnce(ctx, false)
+	}
+	return failure
+}
+
+// pollOnce sends one poll and applies its response.
+func (s *session) pollOnce(ctx context.Context, waits bool) *Error {
 	// The bounds leave time to abandon a silent gateway and renew the lease through another.
 	var wait time.Duration
 	if waits {

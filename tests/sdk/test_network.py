@@ -68,6 +68,15 @@ def test_a_client_takes_no_foreign_response_for_an_answer(test, sdk):
 
 
 @pytest.mark.shared
+def test_a_poll_that_arrives_twice_is_no_outage(test, sdk):
+    proxy = Proxy(test, [sdk.environment['PAWL_URL']], script('poll', 'repeat-request'))
+    worker = sdk.worker(PAWL_URL=proxy.url)
+
+    wait_until('further polls', lambda: len(proxy.seen('poll')) >= 3)
+    assert worker.log() == ''
+
+
+@pytest.mark.shared
 def test_a_worker_outlasts_foreign_responses_and_keeps_its_results(test, sdk):
     client, proxy = sdk.client(), Proxy(test, [sdk.environment['PAWL_URL']])
     for name in ('echo', 'large'):
