@@ -161,7 +161,7 @@ func (c *Client) FailStep(
 		}, opts...)
 	}
 
-	for problem := problemOf(AsStepError(cause)); ; {
+	for problem := problemOf(cause); ; {
 		finished, err := send(problem)
 		if failure := (*Error)(nil); !errors.As(err, &failure) || failure.Code != "INVALID" {
 			return finished, err

@@ -13,6 +13,32 @@ const errorDataBytesMax = 128 << 10
 var errDataOmitted = errors.New("pawl: the error's data was omitted, because it was too large or " +
 	"could not be serialised")
 
+// dataError wraps a StepError, because a further field would break literals without field names.
+type dataError struct {
+	failure *StepError
+	data    any
+}
+
+func (e *dataError) Error() string { return e.failure.Error() }
+func (e *dataError) Unwrap() error { return e.failure }
+
+// WithData returns an error that wraps e, and carries a value of up to 16 KiB to the code that
+// handles it. A larger value is omitted. It does not change e.
+func (e *StepError) WithData(data any) error {
+	return &dataError{failure: e, data: data}
+}
+
+// dataOf returns the data of the first StepError in the chain. Joined errors may have further ones.
+func dataOf(err error) any {
+	defer func() { _ = recover() }() // Unwrap may panic on a nil pointer in the interface
+
+	var carrier *dataError
+	if errors.As(err, &carrier) && carrier.failure == AsStepError(err) {
+		return carrier.data
+	}
+	return nil
+}
+
 // encodeErrorData omits unsuitable data, because the error itself must still arrive.
 func encodeErrorData(value any) (data *json.RawMessage, isOmitted bool) {
 	if value == nil {

@@ -104,10 +104,6 @@ type StepError struct {
 	// Temporary states that another attempt can help, whatever the status. It makes
 	// [EffectUnknown] the default effect.
 	Temporary bool
-	// Data is a value of up to 16 KiB for the code that handles the error. A larger one is omitted.
-	Data any
-
-	message string // the start of Detail, if causes or a stack trace follow
 }
 
 func (e *StepError) Error() string {

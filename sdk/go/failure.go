@@ -104,9 +104,14 @@ func typeName(err error) string {
 // AsStepError returns the failure that a worker reports for an error of a handler: the [*StepError]
 // in its chain, or else a retryable runtime error with its message, causes and stack trace.
 func AsStepError(err error) (failure *StepError) {
-	if err == nil {
-		return nil
+	if err != nil {
+		failure, _ = describeError(err)
 	}
+	return failure
+}
+
+// describeError also returns the error's own text, if causes or a stack trace follow it in Detail.
+func describeError(err error) (failure *StepError, message string) {
 	// Unlike a call of Error, Sprint survives a nil pointer in the interface.
 	failure = &StepError{
 		Status: 500, Title: typeName(err), Detail: errorText(fmt.Sprint(err), messageBytesMax),
@@ -114,9 +119,9 @@ func AsStepError(err error) (failure *StepError) {
 	}
 	defer func() { _ = recover() }() // Unwrap may panic on such a pointer too
 	if raised := (*StepError)(nil); errors.As(err, &raised) && raised != nil {
-		return raised
+		return raised, ""
 	}
-	message := failure.Detail
+	text := failure.Detail
 	for _, cause := range causesOf(err) {
 		if failure.Title == "error" {
 			failure.Title = typeName(cause)
@@ -128,10 +133,10 @@ func AsStepError(err error) (failure *StepError) {
 		failure.Title = "panic"
 		failure.Detail += "\n" + panicked.stack
 	}
-	if failure.Detail != message {
-		failure.message = message
+	if failure.Detail != text {
+		message = text
 	}
-	return failure
+	return failure, message
 }
 
 // effectOf returns the effect to report, which is empty if the cluster is to infer it.
@@ -172,19 +177,11 @@ func forOlderGateway(problem []byte) []byte {
 	return nil
 }
 
-// messageOf returns "" unless the detail continues the message. A middleware may have changed the
-// detail, for example to hide a secret.
-func messageOf(failure *StepError) string {
-	if !strings.HasPrefix(failure.Detail, failure.message+"\n") {
-		return ""
-	}
-	return failure.message
-}
-
 // problemOf returns the JSON text of the problem that reports a failure.
-func problemOf(failure *StepError) []byte {
+func problemOf(err error) []byte {
+	failure, message := describeError(err)
 	cut := func(text string) string { return errorText(text, errorTextBytesMax) }
-	data, isOmitted := encodeErrorData(failure.Data)
+	data, isOmitted := encodeErrorData(dataOf(err))
 	text, _ := json.Marshal(struct {
 		Type         string `json:"type"`
 		Status       int    `json:"status,omitempty"`
@@ -200,7 +197,7 @@ func problemOf(failure *StepError) []byte {
 	}{
 		cut(firstOf(failure.Type, "runtime")), failure.Status, cut(failure.Title),
 		cut(failure.Detail), retryableOf(failure), failure.RetryAfter.Milliseconds(),
-		effectOf(failure), messageOf(failure), data, isOmitted,
+		effectOf(failure), message, data, isOmitted,
 	})
 	return text
 }

@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -9,7 +10,7 @@ import (
 
 func TestAnOlderGatewayKeepsTheEffectIfItCan(t *testing.T) {
 	var got []string
-	problem := problemOf(&StepError{Effect: EffectNone, Data: 1})
+	problem := problemOf((&StepError{Effect: EffectNone}).WithData(1))
 	for ; problem != nil; problem = forOlderGateway(problem) {
 		got = append(got, string(problem))
 	}
@@ -18,6 +19,24 @@ func TestAnOlderGatewayKeepsTheEffectIfItCan(t *testing.T) {
 		`{"type":"runtime"}`
 	if strings.Join(got, " ") != want {
 		t.Fatal(got)
+	}
+}
+
+func TestDataBelongsToTheReportedError(t *testing.T) {
+	declined, other := &StepError{Type: "declined"}, &StepError{Type: "other"}
+	withData := declined.WithData([]int{1})
+	if !errors.Is(withData, declined) {
+		t.Fatal("the data hides its error")
+	}
+
+	for want, err := range map[string]error{
+		`{"type":"declined","data":[1]}`: fmt.Errorf("wrapped: %w", withData),
+		`{"type":"declined"}`:            declined,
+		`{"type":"other"}`:               errors.Join(other, withData),
+	} {
+		if got := string(problemOf(err)); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 

@@ -16,7 +16,7 @@ const deployInterval = time.Second
 
 func init() {
 	bridge.Encode, bridge.Decode = encode, decodePayload
-	bridge.Problem = func(err error) []byte { return problemOf(AsStepError(err)) }
+	bridge.Problem, bridge.DataOf = problemOf, dataOf
 	bridge.FollowContinuations = func(workflow any) { workflow.(*Workflow).canContinue = true }
 	bridge.ErrorData, bridge.DecodeProblem = encodeErrorData, decodeProblem
 	bridge.FreshState = func(ctx context.Context, workflow any) ([]byte, int64, error) {

@@ -277,15 +277,14 @@ func (ts *tasks) execute() {
 func (ts *tasks) conclude(t *task, value, turn []byte, err error) {
 	outcome := completed
 	if err != nil {
-		failure := AsStepError(err)
 		var panicked *panicError
 		if t.ctx.Err() == nil || errors.As(err, &panicked) {
-			ts.logFailure(t, failure)
+			ts.logFailure(t, AsStepError(err))
 		}
 		if !t.expires.IsZero() && !time.Now().Before(t.expires) {
 			sleep(t.ctx, timeoutGrace) // the definition must see a timeout, not the context's error
 		}
-		outcome, value = failed, problemOf(failure)
+		outcome, value = failed, problemOf(err)
 	} else if t.isDetached.Load() {
 		outcome = detached
 	}

@@ -87,6 +87,16 @@ def test_names_remain(language, release):
     assert names.breaks(old, new) == []
 
 
+@pytest.mark.parametrize(('release', 'language'), [(WITH_SDK['go'][-1], 'go')], ids=str)
+def test_literals_without_field_names_remain(language, release):
+    """Only the generated bodies of the HTTP API gain fields."""
+    old, new = (names.read(language, names.folder(language, it)) for it in (release.build(), ROOT))
+    literals = {line for line in old if re.match(r'literal (?!pawl/api\.)', line)}
+
+    assert any(line.startswith('literal pawl.StepError: Type, ') for line in literals)
+    assert literals - new == set()
+
+
 @pytest.mark.parametrize(('release', 'language'),
                          [(WITH_SDK[language][0], language) for language in CHANGES], ids=str)
 def test_check_detects_a_changed_interface(release, language, tmp_path):

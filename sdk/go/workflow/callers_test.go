@@ -104,7 +104,7 @@ func decline(_ context.Context, step pawl.Step[string]) (int, error) {
 	data := map[string]any{
 		"data": shortfall{largeAmount}, "large": strings.Repeat("x", 17<<10), "invalid": func() {},
 	}
-	return 0, &pawl.StepError{Title: "declined", Data: data[step.Input]}
+	return 0, (&pawl.StepError{Title: "declined"}).WithData(data[step.Input])
 }
 
 func TestErrorsCarryDataAndAMessage(t *testing.T) {
@@ -140,7 +140,7 @@ func TestAFunctionRejectsAndFailsWithData(t *testing.T) {
 	body := func(ctx *workflow.Context) (any, error) {
 		request, _ := add.Next(ctx).Get()
 		request.RejectWith("too low", shortfall{largeAmount})
-		return nil, &pawl.StepError{Data: shortfall{largeAmount}}
+		return nil, new(pawl.StepError).WithData(shortfall{largeAmount})
 	}
 
 	run, simulated := launch(t, serve(t, body)), begin(t, body)

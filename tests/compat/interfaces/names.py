@@ -1,10 +1,11 @@
 """Reads the public interface of an SDK, and lists the changes that would break a program.
 
-Each language has a reader, which prints lines of three kinds:
+Each language has a reader, which prints lines of these kinds:
 
     has NAME              a program may use this name
     has NAME: FACT        and rely on this fact, such as a type or a position
     needs NAME: DEMAND    and must meet this demand, such as a required parameter
+    literal NAME: FIELDS  in Go, may give these fields of a struct by position
 """
 
 import subprocess

@@ -50,6 +50,8 @@ var (
 	Decode  func(data []byte, out any) error
 	Problem func(err error) []byte
 
+	// DataOf returns the value that WithData has attached to an error, or nil.
+	DataOf func(err error) any
 	// ErrorData encodes the data of an error.
 	ErrorData func(value any) (data *json.RawMessage, isOmitted bool)
 	// DecodeProblem decodes an error response.

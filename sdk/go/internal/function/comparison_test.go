@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pawl.example/pawl"
+	"pawl.example/pawl/internal/bridge"
 	"pawl.example/pawl/internal/exact"
 )
 
@@ -132,7 +133,8 @@ func TestManyChangedArgumentsFitIntoSuccessiveIncidents(t *testing.T) {
 
 	var accepted []string
 	for _, count := range []int{64, 6} {
-		changed := stepErrorOf(c.hosts[0].Replay("f", c.turns, accepted...)).Data.(*changedArguments)
+		failure := stepErrorOf(c.hosts[0].Replay("f", c.turns, accepted...))
+		changed := bridge.DataOf(failure).(*changedArguments)
 		c.equal([]any{len(changed.Operations), len(marshal(changed)) <= 16<<10}, []any{count, true})
 		for _, each := range changed.Operations {
 			accepted = append(accepted, each.Digest)

@@ -99,7 +99,7 @@ func (e *Execution) judge(err error) *api.WorkflowError {
 
 	switch {
 	case errors.As(err, &deliberate):
-		data, isOmitted := bridge.ErrorData(deliberate.Data)
+		data, isOmitted := bridge.ErrorData(bridge.DataOf(err))
 		return problemOf(api.WorkflowError{
 			Type: deliberate.Type, Status: int64(deliberate.Status),
 			Title: deliberate.Title, Detail: deliberate.Detail, Data: data, DataOmitted: isOmitted,

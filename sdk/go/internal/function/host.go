@@ -87,13 +87,13 @@ func (h *Host) Turn(
 	return turn, nil
 }
 
-func stepErrorOf(err error) *pawl.StepError {
+func stepErrorOf(err error) error {
 	failure := &pawl.StepError{Detail: err.Error(), Effect: pawl.EffectNone}
 	if errors.As(err, new(*defect)) {
 		failure.Title, failure.NonRetryable = "Error in workflow code", true
 	}
 	if changed := (*changedArguments)(nil); errors.As(err, &changed) {
-		failure.Data = changed
+		return failure.WithData(changed)
 	}
 	return failure
 }

@@ -63,6 +63,27 @@ func describeFunction(prefix string, function *ast.FuncDecl) {
 	has(name, "type parameters "+constraints(function.Type.TypeParams))
 }
 
+// describeLiteral prints the fields in order, if another package can omit their names.
+func describeLiteral(name string, fields []*ast.Field) {
+	var names []string
+	for _, field := range fields {
+		for _, member := range membersOf(field) {
+			if !member.IsExported() {
+				return
+			}
+			names = append(names, member.Name)
+		}
+	}
+	fmt.Printf("literal %s: %s\n", name, strings.Join(names, ", "))
+}
+
+func membersOf(field *ast.Field) []*ast.Ident {
+	if field.Names == nil {
+		return []*ast.Ident{ast.NewIdent(baseName(field.Type))}
+	}
+	return field.Names
+}
+
 func describeType(name string, spec *ast.TypeSpec) {
 	has(name, "type parameters "+constraints(spec.TypeParams))
 	var fields []*ast.Field
@@ -71,6 +92,7 @@ func describeType(name string, spec *ast.TypeSpec) {
 	case *ast.StructType:
 		has(name, "struct")
 		fields = kind.Fields.List
+		describeLiteral(name, fields)
 	case *ast.InterfaceType:
 		has(name, "interface")
 		fields, isInterface = kind.Methods.List, true
@@ -78,11 +100,7 @@ func describeType(name string, spec *ast.TypeSpec) {
 		has(name, text(kind))
 	}
 	for _, field := range fields {
-		members := field.Names
-		if members == nil {
-			members = []*ast.Ident{ast.NewIdent(baseName(field.Type))}
-		}
-		for _, member := range members {
+		for _, member := range membersOf(field) {
 			if isInterface {
 				fmt.Printf("needs %s: %s\n", name, member.Name)
 			}
