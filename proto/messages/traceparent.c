@@ -1,5 +1,8 @@
 #include "proto/messages/traceparent.h"
 
+#include <stdio.h>
+#include <string.h>
+
 enum { LENGTH = TRACEPARENT_BYTES - 1, TRACE_AT = 3, PARENT_AT = 36, FLAGS_AT = 53 };
 
 static void hex_put(char *out, const uint8_t *bytes, size_t count)
@@ -111,4 +114,38 @@ bool baggage_is_valid(struct bytes text)
             return true;
     }
     return false;
+}
+
+/* `at` is within the value that starts at `value`. White space around it is no part of it. */
+static bool needs_escape(const char *value, const char *at)
+{
+    const uint8_t c = (uint8_t)*at;
+    if (c == '%')
+        return strspn(at + 1, "0123456789ABCDEFabcdef") < 2;
+    if (c == ' ' || c == '\t')
+        return at > value + strspn(value, " \t") && strspn(at, " \t") < strcspn(at, ",;");
+    return c < ' ' || c > '~' || c == '"' || c == '\\';
+}
+
+const char *baggage_escape(const char *typed, struct baggage_text *out)
+{
+    if (typed == NULL)
+        return NULL;
+
+    const char *value = NULL; /* NULL within a key */
+    size_t size = 0;
+    for (const char *at = typed; *at != '\0' && size <= BAGGAGE_BYTES_MAX; at++) {
+        if (value != NULL && needs_escape(value, at))
+            size += (size_t)snprintf(out->text + size, sizeof "%XX", "%%%02X", (uint8_t)*at);
+        else
+            out->text[size++] = *at;
+
+        if (*at == ',' || *at == ';')
+            value = NULL;
+        else if (*at == '=' && value == NULL)
+            value = at + 1;
+    }
+
+    out->text[size] = '\0';
+    return out->text;
 }

@@ -24,4 +24,13 @@ enum { BAGGAGE_BYTES_MAX = 2048 };
 /* Returns whether the text is empty, or W3C baggage within that size. */
 bool baggage_is_valid(struct bytes text);
 
+/* It has space for one escape beyond the limit, so that truncated baggage is never valid. */
+struct baggage_text {
+    char text[BAGGAGE_BYTES_MAX + sizeof "%XX"];
+};
+
+/* Percent-encodes what a value cannot contain: "user=Ada L" becomes "user=Ada%20L". Keys,
+ * separators and existing escapes stay. Returns the text of `out`, or NULL if `typed` is NULL. */
+const char *baggage_escape(const char *typed, struct baggage_text *out);
+
 #endif

@@ -8,6 +8,7 @@
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/target.h"
+#include "proto/messages/traceparent.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 
@@ -157,13 +158,15 @@ static enum exit_code signal_with_start(const struct arguments *arguments)
             ? diag_fail(&session.diag, PAWL_E_INVALID,
                         "--by cannot be used with --start, which takes a workflow ID")
             : json_given_text("--input", given, &input, &session.diag);
+    struct baggage_text baggage;
     struct pawl_publish event = {.size = sizeof event,
                                  .workflow_id = arguments->words[0],
                                  .definition = arguments->values[OPTION_START],
                                  .version = arguments->values[OPTION_VERSION],
                                  .input_json = (const char *)input.data,
                                  .on_reuse = option_choice(arguments, OPTION_ON_REUSE),
-                                 .baggage = arguments->values[OPTION_BAGGAGE],
+                                 .baggage =
+                                     baggage_escape(arguments->values[OPTION_BAGGAGE], &baggage),
                                  .reply = arguments->values[OPTION_REPLY] != NULL};
     code = error == PAWL_OK ? event_send(&session, arguments->words[1], &event)
                             : session_fail(&session, error, NULL);

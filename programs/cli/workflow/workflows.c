@@ -10,6 +10,7 @@
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/target.h"
 #include "proto/base/limits.h"
+#include "proto/messages/traceparent.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 
@@ -104,6 +105,7 @@ static enum exit_code start_given(const struct arguments *arguments, struct byte
                                   const char *attributes)
 {
     struct session session;
+    struct baggage_text baggage;
     struct pawl_start start = {
         .size = sizeof start,
         .definition = arguments->words[0],
@@ -114,7 +116,7 @@ static enum exit_code start_given(const struct arguments *arguments, struct byte
         .input_msgpack_bytes = input.size,
         .priority = option_number(arguments, OPTION_PRIORITY),
         .attributes_json = attributes,
-        .baggage = arguments->values[OPTION_BAGGAGE],
+        .baggage = baggage_escape(arguments->values[OPTION_BAGGAGE], &baggage),
         .on_conflict = (enum pawl_on_conflict)option_choice(arguments, OPTION_ON_CONFLICT),
         .on_reuse = (enum pawl_on_reuse)option_choice(arguments, OPTION_ON_REUSE)};
     if (arguments->values[OPTION_FROM] != NULL)

@@ -162,3 +162,25 @@ def case_the_guide_turns_an_exception_into_a_failure(test):
     wait_until('the failure', lambda: 'bad_exception' in test.pawl_ok('-o', 'json', 'wf', 'history',
                                                                       'one').out)
     assert worker.is_running()
+
+
+def test_the_cli_encodes_the_values_of_baggage(test):
+    test.cluster(1).form()
+    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'noted', 'version': '1.0.0'}
+    tasks = [{'a': {'listen': {'to': {'one': {'with': {'type': 'go'}}}}}}]
+    test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks}))
+    typed = r'user=Zoë L, rate = 5% ;p=a b,path="a\b",kept=a%2Cb==,empty='
+    encoded = 'user=Zo%C3%AB%20L, rate = 5%25 ;p=a%20b,path=%22a%5Cb%22,kept=a%2Cb==,empty='
+
+    test.pawl_ok('wf', 'start', 'noted', '--id', 'typed', '--baggage', typed)
+    test.pawl_ok('wf', 'start', 'noted', '--id', 'encoded', '--baggage', encoded)
+    test.pawl_ok('wf', 'signal', 'signalled', 'go', '--start', 'noted', '--baggage', typed)
+    for name in ('typed', 'encoded', 'signalled'):
+        assert test.pawl_ok('-o', 'json', 'wf', 'show', name).json['baggage'] == encoded
+
+    longest = 'a=' + 'x' * 2046
+    test.pawl_ok('wf', 'start', 'noted', '--baggage', longest)
+    for wrong in ('tenant', 'a b=1', 'user=L, Ada', longest + 'x', longest + 'é' * 5000):
+        rejected = test.pawl('wf', 'start', 'noted', '--baggage', wrong)
+        assert rejected.code != 0
+        assert 'baggage' in rejected.err
