@@ -75,6 +75,8 @@ def dev(test):
     # The package managers need their caches and settings, which are in the real home directory.
     test.environment.update(HOME=os.environ['HOME'], TMPDIR=test.directory, npm_config_offline='1',
                             PATH=':'.join([*programs, os.environ['PATH']]))
+    # The build restores node_modules without filling npm's cache, so no case may rely on that one.
+    test.environment['npm_config_cache'] = test.path('npm')
     program = test.spawn('dev', test.words('dev', '--listen', '127.0.0.1:0', '-o', 'json'))
     line = wait_until('pawl dev', lambda: re.search(r'^\{.*\n', program.log(), re.M))
     ready = json.loads(line[0])
@@ -110,19 +112,32 @@ def use_service(test, words, address, logged):
     assert 'service' not in test.pawl_ok('worker', 'ls').out
 
 
-def test_typescript(test, dev):
+def install_typescript(test, source):
+    """Install the SDK into a project with the guide's examples, and run the first one."""
+    project = write_examples(test, 'typescript.md', 'project')
+    (project / 'package.json').write_text('{"type": "module"}')
+    run(test, project, 'npm', 'install', '--no-audit', source)
+    for tool in ('zod', 'vitest', '@types'):
+        (project / 'node_modules' / tool).symlink_to(f'{TOOLS}/{tool}')
+
+    run(test, project, *TSC, '--module', 'nodenext', 'worker.ts', 'client.ts', 'operate.ts',
+        'payments.ts')
+    run_hello(test, ['node', project / 'worker.js'], ['node', project / 'client.js'])
+    return project
+
+
+@pytest.mark.integration
+def test_typescript_from_git(test, dev):
+    """npm builds the SDK, and downloads the tools for that."""
+    del test.environment['npm_config_offline']
     repository = make_repository(test, 'package.json', 'sdk/typescript',
                                  'docs/reference/openapi.json')
+    install_typescript(test, f'git+file://{repository}')
+
+
+def test_typescript(test, dev):
     tarball = run(test, test.directory, 'npm', 'pack', '--silent', f'{ROOT}/sdk/typescript').strip()
-    for name, source in (('from-git', f'git+file://{repository}'), ('packed', test.path(tarball))):
-        project = write_examples(test, 'typescript.md', name)
-        (project / 'package.json').write_text('{"type": "module"}')
-        run(test, project, 'npm', 'install', '--no-audit', source)
-        for tool in ('zod', 'vitest', '@types'):
-            (project / 'node_modules' / tool).symlink_to(f'{TOOLS}/{tool}')
-        run(test, project, *TSC, '--module', 'nodenext', 'worker.ts', 'client.ts', 'operate.ts',
-            'payments.ts')
-        run_hello(test, ['node', project / 'worker.js'], ['node', project / 'client.js'])
+    project = install_typescript(test, test.path(tarball))
 
     problem, terminated, event = run(test, project, 'node', 'operate.js').splitlines()
     assert problem == 'the run was terminated'
