@@ -217,3 +217,26 @@ def test_an_older_gateway_gets_as_much_of_an_error_as_it_knows() -> None:
     error = problem(pawl.StepError(effect="none", data=1))
     assert drop_newest_members(error) and error == {"type": "runtime", "effect": "none"}
     assert drop_newest_members(error) and not drop_newest_members(error)
+
+
+def test_a_signal_beyond_the_mailbox_can_be_repeated(client: pawl.Client) -> None:
+    item = pawl.signal("item")
+
+    @pawl.function("flow", "1.0.0")
+    async def flow(ctx: pawl.Context, count: int) -> list[Any]:
+        return [await item() for _ in range(count)]
+
+    with pawl.Worker(workflows=[flow]):
+        handle = client.start(flow, 257)
+    for number in range(256):
+        handle.signal(item, number)
+
+    with pytest.raises(pawl.PawlError, match="send it again later") as rejected:
+        handle.signal(item, 256, idempotency_key="last")
+    error = rejected.value
+    assert (error.code, error.reason, error.outcome) == ("QUOTA", "mailbox-full", "none")
+
+    with pawl.Worker(workflows=[flow]):
+        handle.state(fresh=True)
+        handle.signal(item, 256, idempotency_key="last")
+        assert handle.result() == list(range(257))
