@@ -136,7 +136,7 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		failure := &pawl.StepError{
 			Type: c.Type, Detail: c.Detail, NonRetryable: true, Effect: pawl.EffectNone,
 		}
-		return client.FailStep(ctx, c.Key, failure)
+		return client.FailStep(ctx, c.Key, failure.WithData("data"))
 	case "cancel":
 		return workflow.Cancel(ctx, api.ControlRequest{})
 	case "terminate":

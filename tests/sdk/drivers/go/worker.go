@@ -126,10 +126,14 @@ func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 	case "record":
 		time.Sleep(time.Duration(in.SleepMs) * time.Millisecond)
 	case "fail":
-		return nil, &pawl.StepError{
+		failure := &pawl.StepError{
 			Type: in.Type, Status: in.Status, Title: in.Title, Detail: in.Detail,
 			NonRetryable: !in.Retryable, Effect: in.Effect, Temporary: in.Temporary,
 		}
+		if in.Data != nil {
+			return nil, failure.WithData(in.Data)
+		}
+		return nil, failure
 	case "ledger.post":
 		return post(in.URL, step.IdempotencyKey)
 	case "throw":

@@ -233,7 +233,7 @@ async def execute(client, command):
         return pathlib.Path(command['path']).write_bytes(await call(client.download, value))
     if op == 'failStep':
         error = pawl.StepError(command['detail'], type=command['type'], retryable=False,
-                               effect='none')
+                               effect='none', data='data')
         return await call(client.fail_step, command['key'], error)
     if op == 'search':
         found = await collect(client.search(command['query'], page_size=command['pageSize']))

@@ -182,7 +182,7 @@ async function execute(client, command) {
     case 'download':
       return writeFileSync(command.path, await client.download(data));
     case 'failStep': {
-      const options = { type: command.type, retryable: false, effect: 'none' };
+      const options = { type: command.type, retryable: false, effect: 'none', data: 'data' };
       return client.failStep(command.key, new pawl.StepError(command.detail, options));
     }
     case 'settle':

@@ -161,7 +161,7 @@ public final class Driver {
       case "failStep" ->
           client.failStep(
               text.apply("key"),
-              new StepException(text.apply("type"), text.apply("detail"))
+              new StepException(text.apply("type"), text.apply("detail"), null, "data")
                   .effect(StepEffect.NONE)
                   .nonRetryable());
       case "humanTasks" ->

@@ -59,7 +59,9 @@ final class Steps {
 
   private static StepException failure(Arguments in) {
     StepException error =
-        new StepException(in.type(), in.detail()).status(in.status()).title(in.title());
+        new StepException(in.type(), in.detail(), null, in.data())
+            .status(in.status())
+            .title(in.title());
     if (in.effect() != null) {
       error.effect(StepEffect.valueOf(in.effect().toUpperCase(Locale.ROOT)));
     }
