@@ -50,7 +50,8 @@ reference/authoring.html:
   withdrawing-a-version: Deprecate or disable a version, so that no new instances use it
   deleting-a-version: Undeploy or unregister a process; remove old, unused deployments and
     definitions
-  remote-functions: Share a library of reusable tasks between definitions; import from another file
+  reusable-tasks-from-other-files: Share a library of tasks between definitions; import remote
+    functions from a catalog
   declare-what-steps-return: Type checking for the inputs and outputs of tasks
 
 guides/testing.html:
@@ -372,6 +373,7 @@ reference/unsettled-runs.html:
 reference/retention.html:
   erasing-one-persons-data: GDPR and the right to be forgotten; remove a customer's personal
     information; delete all data about one user
+  deleting-a-namespace: Remove or offboard a tenant; drop a namespace
 
 guides/schedules.html:
   top: Recurring or periodic jobs; a timer start event; replace crontab; durable sleep for days,
@@ -402,6 +404,7 @@ guides/workers.html:
     where workers run
   other-languages: Which programming languages are supported; mix languages in one workflow;
     polyglot workers
+  serverless-platforms: Run a worker in AWS Lambda, Cloud Run or Azure Functions; scale to zero
   if-a-worker-crashes: A worker dies, runs out of memory or is restarted in the middle of a task;
     zombie tasks; all workers are offline; a worker's pod or container is killed, deleted or
     evicted; whether another worker takes over
@@ -563,7 +566,8 @@ reference/capacity.html:
   when-one-cluster-is-not-enough: Sharding and partitions; scale the engine horizontally
 
 reference/security.html:
-  top: Encryption in transit; a leaked or compromised key
+  top: Encryption in transit
+  if-a-secret-is-stolen: A leaked or compromised key
   what-is-not-protected: Encryption at rest; encrypt sensitive payloads end to end with a codec; the
     threat model
 
@@ -631,7 +635,7 @@ reference/language/tasks.html:
     parent; errors and cancellation propagate between parent and child; pass variables to a
     subprocess; call across namespaces; recursion; start another workflow asynchronously without
     waiting for it; whether cancelling a parent stops its children
-  functions: Reuse a group of steps without copying it; share one retry policy
+  reusable-tasks: Reuse a group of steps without copying it; share one retry policy
   extensions: An execution listener or hook before and after every task
 
 reference/limits.html:

@@ -174,7 +174,9 @@ static void test_pages_metrics_page_is_current(void **state)
                  "all nodes. Only the leader reports sessions and workers. Every node reports "
                  "waiting steps,\n"
                  "assigned steps and timers from its own store. This page is generated from\n"
-                 "`node/replica/admin/metrics.def` by `scripts/generate`.\n");
+                 "`node/replica/admin/metrics.def` by `scripts/generate`.\n\n"
+                 "For example, `sum(rate(pawl_steps_total{event=\"completed\"}[5m]))` is the "
+                 "number of steps that the\ncluster completes per second.\n");
     for (size_t i = 0; (about = metric_about(i)) != NULL; i++) {
         if (about->group != NULL)
             print(&page, "\n## %s\n\n| Metric | Type | Labels | Description |\n|---|---|---|---|\n",

@@ -27,8 +27,10 @@ from traces import get
 DAY_S = 86400
 HEAD = '''# Alert rules
 
-`scripts/generate` writes this page from `packaging/prometheus/alerts.yaml`. An alert fires once its
-condition has held for the given time. Each name links to the remedy.
+An alert fires once its condition has held for the given time. For example, a node that restarts
+within a minute does not raise `PawlNodeDown`, which waits for two. Each name links to the remedy.
+
+`scripts/generate` writes this page from `packaging/prometheus/alerts.yaml`.
 
 | Alert | Severity | For | Summary | Condition |
 |---|---|---|---|---|

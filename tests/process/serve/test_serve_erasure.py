@@ -1,4 +1,4 @@
-"""Runs the commands of "Erasing one person's data" in docs/reference/retention.md."""
+"""Runs the commands of the recipes for deletion in docs/reference/retention.md."""
 import json
 import re
 import shlex
@@ -16,9 +16,9 @@ do:
 """
 
 
-def recipe() -> list[list[str]]:
+def recipe(title: str) -> list[list[str]]:
     page = Path(ROOT, 'docs/reference/retention.md').read_text()
-    section = page.partition("## Erasing one person's data")[2].partition('\n## ')[0]
+    section = page.partition(f'## {title}')[2].partition('\n## ')[0]
     script = ''.join(re.findall(r'```sh\n(.*?)```', section, re.S)).replace('\\\n', '')
     return [shlex.split(line, comments=True)[1:] for line in script.splitlines() if line.strip()]
 
@@ -52,7 +52,7 @@ def test_the_recipe_erases_runs_schedules_and_files(test: Any) -> None:
     machine.wait_log(r'workflow="b\" x=y"')
 
     listed: list[str] = []
-    for words in recipe():
+    for words in recipe("Erasing one person's data"):
         if '--dry-run' in words:
             wait_until('the cancel', lambda: len(runs('status = cancelled')) == 2)
         for file in listed if 'FILE' in words else ['']:
@@ -65,3 +65,22 @@ def test_the_recipe_erases_runs_schedules_and_files(test: Any) -> None:
     assert pawl('file', 'get', foreign['$file'], '-').out == 'foreign'
     assert [each['key'] for each in machine.pawl('schedule', 'ls')['schedules']] == ['1']
     wait_until("only the other customer's runs", lambda: len(runs('started > 1d ago')) == 2)
+
+
+def test_the_recipe_empties_only_its_namespace(test: Any) -> None:
+    [machine] = Site(test).start()
+    for space in 'shop', 'default':
+        machine.deploy(space, 'order', {'wait': 'P1D'})
+        machine.pawl('wf', 'start', 'order', '-n', space)
+
+    def statuses(space: str) -> list[str]:
+        return [run['status'] for run in machine.pawl('wf', 'ls', '-n', space)['instances']]
+
+    cancel, *deletions = recipe('Deleting a namespace')
+    machine.pawl(*cancel)
+    wait_until('the cancel', lambda: statuses('shop') == ['cancelled'])
+    for words in deletions:
+        machine.pawl(*words)
+
+    assert statuses('shop') == [] and statuses('default') == ['waiting']
+    assert machine.pawl('def', 'ls', '-n', 'shop')['definitions'] == []

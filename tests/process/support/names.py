@@ -17,7 +17,8 @@ PAGE_HEAD = """\
 # Legacy names
 
 The names of the [HTTP API](http-api.md) are the standard names. The SDKs, the console, this manual
-and the tables of `pawl` use them. Some fields and values also have a legacy name:
+and the tables of `pawl` use them. Some fields and values also have a legacy name. For example,
+`pawl -o json` prints the field `finishedAt` as `endedAt`, unless you ask for the standard names:
 
 | Interface | Default | Standard names |
 |---|---|---|
