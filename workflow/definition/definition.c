@@ -100,7 +100,7 @@ static enum pawl_error text_read(struct bytes source, struct reading *reading,
         error = bundle(reading->functions, &value, &places, &reading->begin, &reading->end);
     if (error == PAWL_OK && value.size > DEFINITION_BYTES_MAX)
         error = diag_fail(reading->diag, PAWL_E_LIMIT,
-                          "the definition exceeds %zu bytes with the functions that it calls",
+                          "the definition exceeds %zu bytes with the reusable tasks that it calls",
                           DEFINITION_BYTES_MAX);
     if (error == PAWL_OK)
         error = definition_make(buffer_bytes(&value), reading, definition_out);

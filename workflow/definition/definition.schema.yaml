@@ -269,7 +269,7 @@ $defs:
         type: object
         additionalProperties: { $ref: '#/$defs/task' }
       catalogs:
-        description: 'Where functions are that are called as NAME:VERSION@CATALOG.'
+        description: 'The locations of reusable tasks that are called as NAME:VERSION@CATALOG.'
         type: object
         additionalProperties:
           type: object

@@ -644,7 +644,7 @@ static struct bytes summary_of(const struct wait *wait)
         return legacy_code_detail(wait->detail);
     return bytes_string(
         wait->effect == EFFECT_DONE
-            ? "the run is compensating, and only a part of this function has completed"
+            ? "the run is compensating, and only a part of this reusable task has completed"
             : "the run is compensating, and this task may have taken effect");
 }
 

@@ -166,7 +166,7 @@ static enum pawl_error harmless_read(struct compile *compile, struct bytes node,
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, MISPLACED_KEY, named_string("key", "harmless")),
                             "'harmless' applies to the step of a worker or a connector; %s",
-                            task->is_human ? "remove it" : "set it inside the function");
+                            task->is_human ? "remove it" : "set it inside the reusable task");
     if (task->compensation == NULL && !task->is_at_most_once)
         return PAWL_OK;
 
@@ -188,7 +188,7 @@ static enum pawl_error attempt_timeout_read(struct compile *compile, struct byte
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, MISPLACED_KEY, named_string("key", "attemptTimeout")),
                             "'attemptTimeout' applies to the step of a worker or a connector; %s",
-                            task->is_human ? "use 'timeout'" : "set it inside the function");
+                            task->is_human ? "use 'timeout'" : "set it inside the reusable task");
 
     TRY(compile_duration(compile, node, "'attemptTimeout'", &limit));
     if (limit.text != NULL || limit.us == 0)
@@ -321,15 +321,16 @@ static enum pawl_error function_metadata(struct compile *compile, struct bytes n
     struct bytes record;
     TRY(metadata_read(compile, node, task));
     if (node_get(node, "record", &record))
-        return compile_fail(compile, record, PAWL_E_INVALID,
-                            FINDING(compile, MISPLACED_KEY, named_string("key", "record")),
-                            "'record' applies to a step; set it inside the function, or on the "
-                            "document");
+        return compile_fail(
+            compile, record, PAWL_E_INVALID,
+            FINDING(compile, MISPLACED_KEY, named_string("key", "record")),
+            "'record' applies to a step; set it inside the reusable task, or on the "
+            "document");
     if (task->is_at_most_once || task->fails_fast || task->priority != NULL ||
         (task->compensation != NULL && task->compensation->on_unknown))
         return compile_fail(compile, node, PAWL_E_INVALID, REASON(MISPLACED_KEY),
                             "'atMostOnce', 'failFast', 'priority' and 'unknown' in compensateOn "
-                            "apply to a step; set them inside the function");
+                            "apply to a step; set them inside the reusable task");
     return PAWL_OK;
 }
 

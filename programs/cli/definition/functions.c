@@ -109,7 +109,7 @@ static void missing_tell(struct findings *findings, const struct wanted *wanted,
         struct pawl_diag *diag = &findings->finding[i].diag;
         if (findings->finding[i].error == PAWL_E_UNSUPPORTED && diag->line == wanted->line &&
             diag->column == wanted->column)
-            (void)diag_fail(diag, PAWL_OK, "cannot fetch the function '%.*s': %s",
+            (void)diag_fail(diag, PAWL_OK, "cannot fetch the reusable task '%.*s': %s",
                             TEXT_OF(wanted->name), why->text);
     }
 }

@@ -3,7 +3,7 @@ tags:
     description: >-
       Check, test, compare and draw definitions without deploying them. Any valid credential can
       use these routes. The request contains all texts: the gateway reads no file that a text names
-      and fetches no remote function. Each request runs in a separate process that is limited to 5
+      and fetches no reusable task. Each request runs in a separate process that is limited to 5
       seconds of CPU time, 512 MiB of memory and an 8 MiB response, and fails with `LIMIT` beyond
       them. A gateway runs 4 such requests concurrently and queues 64; further ones fail with
       `BUSY`.
@@ -172,7 +172,7 @@ components:
         tasks:
           type: array
           items: { $ref: '#/components/schemas/TaskShapes' }
-          description: The tasks that a run can reach, without those of functions and extensions.
+          description: The tasks that a run can reach, except in reusable tasks and extensions.
         $defs:
           type: object
           additionalProperties: { $ref: '#/components/schemas/Shape' }

@@ -8,7 +8,7 @@ paths:
         The body is the definition as YAML or JSON, and its `document.namespace` must equal the
         namespace in the path. A version is immutable, so repeating a deployment is harmless. If
         the definition is invalid, the problem lists its `findings`. The gateway does not fetch
-        catalog functions; deploy a definition that calls them with `pawl def deploy`.
+        reusable tasks; deploy a definition that calls remote ones with `pawl def deploy`.
       x-permission: deploy
       parameters:
         - $ref: '#/components/parameters/Namespace'

@@ -37,9 +37,9 @@ static enum pawl_error describe_findings(const struct findings *findings, enum p
     if (findings->wanted_count > 0)
         return diag_fail(
             diag, PAWL_E_UNSUPPORTED,
-            "the definition calls the remote function '%.*s', and the gateway does "
+            "the definition calls the remote task '%.*s', and the gateway does "
             "not fetch URLs; nothing was deployed; deploy it with the command line, or "
-            "define the function under use.functions",
+            "define it as a reusable task under use.functions",
             TEXT_OF(findings->wanted[0].name));
     for (size_t i = 0; i < findings->count; i++) {
         const struct finding *finding = &findings->finding[i];

@@ -179,7 +179,7 @@ scenarios: { deep: { expect: { output: { deep: true } } } }
            'well formed')
     expect(test, 'and played', 0, ['def', 'test', scenarios, '--allow', 'private'], 'ok .*deep')
     for name, said in (('wrong', r"error: in 'http://.*/wrong.yaml': .* mean 'call'"),
-                       ('large', 'bytes with the functions that it calls'),
+                       ('large', 'bytes with the reusable tasks that it calls'),
                        ('none', r':4:19: error: .*404')):
         path = flow(test, name, f"{{ call: '{stub.at(f'/{name}.yaml')}' }}")
         expect(test, f'one that is {name}', 1, ['def', 'lint', path, '--allow', 'private'], '',

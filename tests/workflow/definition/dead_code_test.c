@@ -124,7 +124,7 @@ static void test_functions_that_nothing_calls(void **state)
 {
     static const struct row rows[] = {
         {"use: { functions: { f: { call: x } } }\n" THEN_B("call: g"),
-         "the function 'f' can never run"},
+         "the reusable task 'f' can never run"},
         {"use: { functions: { f: { call: x } } }\n" THEN_B("call: f"), NULL},
         {"use: { functions: { f: { call: x } } }\n" THEN_B(
              "call: g, metadata: { pawl: { compensate: { call: f } } }"),
@@ -254,7 +254,7 @@ static void test_waits_that_a_timeout_ends(void **state)
 
 static void test_steps_that_a_failed_function_leaves_uncompensated(void **state)
 {
-    static const char left[] = "'s' is not compensated if the function fails after it";
+    static const char left[] = "'s' is not compensated if the reusable task fails after it";
     static const struct row rows[] = {
         {CALLS_F("do: [ { s: { call: s } }, { t: { call: t } }, { u: { call: u } } ]"), left},
         {CALLS_F("for: { in: .all }, do: [ { s: { call: s } } ]"), left},

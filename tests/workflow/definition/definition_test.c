@@ -443,7 +443,7 @@ static void test_call_that_is_wrong_is_refused_with_its_place(void **state)
         {HEAD "do:\n- a: { call: grpc }", PAWL_E_INVALID, 3, 14, "'call: grpc' is missing 'with'"},
         {HEAD "do:\n- a: { call: 'https://x/y' }", PAWL_E_UNSUPPORTED, 3, 14, "nodes do not fetch"},
         {HEAD "do:\n- a: { call: 'x:1@other' }", PAWL_E_INVALID, 3, 14, "no 'other'"},
-        {HEAD "do:\n- a: { call: 'a b' }", PAWL_E_INVALID, 3, 14, "not a valid function name"},
+        {HEAD "do:\n- a: { call: 'a b' }", PAWL_E_INVALID, 3, 14, "not a valid name for a call"},
         {HEAD "do:\n- a: { call: pawl.other }", PAWL_E_INVALID, 3, 14, "pawl.compensate"},
         {HEAD "do:\n- a: { call: x, with: [] }", PAWL_E_INVALID, 3, 23, "must be a map"},
         {HEAD "do:\n- a: { call: x, with: '${ .b }' }", PAWL_E_INVALID, 3, 23,
@@ -473,7 +473,7 @@ static void test_call_that_is_wrong_is_refused_with_its_place(void **state)
          PAWL_E_UNSUPPORTED, 4, 57, "must be a single step"},
         {HEAD "use: { functions: { f: { do: [] } } }\ndo:\n"
               "- a: { call: f, metadata: { pawl: { atMostOnce: true } } }",
-         PAWL_E_INVALID, 4, 35, "set them inside the function"},
+         PAWL_E_INVALID, 4, 35, "set them inside the reusable task"},
         {HEAD "use: { functions: { f: { call: g }, g: { call: f } } }\ndo:\n- a: { call: f }",
          PAWL_E_INVALID, 2, 32, "cycle"},
     };

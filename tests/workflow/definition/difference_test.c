@@ -78,7 +78,7 @@ static void test_difference_names_changes_and_what_they_stop(void **state)
           "version\"},{\"task\":\"/do/2/c/do/0/d\",\"because\":\"/do/2/c/do/0/d is missing in the "
           "new version; map it to its replacement"
           "\",\"needsMapping\":true},{\"task\":\"/do/3/f\",\"because\":\"/do/3/f calls another "
-          "function in the new "
+          "step type in the new "
           "version, which matters once a worker has the step\"}]}");
 }
 

@@ -20,7 +20,7 @@ from linter_test import Language, changes, documents_of
 # What needs an expression, or another place of the document, to be found wrong.
 BEYOND = [
     r"^(the|an) expression .*'", r"^'then' names '", r"^use\.\w+ has no '",
-    r"is not a valid function name",
+    r"is not a valid name for a call",
     r"is a negative duration$", r"^the schema: ", r"must have at least one task$",
     r"only one case without 'when'$",
     r"^'key' is not a valid expression", r"^burst must be a number from 1 to",

@@ -243,11 +243,11 @@ static void test_misused_built_in_function(void **state)
     static const struct example examples[] = {
         {PATIENT
          "do:\n- a: { call: x, metadata: { pawl: { compensate: { call: pawl.attributes } } } }\n",
-         {{4, 57, "'pawl.attributes' is a built-in function, so it cannot be a compensation"}}},
+         {{4, 57, "'pawl.attributes' is a built-in call, so it cannot be a compensation"}}},
         {PATIENT
          "use: { functions: { done: { call: pawl.commit } } }\ndo: [ { a: { call: done } } ]\n",
          {{3, 35, "call it directly from a task"}}},
-        {PATIENT "do: [ { a: { call: pawl.comit } } ]\n", {{3, 20, "is not a built-in function"}}},
+        {PATIENT "do: [ { a: { call: pawl.comit } } ]\n", {{3, 20, "is not a built-in call"}}},
     };
     CHECK_ALL(examples, false);
 }

@@ -210,7 +210,7 @@ static void a_misplaced_or_invalid_limit_is_rejected(void **state)
         "fixed duration");
     driver_assert_rejected(SAFE "use: { functions: { f: { do: [ " WORK("b") " ] } } }\n" DO(
                                TASK("a", "call: f, " LIMIT(""))),
-                           "inside the function");
+                           "inside the reusable task");
 
     driven.level = LEVEL_ATTEMPT_TIMEOUTS - 1;
     assert_int_equal(driver_try_deploy(SAFE DO(LIMITED(""))), PAWL_E_VERSION);

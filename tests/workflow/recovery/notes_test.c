@@ -166,7 +166,7 @@ static void test_contradictory_declarations_are_rejected(void **state)
     driver_assert_rejected(PLAIN DO(TASK("a", "call: work" OPTIONS("harmless: 1"))), "harmless");
     driver_assert_rejected(PLAIN "use: { functions: { f: { do: [ " WORK("b") " ] } } }\n" DO(
                                TASK("a", "call: f" OPTIONS("harmless: true"))),
-                           "inside the function");
+                           "inside the reusable task");
 
     driven.level = LEVEL_NOTES - 1;
     assert_int_not_equal(driver_try_deploy(PLAIN DO(HARMLESS("a"))), PAWL_OK);

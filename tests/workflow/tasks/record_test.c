@@ -89,7 +89,7 @@ static void test_rejections(void **state)
                            "'record'");
     driver_assert_rejected(
         D("{ a: { call: f, " RECORD " } }") "use: { functions: { f: { wait: PT1S } } }",
-        "inside the function");
+        "inside the reusable task");
     driven.level = LEVEL_RECORDED_ARGUMENTS - 1;
     assert_int_equal(driver_try_deploy(ALL("{ a: { call: work } }")), PAWL_E_VERSION);
     assert_int_equal(driver_try_deploy(D("{ a: { call: work, " RECORD " } }")), PAWL_E_VERSION);

@@ -38,7 +38,7 @@ struct term {
 static const struct term part_task = {"task", ""}, part_case = {"case", "the case "},
                          part_catch = {"catch", "the catch of "},
                          part_body = {"body", "the body of "},
-                         part_function = {"function", "the function "};
+                         part_function = {"function", "the reusable task "};
 
 static enum pawl_error dead_warn(struct compile *compile, struct bytes node, struct term part,
                                  struct bytes name, struct term cause)

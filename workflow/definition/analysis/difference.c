@@ -231,7 +231,7 @@ static bool around_check(struct difference *difference, const struct task *task,
         because = "has other branches in the new version";
     else if (!bytes_equal(tasks->to->tasks[there]->call_type, around->call_type))
         because =
-            "calls another function in the new version, which matters once a worker has the step";
+            "calls another step type in the new version, which matters once a worker has the step";
     if (because != NULL)
         refusal_add(difference, task, because, around);
     return because == NULL;

@@ -346,13 +346,14 @@ static enum pawl_error partial_find(struct compile *compile, const struct task *
         if (step->call_type.size == 0 || step->compensation != NULL ||
             !is_followed(compile, call, step))
             continue;
-        TRY(compile_warn(compile, call->name,
-                         FINDING(compile, UNCOMPENSATED_STEP, named_text("task", step->name),
-                                 named_text("call", call->name)),
-                         "'%.*s' is not compensated if the function fails after it, because the "
-                         "compensation of '%.*s' covers only a completed call; declare one on "
-                         "the step",
-                         TEXT_OF(step->name), TEXT_OF(call->name)));
+        TRY(compile_warn(
+            compile, call->name,
+            FINDING(compile, UNCOMPENSATED_STEP, named_text("task", step->name),
+                    named_text("call", call->name)),
+            "'%.*s' is not compensated if the reusable task fails after it, because the "
+            "compensation of '%.*s' covers only a completed call; declare one on "
+            "the step",
+            TEXT_OF(step->name), TEXT_OF(call->name)));
         compile_mark_pedantic(compile);
         break;
     }

@@ -140,8 +140,8 @@ static enum pawl_error want(struct compile *compile, struct bytes node, struct b
         error = compile_connector(compile, BYTES_LITERAL("http"), copy, PLACE_TASK, &arguments);
     if (error == PAWL_OK && !static_pack(arguments, &request))
         error = compile_fail(compile, node, PAWL_E_INVALID, REASON(EXPRESSION_NOT_ALLOWED),
-                             "the address of the function '%.*s' must be known at deployment: its "
-                             "catalog can contain no expressions except $secrets",
+                             "the address of the reusable task '%.*s' must be known at "
+                             "deployment: its catalog can contain no expressions except $secrets",
                              TEXT_OF(name));
     else if (error == PAWL_OK)
         finding_want(compile->findings, name, buffer_bytes(&request));
@@ -180,8 +180,8 @@ enum pawl_error compile_elsewhere(struct compile *compile, struct bytes node, st
     const enum pawl_error error =
         compile_fail(compile, node, PAWL_E_UNSUPPORTED,
                      FINDING(compile, FUNCTION_NOT_EMBEDDED, named_text("name", *name)),
-                     "the function '%.*s' is not in the document, and nodes do not fetch "
-                     "functions; deploy with the command line, which embeds it",
+                     "the reusable task '%.*s' is not in the document, and nodes do not fetch "
+                     "files; deploy with the command line, which embeds it",
                      TEXT_OF(*name));
     if (compile->findings != NULL)
         TRY(want(compile, node, *name, entry));

@@ -65,7 +65,7 @@ static enum pawl_error function_entry(struct compile *compile, struct bytes entr
         return compile_fail(
             compile, part, PAWL_E_LIMIT,
             FINDING(compile, TOO_MANY, named_number("limit", FUNCTION_ARGUMENTS_MAX)),
-            "a function under 'use' can have at most %d arguments of its own",
+            "a reusable task under 'use' can have at most %d arguments of its own",
             FUNCTION_ARGUMENTS_MAX);
     *with = part;
     return PAWL_OK;
@@ -86,7 +86,7 @@ static bool is_innermost(const struct compile *compile, struct bytes name)
 static enum pawl_error circle_tell(const struct compile *compile, struct bytes node)
 {
     return compile_fail(compile, node, PAWL_E_INVALID, REASON(RECURSIVE_FUNCTION),
-                        "the functions under 'use' call each other in a cycle");
+                        "the reusable tasks under 'use' call each other in a cycle");
 }
 
 /* A task that calls a built-in function does not get here. */
@@ -101,12 +101,12 @@ static enum pawl_error built_in_reject(struct compile *compile, struct bytes nod
             return compile_fail(
                 compile, node, PAWL_E_INVALID,
                 FINDING(compile, MISPLACED_FUNCTION, named_string("name", names[i])),
-                "'%s' is a built-in function, so it cannot be a compensation or "
+                "'%s' is a built-in call, so it cannot be a compensation or "
                 "have another name under 'use'; call it directly from a task",
                 names[i]);
     return compile_fail(compile, node, PAWL_E_INVALID,
                         FINDING(compile, UNKNOWN_FUNCTION, named_text("name", name)),
-                        "'%.*s' is not a built-in function; those are pawl.attributes, "
+                        "'%.*s' is not a built-in call; those are pawl.attributes, "
                         "pawl.code, pawl.compensate, pawl.commit, pawl.file.read, "
                         "pawl.file.rows, pawl.file.write, pawl.human, pawl.people and pawl.reply",
                         TEXT_OF(name));
@@ -140,11 +140,11 @@ static enum pawl_error function_find(struct compile *compile, struct bytes node,
     }
     TRY(compile_elsewhere(compile, at, &name));
     if (!step_type_is_valid(name))
-        return compile_fail(compile, at, PAWL_E_INVALID,
-                            FINDING(compile, INVALID_NAME, named_text("name", name)),
-                            "'%.*s' is not a valid function name: use up to %d letters, digits and "
-                            ". _ : / -, starting with a letter or digit",
-                            TEXT_OF(name), NAME_BYTES_MAX);
+        return compile_fail(
+            compile, at, PAWL_E_INVALID, FINDING(compile, INVALID_NAME, named_text("name", name)),
+            "'%.*s' is not a valid name for a call: use up to %d letters, digits and "
+            ". _ : / -, starting with a letter or digit",
+            TEXT_OF(name), NAME_BYTES_MAX);
     if (bytes_have_prefix(name, BYTES_LITERAL("pawl.")) && !connector_is_called(name))
         return built_in_reject(compile, at, name);
     use.type = name;

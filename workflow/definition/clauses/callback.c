@@ -24,11 +24,12 @@ enum pawl_error compile_callback(struct compile *compile, struct bytes node, str
     struct bytes secret, name;
     if (!bytes_equal(task->call_type, BYTES_LITERAL("http")) &&
         !bytes_equal(task->call_type, BYTES_LITERAL("openapi")))
-        return compile_fail(compile, node, PAWL_E_INVALID,
-                            FINDING(compile, MISPLACED_KEY, named_string("key", "callback")),
-                            "'callback' is allowed only on 'call: http' and 'call: openapi'; in a "
-                            "function, set it on that call, and in your own worker, detach the "
-                            "step");
+        return compile_fail(
+            compile, node, PAWL_E_INVALID,
+            FINDING(compile, MISPLACED_KEY, named_string("key", "callback")),
+            "'callback' is allowed only on 'call: http' and 'call: openapi'; in a "
+            "reusable task, set it on that call, and in your own worker, detach the "
+            "step");
     TRY(node_want_map(compile, node, "callback"));
     TRY(node_want_keys(compile, node, "callback", rules));
     TRY(node_want(compile, node, "callback", "secret", &secret));

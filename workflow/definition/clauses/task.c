@@ -123,7 +123,7 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
             compile, pawl, PAWL_E_INVALID,
             FINDING(compile, MISPLACED_KEY, named_string("key", "pawl")),
             "metadata.pawl is allowed only on a call, a try, a for, a fork, an emit "
-            "or a listen, and not on a call of a built-in function");
+            "or a listen, and not on a built-in call");
     return task->kind->read_metadata(compile, pawl, task);
 }
 

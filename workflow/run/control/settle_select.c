@@ -321,7 +321,7 @@ static enum pawl_error incident_select(struct selection *selection, const struct
     struct obstacle obstacle = {.reason = REASON(FUNCTION_PARTLY_DONE)};
     if (pending->is_partial && selection->control->effect == EFFECT_NONE)
         obstacle.text =
-            "part of its function has completed; nothing was changed; settle it as done to "
+            "part of its reusable task has completed; nothing was changed; settle it as done to "
             "compensate that work, or skip the compensation";
     return settlement_add(selection, (struct settlement){.key = key, .compensation = key},
                           obstacle);

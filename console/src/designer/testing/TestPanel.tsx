@@ -91,7 +91,7 @@ function MockForm({ run, onChange }: { run: TestRun; onChange: OnChange }) {
           onChange={(next) => onChange({ tasks: { ...setup.tasks, [name]: next } })}
         />
       ))}
-      {types.length > 0 && <h3>Undo steps and functions</h3>}
+      {types.length > 0 && <h3>Undo steps and reusable tasks</h3>}
       {types.map((type) => (
         <StepMock
           key={type}
