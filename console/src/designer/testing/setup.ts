@@ -80,9 +80,17 @@ export function mockOf({ mocks }: TestSetup, type: string): Mock {
   return (Object.hasOwn(mocks, type) && mocks[type]) || DEFAULT_MOCK;
 }
 
+/** The engine answers these calls itself, so a scenario has no response for them. */
+const ENGINE_CALLS = [
+  'pawl.attributes',
+  'pawl.commit',
+  'pawl.compensate',
+  'pawl.people',
+  'pawl.reply',
+];
+
 function stepTypeOf({ kind, body }: Task): string | undefined {
-  if (body.call === 'pawl.commit' || body.call === 'pawl.attributes') return undefined;
-  if (body.call === 'pawl.reply') return undefined;
+  if (ENGINE_CALLS.some((call) => call === body.call)) return undefined;
   if (kind === 'call') return stringAt(body, ['call']);
   if (kind !== 'run') return undefined;
   const program = ['shell', 'script', 'container'].find((key) => valueAt(body, ['run', key]));
