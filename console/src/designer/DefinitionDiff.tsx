@@ -83,7 +83,7 @@ function Blockers({ diff, blocks, target }: BlockersProps) {
   return (
     <details className="migration-blockers">
       <summary>
-        Open runs keep their version. They cannot migrate while at{' '}
+        Open runs keep their version. A migration needs your input, or has to wait, at{' '}
         {plural(blockers.length, blocks ? 'block' : 'task')}.
       </summary>
       <ul>

@@ -398,3 +398,35 @@ test('a waiting task gains a notice, and migrates again after that has finished'
   await send('decide', { workflowId, task: tasks?.[0]?.id, output: {} });
   expect((await send('why', { workflowId })).answer).toMatchObject({ status: 'completed' });
 });
+
+test.each([
+  ['first', false],
+  ['second', true],
+])('after "Send back" to the %s approval, a value counts as approved: %s', async (to, counts) => {
+  const name = `returned-${to}`;
+  const approval = (id: string) =>
+    kit.person(
+      id,
+      {},
+      kit.answer('Yes'),
+      kit.refusal('No', kit.back(id === 'first' ? id : to, 'centre')),
+    );
+  for (const at of [0, 1]) {
+    const design = { ...designOf([], at), blocks: [approval('first'), approval('second')] };
+
+    // A simulated run has no starter.
+    const text = JSON.stringify(definitionOf(design, name, at));
+    await send('deploy', { definition: text.replaceAll('${ $workflow.startedBy }', 'requester') });
+  }
+
+  const each = new Case(name, () => 0, true);
+  const input = { centre: 1, lines: [{ nights: 3 }] };
+  await each.send('start', { definition: name, version: '0.0.0', input });
+  for (const answer of ['Yes', 'No'])
+    await each.send('decide', { task: each.task?.id, output: { answer } });
+  expect(each.task?.arguments.title).toBe('Correct your request');
+
+  const migration = each.run.control('migrate', { version: '1.0.0', dryRun: true });
+  if (counts) await expect(migration).rejects.toThrow('migration-changes-approved');
+  else expect((await migration).variables?.after).toMatchObject({ request: { total: 90 } });
+});

@@ -5,10 +5,11 @@
 // takes a record or a row, which was `$old` before the migration.
 import { isObject, valueAt } from '../../lib/json';
 import { inputsOf } from './formula';
-import { DONE, isAsked, isComputed, type Field, type Process } from './process';
+import { DONE, isAsked, isComputed, type Block, type Field, type Process } from './process';
 import { computedInOrder, computedJq, isRequired, withDefinitions } from './record';
+import { stageAt } from './stages';
 import { FORM_MARK } from './taskNames';
-import { allBlocks, isApproval, type Records } from './tree';
+import { allBlocks, endingsOf, isApproval, ownBlocks, placesOf, type Records } from './tree';
 
 interface Update {
   filter: string;
@@ -54,15 +55,35 @@ function updatesOf(fields: Field[], zone: string): Update[] {
   return [{ filter: `{${empty.join(', ')}} + $old + .` }, ...ofRows, ...computed];
 }
 
+/** Returns filters that drop the answers of a round that was sent back, and awaits a correction. */
+function withoutReturnedAnswers(process: Process): string[] {
+  const places = placesOf(process);
+  return [...places.values()].flatMap(({ block, records }) =>
+    endingsOf(block).flatMap(({ label, exit }) => {
+      if (exit?.kind !== 'back' || !exit.correct) return [];
+
+      const pathOf = ({ id }: Block) => `.${records.at(-1)}.${id}`;
+      const paths = ownBlocks(stageAt(exit.to, process, places))
+        .filter(isApproval)
+        .map(pathOf);
+      if (paths.length === 0) return [];
+      return `if ${pathOf(block)}.answer == ${quoted(label)} then del(${paths.join(', ')}) else . end`;
+    }),
+  );
+}
+
 /**
  * Returns a condition for an approval that has been answered. It looks for answers instead of
  * naming the approvals, because this version may have removed the one that a request has passed.
  */
-function approvedJq({ blocks }: Process): string {
-  const forms = allBlocks(blocks).filter((block) => block.kind === 'ask' && !isApproval(block));
+function approvedJq(process: Process): string {
+  const forms = allBlocks(process.blocks).filter(
+    (block) => block.kind === 'ask' && !isApproval(block),
+  );
   const ignored = [FORM_MARK, ...forms.map(({ id }) => `^${id}$`)].join('|');
   const answer = `select(.value | objects | has("by") and has("answer") and .answer != "${DONE}")`;
-  return `[.. | objects | to_entries[] | ${answer} | select(.key | test("${ignored}") | not)] != []`;
+  const members = [...withoutReturnedAnswers(process), '.. | objects | to_entries[]'].join(' | ');
+  return `[${members} | ${answer} | select(.key | test("${ignored}") | not)] != []`;
 }
 
 /** Returns the keys of the fields that have a value once their block has run. */
