@@ -4,6 +4,7 @@ import { REQUESTER } from './facts';
 import {
   isScalar,
   isAsked,
+  isDownload,
   isHarmless,
   REQUEST,
   type Action,
@@ -84,7 +85,8 @@ export function resultsJq(results: Results, origin: Origin, scope: Scope): Recor
   });
 }
 
-export const originOf = ({ type }: Action): Origin => (type === 'sql' ? 'sql' : 'service');
+export const originOf = (action: Action): Origin =>
+  action.type === 'sql' ? 'sql' : isDownload(action) ? 'download' : 'service';
 
 const PATH_PART =
   'if . == null or . == "" then error("a field in the path is empty") else @uri end';

@@ -148,7 +148,7 @@ export function computeJq(fields: Field[], zone: string, written?: string[]): st
 export const withDefinitions = (jq: string) => definitionsFor(jq) + jq;
 
 /** A database gives decimals as text, and its own spelling of names. */
-export type Origin = 'form' | 'service' | 'sql';
+export type Origin = 'form' | 'service' | 'download' | 'sql';
 
 export const SQL_ROW = 'with_entries(.key |= (ascii_downcase | gsub("[^a-z0-9]"; "")))';
 export const sqlName = (name: string) => name.toLowerCase().replace(/[^a-z\d]/g, '');
@@ -161,6 +161,24 @@ export function recordJq(fields: Field[], origin: Origin, zone: string): string 
     return `${field.key}: ${isAsked(field) ? storedJq(field, source, origin, zone) : 'null'}`;
   });
   return `{${members.join(', ')}}${computeJq(fields, zone)}`;
+}
+
+const OFFICE = 'application/vnd.openxmlformats-officedocument';
+const EXTENSIONS = {
+  'application/pdf': '.pdf',
+  'application/zip': '.zip',
+  [`${OFFICE}.spreadsheetml.sheet`]: '.xlsx',
+  [`${OFFICE}.wordprocessingml.document`]: '.docx',
+  'image/jpeg': '.jpg',
+  'image/png': '.png',
+  'text/csv': '.csv',
+};
+
+/** The document from `/orders/7/pdf` arrives as "pdf", which a recipient's computer cannot open. */
+function namedJq({ label }: Field): string {
+  const extension = `${JSON.stringify(EXTENSIONS)}[(.type + ";") | split(";")[0]]`;
+  const name = `${JSON.stringify(label)} + (${extension} // "")`;
+  return `if .name // "" | contains(".") then . else . + {name: (${name})} end`;
 }
 
 /** Returns the value as the record holds it. Only a form has been checked against a schema. */
@@ -176,6 +194,7 @@ export function storedJq(field: Field, source: string, origin: Origin, zone: str
   else if (field.type === 'time') convert = '.[:5]';
   else if (field.type === 'choices') convert = 'map(tostring)';
   else if (field.type !== 'file') convert = 'tostring';
+  else if (origin === 'download') convert = namedJq(field);
 
   const isNeeded = origin !== 'form' && !field.optional;
   const missing = isNeeded ? `error(${JSON.stringify(`the result has no ${field.label}`)})` : '';
