@@ -95,8 +95,9 @@ const simulator = startSimulator();
 afterAll(simulator.stop);
 
 const designs = diceOf(DESIGNS, SEED).map(randomDesign);
-// These books hold even if the analyst accepts the warnings that defaults.test.ts judges.
-const hasWarnings = (design: Process) => problemsExcept(design, 'stays', 'unseen').length > 0;
+// These books hold even if the analyst accepts the warnings that are not about approvals.
+const ACCEPTED = ['stays', 'unseen', 'late-entry', 'idle', 'endless', 'twice'];
+const hasWarnings = (design: Process) => problemsExcept(design, ...ACCEPTED).length > 0;
 
 /** Runs the designs in which the linter finds nothing, and returns the entries of their books. */
 async function entriesOf(label: string, chosen: Process[]): Promise<string[]> {

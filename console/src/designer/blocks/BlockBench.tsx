@@ -17,7 +17,13 @@ import {
 } from '../frame';
 import { accept } from '../model/acceptance';
 import { adopt } from '../model/adopt';
-import { withLookups, withoutOrphans, withTitle } from '../model/defaults';
+import {
+  withCorrections,
+  withLookups,
+  withMinimums,
+  withoutOrphans,
+  withTitle,
+} from '../model/defaults';
 import { hasLinks } from '../model/facts';
 import { newBlock, PALETTE, type Offered } from '../model/palette';
 import { isComputed, REQUEST, type Block, type Process } from '../model/process';
@@ -52,7 +58,7 @@ import './inspector.css';
 import { designProblems, hasErrors, withOwn, writeChecked } from './problems';
 import { ProcessInspector } from './ProcessInspector';
 import { trialOf } from './rounds';
-import { filledIn, showDefaults, showingDefaults, showNewEntries } from './shown';
+import { filledIn, hideDerived, showDefaults, showingDefaults, showNewEntries } from './shown';
 import { statesOf } from './states';
 import { outputFields } from './trial';
 import { TrialPanel } from './TrialPanel';
@@ -132,6 +138,8 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
   const edit = (edited: Process, base = good.value) =>
     attempts.attempt(() => {
       let next = withLookups(withOrigin(withoutOrphans(process, edited)));
+      next = withCorrections(process, withMinimums(process, next));
+      next = hideDerived(process, next, deployed);
       next = withTitle(process, titleIn(good.value), next, titleIn(base));
 
       // A deployed task keeps its fields, and gains only the new entries that it approves.

@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react';
 import { Button } from '../../ui';
 import { isAtMostOnce } from '../model/calls';
-import { defaultTarget } from '../model/decisions/corrections';
+import { backExitFrom, defaultTarget } from '../model/decisions/corrections';
 import {
   isOrdered,
   type Branch,
@@ -191,7 +191,7 @@ function ExitEditor({ place, branch, onChange }: ExitProps) {
   const restored = writable.filter(({ key }) => reversal && keysOf(reversal).includes(key));
   const choose = (kind: Exit['kind'] | 'next') => {
     const outcome = (exit && 'outcome' in exit && exit.outcome) || label;
-    if (kind === 'back') onChange({ kind, to: defaultTarget(place, [], editing) });
+    if (kind === 'back') onChange(backExitFrom(place, branch, editing));
     else onChange(kind === 'next' ? undefined : { kind, outcome, endsRequest });
   };
   return (

@@ -96,7 +96,7 @@ test('a new task shows what is filled by then, but nothing hidden to the request
   const withPage = { ...process, request: { title: '', sees: ['lines'] } };
 
   expect(shownIn(showDefaults(process, ['a', 'b']))).toEqual(['lines', 'lines price gross', '']);
-  expect(shownIn(showDefaults(withPage, ['a', 'b', 'c']))).toEqual(['', 'price', '']);
+  expect(shownIn(showDefaults(withPage, ['a', 'b', 'c']))).toEqual(['', 'price gross', '']);
 });
 
 test('a task shows a new field unless the analyst has chosen its fields', () => {

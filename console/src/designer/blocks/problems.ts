@@ -7,7 +7,9 @@ import { closingMistakes } from '../model/closing';
 import { approvalWarnings } from '../model/decisions/approvals';
 import { outdatedByCorrection } from '../model/decisions/corrections';
 import { doubtfulEndings } from '../model/decisions/endings';
+import { outdatedByEntry } from '../model/decisions/entries';
 import { alwaysUndone, lostEntries } from '../model/decisions/futile';
+import { unfinishedBlocks } from '../model/decisions/unfinished';
 import { unseenEntries } from '../model/decisions/unseen';
 import { interruptedSteps } from '../model/decisions/votes';
 import type { Process } from '../model/process';
@@ -32,6 +34,8 @@ const warningsOf = memoized((design: Design) => [
   ...lostEntries(design),
   ...interruptedSteps(design),
   ...outdatedByCorrection(design),
+  ...outdatedByEntry(design),
+  ...unfinishedBlocks(design),
   ...unseenEntries(design),
   ...doubtfulSteps(design),
   ...doubtfulEndings(design),

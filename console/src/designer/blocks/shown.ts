@@ -1,9 +1,21 @@
 // The fields that a task shows until the analyst chooses others.
 import { isEqual } from '../edit/changes';
 import { entriesBefore } from '../model/decisions/unseen';
-import { REQUEST, type Process, type Ref } from '../model/process';
+import { inputsOf } from '../model/formula';
+import { isComputed, REQUEST, type Field, type Process, type Ref } from '../model/process';
 import { allBlocks, isApproval, mapBlocks, replaceBlock } from '../model/tree';
 import { designOf, namedFields, type Design } from './context';
+
+/** Returns the stored fields that the page omits, and from which this field is computed. */
+function hiddenInputs(key: string, { fields, request }: Process): Field[] {
+  const hidden = fields.filter((field) => request && !request.sees.includes(field.key));
+  const sources = new Set(fields.filter((field) => field.key === key && isComputed(field)));
+  for (const source of sources) {
+    const inputs = inputsOf(source, fields);
+    for (const field of hidden) if (inputs.includes(field.key)) sources.add(field);
+  }
+  return [...sources].filter((field) => !isComputed(field));
+}
 
 /** Returns the fields of the task's request or item that can have a value by then. */
 function defaultShown(id: string, design: Design): Ref[] {
@@ -18,8 +30,11 @@ function defaultShown(id: string, design: Design): Ref[] {
     const isHidden = block?.kind === 'ask' && block.hides?.includes(ref);
     if (isAnswer || isHidden || !available?.has(ref)) return false;
 
+    const inputs = page ? hiddenInputs(field.key, design.process) : [];
+    const isLater = field.later || (inputs.length > 0 && inputs.every(({ later }) => later));
+
     // The page has the other fields, unless the analyst has hidden them.
-    if (!field.later) return !page;
+    if (!isLater) return !page;
     // What colleagues and services fill in may be confidential.
     return !isForRequester && !page?.sees.includes(field.key);
   });
@@ -85,4 +100,36 @@ export function showNewEntries(old: Design, next: Process, deployed: ReadonlySet
     const added = after.filter((ref) => !before.includes(ref) && showable.includes(ref));
     return { ...block, show: [...new Set([...kept, ...added])] };
   });
+}
+
+/**
+ * `Balance - Total` would reveal a hidden balance to the requester. If the edit makes a new field
+ * depend on such a value, the field moves from the page into the tasks of the colleagues.
+ */
+export function hideDerived(old: Process, next: Process, deployed: ReadonlySet<Ref>): Process {
+  const { request } = next;
+  if (!request || (old.request && old.fields === next.fields)) return next;
+
+  const reveals = (key: string, process: Process) =>
+    hiddenInputs(key, process).some(({ later }) => later);
+  const key = request.sees.find(
+    (each) => !deployed.has(`${REQUEST}.${each}`) && reveals(each, next) && !reveals(each, old),
+  );
+  if (key === undefined) return next;
+
+  const ref = `${REQUEST}.${key}`;
+  const inputs = hiddenInputs(key, next).map((input) => `${REQUEST}.${input.key}`);
+  const { availability } = designOf(next);
+  const moved = mapBlocks(next, (block) => {
+    if (block.kind !== 'ask' || block.custom || block.requester || block.show.includes(ref))
+      return block;
+
+    const hasValue = availability.blocks.get(block.id)?.before.has(ref);
+    const isHidden = inputs.some((input) => block.hides?.includes(input));
+    return hasValue && !isHidden ? { ...block, show: [...block.show, ref] } : block;
+  });
+
+  // Another field may be computed from this one.
+  const sees = request.sees.filter((each) => each !== key);
+  return hideDerived(old, { ...moved, request: { ...request, sees } }, deployed);
 }

@@ -30,7 +30,7 @@ const HANGS = 'Never answers';
 
 function exampleOf(field: Field, setup: TestSetup): unknown {
   const { type, min = 1, max = Infinity } = field;
-  if (isNumeric(field)) return Math.min(min, max);
+  if (isNumeric(field)) return Math.min(Math.max(min, 1), max);
   if (type === 'list')
     return Array<Data>(Math.min(Math.max(EXAMPLE_ITEMS, min), max)).fill(
       examplesOf(field.columns?.filter(isAsked) ?? [], setup),

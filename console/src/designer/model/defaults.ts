@@ -1,6 +1,14 @@
 // The settings that follow from others. Each edit updates those that the analyst has not chosen.
 import { revoke } from './acceptance';
-import { isAsked, REQUEST, type Field, type Process, type Template } from './process';
+import {
+  isAsked,
+  isNumeric,
+  REQUEST,
+  type Branch,
+  type Field,
+  type Process,
+  type Template,
+} from './process';
 import { namesPeople } from './recipients';
 import { isRequired } from './record';
 import { mapBlocks, placesOf, recordsOf } from './tree';
@@ -45,4 +53,51 @@ export function withoutOrphans(old: Process, next: Process): Process {
     next,
     next.accepted.filter(({ id, about }) => [id, ...about].some(isRemoved)),
   );
+}
+
+/** A "Send back" that lets the requester correct the whole start form follows that form. */
+export function withCorrections(old: Process, next: Process): Process {
+  const askedIn = ({ fields }: Process) => fields.filter(isAsked).map(({ key }) => key);
+  const [before, after] = [askedIn(old), askedIn(next)];
+  if (before.length === 0 || before.join() === after.join()) return next;
+
+  const following = (branch: Branch): Branch => {
+    const { exit } = branch;
+    if (exit?.kind !== 'back' || !before.every((key) => exit.correct?.includes(key))) return branch;
+
+    const others = exit.correct?.filter((key) => !before.includes(key)) ?? [];
+    const keys = [...new Set([...after, ...others])];
+    return { ...branch, exit: { ...exit, correct: keys.length > 0 ? keys : undefined } };
+  };
+  const places = placesOf(next);
+  return mapBlocks(next, (block) =>
+    places.get(block.id)?.records.at(-1) === REQUEST && !block.custom
+      ? { ...block, branches: block.branches.map(following) }
+      : block,
+  );
+}
+
+function bounded(old: Field[], next: Field[], wasOnForm: boolean, isOnForm: boolean): Field[] {
+  return next.map((field) => {
+    const previous = old.find(({ key }) => key === field.key);
+    if (!previous) return field;
+
+    const [wasEntered, isEntered] = [wasOnForm && isAsked(previous), isOnForm && isAsked(field)];
+    if (field.columns)
+      return {
+        ...field,
+        columns: bounded(previous.columns ?? [], field.columns, wasEntered, isEntered),
+      };
+    if (!isNumeric(field)) return field;
+    if (isEntered && field.type !== previous.type) return { ...field, min: 0 };
+
+    // Only a form enforces a minimum, and a formula or a service may give less.
+    return wasEntered && !isEntered && field.min === 0 ? { ...field, min: undefined } : field;
+  });
+}
+
+/** A negative entry passes every upper limit, so a new number of the start form begins at 0. */
+export function withMinimums(old: Process, next: Process): Process {
+  if (old.fields === next.fields) return next;
+  return { ...next, fields: bounded(old.fields, next.fields, true, true) };
 }

@@ -1,6 +1,6 @@
 // The blocks that an analyst can add, as they start.
 import { DONE, type Action, type Block, type Branch, type Exit, type Process } from './process';
-import { allBlocks, newName } from './tree';
+import { newName, usualNotice } from './tree';
 
 const stop = (outcome: string): Exit => ({ kind: 'stop', outcome });
 const body = (label: string): Branch => ({ on: 'body', label, blocks: [] });
@@ -160,9 +160,7 @@ export function newBlock(name: Offered, process: Process, stepTypes: readonly st
   const offer: Offer = PALETTE[name];
   const block: Block = { id: newName(process, name), title: name, ...offer.settings(stepTypes) };
 
-  // People who get a mail for one task expect one for every task.
-  const tasks = allBlocks(process.blocks).filter((each) => each.kind === 'ask');
-  const notify = tasks.find((each) => each.notify)?.notify;
+  const notify = usualNotice(process.blocks);
   return block.kind === 'ask' && notify ? { ...block, notify } : block;
 }
 

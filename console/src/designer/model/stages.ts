@@ -10,7 +10,7 @@ import {
   type Process,
 } from './process';
 import { formId, parseName } from './taskNames';
-import { allBlocks, hasAnswer, ownBlocks, writtenBy, type Place } from './tree';
+import { allBlocks, hasAnswer, ownBlocks, usualNotice, writtenBy, type Place } from './tree';
 
 export interface Sender {
   block: Block;
@@ -96,7 +96,7 @@ export function correctionOf(
     title: 'Correct your request',
     subject: '',
     requester: true,
-    notify: block.kind === 'ask' ? block.notify : undefined,
+    notify: block.kind === 'ask' ? block.notify : usualNotice(blocks),
     users: [],
     groups: [],
     except: [],

@@ -98,6 +98,12 @@ export const isRefusal = (branch: Branch) =>
 export const isApproval = (block: Block) =>
   block.kind === 'ask' && !block.requester && block.branches.some(isRefusal);
 
+/** People who get a mail for one task expect one for every task. Returns that mail's step type. */
+export const usualNotice = (blocks: Block[]) =>
+  allBlocks(blocks)
+    .filter((block) => block.kind === 'ask')
+    .find(({ notify }) => notify)?.notify;
+
 export const changesSystem = (block: Block) =>
   block.kind === 'step' && block.action.type !== 'mail' && !isRead(block.action);
 

@@ -2,7 +2,7 @@
 // first block that used it. For example, a Choice that limits a salary must run again.
 import { doubtful } from '../acceptance';
 import type { Mistake } from '../check';
-import { isAsked, REQUEST, type Block, type Exit, type Ref } from '../process';
+import { isAsked, REQUEST, type Block, type Branch, type Exit, type Ref } from '../process';
 import {
   allBlocks,
   blocksBefore,
@@ -23,7 +23,7 @@ interface Use {
 }
 
 /** Returns the uses of these fields, also through formulas, before or beside the place. */
-function usesBefore(place: Place, keys: string[], subject: Subject): Use[] {
+export function usesBefore(place: Place, keys: string[], subject: Subject): Use[] {
   const { process, places } = subject;
   const cells = cellsOf(process, places);
   const earlier = [...blocksBefore(place), ...blocksBeside(place)];
@@ -72,6 +72,32 @@ export function backExit(place: Place, subject: Subject): Exit {
   const position = place.targets.findIndex(({ id }) => id === approval);
   const form = place.targets.slice(0, position).findLast(({ kind }) => kind === 'ask');
   return { kind: 'back', to: form?.id ?? approval };
+}
+
+/**
+ * Returns the "Send back" with which an existing branch starts. A case or a refusal would recur
+ * with the same values, so the requester corrects those, unless someone else has entered one.
+ */
+export function backExitFrom(place: Place, { on }: Branch, subject: Subject): Exit {
+  const { process, places } = subject;
+  const plain: Exit = { kind: 'back', to: defaultTarget(place, [], subject) };
+  const recurs = on === 'case' || on === 'otherwise' || on === 'error';
+  if (!recurs || !process.request || place.records.at(-1) !== REQUEST) return plain;
+
+  const cells = cellsOf(process, places);
+  const used = usedBy(place.block, subject).flatMap(cells.sent);
+  const isUsed = (key: string) =>
+    cells.written(`${REQUEST}.${key}`).some((cell) => used.includes(cell));
+  const entered = blocksBefore(place)
+    .filter(({ kind }) => kind !== 'step')
+    .flatMap(writtenBy);
+  const correct = process.fields
+    .filter(isAsked)
+    .map(({ key }) => key)
+    .filter(isUsed);
+  if (correct.length === 0 || entered.some(isUsed)) return plain;
+
+  return { kind: 'back', to: defaultTarget(place, correct, subject), correct };
 }
 
 export function outdatedByCorrection(subject: Subject): Mistake[] {

@@ -214,6 +214,7 @@ test('"Send back" restores an entry, and offers it again until the field changes
     EXTEND,
     person('check', { fields: ['nights'] }),
     deciding('boss', [], [back('pay')]),
+    sending('settle', 'rent'),
   ];
   const entering = (prefill: number, nights: number) => ({
     with: { defaults: { nights: prefill } },
@@ -225,6 +226,7 @@ test('"Send back" restores an entry, and offers it again until the field changes
     extend: [entering(3, 60), entering(60, 3)],
     check: [entering(60, 60), entering(3, 3)],
     boss: [NO, YES],
+    settle: receiving({ rent: 1200 }),
   });
 });
 

@@ -28,9 +28,11 @@ import {
   continuing,
   isClosing,
   replaceBlock,
+  writtenBy,
   type Place,
 } from '../tree';
 import type { Subject } from './approvals';
+import { recordOf, releasedBy } from './uses';
 
 export type EndingKind = Exclude<Exit['kind'], 'back'>;
 
@@ -202,6 +204,34 @@ function effectOf(step: Block & Step, way: Way, { places }: Subject): Effect {
   };
 }
 
+/** Returns the mails that have given an outsider a result which this ending undoes. */
+function outdatedMails(way: Way, effects: Effect[], subject: Subject): Effect[] {
+  const { name, about, passed, own = [] } = way;
+  const mails = allBlocks(subject.process.blocks)
+    .filter((block) => block.kind === 'step')
+    .filter(({ action, undo }) => action.type === 'mail' && !undo);
+  const addressOf = ({ action }: Step) => (action.type === 'mail' ? action.to : '');
+  const informed = mails.filter((mail) => own.includes(mail) || isClosing(mail)).map(addressOf);
+  const undone = effects
+    .filter(({ isUndone }) => isUndone)
+    .flatMap(({ step }) => writtenBy(step).map((key) => `${recordOf(step, subject)}.${key}`));
+
+  // A requester has time to withdraw only while the request waits.
+  const waits = passed.flatMap(({ id, kind }) =>
+    kind === 'ask' || kind === 'wait' ? (subject.places.get(id) ?? []) : [],
+  );
+  const earlier = way.withKind ? passed : waits.flatMap(blocksBefore);
+
+  return mails
+    .filter((mail) => earlier.includes(mail) && !informed.includes(addressOf(mail)))
+    .filter((mail) => releasedBy(mail, subject).some((ref) => undone.includes(ref)))
+    .map((step) => ({
+      step,
+      isUndone: false,
+      doubt: { id: step.id, topic: 'stays', about, text: `It stays after "${name}".` },
+    }));
+}
+
 export function processEndings(subject: Subject): Ending[] {
   const { process, places } = subject;
   const all = allBlocks(process.blocks);
@@ -222,12 +252,12 @@ export function processEndings(subject: Subject): Ending[] {
   ];
 
   const steps = all.filter(hasEffect);
-  return ways.map((way) => ({
-    ...way,
-    effects: steps
+  return ways.map((way) => {
+    const effects = steps
       .filter((step) => way.passed.includes(step))
-      .map((step) => effectOf(step, way, subject)),
-  }));
+      .map((step) => effectOf(step, way, subject));
+    return { ...way, effects: [...effects, ...outdatedMails(way, effects, subject)] };
+  });
 }
 
 /** Returns one warning for each step that stays, or is undone late, without the analyst's word. */
