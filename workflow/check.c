@@ -7,6 +7,7 @@
 #include "workflow/engine.h"
 #include "workflow/gate/gate.h"
 #include "workflow/rows/changes.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
@@ -569,6 +570,30 @@ static void check_versions(struct check *check)
     }
 }
 
+/* The run has exactly the pages that its header lists. Paging in all operations leaves no count and
+ * no pin, and the other checks then cover those operations too. */
+static void check_pages(struct check *check)
+{
+    const struct view *view = check->rows.view;
+    const struct paging *paging = run_paging(&check->row);
+    const size_t listed_count = paging != NULL ? paging->pages.count : 0;
+    struct row *rows = arena_array(&check->arena, listed_count + 1, sizeof *rows);
+    size_t count;
+    assert(rows != NULL);
+
+    enum pawl_error error = view->scan(
+        view->self, TABLE_TAKEN, key_code_page(&check->arena, check->run, 0),
+        key_code_page(&check->arena, check->run, UINT32_MAX), listed_count + 1, rows, &count);
+    assert(error == PAWL_OK && count == listed_count);
+
+    error = pages_merge_all(&check->rows, check->run, &check->row);
+    assert(error == PAWL_OK);
+    for (uint32_t which = 0; which < PAGED_COUNTS; which++)
+        assert(paged_count(&check->row, which) == 0);
+    for (size_t i = 0; i < check->row.values.count; i++)
+        assert(((const struct live_value *)check->row.values.elements)[i].pin_count == 0);
+}
+
 void wf_check(struct engine *engine, const struct view *view, struct id128 run)
 {
     struct check check = {.run = run};
@@ -585,6 +610,8 @@ void wf_check(struct engine *engine, const struct view *view, struct id128 run)
     }
     error = wf_definition_get(engine, &check.rows, &check.row, &check.definition, NULL);
     assert(error == PAWL_OK);
+    if (check.row.code.count > 0)
+        check_pages(&check);
     bool is_open = run_status_is_open(check.row.status);
     if (is_open)
         check_open(&check);

@@ -112,7 +112,7 @@ static enum pawl_error handout_rebuild(const struct changes *rows, struct handou
                                        struct msg_handout *handout_out)
 {
     struct run_row instance;
-    TRY(find_run(rows, handout.run, &instance));
+    TRY(find_header(rows, handout.run, &instance));
     const struct step_row *awaited = awaited_step(&instance, handout.step);
     if (awaited == NULL || !step_is_out_under(awaited, fence))
         return PAWL_E_CORRUPT;

@@ -282,7 +282,7 @@ enum pawl_error filter_details_find(const struct filter *filter, const struct ch
         TRY(run_causes_find(rows, run->id, run->row, &run->causes));
     if (id128_is_none(run->row->parent.run) || !filter_has_subject(filter, OF_PARENT))
         return PAWL_OK;
-    const enum pawl_error error = find_run(rows, run->row->parent.run, &parent);
+    const enum pawl_error error = find_header(rows, run->row->parent.run, &parent);
     if (error == PAWL_OK && bytes_equal(parent.namespace_name, run->row->namespace_name))
         run->parent_id = parent.workflow_id;
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;

@@ -178,7 +178,7 @@ static enum pawl_error run_find(struct feed *feed, struct id128 id,
     const size_t place = id.byte[sizeof id.byte - 1] % RUNS_KEPT;
     struct query_run *run = &feed->runs[place].run;
     if (!id128_equal(run->id, id)) {
-        const enum pawl_error error = find_run(&feed->query->rows, id, &run->row);
+        const enum pawl_error error = find_header(&feed->query->rows, id, &run->row);
         if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
             return error;
         run->id = id;

@@ -7,6 +7,7 @@
 #include "workflow/query/scan/candidates.h"
 #include "workflow/query/scan/details.h"
 #include "workflow/query/scan/names.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
 
 enum {
@@ -56,6 +57,7 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
         (page->namespace_name.size > 0 &&
          !bytes_equal(page->namespace_name, run.row.namespace_name)))
         return PAWL_OK;
+    TRY(pages_merge_all(&(struct changes){.view = view, .arena = &page->row}, id, &run.row));
     TRY(attributes_get(query, page, &run, &filtered.attributes));
     TRY(candidate_check(&page->search, page->filter, filtered, &page->row, &is_wanted));
     if (!is_wanted)

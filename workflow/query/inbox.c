@@ -7,6 +7,7 @@
 #include "workflow/query/people/directory.h"
 #include "workflow/query/people/request_view.h"
 #include "workflow/query/people/task_search.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/forms/past_decision.h"
 #include "workflow/run/state/human.h"
@@ -18,11 +19,13 @@ static enum pawl_error task_find(struct query *query, struct bytes space, struct
                                  uint32_t number, struct open_task *found)
 {
     const struct run_row *row = &found->run.row;
-    const enum pawl_error error = find_run(&query->rows, run, &found->run.row);
+    const enum pawl_error error = find_header(&query->rows, run, &found->run.row);
     found->run.id = run;
     found->step = NULL;
     if (error != PAWL_OK || !bytes_equal(row->namespace_name, space))
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    TRY(pages_merge(&query->rows, run, &found->run.row,
+                    (struct stub_filter){stub_has_timer, &number, .is_unique = true}));
     const struct token_row *tokens = row->tokens.elements;
     for (size_t i = 0; i < row->tokens.count && found->step == NULL; i++) {
         bool is_found;

@@ -144,7 +144,7 @@ static enum pawl_error incident_pack(struct query *query, const struct incident_
     struct run_row run;
     struct incident_row incident;
     char cause[17];
-    TRY(find_run(&query->rows, stopped->run, &run));
+    TRY(find_header(&query->rows, stopped->run, &run));
     TRY(changes_get_row(&query->rows, TABLE_INCIDENT,
                         key_run_number(query->arena, stopped->run, stopped->incident),
                         &schema_incident_row, &incident));

@@ -94,7 +94,7 @@ static enum pawl_error query_open(struct query *query, struct id128 run, bool is
     struct incident_row incident;
     uint32_t number = 0;
     if (is_told)
-        TRY(find_run(&query->rows, run, &row));
+        TRY(find_header(&query->rows, run, &row));
     const struct token_row *tokens = is_told ? row.tokens.elements : NULL;
     for (size_t i = 0; is_told && i < row.tokens.count; i++)
         number = tokens[i].incident != 0 ? tokens[i].incident : number;

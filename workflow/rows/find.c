@@ -1,6 +1,6 @@
 #include "workflow/rows/find.h"
 
-enum pawl_error find_run(const struct changes *rows, struct id128 run, struct run_row *row_out)
+enum pawl_error find_header(const struct changes *rows, struct id128 run, struct run_row *row_out)
 {
     struct bytes value;
     struct run_row row;
@@ -84,27 +84,10 @@ enum pawl_error find_addressed(const struct changes *rows, struct bytes namespac
     struct run_row row;
     TRY(changes_get_row(rows, TABLE_REQUEST, key_run(rows->arena, id), &schema_request_row,
                         &request));
-    TRY(find_run(rows, request.run, &row));
+    TRY(find_header(rows, request.run, &row));
     if (!row.is_named_child || !bytes_equal(row.namespace_name, namespace_name))
         return PAWL_E_NOT_FOUND;
     *run_out = request.run;
-    return PAWL_OK;
-}
-
-enum pawl_error find_child(const struct changes *rows, struct id128 parent, struct id128 child,
-                           struct id128 *run_out, struct run_row *row_out)
-{
-    struct request_row request;
-    struct run_row row;
-    TRY(changes_get_row(rows, TABLE_REQUEST, key_run(rows->arena, child), &schema_request_row,
-                        &request));
-    if (id128_is_none(request.run)) /* it never began */
-        return PAWL_E_NOT_FOUND;
-    TRY(find_run(rows, request.run, &row));
-    if (!id128_equal(row.parent.run, parent)) /* a fork has the past of another run */
-        return PAWL_E_NOT_FOUND;
-    *run_out = request.run;
-    *row_out = row;
     return PAWL_OK;
 }
 

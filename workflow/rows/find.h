@@ -8,6 +8,10 @@
 /* The header of a run. PAWL_E_NOT_FOUND, PAWL_E_NOT_LOADED, PAWL_E_CORRUPT, PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error find_run(const struct changes *rows, struct id128 run,
                                   struct run_row *row_out);
+/* Like find_run, but without the operations and lanes that are paged out (code/pages.h). Those have
+ * no incident, and no step that is ready or assigned to a worker. */
+MUST_USE enum pawl_error find_header(const struct changes *rows, struct id128 run,
+                                     struct run_row *row_out);
 /* How it has ended. The same errors. */
 MUST_USE enum pawl_error find_ending(const struct changes *rows, struct id128 run,
                                      struct ending *ending_out);

@@ -4,6 +4,7 @@
 
 #include "proto/codec/codec_delta.h"
 #include "proto/codec/codec_loops.h"
+#include "workflow/rows/code/pages.h"
 
 /* A fence among the fields around it, with four keys: most rows of a step have two. */
 #define FENCE(structure, member, key)                                                              \
@@ -146,6 +147,7 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, is_postponed, 60, FIELD_BOOL),
     FIELD(struct token_row, replaced_key, 70, FIELD_STRING),
     FIELD(struct token_row, replaced_may_have_effect, 71, FIELD_BOOL),
+    FIELD(struct token_row, order, 72, FIELD_U32),
 };
 SCHEMA_LOOPS(token)
 const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
@@ -156,6 +158,7 @@ static const struct field live_value_fields[] = {
     FIELD(struct live_value, inlined, 3, FIELD_BINARY),
     FIELD(struct live_value, is_lasting, 4, FIELD_BOOL),
     FIELD(struct live_value, is_patch, 5, FIELD_BOOL),
+    FIELD(struct live_value, pin_count, 6, FIELD_U32),
 };
 SCHEMA_LOOPS(live_value)
 static const struct schema schema_live_value =
@@ -245,9 +248,44 @@ static const struct field operation_fields[] = {
     FIELD(struct code_operation, has_stopped, 26, FIELD_BOOL),
     FIELD(struct code_operation, is_harmless, 27, FIELD_BOOL),
     FIELD(struct code_operation, attempt_timeout_us, 28, FIELD_U64),
+    FIELD(struct code_operation, frees_slot, 29, FIELD_BOOL),
 };
 static const struct schema schema_operation =
     SCHEMA("operation", struct code_operation, operation_fields);
+
+static const struct field paged_operation_fields[] = {
+    FIELD(struct paged_operation, operation, 1, FIELD_MESSAGE, .schema = &schema_operation),
+    FIELD(struct paged_operation, lane, 2, FIELD_MESSAGE, .is_list = true, .schema = &schema_token),
+    FIELD(struct paged_operation, pinned_values, 3, FIELD_U32, .is_list = true),
+    FIELD(struct paged_operation, own_values, 4, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_live_value),
+};
+const struct schema schema_paged_operation =
+    SCHEMA("paged-operation", struct paged_operation, paged_operation_fields);
+
+static const struct field page_row_fields[] = {
+    FIELD(struct page_row, stubs, 1, FIELD_BINARY),
+    FIELD(struct page_row, bodies, 2, FIELD_BINARY),
+};
+const struct schema schema_page_row = SCHEMA("page-row", struct page_row, page_row_fields);
+
+static const struct field listed_page_fields[] = {
+    FIELD(struct listed_page, number, 1, FIELD_U32),
+    FIELD(struct listed_page, row_bytes, 2, FIELD_U32),
+    FIELD(struct listed_page, present, 3, FIELD_U64),
+};
+static const struct schema schema_listed_page =
+    SCHEMA("listed-page", struct listed_page, listed_page_fields);
+
+static const struct field paging_fields[] = {
+    FIELD(struct paging, pages, 1, FIELD_MESSAGE, .is_list = true, .schema = &schema_listed_page),
+    FIELD(struct paging, counts, 2, FIELD_U32, .is_list = true),
+    FIELD(struct paging, page_last, 3, FIELD_U32),
+    FIELD(struct paging, order_last, 4, FIELD_U32),
+    FIELD(struct paging, searched.index, 5, FIELD_U64),
+    FIELD(struct paging, searched.ordinal, 6, FIELD_U32),
+};
+const struct schema schema_paging = SCHEMA("paging", struct paging, paging_fields);
 
 static const struct field code_queue_fields[] = {
     FIELD(struct code_queue, count, 1, FIELD_U32),
@@ -292,6 +330,7 @@ static const struct field code_row_fields[] = {
     FIELD(struct code_row, is_cancel_first, 28, FIELD_BOOL),
     FIELD(struct code_row, oversized_state, 29, FIELD_U32),
     FIELD(struct code_row, accepted, 30, FIELD_STRING),
+    FIELD(struct code_row, paging, 31, FIELD_MESSAGE, .is_list = true, .schema = &schema_paging),
 };
 const struct schema schema_code_row = SCHEMA("code-row", struct code_row, code_row_fields);
 
@@ -417,6 +456,7 @@ enum pawl_error run_row_read(struct bytes value, struct arena *arena, struct run
     }
     if (error != PAWL_OK)
         return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
+    row.has_lanes |= run_paging(&row) != NULL;
     row.is_unnamed = row.workflow_id.size == 0;
     if (row.is_unnamed) {
         id128_format(row.request, text);
@@ -664,6 +704,7 @@ static const struct field journal_event_fields[] = {
     FIELD(struct journal_event, is_inferred, 29, FIELD_BOOL),
     FIELD(struct journal_event, warning, 30, FIELD_STRING),
     FIELD(struct journal_event, original_task, 31, FIELD_STRING),
+    FIELD(struct journal_event, frees_slot, 32, FIELD_BOOL),
 };
 SCHEMA_LOOPS(journal_event)
 static const struct schema schema_journal_event =

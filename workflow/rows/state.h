@@ -265,6 +265,8 @@ struct token_row {
     /* The step that a migration has discarded, until the token moves; from LEVEL_EFFECT_FACTS. */
     struct bytes replaced_key;
     bool replaced_may_have_effect;
+
+    uint32_t order; /* among the lanes of a function with pages; 0: after all numbered ones */
 };
 
 /* The innermost task. */
@@ -283,7 +285,8 @@ struct live_value {
     uint32_t size;
     struct bytes inlined; /* the value, when it has no row of its own */
     bool is_lasting;
-    bool is_patch; /* its row refers to other rows */
+    bool is_patch;      /* its row refers to other rows */
+    uint32_t pin_count; /* references from operations that are paged out (code/pages.h) */
 };
 
 struct pending_undo {
@@ -654,6 +657,7 @@ struct journal_event {
     uint8_t effect;    /* EV_STEP_FAILED: enum step_effect, of this attempt; then also: */
     bool is_retryable; /* another attempt can help */
     bool is_inferred;  /* the worker has not stated the effect */
+    bool frees_slot;   /* EV_STEP_DETACHED: as in struct code_operation; a replay does the same */
     struct bytes task; /* pointer */
     struct bytes type; /* step type; what a person asked for */
     struct bytes by;   /* that person, by his own word */
@@ -769,6 +773,7 @@ struct code_operation {
     uint64_t attempt_timeout_us; /* of a step; 0: none */
     struct bytes child_id;       /* the workflow ID of a child; empty: it is generated */
     bool has_argument_row;       /* which the end of its lane deletes */
+    bool frees_slot;             /* its step was detached, so another step can start */
     /* A `stop` is a sleep that ends early when the worker of a cancelled step reports. */
     uint32_t stopping_step; /* the number of that step; 0: it is no `stop` */
     bool has_stopped;
@@ -826,6 +831,7 @@ struct code_row {
     struct id128 first;       /* the run with which the continuations began; none: this one */
     struct id128 next;        /* the run that has its unconsumed signals; none: no run has */
     struct bytes accepted;    /* digests of changed arguments (run/repair/arguments.h) */
+    struct list paging;       /* one struct paging if it has pages (code/pages.h); else empty */
 };
 
 extern const struct schema schema_run_row, schema_ending, schema_step_row, schema_undo_row,

@@ -24,7 +24,7 @@ static inline bool functions_is_turn(const struct msg_handout *handout)
 /* Adds the turn that the report of this assignment carries, if there is one. */
 void functions_script(struct sim *sim, const struct msg_handout *handout,
                       struct step_script *script);
-/* Answers a turn step of the workflow SIM_WIDE. */
+/* Answers a turn step of the workflow SIM_WIDE, or of one of its children. */
 void functions_wide_script(struct sim *sim, const struct msg_handout *handout,
                            struct step_script *script);
 

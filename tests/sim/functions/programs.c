@@ -244,7 +244,7 @@ void functions_script(struct sim *sim, const struct msg_handout *handout,
     char fence[FENCE_TEXT_BYTES];
     if (!is_turn && (number == 1 || number > CARRIED_TURNS_MAX))
         return;
-    if (bytes_equal(handout->workflow_id, BYTES_LITERAL(SIM_WIDE))) {
+    if (bytes_have_prefix(handout->workflow_id, BYTES_LITERAL(SIM_WIDE))) {
         functions_wide_script(sim, handout, script);
         return;
     }

@@ -6,6 +6,7 @@
 #include "tests/sim/functions/functions.h"
 
 enum { SAGA_COUNT = 6, SIGNAL_COUNT = 16, ENTITY_COUNT = 2, PAUSE_US_MAX = 1500000 };
+enum { WIDE_EVENT_COUNT = 8 };
 
 /* The effect ledger looks steps up by their paths. So a step with options of its own has the name
  * of a call that tells the ledger what to expect. */
@@ -62,6 +63,13 @@ static void wide_add(struct workload *workload, struct random *random, struct in
     (void)snprintf(intent.workflow_id, sizeof intent.workflow_id, SIM_WIDE);
     intent_chain(workload, random, &intent);
 
+    for (uint32_t i = 0; i < WIDE_EVENT_COUNT; i++) {
+        struct intent event = {.kind = REQUEST_PUBLISH, .workflow_id = SIM_WIDE, .step = i};
+        event.at_us = intent.at_us + random_below(random, 3) * PAUSE_US_MAX;
+        event.input = (int32_t)random_below(random, 5);
+        intent_chain(workload, random, &event);
+    }
+
     intent.kind = REQUEST_CONTROL;
     intent.act = CONTROL_PAUSE;
     intent.at_us += random_below(random, 4 * PAUSE_US_MAX);
@@ -81,7 +89,8 @@ void workload_add_functions(struct workload *workload, const struct random *root
         return;
     intent_chain(workload, &random, &deploy);
 
-    for (uint32_t i = 0; i < SAGA_COUNT + SIGNAL_COUNT; i++) {
+    /* The random functions use options that the previous cluster version lacks. */
+    for (uint32_t i = 0; i < SAGA_COUNT + SIGNAL_COUNT && !plan->upgrades_functions; i++) {
         const bool is_saga = i < SAGA_COUNT;
         struct intent intent = deploy;
         intent.kind = is_saga ? REQUEST_START : REQUEST_SIGNAL;
@@ -99,6 +108,6 @@ void workload_add_functions(struct workload *workload, const struct random *root
     }
 
     deploy.at_us = random_between(&random, plan->start_from_us, plan->start_until_us);
-    if (random_chance(&random, 250000))
+    if (plan->upgrades_functions || random_chance(&random, 250000))
         wide_add(workload, &random, deploy);
 }

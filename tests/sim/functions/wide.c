@@ -2,24 +2,28 @@
  *
  * 1. Its first turns issue all operations. Later turns cancel a few, which may still be queued.
  * 2. An outcome of an operation that is not open fails the simulation.
- * 3. It returns when none is open, so a lost operation keeps the run from finishing.
+ * 3. It returns when none is open, so a lost operation keeps the run from finishing. Only listens
+ *    are exempt, because their events may never come; check/engine/hearing.c judges those.
+ * 4. It leaves a few errors uncaught, so that the mender repairs lanes among paged ones.
  */
 #include <assert.h>
 #include <stdio.h>
 
 #include "proto/messages/fence_text.h"
+#include "proto/value/counted.h"
 #include "tests/sim/functions/functions.h"
 #include "tests/sim/sim.h"
 #include "workflow/definition/read/node.h"
 
-enum { OPERATIONS = 180, ISSUED_PER_TURN = 90, SIGNAL_SPACING = 30, SLEEP_MS_MAX = 3000 };
+enum { OPERATIONS = 210, ISSUED_PER_TURN = 105, SIGNAL_SPACING = 30, WAIT_SPACING = 11 };
+enum { SLEEP_MS_MAX = 3000, UPGRADE_SLEEP_MS_MAX = 50000 };
 
 /* The books after one turn. The next turn step tells by its fence which turn was accepted. */
 struct wide_books {
     const struct wide_books *older;
     char fence[FENCE_TEXT_BYTES];
     bool is_open[OPERATIONS + 1];
-    uint32_t last_id, open_count;
+    uint32_t last_id, open_count; /* that count omits the listens */
     uint64_t started_ms;
 };
 
@@ -29,6 +33,7 @@ struct wide_turn {
     struct wide_books *books;
     struct buffer events;
     uint32_t event_count;
+    uint64_t uncaught_id;
 };
 
 static uint64_t number_of(struct bytes map, const char *key)
@@ -64,22 +69,46 @@ static void command_open(struct wide_turn *turn, const char *command, uint32_t m
     pack_pair_string(&turn->events, "command", bytes_string(command));
 }
 
+static bool is_listen(uint64_t id)
+{
+    return id % WAIT_SPACING == 1;
+}
+
+/* Before an upgrade, the waits are long enough to outlast it. */
+static void sleep_open(struct wide_turn *turn, uint64_t from_ms)
+{
+    const uint64_t ms_max =
+        turn->sim->plan.upgrades_functions ? UPGRADE_SLEEP_MS_MAX : SLEEP_MS_MAX;
+    command_open(turn, "sleep", 3);
+    pack_pair_string(&turn->events, "name", BYTES_LITERAL("nap"));
+    pack_pair_unsigned(&turn->events, "until", from_ms + random_below(&turn->random, ms_max));
+}
+
 static void operation_issue(struct wide_turn *turn)
 {
     struct buffer *out = &turn->events;
     const uint32_t id = ++turn->books->last_id;
     turn->books->is_open[id] = true;
-    turn->books->open_count++;
+    turn->books->open_count += !is_listen(id);
 
-    if (id % SIGNAL_SPACING == 0) {
+    if (is_listen(id)) {
+        command_open(turn, "listen", 3);
+        pack_pair_string(out, "type", BYTES_LITERAL("news"));
+        pack_text(out, "correlate");
+        pack_map(out, 1);
+        pack_pair_unsigned(out, "data.n", id % 5);
+    } else if (id % WAIT_SPACING == 2) {
+        char child[32];
+        (void)snprintf(child, sizeof child, SIM_WIDE "-%u", id);
+        command_open(turn, "child", 3);
+        pack_pair_string(out, "workflow", BYTES_LITERAL(SIM_FUNCTION));
+        pack_pair_string(out, "workflowId", bytes_string(child));
+    } else if (id % SIGNAL_SPACING == 0) {
         command_open(turn, "signal", 3);
         pack_pair_string(out, "workflowId", BYTES_LITERAL("missing"));
         pack_pair_string(out, "type", BYTES_LITERAL("news"));
     } else if (id % 2 == 0) {
-        command_open(turn, "sleep", 3);
-        pack_pair_string(out, "name", BYTES_LITERAL("nap"));
-        pack_pair_unsigned(out, "until",
-                           turn->books->started_ms + random_below(&turn->random, SLEEP_MS_MAX));
+        sleep_open(turn, turn->books->started_ms);
     } else {
         const struct bytes call = bytes_string(id % 5 == 0 ? "book" : "plain");
         char work[32];
@@ -100,7 +129,7 @@ static bool operation_close(struct wide_books *books, uint64_t id)
     if (id > OPERATIONS || !books->is_open[id])
         return false;
     books->is_open[id] = false;
-    books->open_count--;
+    books->open_count -= !is_listen(id);
     return true;
 }
 
@@ -133,8 +162,14 @@ static void events_add(struct wide_turn *turn, struct bytes offer)
 {
     struct node_elements inputs = node_elements_of(value_map_part(offer, BYTES_LITERAL("inputs")));
     const bool has_unsent = value_map_is_true(offer, BYTES_LITERAL("more"));
-    for (struct bytes input; !has_unsent && node_element_next(&inputs, &input);)
+    for (struct bytes input; !has_unsent && node_element_next(&inputs, &input);) {
+        if (value_map_part(input, BYTES_LITERAL("error")).size > 0 &&
+            random_chance(&turn->random, 100000)) {
+            turn->uncaught_id = number_of(input, "id");
+            return;
+        }
         input_consume(turn, input);
+    }
 
     for (uint32_t i = 0; i < ISSUED_PER_TURN && turn->books->last_id < OPERATIONS; i++)
         operation_issue(turn);
@@ -143,25 +178,47 @@ static void events_add(struct wide_turn *turn, struct bytes offer)
         command_open(turn, "return", 0);
 }
 
+/* A child sleeps once. */
+static void child_events_add(struct wide_turn *turn, struct bytes offer)
+{
+    struct node_elements inputs = node_elements_of(value_map_part(offer, BYTES_LITERAL("inputs")));
+    uint64_t now_ms = 0;
+    for (struct bytes input; node_element_next(&inputs, &input); turn->event_count++) {
+        pack_value(&turn->events, input);
+        now_ms = number_of(input, "at");
+    }
+
+    if (number_of(offer, "turn") > 0) {
+        command_open(turn, "return", 0);
+        return;
+    }
+    sleep_open(turn, now_ms);
+    pack_pair_unsigned(&turn->events, "id", 1);
+}
+
 void functions_wide_script(struct sim *sim, const struct msg_handout *handout,
                            struct step_script *script)
 {
     const uint64_t number = number_of(handout->input, "turn") + 1;
     struct wide_turn turn = {.sim = sim, .books = books_open(&sim->workload, handout)};
     turn.random = random_fork_named(&sim->root, bytes_string(turn.books->fence));
-    events_add(&turn, handout->input);
+    const bool is_child = !bytes_equal(handout->workflow_id, BYTES_LITERAL(SIM_WIDE));
+    (is_child ? child_events_add : events_add)(&turn, handout->input);
 
     struct buffer out = {0};
-    pack_map(&out, number == 1 ? 5 : 4);
+    const struct counted members = counted_map(&out);
+    if (turn.uncaught_id != 0)
+        pack_pair_unsigned(&out, "uncaught", turn.uncaught_id);
     if (number == 1)
         pack_pair_unsigned(&out, "rules", 2);
     pack_pair_unsigned(&out, "number", number);
     pack_pair_string(&out, "previous", value_map_string(handout->input, BYTES_LITERAL("fence")));
     pack_text(&out, "more");
-    pack_bool(&out, turn.books->last_id < OPERATIONS);
+    pack_bool(&out, !is_child && turn.books->last_id < OPERATIONS);
     pack_text(&out, "events");
     pack_array(&out, turn.event_count);
     buffer_append(&out, turn.events.data, turn.events.size);
+    counted_close(members);
 
     *script = (struct step_script){.duration_us = (uint32_t)random_below(&turn.random, 200000),
                                    .outcome = REPORT_COMPLETED,

@@ -407,6 +407,8 @@ static enum pawl_error new_replica(struct sim_node *node, const struct replica_r
                           (plan->workloads & mix_needing(NEEDS_NEW_NODES)) == 0;
     const bool needs_version = plan->change == CHANGE_STANDBY;
     node->level = is_earlier && is_mixed && !needs_version ? 0 : RELEASE_LEVEL;
+    if (is_earlier && plan->upgrades_functions && !node->sim->restoration.is_done)
+        node->level = LEVEL_WAITING_ROWS - 1;
     struct replica_options options = {
         .cluster = node->sim->chain.cluster,
         .node = node->index + 1,

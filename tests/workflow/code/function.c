@@ -163,6 +163,16 @@ void control(const char *id, enum control_act act)
         fail_msg("%s", driven.decision.diag.text);
 }
 
+void paid_publish(uint32_t n)
+{
+    const struct command command = {
+        .kind = CMD_PUBLISH,
+        .request = world_id(driven.index << 32),
+        .publish = {.namespace_name = BYTES_LITERAL("test"),
+                    .event = json(text("{'type': 'paid', 'data': {'n': %u}}", n))}};
+    assert_int_equal(world_decide(&driven, &command)->rejection, PAWL_OK);
+}
+
 /* ---- looking ---- */
 
 #define INPUTS                                                                                     \

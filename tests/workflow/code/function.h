@@ -51,6 +51,8 @@ void carry(const char *id, uint32_t operation, const char *events);
 void complete(const char *id, uint32_t operation);
 void fail_step(const char *id, uint32_t operation, struct msg_fault fault);
 void control(const char *id, enum control_act act);
+/* Publishes an event of the type `paid` with the data {n}, and fires no timer. */
+void paid_publish(uint32_t n);
 
 /* Returns the inputs of the turn step that is out, such as "result 1,signal add", or "none". */
 const char *offered(const char *id);

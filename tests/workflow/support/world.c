@@ -83,6 +83,7 @@ static enum pawl_error view_get(void *self, enum row_table table, struct bytes k
 {
     struct world *world = self;
     assert(key.size <= ROW_KEY_BYTES_MAX);
+    world->cost.read_count++;
     if (misses(world))
         return PAWL_E_NOT_LOADED;
     return world_get(world, table, key, value_out) ? PAWL_OK : PAWL_E_NOT_FOUND;
@@ -94,6 +95,7 @@ static enum pawl_error view_scan(void *self, enum row_table table, struct bytes 
 {
     struct world *world = self;
     const struct view shelf = shelf_view(&world->shelf);
+    world->cost.read_count++;
     if (misses(world))
         return PAWL_E_NOT_LOADED;
     return shelf.scan(shelf.self, table, begin, end, row_max, rows_out, count_out);
@@ -280,8 +282,13 @@ void world_adopt(struct world *world, const struct decision *decision)
 {
     if (world->is_checked_inside)
         told_check(world, decision);
-    for (size_t i = 0; i < decision->write_count; i++)
+    for (size_t i = 0; i < decision->write_count; i++) {
         row_write(world, &decision->writes[i]);
+        world->cost.written_bytes += decision->writes[i].key.size + decision->writes[i].value.size;
+    }
+    world->cost.write_count += decision->write_count;
+    if (decision->write_count > world->cost.writes_max)
+        world->cost.writes_max = decision->write_count;
     for (size_t i = 0; i < decision->handout_count; i++)
         handout_keep(world, &decision->handouts[i]);
     wf_follow(world->dispatch, decision);

@@ -19,6 +19,12 @@ struct world_handout {
     struct msg_handout handout; /* texts in the world's arena */
 };
 
+/* Of all decisions so far; `read_count` also has the reads of queries and checks. */
+struct world_cost {
+    uint64_t read_count, write_count, written_bytes;
+    size_t writes_max; /* of one decision */
+};
+
 struct world {
     struct engine *engine;
     struct dispatch *dispatch;
@@ -36,6 +42,7 @@ struct world {
     struct arena arena;   /* of the last decision */
     struct arena trial;   /* of the decision with misses */
     struct decision decision;
+    struct world_cost cost;
 };
 
 void world_init(struct world *world);

@@ -175,7 +175,7 @@ enum pawl_error task_search_decided(struct query *query, struct task_search *sea
 {
     struct query_run found = {.id = run};
     struct human_task task;
-    const enum pawl_error error = find_run(&query->rows, run, &found.row);
+    const enum pawl_error error = find_header(&query->rows, run, &found.row);
     *is_packed_out = false;
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;

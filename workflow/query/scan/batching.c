@@ -6,6 +6,7 @@
 #include "workflow/query/scan/candidates.h"
 #include "workflow/query/scan/descendants.h"
 #include "workflow/query/scan/recovery.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/derived/step_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/planted.h"
@@ -56,7 +57,10 @@ static enum pawl_error is_wanted(struct chase *chase, struct chased *chased, boo
     chased->attributes = bytes_of(NULL, 0);
     *is_wanted_out = false;
     TRY(view->get(view->self, TABLE_INSTANCE, id128_bytes(&chased->run), &header));
-    const enum pawl_error error = run_row_read(header, &chase->header, &row);
+    const struct changes rows = {.view = view, .arena = &chase->header};
+    enum pawl_error error = run_row_read(header, &chase->header, &row);
+    if (error == PAWL_OK)
+        error = pages_merge_all(&rows, chased->run, &row);
     if (error == PAWL_E_CORRUPT) /* what it says cannot be told, and others wait */
         return PAWL_OK;
     TRY(error);

@@ -86,7 +86,7 @@ static enum pawl_error group_pack(struct query *query, const struct error_group 
     struct run_row run;
     char id[17];
     TRY(incident_get(&query->rows, &group->example, &incident));
-    TRY(find_run(&query->rows, group->example.run, &run));
+    TRY(find_header(&query->rows, group->example.run, &run));
     snprintf(id, sizeof id, "%016llx", (unsigned long long)group->id);
 
     const bool has_error = incident.error_type.size > 0;

@@ -67,7 +67,7 @@ static enum pawl_error worker_add(const struct changes *rows, struct bytes prefi
 
     for (size_t i = 0; i < count; i++) {
         struct run_row run;
-        TRY(find_run(rows, assignments[i].run, &run));
+        TRY(find_header(rows, assignments[i].run, &run));
         const struct step_row *step = awaited_step(&run, assignments[i].step);
         const uint64_t us = step != NULL ? step_assigned_us(&run, step) : 0;
         if (us != 0)

@@ -64,6 +64,15 @@ static inline bool operation_has_lane(const struct code_operation *operation)
     return operation->state == OPERATION_OPEN || operation->state == OPERATION_CANCELLED;
 }
 
+/* Returns how many rows the end of a child, listen or human task deletes because of its options. */
+static inline uint8_t operation_extra_writes(const struct code_operation *operation)
+{
+    const uint32_t task = operation->task;
+    if (task != CODE_CHILD && task != CODE_LISTEN && task != CODE_HUMAN)
+        return 0;
+    return (uint8_t)(operation->has_argument_row + (operation->timeout_us != 0));
+}
+
 /* Returns the position of the operation, or of the first one with a higher ID. */
 static inline size_t operation_position(const struct code_row *code, uint32_t id)
 {
@@ -79,7 +88,7 @@ static inline size_t operation_position(const struct code_row *code, uint32_t id
     return begin;
 }
 
-/* Returns NULL if the operation is queued or has been consumed. */
+/* Returns NULL if the operation is queued, paged out or consumed. */
 static inline struct code_operation *operation_find(const struct code_row *code, uint32_t id)
 {
     struct code_operation *operations = code->operations.elements;

@@ -5,6 +5,7 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/filter/filter.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/commands/batch.h"
@@ -36,6 +37,7 @@ static enum pawl_error is_meant(struct decide *decide, const struct batch *batch
         return PAWL_OK;
     TRY(error);
     TRY(run_row_read(header, decide->arena, &row));
+    TRY(pages_merge_all(&decide->changes, step->run, &row));
     struct filtered run = {.id = step->run, .row = &row, .attributes = step->attributes};
     if (filter_needs_definition(filter, &row))
         TRY(wf_version_get(decide, &row, &run.definition));

@@ -2,6 +2,7 @@
 #include "workflow/run/commands/errand.h"
 
 #include "proto/reasons/legacy.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/children.h"
 #include "workflow/run/control/control.h"
@@ -60,10 +61,13 @@ static enum pawl_error awaited_find(struct decide *decide, const struct parent *
 {
     struct run_row row;
     *step_out = NULL;
-    const enum pawl_error error = find_run(&decide->changes, parent->run, &row);
+    const enum pawl_error error = find_header(&decide->changes, parent->run, &row);
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);
+    uint32_t number = parent->step;
+    TRY(pages_merge(&decide->changes, parent->run, &row,
+                    (struct stub_filter){stub_has_step, &number, .is_unique = true}));
     const struct step_row *step = awaited_step(&row, parent->step);
     if (step != NULL && step_is_out_under(step, &parent->fence))
         *step_out = step;
@@ -140,7 +144,7 @@ static enum pawl_error refusal_note(struct decide *decide, const struct errand *
                                         .detail =
                                             wf_text(decide, "%s", decide->decision->diag.text)};
     struct run run;
-    const enum pawl_error error = wf_run_load(decide, errand->parent.run, &run);
+    const enum pawl_error error = wf_run_load_header(decide, errand->parent.run, &run);
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);
@@ -410,7 +414,7 @@ static enum pawl_error retry_take(struct decide *decide, const struct errand *er
 static enum pawl_error outcomes_take(struct decide *decide, const struct errand *errand)
 {
     struct run parent;
-    const enum pawl_error error = wf_run_load(decide, errand->parent.run, &parent);
+    const enum pawl_error error = wf_run_load_header(decide, errand->parent.run, &parent);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
     TRY(wf_unknown_of_child(decide, &parent, errand));

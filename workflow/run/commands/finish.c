@@ -1,6 +1,6 @@
 /* CMD_FINISH: completes or fails a step by its idempotency key.
  *
- * 1. A detached step has no lease, and no row apart from the header of its run.
+ * 1. A detached step has no lease, and is only in the header of its run or in one of its pages.
  * 2. The outcome may arrive before the worker has detached the step. It then revokes the
  *    assignment.
  * 3. A key is no secret. It counts only with the permission to serve the step's type, and only for
@@ -23,6 +23,7 @@
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/execute/report.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/visit.h"
 
@@ -66,7 +67,7 @@ static enum pawl_error run_find(struct decide *decide, struct run *run)
     const struct msg_finish *finish = finish_of(decide);
     if (finish->namespace_name.size > 0)
         TRY(wf_permit(decide, finish->namespace_name));
-    const enum pawl_error error = wf_run_load(decide, wf_key_run(finish->key), run);
+    const enum pawl_error error = wf_run_load_header(decide, wf_key_run(finish->key), run);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
     if (error == PAWL_OK && (finish->namespace_name.size == 0 ||
@@ -286,6 +287,7 @@ enum pawl_error wf_finish(struct decide *decide)
         return PAWL_OK;
     if (run.tokens != NULL)
         TRY(wf_run_define(decide, &run));
+    TRY(wf_page_in_name(decide, &run, finish_of(decide)->key));
     TRY(token_find(decide, &run, &token));
     if (token == NULL)
         return idle_answer(decide, &run, false);

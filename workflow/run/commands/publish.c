@@ -127,7 +127,9 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
         if (!is_known && publish->wants_reply)
             TRY(starting_reply_expect(decide, &run, event));
     } else {
-        TRY(wf_run_find(decide, namespace_name, publish->workflow_id, publish->run, &run));
+        TRY(wf_run_find_header(decide, namespace_name, publish->workflow_id, publish->run, &run));
+        if (publish->visit.size > 0)
+            TRY(wf_run_load_pages(decide, &run));
         TRY(publish->visit.size > 0 ? signal_at(decide, &run, event, &sent, &is_known)
                                     : signal_give(decide, &run, event, &sent, &is_known));
     }

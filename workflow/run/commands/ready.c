@@ -19,7 +19,7 @@ static enum pawl_error ready_open(struct decide *decide, struct bytes ready, str
     struct ready_place place;
     if (!key_ready_parse(ready, &place))
         return PAWL_E_CORRUPT;
-    TRY(wf_run_load(decide, place.run, run_out));
+    TRY(wf_run_load_header(decide, place.run, run_out));
     *token_out = wf_step_token(run_out, place.step);
     return *token_out != NULL ? PAWL_OK : PAWL_E_CORRUPT;
 }

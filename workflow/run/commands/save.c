@@ -24,7 +24,7 @@ enum pawl_error wf_save(struct decide *decide)
     TRY(checkpoint_value_check(save->value, diag));
     if (!id128_is_none(save->worker.id)) /* a remote worker names its namespace */
         TRY(wf_permit(decide, save->worker.namespace_name));
-    TRY(wf_run_load(decide, save->run, &run));
+    TRY(wf_run_load_header(decide, save->run, &run));
     TRY(wf_permit(decide, run.row.namespace_name));
     const struct token *token = wf_step_token(&run, save->step);
     if (token == NULL || !is_held_by_sender(decide->command, &token->row.awaited))

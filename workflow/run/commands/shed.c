@@ -17,7 +17,7 @@ enum pawl_error wf_shed(struct decide *decide, const struct timer_row *timer)
         return PAWL_OK;
     if (!key_ready_parse(rows[0].key, &place))
         return PAWL_E_CORRUPT;
-    TRY(wf_run_load(decide, place.run, &run));
+    TRY(wf_run_load_header(decide, place.run, &run));
     struct token *token = wf_step_token(&run, place.step);
     if (token == NULL)
         return PAWL_E_CORRUPT;

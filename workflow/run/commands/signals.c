@@ -273,7 +273,7 @@ enum pawl_error wf_signal_start(struct decide *decide, struct bytes namespace_na
     *is_known_out = lookup == PAWL_OK;
     enum pawl_error error = find_workflow(&decide->changes, namespace_name, workflow_id, &id);
     if (error == PAWL_OK)
-        error = wf_run_load(decide, id, run_out);
+        error = wf_run_load_header(decide, id, run_out);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
     if (lookup != PAWL_E_NOT_FOUND) /* only now, so that the rows load together */

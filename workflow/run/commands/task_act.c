@@ -22,6 +22,7 @@
 #include "workflow/run/forms/past_decision.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/run/forms/task_form.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
 
@@ -79,12 +80,13 @@ static enum pawl_error task_find(struct decide *decide, struct act *act)
     struct pawl_diag *diag = &decide->decision->diag;
     struct id128 run;
     const enum pawl_error error = wf_human_id_parse(asked->id, &run, &act->number)
-                                      ? wf_run_load(decide, run, &act->run)
+                                      ? wf_run_load_header(decide, run, &act->run)
                                       : PAWL_E_NOT_FOUND;
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
     if (error == PAWL_E_NOT_FOUND || !bytes_equal(act->run.row.namespace_name, space))
         return wf_human_admit(HUMAN_STRANGER, &decide->decision->reason, diag);
+    TRY(wf_page_in_timer(decide, &act->run, act->number));
     for (act->token = act->run.tokens; act->token != NULL; act->token = act->token->next) {
         bool is_found;
         TRY(wf_human_match(decide->arena, &act->token->row.awaited, act->number, &act->task,

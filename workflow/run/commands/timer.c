@@ -13,6 +13,7 @@
 #include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/look.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/repair/parked.h"
 #include "workflow/run/throttle/id_queue.h"
 #include "workflow/run/throttle/verdict.h"
@@ -57,6 +58,7 @@ static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_
         return wf_events_look(decide, run);
     if (number == DEQUEUE_TIMER_NUMBER)
         return wf_id_queue_release(decide, run);
+    TRY(wf_page_in_timer(decide, run, number));
     for (struct token *token = run->tokens; token != NULL && !is_found; token = token->next) {
         if (token->row.timer == number)
             return token_timer(decide, run, token);
@@ -74,7 +76,7 @@ static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_
 static enum pawl_error run_fire(struct decide *decide, struct id128 id, uint32_t number)
 {
     struct run run;
-    enum pawl_error error = wf_run_load(decide, id, &run);
+    enum pawl_error error = wf_run_load_header(decide, id, &run);
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);

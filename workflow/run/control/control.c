@@ -99,8 +99,8 @@ static enum pawl_error missed(struct decide *decide, struct bytes workflow_id, s
         "there is no workflow \"%.*s\"", (int)workflow_id.size, (const char *)workflow_id.data);
 }
 
-enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
-                            struct bytes workflow_id, struct id128 id, struct run *run_out)
+enum pawl_error wf_run_find_header(struct decide *decide, struct bytes namespace_name,
+                                   struct bytes workflow_id, struct id128 id, struct run *run_out)
 {
     struct id128 found = id;
     enum pawl_error error = PAWL_OK;
@@ -109,10 +109,17 @@ enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
     if (id128_is_none(id))
         error = find_addressed(&decide->changes, namespace_name, workflow_id, &found);
     if (error == PAWL_OK)
-        error = wf_run_load(decide, found, run_out);
+        error = wf_run_load_header(decide, found, run_out);
     if (error == PAWL_OK && !bytes_equal(run_out->row.namespace_name, namespace_name))
         error = PAWL_E_NOT_FOUND;
     return error == PAWL_E_NOT_FOUND ? missed(decide, workflow_id, id) : error;
+}
+
+enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
+                            struct bytes workflow_id, struct id128 id, struct run *run_out)
+{
+    TRY(wf_run_find_header(decide, namespace_name, workflow_id, id, run_out));
+    return wf_run_load_pages(decide, run_out);
 }
 
 /* How many things are left to be undone before the run has ended. */

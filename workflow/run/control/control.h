@@ -31,6 +31,10 @@ MUST_USE enum pawl_error wf_control_probe(struct engine *engine, const struct ch
 MUST_USE enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
                                      struct bytes workflow_id, struct id128 id,
                                      struct run *run_out);
+/* The same with wf_run_load_header. */
+MUST_USE enum pawl_error wf_run_find_header(struct decide *decide, struct bytes namespace_name,
+                                            struct bytes workflow_id, struct id128 id,
+                                            struct run *run_out);
 /* PAWL_E_CONFLICT, with how the run has ended. */
 enum pawl_error wf_refuse_ended(struct decide *decide, const struct run *run);
 /* It has failed, or will have once all is undone. */

@@ -146,7 +146,7 @@ static enum pawl_error is_listed_by_parent(struct decide *decide, const struct r
                                            bool *is_listed_out)
 {
     struct run_row parent;
-    const enum pawl_error error = find_run(&decide->changes, row->parent.run, &parent);
+    const enum pawl_error error = find_header(&decide->changes, row->parent.run, &parent);
     *is_listed_out = error == PAWL_OK && parent.tokens.count > 0;
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }

@@ -4,6 +4,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -13,26 +14,11 @@
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/eval/heavy.h"
+#include "workflow/run/paging/page_out.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/request_record.h"
 #include "workflow/run/storage/unknown.h"
-
-static enum pawl_error token_open(const struct token_row *row, struct token *token)
-{
-    if (row->frames.count > FRAMES_MAX)
-        return PAWL_E_CORRUPT;
-    token->row = *row; /* member by member: a literal would zero all of the row first */
-    token->frames = row->frames.elements;
-    token->frame_capacity = row->frames.count;
-    token->frame_count = (uint32_t)row->frames.count;
-    token->move = (struct move){.kind = MOVE_NONE};
-    token->over = NULL;
-    token->abandoned = NULL;
-    token->ended_task = 0;
-    token->may_have_run = token->is_thawed = token->is_repeating = false;
-    return PAWL_OK;
-}
 
 enum pawl_error wf_tokens_open(struct decide *decide, struct run *run)
 {
@@ -44,17 +30,17 @@ enum pawl_error wf_tokens_open(struct decide *decide, struct run *run)
     if (tokens == NULL)
         return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < count; i++) {
-        TRY(token_open(&rows[i], &tokens[i]));
+        TRY(wf_token_open(&rows[i], &tokens[i]));
         tokens[i].next = i + 1 < count ? &tokens[i + 1] : NULL;
     }
     run->tokens = tokens;
     return PAWL_OK;
 }
 
-enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *run_out)
+enum pawl_error wf_run_load_header(struct decide *decide, struct id128 id, struct run *run_out)
 {
     struct run run = {.id = id};
-    TRY(find_run(&decide->changes, id, &run.row));
+    TRY(find_header(&decide->changes, id, &run.row));
     if (run_status_is_open(run.row.status))
         wf_blame(decide, id);
     run.status_before = run.row.status;
@@ -67,6 +53,22 @@ enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *
         run.failed = run.row.tokens;
     *run_out = run;
     return PAWL_OK;
+}
+
+enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *run_out)
+{
+    TRY(wf_run_load_header(decide, id, run_out));
+    return wf_run_load_pages(decide, run_out);
+}
+
+enum pawl_error wf_run_load_pages(struct decide *decide, struct run *run)
+{
+    if (paged_count(&run->row, PAGED_ALL) == 0)
+        return PAWL_OK;
+
+    TRY(pages_merge_all(&decide->changes, run->id, &run->row));
+    TRY(wf_values_open(decide, run));
+    return wf_tokens_open(decide, run);
 }
 
 static enum pawl_error definition_get(struct decide *decide, const struct run_row *run,
@@ -252,11 +254,13 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run
     TRY(wf_search_concerns(decide, id, row));
 
     struct run_row stored = *row;
+    if (row->code.count > 0)
+        TRY(wf_page_out(decide, id, row, &stored));
     if (row->is_unnamed)
         stored.workflow_id = bytes_of(NULL, 0);
-    if (row->has_lanes && row->tokens.count > 1) {
+    if (row->has_lanes && stored.tokens.count > 1) {
         const size_t begin = decide->scratch->size;
-        codec_deltas_encode(&schema_token, row->tokens, decide->scratch);
+        codec_deltas_encode(&schema_token, stored.tokens, decide->scratch);
         TRY(wf_scratch_take(decide, begin, &stored.lanes));
         stored.tokens = (struct list){NULL, 0};
     }

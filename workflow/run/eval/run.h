@@ -86,6 +86,11 @@ static inline const struct task *wf_run_task(const struct run *run, const struct
 
 /* PAWL_E_NOT_FOUND, PAWL_E_NOT_LOADED, PAWL_E_CORRUPT. */
 MUST_USE enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *run_out);
+/* The two halves of wf_run_load. A frequent command calls only the first, and then pages in the
+ * operations that it needs (paging/page_in.h). Nothing may change the run between the two. */
+MUST_USE enum pawl_error wf_run_load_header(struct decide *decide, struct id128 id,
+                                            struct run *run_out);
+MUST_USE enum pawl_error wf_run_load_pages(struct decide *decide, struct run *run);
 /* The version of a definition that a header names. PAWL_E_NOT_FOUND: there is none, and the detail
  * says so. */
 MUST_USE enum pawl_error wf_version_get(struct decide *decide, const struct run_row *row,

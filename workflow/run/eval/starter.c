@@ -37,7 +37,7 @@ enum pawl_error wf_starter_require(struct decide *decide, const struct run_row *
     struct run_row root = *row;
     enum pawl_error error = PAWL_OK;
     while (error == PAWL_OK && !id128_is_none(root.parent.run))
-        error = find_run(&decide->changes, root.parent.run, &root);
+        error = find_header(&decide->changes, root.parent.run, &root);
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
     if (error == PAWL_OK && root.is_scheduled) /* it has no starter */

@@ -3,6 +3,7 @@
 #include "proto/base/array.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/topics.h"
+#include "workflow/run/paging/listeners.h"
 #include "workflow/run/state/listening.h"
 
 /* Of the largest events they are half of what a run may hold. */
@@ -91,18 +92,37 @@ enum pawl_error wf_look_later(struct decide *decide, const struct run *run)
     return wf_timer_row_put(decide, decide->context->now_us, run->id, LISTEN_TIMER_NUMBER, &look);
 }
 
-enum pawl_error wf_coming_expect(struct decide *decide, const struct run *run)
+static enum pawl_error listeners_expect(struct decide *decide, const struct run *run,
+                                        const struct listeners *listeners)
 {
     const struct event_number beginning = {0, 0};
-    struct listeners listeners;
     struct coming coming;
     bool is_behind = false;
-    if (run->reliving != NULL) /* its history says what comes */
-        return PAWL_OK;
-    TRY(wf_listeners_find(decide, run, &listeners));
-    for (size_t i = 0; i < listeners.count; i++)
-        is_behind |= listeners.all[i].listening.is_behind;
-    TRY(wf_coming_find(decide, run, &listeners, beginning, EVENT_NOWHERE, &coming));
+    for (size_t i = 0; i < listeners->count; i++)
+        is_behind |= listeners->all[i].listening.is_behind;
+    TRY(wf_coming_find(decide, run, listeners, beginning, EVENT_NOWHERE, &coming));
     return is_behind || coming.number.index != EVENT_NOWHERE.index ? wf_look_later(decide, run)
                                                                    : PAWL_OK;
+}
+
+enum pawl_error wf_coming_expect(struct decide *decide, struct run *run)
+{
+    struct listeners listeners;
+    struct event_number paged;
+    if (run->reliving != NULL) /* its history says what comes */
+        return PAWL_OK;
+    TRY(wf_paged_event_find(decide, run, &paged));
+    if (paged.index != EVENT_NOWHERE.index)
+        return wf_look_later(decide, run);
+    TRY(wf_listeners_find(decide, run, &listeners));
+    return listeners_expect(decide, run, &listeners);
+}
+
+enum pawl_error wf_coming_expect_for(struct decide *decide, const struct run *run,
+                                     const struct listening *listening)
+{
+    struct listener listener = {.listening = *listening, .is_waiting = true};
+    if (run->reliving != NULL)
+        return PAWL_OK;
+    return listeners_expect(decide, run, &(struct listeners){.all = &listener, .count = 1});
 }

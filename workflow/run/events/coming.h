@@ -37,6 +37,9 @@ MUST_USE enum pawl_error wf_coming_find(struct decide *decide, const struct run 
  * history says what came of each. */
 MUST_USE enum pawl_error wf_look_later(struct decide *decide, const struct run *run);
 /* The same if some may be there. */
-MUST_USE enum pawl_error wf_coming_expect(struct decide *decide, const struct run *run);
+MUST_USE enum pawl_error wf_coming_expect(struct decide *decide, struct run *run);
+/* The same for only one task, which has just started to wait. */
+MUST_USE enum pawl_error wf_coming_expect_for(struct decide *decide, const struct run *run,
+                                              const struct listening *listening);
 
 #endif

@@ -78,7 +78,9 @@ static enum pawl_error topic_ask(struct decide *decide, struct expiry *expiry, s
                    ASKED_MAX - expiry->asked_count, rows, &count));
     TRY(runs_touch(decide, rows, count));
     for (size_t i = 0; i < count && !is_owed; i++) {
-        if (rows[i].value.size == 0) /* else a schedule, which has had it */
+        const bool is_asked = i > 0 && id128_equal(key_topic_listener(rows[i].key),
+                                                   key_topic_listener(rows[i - 1].key));
+        if (!is_asked && rows[i].value.size == 0) /* else a schedule, which has had it */
             TRY(run_ask(decide, expiry, topic, key_topic_listener(rows[i].key), &is_owed));
         if (is_owed)
             expiry->owed_to = key_topic_listener(rows[i].key);

@@ -5,6 +5,7 @@
  */
 #include "workflow/run/events/listen.h"
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
@@ -316,10 +317,8 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
     for (uint32_t i = 0; i < task->filter_count; i++)
         TRY(expected_make(decide, run, &place, &task->filters[i], &filters[i].expected));
     TRY(listening_place(decide, run, frame, &listening, true));
-    /* A function queues the listens beyond its own limit. Each new one looks at all the others. */
-    if (run_has_rules_2(&run->row))
-        decide->fuel_spent += LISTENER_FUEL * run_code(&run->row)->operations.count;
-    else
+    /* A function queues the listens beyond its own limit. */
+    if (!run_has_rules_2(&run->row))
         TRY(filters_count(decide, run, &count));
     if (count > LISTENERS_MAX)
         return wf_fault(decide, PROBLEM_RUNTIME,
@@ -327,7 +326,15 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
     TRY(seen_find(decide, run, &listening));
     TRY(wf_listening_keep(decide, frame, &listening));
     TRY(wf_journal_at(decide, run, token, &event));
-    return wf_listen_on(decide, run, token);
+    if (!run_has_rules_2(&run->row))
+        return wf_listen_on(decide, run, token);
+
+    if (decide->context->level < LEVEL_WAITING_ROWS) { /* it looks at all the other listens */
+        decide->fuel_spent += LISTENER_FUEL * run_code(&run->row)->operations.count;
+        return wf_listen_on(decide, run, token);
+    }
+    wf_token_wait(token, BRANCH_LISTENING);
+    return wf_coming_expect_for(decide, run, &listening);
 }
 
 /* ---- with other data ---- */

@@ -29,6 +29,7 @@
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/family.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
@@ -225,7 +226,7 @@ static struct bytes chosen_id(const struct run *run, const struct token *token)
     return operation != NULL ? operation->child_id : bytes_of(NULL, 0);
 }
 
-static enum pawl_error id_is_taken(struct decide *decide, const struct run *run,
+static enum pawl_error id_is_taken(struct decide *decide, struct run *run,
                                    const struct token *token, bool *is_taken_out)
 {
     const struct bytes id = chosen_id(run, token);
@@ -237,6 +238,7 @@ static enum pawl_error id_is_taken(struct decide *decide, const struct run *run,
     }
 
     /* The children that this decision has started have no rows yet. */
+    TRY(wf_page_in_name(decide, run, id));
     const struct list *list = &run_code(&run->row)->operations;
     const struct code_operation *operations = list->elements;
     *is_taken_out = false;
@@ -258,7 +260,7 @@ static enum pawl_error id_is_taken(struct decide *decide, const struct run *run,
 }
 
 /* A detached child reports nothing, so its parent looks for a conflict before the start. */
-static enum pawl_error chosen_id_check(struct decide *decide, const struct run *run,
+static enum pawl_error chosen_id_check(struct decide *decide, struct run *run,
                                        const struct token *token)
 {
     const struct bytes id = chosen_id(run, token);
@@ -626,7 +628,7 @@ enum pawl_error wf_child_is_needed(struct decide *decide, const struct run_row *
     *is_needed_out = false;
     if (!wf_child_is_counted_on(row))
         return PAWL_OK;
-    const enum pawl_error error = find_run(&decide->changes, row->parent.run, &parent);
+    const enum pawl_error error = find_header(&decide->changes, row->parent.run, &parent);
     if (error == PAWL_E_NOT_FOUND)
         return PAWL_OK;
     TRY(error);

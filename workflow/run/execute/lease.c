@@ -274,6 +274,6 @@ enum pawl_error wf_lease(struct decide *decide)
     TRY(error);
     TRY(changes_delete(&decide->changes, TABLE_HANDOUT, key));
     TRY(wf_decision_release(decide, session, fence));
-    TRY(wf_run_load(decide, row.run, &run));
+    TRY(wf_run_load_header(decide, row.run, &run));
     return run_lost(decide, &run, row.step);
 }

@@ -1,6 +1,7 @@
 #include "workflow/run/execute/limit.h"
 
 #include "proto/messages/peer_messages.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/throttle/queue.h"
@@ -96,6 +97,8 @@ static uint64_t stood_us(const struct decide *decide, const struct run *run,
     const uint64_t now_us = decide->context->now_us;
     if (run->has_lost_tokens) /* what those did meanwhile is not known any more */
         return 0;
+    if (depth == 1 && paged_count(&run->row, PAGED_ALL) > paged_count(&run->row, PAGED_OUTCOMES))
+        return 0; /* the lanes that are paged out are in no queue */
     for (const struct token *other = run->tokens; other != NULL; other = other->next) {
         const struct token_row *row = &other->row;
         if (other == token || !is_inside(other, token, depth))

@@ -18,6 +18,8 @@
 #include "workflow/run/events/reply.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
+#include "workflow/run/paging/listeners.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/state/listening.h"
 #include "workflow/run/state/value.h"
 
@@ -372,11 +374,12 @@ static void passed_note(const struct listeners *listeners)
 
 enum pawl_error wf_events_look(struct decide *decide, struct run *run)
 {
-    struct event_number seen = {0, 0}, next = EVENT_NOWHERE;
+    struct event_number seen = {0, 0}, next = EVENT_NOWHERE, last;
     struct listeners listeners;
     struct coming coming;
     uint32_t had_count = 0;
     bool is_behind, is_taken = false;
+    TRY(wf_page_in_listeners(decide, run, &last));
     TRY(wf_listeners_find(decide, run, &listeners));
     TRY(questions_follow(decide, run, &listeners, &is_behind));
     if (is_behind)
@@ -386,6 +389,8 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
     for (int i = 0; i < LOOKS_MAX && !is_taken && !wf_is_spent(decide); i++) {
         bool has_had = false;
         TRY(wf_coming_find(decide, run, &listeners, seen, next, &coming));
+        if (event_number_is_before(last, coming.number)) /* its listeners may be paged out */
+            break;
         if (coming.number.index == EVENT_NOWHERE.index) {
             TRY(seen_note(decide, run, &listeners, seen, had_count));
             return next.index == EVENT_NOWHERE.index ? PAWL_OK : wf_coming_expect(decide, run);
@@ -430,6 +435,7 @@ enum pawl_error wf_event_offer_now(struct decide *decide, struct run *run,
 {
     struct listeners listeners, meant = {.count = 0};
     bool is_taken;
+    TRY(wf_page_in_all(decide, run));
     TRY(wf_listeners_find(decide, run, &listeners));
     for (size_t i = 0; i < listeners.count; i++)
         if (listeners.all[i].token == token && listeners.all[i].is_waiting)

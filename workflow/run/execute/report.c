@@ -20,6 +20,7 @@
 #include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/recovery/attempt.h"
 #include "workflow/run/recovery/clean_up.h"
 #include "workflow/run/recovery/commit.h"
@@ -316,10 +317,20 @@ static enum pawl_error report_too_large(struct decide *decide, struct run *run, 
     return error;
 }
 
+/* Returns whether a function may start another step in place of one that is being detached. A
+ * replay must start steps when the original did, which may have been under an older rule. */
+static bool frees_slot(const struct decide *decide, const struct run *run)
+{
+    if (run->reliving != NULL)
+        return run->reliving->event->frees_slot;
+    return run_has_rules_2(&run->row) && decide->context->level >= LEVEL_WAITING_ROWS;
+}
+
 enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct token *token,
                                struct step_row *step)
 {
     const struct journal_event event = {.kind = EV_STEP_DETACHED,
+                                        .frees_slot = frees_slot(decide, run),
                                         .task = step->pointer,
                                         .original_task = step->name.pointer,
                                         .items = step->items,
@@ -334,7 +345,9 @@ enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct to
     TRY(wf_journal(decide, run, &event));
     TRY(WF_MUTANT(DETACHED_OFFERED) ? wf_step_offer(decide, run, token, step)
                                     : wf_step_put(decide, run, token, step));
-    return branch_is_in_drain(&token->row) ? wf_advance(decide, run) : PAWL_OK;
+    if (event.frees_slot)
+        operation_find(run_code(&run->row), token->frames[1].round)->frees_slot = true;
+    return event.frees_slot || branch_is_in_drain(&token->row) ? wf_advance(decide, run) : PAWL_OK;
 }
 
 const char *wf_detach_obstacle(const struct run *run, const struct step_row *step)
@@ -458,8 +471,9 @@ enum pawl_error wf_report(struct decide *decide)
     struct step_row step;
     bool is_repeated;
     TRY(report_check(decide));
-    TRY(wf_run_load(decide, report->run, &run));
+    TRY(wf_run_load_header(decide, report->run, &run));
     TRY(wf_permit(decide, run.row.namespace_name));
+    TRY(wf_page_in_step(decide, &run, report->step));
     enum pawl_error error = wf_step_get(decide, &run, report->step, &step);
     if (error == PAWL_E_NOT_FOUND)
         return report_stale(decide, &run, NULL);

@@ -6,6 +6,7 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/visit.h"
 
@@ -79,6 +80,13 @@ static enum pawl_error room_check(struct decide *decide, struct run *run, const 
     const size_t limit =
         UNDOS_PENDING_MAX + (run->row.past_versions.count > 0 ? UNDOS_MIGRATED_EXTRA : 0u);
     bool is_replacing = false;
+
+    /* The operations that are paged out are counted exactly only near the limit. */
+    const size_t paged_max = paged_count(&run->row, PAGED_OPEN + CODE_STEP) +
+                             (paged_count(&run->row, PAGED_OPEN + CODE_CHILD) + 1) / 2;
+    if (run->undo_count + reserved_count(run, token) + paged_max < limit)
+        return PAWL_OK;
+    TRY(wf_page_in_all(decide, run));
     if (run->undo_count + reserved_count(run, token) < limit)
         return PAWL_OK;
     if (task->compensation != NULL)

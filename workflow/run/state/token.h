@@ -57,6 +57,23 @@ static inline bool wf_token_is_gathering(const struct token *token)
     return token->frame_count > 0 && token_row_is_gathering(&token->row, wf_token_top(token));
 }
 
+/* Makes a token of a stored row. The caller sets `next`. */
+static inline enum pawl_error wf_token_open(const struct token_row *row, struct token *token)
+{
+    if (row->frames.count > FRAMES_MAX)
+        return PAWL_E_CORRUPT;
+    token->row = *row; /* member by member: a literal would zero all of the row first */
+    token->frames = row->frames.elements;
+    token->frame_capacity = row->frames.count;
+    token->frame_count = (uint32_t)row->frames.count;
+    token->move = (struct move){.kind = MOVE_NONE};
+    token->over = NULL;
+    token->abandoned = NULL;
+    token->ended_task = 0;
+    token->may_have_run = token->is_thawed = token->is_repeating = false;
+    return PAWL_OK;
+}
+
 /* The token's next move. */
 void wf_token_enter(struct token *token, uint32_t task, uint32_t value);
 void wf_token_leave(struct token *token, uint32_t value, struct flow flow);

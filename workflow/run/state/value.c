@@ -3,12 +3,25 @@
 #include <assert.h>
 
 #include "proto/base/array.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/storage/sharing.h"
 #include "workflow/run/storage/value_cache.h"
 
 _Static_assert(VALUE_INLINED_BYTES_MAX < SHARED_BYTES_MIN, "the source of a patch needs a row");
+
+static inline struct slot slot_of(const struct live_value *live)
+{
+    const bool is_inlined = live->inlined.size > 0;
+    return (struct slot){.number = live->number,
+                         .value = {live->inlined.data, live->size},
+                         .pin_count = (uint16_t)live->pin_count,
+                         .is_stored = !is_inlined,
+                         .is_inlined = is_inlined,
+                         .is_lasting = live->is_lasting,
+                         .is_patch = live->is_patch};
+}
 
 enum pawl_error wf_values_open(struct decide *decide, struct run *run)
 {
@@ -17,15 +30,8 @@ enum pawl_error wf_values_open(struct decide *decide, struct run *run)
     run->slots = arena_room(decide->arena, run->slot_count * sizeof *run->slots);
     if (run->slots == NULL)
         return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < run->slot_count; i++) {
-        bool is_inlined = live[i].inlined.size > 0;
-        run->slots[i] = (struct slot){.number = live[i].number,
-                                      .value = {live[i].inlined.data, live[i].size},
-                                      .is_stored = !is_inlined,
-                                      .is_inlined = is_inlined,
-                                      .is_lasting = live[i].is_lasting,
-                                      .is_patch = live[i].is_patch};
-    }
+    for (size_t i = 0; i < run->slot_count; i++)
+        run->slots[i] = slot_of(&live[i]);
     return PAWL_OK;
 }
 
@@ -241,7 +247,8 @@ static void values_mark(const struct run *run)
         const uint32_t number = run->slots[i].number;
         assert(i == 0 || run->slots[i - 1].number < number);
         run->slots[i].is_named = number == row->input || number == row->context ||
-                                 number == row->result || number == row->names;
+                                 number == row->result || number == row->names ||
+                                 run->slots[i].pin_count > 0;
     }
     value_mark(run, row->archive, 0);
     if (row->code.count > 0)
@@ -260,9 +267,46 @@ static void values_mark(const struct run *run)
         token_mark(run, &failed[i], failed[i].frames, marked);
 }
 
+enum pawl_error wf_header_values_mark(struct decide *decide, const struct run_row *header,
+                                      const struct slot **slots_out)
+{
+    struct run run = {.row = *header};
+    TRY(wf_values_open(decide, &run));
+    values_mark(&run);
+
+    const struct token_row *tokens = header->tokens.elements;
+    for (size_t i = 0; i < header->tokens.count; i++)
+        token_mark(&run, &tokens[i], tokens[i].frames, (struct list){NULL, 0});
+    *slots_out = run.slots;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_values_page_in(struct decide *decide, struct run *run, struct list own,
+                                  struct list pinned)
+{
+    for (size_t i = 0; i < pinned.count; i++) {
+        struct slot *slot = slot_find(run, ((const uint32_t *)pinned.elements)[i]);
+        if (slot == NULL || slot->pin_count == 0)
+            return PAWL_E_CORRUPT;
+        slot->pin_count--;
+    }
+
+    const struct live_value *live = own.elements;
+    for (size_t i = 0; i < own.count; i++) {
+        if (!ARENA_RESERVE(decide->arena, &run->slots, &run->slot_capacity, run->slot_count + 1))
+            return PAWL_E_NO_MEMORY;
+
+        size_t at = run->slot_count++;
+        for (; at > 0 && run->slots[at - 1].number > live[i].number; at--)
+            run->slots[at] = run->slots[at - 1];
+        run->slots[at] = slot_of(&live[i]);
+    }
+    return PAWL_OK;
+}
+
 struct values_bytes wf_values_sweep(struct run *run)
 {
-    struct values_bytes bytes = {0, 0};
+    struct values_bytes bytes = {paged_count(&run->row, PAGED_VALUE_BYTES), 0};
     size_t kept = 0;
     values_mark(run);
     for (size_t i = 0; i < run->slot_count; i++) {
@@ -340,7 +384,8 @@ enum pawl_error wf_values_finish(struct decide *decide, struct run *run)
         live[kept] = (struct live_value){.number = slot->number,
                                          .size = (uint32_t)slot->value.size,
                                          .is_lasting = slot->is_lasting,
-                                         .is_patch = slot->is_patch};
+                                         .is_patch = slot->is_patch,
+                                         .pin_count = slot->pin_count};
         if (slot->is_inlined)
             live[kept].inlined = slot->value;
         run->slots[kept++] = *slot;

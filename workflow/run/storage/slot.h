@@ -11,6 +11,7 @@ struct slot {
     const struct datum *deferred; /* a result of run->series that is encoded on demand */
     uint32_t element_bytes;       /* the size of that element; 0: none was read */
     uint32_t node_count;          /* of the value; 0: unknown */
+    uint16_t pin_count;           /* references from operations that are paged out */
     bool is_named;                /* the header refers to it, as of the last sweep */
     bool is_stored;               /* it has a row already */
     bool is_inlined;              /* it is in the header, and has no row */

@@ -11,6 +11,9 @@
  * 3. An open operation has a lane.
  * 4. A completed or failed operation keeps its outcome in the header until a turn consumes it.
  *
+ * An operation that only waits can be paged out in stages 2 to 4 (rows/code/pages.h). It still
+ * counts as being in the header here, because a replay has no pages and must admit the same ones.
+ *
  * The operations of one queue enter the header in the order of their IDs. A kind that has nothing
  * in the header always has room for one operation, so the other kinds cannot starve it.
  *
@@ -21,6 +24,7 @@
 #include "workflow/tasks/code/admission.h"
 
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/queue.h"
@@ -38,6 +42,10 @@ enum {
      * writes; the rest is for steps, sleeps, signals and compensations. */
     ENDING_WRITES_MAX = 2200,
     RESERVED_LANES = 16, /* for each kind, whatever the others use */
+
+    /* A detached step gives its slot to another. Each step beyond the slots uses the budget. */
+    STEPS_MAX = 500,
+    STEP_ENDING_WRITES = 5,
 };
 
 static const struct {
@@ -56,6 +64,7 @@ static const struct {
 struct tally {
     uint32_t open[QUEUE_NONE + 1], all[QUEUE_NONE + 1];
     uint32_t ending_writes;
+    uint32_t freed_slots; /* by the open steps */
 };
 
 static void tally_add(struct tally *tally, const struct run *run,
@@ -70,9 +79,24 @@ static void tally_add(struct tally *tally, const struct run *run,
     }
 
     tally->open[kind]++;
+    tally->freed_slots += operation->frees_slot;
     if (limits[kind].ending_writes > 0)
-        tally->ending_writes +=
-            limits[kind].ending_writes + operation->has_argument_row + (operation->timeout_us != 0);
+        tally->ending_writes += limits[kind].ending_writes + operation_extra_writes(operation);
+}
+
+static void paged_tally_add(struct tally *tally, const struct run *run)
+{
+    for (uint32_t task = CODE_SLEEP; task <= CODE_STEP; task++) {
+        const enum queue_kind kind = code_queue_kind(run, task);
+        const uint32_t open = paged_count(&run->row, PAGED_OPEN + task);
+        const uint32_t ended = paged_count(&run->row, PAGED_ENDED + task);
+        tally->open[kind] += open;
+        tally->all[kind] += open + ended;
+        if (limits[kind].ending_writes > 0)
+            tally->ending_writes += open * limits[kind].ending_writes + ended;
+    }
+    tally->ending_writes += paged_count(&run->row, PAGED_EXTRA_WRITES);
+    tally->freed_slots += paged_count(&run->row, PAGED_FREED_SLOTS);
 }
 
 static struct tally tally_of(const struct run *run)
@@ -82,7 +106,20 @@ static struct tally tally_of(const struct run *run)
     struct tally tally = {.ending_writes = 0};
     for (size_t i = 0; i < code->operations.count; i++)
         tally_add(&tally, run, &operations[i]);
+    if (run_paging(&run->row) != NULL)
+        paged_tally_add(&tally, run);
     return tally;
+}
+
+static bool is_budget_spent(const struct tally *tally)
+{
+    const uint32_t open = tally->open[QUEUE_OF_STEPS], ended = tally->all[QUEUE_OF_STEPS] - open;
+    uint32_t writes = tally->ending_writes;
+    if (tally->freed_slots > 0 && open > STEP_LANES_MAX)
+        writes += (open - STEP_LANES_MAX) * STEP_ENDING_WRITES;
+    if (ended > STEP_LANES_MAX + PENDING_MAX)
+        writes += ended - (STEP_LANES_MAX + PENDING_MAX);
+    return writes >= ENDING_WRITES_MAX;
 }
 
 /* ---- opening lanes ---- */
@@ -92,10 +129,13 @@ static bool has_room(struct run *run, const struct tally *tally, enum queue_kind
     const uint32_t open = tally->open[kind], open_max = limits[kind].open_max;
     if (tally->all[kind] == 0)
         return true;
-    if (open >= open_max || tally->all[kind] >= open_max + PENDING_MAX)
+
+    const bool may_reuse_slots =
+        kind == QUEUE_OF_STEPS && tally->all[kind] < STEPS_MAX && !is_budget_spent(tally);
+    const uint32_t slots = open_max + (may_reuse_slots ? tally->freed_slots : 0);
+    if (open >= slots || tally->all[kind] >= slots + PENDING_MAX)
         return false;
-    if (limits[kind].ending_writes > 0 && open >= RESERVED_LANES &&
-        tally->ending_writes >= ENDING_WRITES_MAX)
+    if (limits[kind].ending_writes > 0 && open >= RESERVED_LANES && is_budget_spent(tally))
         return false;
     if (kind == QUEUE_OF_CHILDREN && run->undo_count + open >= UNDOS_PENDING_MAX)
         return false;
@@ -133,49 +173,85 @@ static enum pawl_error queued_open(struct decide *decide, struct run *run, enum 
     return PAWL_OK;
 }
 
+struct sleep {
+    uint32_t id; /* 0: there is none */
+    uint64_t until_us;
+};
+
 struct sleeps {
-    struct code_operation *first_deferred, *last_open; /* by the time at which they are due */
+    struct sleep first_deferred, last_open;
     uint32_t open_count;
 };
 
-static struct sleeps sleeps_of(const struct code_row *code)
+static bool is_due_before(struct sleep a, struct sleep b)
 {
-    struct code_operation *operations = code->operations.elements;
-    struct sleeps sleeps = {.open_count = 0};
-    for (size_t i = 0; i < code->operations.count; i++) {
-        struct code_operation *each = &operations[i];
-        if (each->task != CODE_SLEEP || each->stopping_step != 0)
-            continue;
+    return a.until_us < b.until_us || (a.until_us == b.until_us && a.id < b.id);
+}
 
-        sleeps.open_count += each->state == OPERATION_OPEN;
-        if (each->state == OPERATION_OPEN &&
-            (sleeps.last_open == NULL || each->until_us >= sleeps.last_open->until_us))
-            sleeps.last_open = each;
-        if (each->state == OPERATION_DEFERRED &&
-            (sleeps.first_deferred == NULL || each->until_us < sleeps.first_deferred->until_us))
-            sleeps.first_deferred = each;
-    }
-    return sleeps;
+static void sleep_note(struct sleeps *sleeps, struct sleep sleep, uint8_t stage)
+{
+    sleeps->open_count += stage == OPERATION_OPEN;
+    if (stage == OPERATION_OPEN && is_due_before(sleeps->last_open, sleep))
+        sleeps->last_open = sleep;
+    if (stage == OPERATION_DEFERRED &&
+        (sleeps->first_deferred.id == 0 || is_due_before(sleep, sleeps->first_deferred)))
+        sleeps->first_deferred = sleep;
+}
+
+static bool paged_sleep_note(const struct stub *stub, void *sleeps)
+{
+    if (stub->task == CODE_SLEEP)
+        sleep_note(sleeps, (struct sleep){le32_get(stub->id), le64_get(stub->until_us)},
+                   stub->stage);
+    return false;
+}
+
+/* Leaves `first_deferred` empty if no sleep can need a lane. */
+static enum pawl_error sleeps_find(struct decide *decide, const struct run *run,
+                                   struct sleeps *sleeps)
+{
+    const struct code_row *code = run_code(&run->row);
+    const struct code_operation *operations = code->operations.elements;
+    *sleeps = (struct sleeps){.open_count = 0};
+    for (size_t i = 0; i < code->operations.count; i++)
+        if (operations[i].task == CODE_SLEEP && operations[i].stopping_step == 0)
+            sleep_note(sleeps, (struct sleep){operations[i].id, operations[i].until_us},
+                       operations[i].state);
+
+    /* A deferred sleep that is paged out has already been compared with the open ones. */
+    const uint32_t paged = paged_count(&run->row, PAGED_OPEN + CODE_SLEEP);
+    const uint32_t deferred = paged_count(&run->row, PAGED_DEFERRED);
+    const bool is_full = sleeps->open_count + paged - deferred >= SLEEP_LANES_MAX;
+    if (paged == 0 || (sleeps->first_deferred.id == 0 && (deferred == 0 || is_full)))
+        return PAWL_OK;
+    return pages_search(&decide->changes, run->id, &run->row,
+                        (struct stub_filter){paged_sleep_note, sleeps, .is_unique = false},
+                        &(bool){false});
 }
 
 /* Gives lanes, and thus timers, to the SLEEP_LANES_MAX sleeps that are due first. If all of those
  * lanes are in use, an earlier sleep replaces the one that is due last, which is deferred again. */
 static enum pawl_error sleeps_open(struct decide *decide, struct run *run, bool *has_opened)
 {
+    const struct code_row *code = run_code(&run->row);
     for (;;) {
-        const struct sleeps sleeps = sleeps_of(run_code(&run->row));
+        struct sleeps sleeps;
+        TRY(sleeps_find(decide, run, &sleeps));
         const bool is_full = sleeps.open_count >= SLEEP_LANES_MAX;
-        if (sleeps.first_deferred == NULL ||
-            (is_full && sleeps.first_deferred->until_us >= sleeps.last_open->until_us))
+        if (sleeps.first_deferred.id == 0 ||
+            (is_full && sleeps.first_deferred.until_us >= sleeps.last_open.until_us))
             return PAWL_OK;
 
         if (is_full) {
-            struct token *token = code_lane_find(run, sleeps.last_open->id);
+            TRY(wf_page_in_operation(decide, run, sleeps.last_open.id));
+            struct token *token = code_lane_find(run, sleeps.last_open.id);
             TRY(code_lane_interrupt(decide, run, token));
             wf_token_wait(token, BRANCH_JOINED);
-            sleeps.last_open->state = OPERATION_DEFERRED;
+            operation_find(code, sleeps.last_open.id)->state = OPERATION_DEFERRED;
         }
-        TRY(code_lane_open(decide, run, sleeps.first_deferred, value_null));
+        TRY(wf_page_in_operation(decide, run, sleeps.first_deferred.id));
+        TRY(code_lane_open(decide, run, operation_find(code, sleeps.first_deferred.id),
+                           value_null));
         *has_opened = true;
     }
 }
@@ -236,6 +312,7 @@ enum pawl_error code_lanes_fill(struct decide *decide, struct run *run, bool *ha
 static enum pawl_error stop_add(struct decide *decide, struct run *run,
                                 const struct code_command *command)
 {
+    TRY(wf_page_in_operation(decide, run, command->stopped_id));
     const struct token *lane = code_lane_find(run, command->stopped_id);
     const struct step_row *step = lane != NULL ? &lane->row.awaited : NULL;
     if (step != NULL && (step->is_child || step->is_human || step->is_undo))
@@ -277,7 +354,7 @@ enum pawl_error code_operation_add(struct decide *decide, struct run *run,
 
     const bool has_rules_2 = run_has_rules_2(&run->row);
     const uint32_t count_max = has_rules_2 ? OPERATIONS_MAX : OPERATIONS_MAX_1;
-    if (code->operations.count >= count_max)
+    if (code->operations.count + paged_count(&run->row, PAGED_ALL) >= count_max)
         return code_turn_reject(
             decide, "a function can have at most %u operations whose outcomes it has not consumed",
             count_max);
@@ -293,12 +370,15 @@ enum pawl_error code_operation_add(struct decide *decide, struct run *run,
     if (operation->task != CODE_COMPENSATE)
         return code_lane_open(decide, run, operation, command->value);
     operation->state = OPERATION_DEFERRED;
-    return PAWL_OK;
+    return wf_page_in_all(decide, run);
 }
 
 enum pawl_error code_operation_cancel(struct decide *decide, struct run *run, uint32_t id)
 {
     struct code_row *code = run_code(&run->row);
+    if (!WF_MUTANT(PAGED_CANCEL_LOST))
+        TRY(wf_page_in_operation(decide, run, id));
+
     struct code_operation *operation = operation_find(code, id);
     if (operation == NULL)
         return code_queue_cancel(decide, run, id);

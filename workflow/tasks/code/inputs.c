@@ -6,6 +6,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/execute/look.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/tasks.h"
@@ -200,6 +201,7 @@ enum pawl_error code_inputs_offer(struct decide *decide, struct run *run, struct
     char fence[FENCE_TEXT_BYTES] = "";
     struct inputs inputs;
     *offer_out = bytes_of(NULL, 0);
+    TRY(wf_page_in_outcomes(decide, run));
     TRY(inputs_find(decide, run, &inputs));
     if (inputs.count == 0 && !code->has_more)
         return PAWL_OK;
@@ -234,6 +236,7 @@ static enum pawl_error outcome_take(struct decide *decide, struct run *run, stru
     if (!value_integer(value_map_part(event, BYTES_LITERAL("id")), &id) || id < 1 || id > INT32_MAX)
         return code_turn_reject(decide, "a result or an error needs the 'id' of its operation");
 
+    TRY(wf_page_in_operation(decide, run, (uint32_t)id));
     struct code_operation *operation = operation_find(code, (uint32_t)id);
     if (operation == NULL || operation->state < OPERATION_COMPLETED ||
         outcome_input(operation).kind != input->kind)

@@ -159,6 +159,7 @@ enum pawl_error code_lane_halt(struct decide *decide, struct run *run,
     token->frame_capacity = token->frame_count = (uint32_t)place->frames.count;
     wf_token_return(token, place);
     token->row.has_failed_item = false;
+    token->row.order = 0; /* it is now the last lane */
 
     TRY(wf_listen_again(decide, run, wf_token_top(token)));
 

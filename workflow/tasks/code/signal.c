@@ -73,7 +73,7 @@ static enum pawl_error other_signal(struct decide *decide, struct id128 id,
                                     const struct code_operation *operation, struct bytes event)
 {
     struct run other;
-    TRY(wf_run_load(decide, id, &other));
+    TRY(wf_run_load_header(decide, id, &other));
     TRY(deliver(decide, &other, operation, event));
     if (other.definition->is_code)
         TRY(wf_advance(decide, &other));

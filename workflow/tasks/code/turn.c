@@ -16,6 +16,7 @@
 #include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/report.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/paging/page_in.h"
 #include "workflow/run/repair/arguments.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/admission.h"
@@ -184,6 +185,7 @@ static enum pawl_error ending_ask(struct decide *decide, struct run *run, enum c
         return PAWL_OK;
     }
 
+    TRY(wf_page_in_all(decide, run));
     if (ending == ENDING_CONTINUE)
         TRY(continuation_check(decide, run));
     if (ending == ENDING_FAIL)
@@ -291,6 +293,7 @@ static enum pawl_error uncaught_halt(struct decide *decide, struct run *run, str
 {
     int64_t id = 0;
     (void)value_integer(member, &id);
+    TRY(wf_page_in_operation(decide, run, (uint32_t)id));
 
     struct code_operation *operation =
         id > 0 && id <= INT32_MAX ? operation_find(run_code(&run->row), (uint32_t)id) : NULL;
@@ -546,7 +549,7 @@ enum pawl_error code_turns_read(struct decide *decide)
     struct run run;
     uint32_t count;
     TRY(wf_permit(decide, asked->worker.namespace_name));
-    TRY(wf_run_load(decide, asked->run, &run));
+    TRY(wf_run_load_header(decide, asked->run, &run));
     TRY(wf_permit(decide, run.row.namespace_name));
 
     const struct step_row *step = awaited_step(&run.row, asked->step);

@@ -3,6 +3,7 @@
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/check/engine/signals.h"
 #include "tests/sim/sim.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/state.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/sum.h"
@@ -42,8 +43,14 @@ static size_t rows_before(const struct page *page, enum row_table table, struct 
 static bool header_before(const struct page *page, struct id128 run, struct run_row *row_out)
 {
     struct bytes value;
+    struct chain *chain = &page->sim->chain;
+    struct rows_view before = {.rows = &chain->port,
+                               .snapshot = chain_snapshot(chain, page->index - 1)};
+    const struct view view = rows_view_of(&before);
+    const struct changes rows = {.view = &view, .arena = page->arena};
     return row_before(page, TABLE_INSTANCE, id128_bytes(&run), &value) &&
-           run_row_read(value, page->arena, row_out) == PAWL_OK;
+           run_row_read(value, page->arena, row_out) == PAWL_OK &&
+           pages_merge_all(&rows, run, row_out) == PAWL_OK;
 }
 
 static bool has_had(const struct page *page, struct id128 run, struct bytes event)

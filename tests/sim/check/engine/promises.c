@@ -12,6 +12,7 @@
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/state.h"
 
 typedef unsigned long long ull;
@@ -109,6 +110,19 @@ static bool awaited_written(const struct page *page, struct id128 run, uint32_t 
     struct run_row header;
     if (!header_written(page, run, &header))
         return false;
+
+    /* A child can be paged out by the entry that starts it. */
+    struct chain *chain = &page->sim->chain;
+    struct rows_view after = {.rows = &chain->port, .snapshot = chain_snapshot(chain, page->index)};
+    const struct view view = rows_view_of(&after);
+    const struct changes rows = {.view = &view, .arena = &page->promises->arena};
+    if (pages_merge(&rows, run, &header,
+                    (struct stub_filter){stub_has_step, &number, .is_unique = true}) != PAWL_OK)
+        return false;
+    if (run_paging(&header) != NULL)
+        totals_count(&page->sim->totals,
+                     page->sim->plan.upgrades_functions ? TOTAL_PAGED_AFTER_UPGRADE : TOTAL_PAGED);
+
     const struct step_row *awaited = awaited_step(&header, number);
     if (awaited != NULL) {
         *row_out = *awaited;

@@ -6,6 +6,7 @@
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/sim.h"
 #include "workflow/rows/code/code_row.h"
+#include "workflow/rows/code/pages.h"
 #include "workflow/rows/quota.h"
 #include "workflow/rows/topic.h"
 
@@ -60,11 +61,13 @@ static bool quota_get(const struct sim *sim, uint64_t index, struct quota_row *r
 
 /* ---- counted ---- */
 
-/* Returns the bytes that count of a row in TABLE_TAKEN: those of a turn, or of a reply. */
+/* Returns the bytes that count of a row in TABLE_TAKEN: those of a turn, a page or a reply. */
 static size_t taken_size(const struct page *page, struct id128 run, const struct row *row)
 {
     const struct bytes value = row->value, turn = key_code_turn(page->arena, run, 0);
-    if (bytes_have_prefix(row->key, bytes_of(turn.data, turn.size - sizeof(uint64_t))))
+    const struct bytes kind = bytes_of(row->key.data, turn.size - sizeof(uint64_t));
+    if (bytes_have_prefix(turn, kind) ||
+        bytes_have_prefix(key_code_page(page->arena, run, 0), kind))
         return value.size;
 
     /* A detached step leaves a sum of 8 bytes and an outcome. No reply here looks like that. */
