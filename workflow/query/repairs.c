@@ -9,6 +9,7 @@
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 

@@ -14,6 +14,7 @@
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/retry.h"
+#include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"

@@ -17,6 +17,7 @@
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 

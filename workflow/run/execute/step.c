@@ -23,6 +23,7 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/recovery/lost_attempt.h"
+#include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/name.h"

@@ -8,6 +8,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/handled.h"
+#include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"

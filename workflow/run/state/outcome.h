@@ -2,8 +2,8 @@
  *
  * 1. A step keeps the highest outcome of its attempts, so a later failure clears no doubt. Only a
  *    completion or an operator does.
- * 2. A step is unrepeatable if only an operator may send it again. Each `try` around it counts it,
- *    because the `try` could run again long after a `catch` has handled the error.
+ * 2. A step is unrepeatable if only an operator may send it again. Each `try` around it counts it
+ *    (repetition/try_guard.h).
  */
 #ifndef PAWL_WORKFLOW_RUN_STATE_OUTCOME_H
 #define PAWL_WORKFLOW_RUN_STATE_OUTCOME_H
@@ -58,15 +58,5 @@ MUST_USE enum pawl_error wf_step_needs_consent(const struct changes *rows, struc
 
 /* Adds the doubt about an interrupted attempt to the step's outcome. */
 void wf_outcome_record(const struct decide *decide, struct step_row *step);
-/* Returns whether the frame is a `try` whose next attempt can repeat what now runs inside it. That
- * includes its `catch` if an error there pauses the `try`. */
-bool wf_try_covers(const struct task *task, const struct task_frame *frame);
-/* Changes the count of unrepeatable steps by 1 or -1, in each `try` around the token's step. */
-void wf_unrepeatable_count(const struct run *run, const struct token *token, int change);
-/* Returns whether an unrepeatable step keeps the policy of this `try` from retrying. */
-bool wf_try_is_unrepeatable(const struct run *run, const struct task_frame *frame);
-/* Returns whether the frame at `depth` is a `try` whose next attempt would repeat a listed step. */
-bool wf_unknown_is_inside(const struct definition *definition, const struct task_frame *frames,
-                          uint32_t depth, const struct unknown_step *step);
 
 #endif

@@ -16,7 +16,7 @@
 #include "workflow/tasks/code/admission.h"
 #include "workflow/tasks/code/inputs.h"
 #include "workflow/tasks/code/lanes.h"
-#include "workflow/tasks/code/listing.h"
+#include "workflow/tasks/code/omissions.h"
 #include "workflow/tasks/code/tasks.h"
 #include "workflow/tasks/code/turn.h"
 

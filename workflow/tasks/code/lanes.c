@@ -10,8 +10,8 @@
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/value.h"
-#include "workflow/tasks/code/listing.h"
 #include "workflow/tasks/code/tasks.h"
+#include "workflow/tasks/code/unused_work.h"
 
 enum { DELTA_LANES_MIN = 4 }; /* from which the header stores the differences between lanes */
 

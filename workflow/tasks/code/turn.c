@@ -23,8 +23,9 @@
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/code/inputs.h"
 #include "workflow/tasks/code/lanes.h"
-#include "workflow/tasks/code/listing.h"
+#include "workflow/tasks/code/omissions.h"
 #include "workflow/tasks/code/tasks.h"
+#include "workflow/tasks/code/unused_work.h"
 
 enum {
     TURN_ROW_BYTES_MAX = 3 << 20, /* with the values of its inputs */

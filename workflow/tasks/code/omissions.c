@@ -1,120 +1,27 @@
-/* Records the work that a function leaves behind, so that an operator can see it.
+/* Lists what a function has left undone, so that an operator can see it.
  *
- * A function can return or be cancelled without using everything that it has requested. The engine
- * sees only its operations, not its branches or `finally` blocks. This file therefore judges by the
- * state of each operation and by what the SDK reports, and adds two kinds of entry to the run's
- * unknown outcomes (run/storage/unknown.h):
+ * A function can return or be cancelled before everything that it has requested has run. The engine
+ * cannot see its `finally` blocks, so it judges by the state of each operation and by what the SDK
+ * reports. An *omission* is a dropped operation, an error that nothing has read, or an unfinished
+ * clean-up. It becomes one of the run's unknown outcomes (run/storage/unknown.h).
  *
- * - Abandoned work has completed and has a pending compensation, but the function does not use its
- *   result. The entry has the work's own key, so the compensation removes the entry.
- * - An omission is a dropped operation, an error that nothing has read, or an unfinished clean-up.
- *   Each of the three has one fixed key in a run, so a thousand dropped steps make one entry.
+ * Each of the three kinds has one fixed key in a run, so a thousand dropped steps make one entry.
+ * Listing never starts work, and rows/derived/note.h decides which entries need an operator.
  *
- * Work that already has an entry gets no second one, because the keys are unique. Listing never
- * starts or compensates work, and rows/derived/note.h decides which entries need an operator.
- *
- * For example, a function races two bookings that have compensations, and both complete. The
- * function returns the first and names the second in `losers`, which is listed as abandoned. If a
- * mail step is still queued at that time, the mail is listed as dropped.
+ * For example, a function returns while two mail steps are still queued. The first is listed as
+ * dropped, under the key `RUN/dropped`.
  */
-#include "workflow/tasks/code/listing.h"
+#include "workflow/tasks/code/omissions.h"
 
 #include <assert.h>
 
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
-#include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/storage/unknown.h"
 #include "workflow/tasks/code/queue.h"
 #include "workflow/tasks/code/tasks.h"
-
-/* Returns the pending compensation of an operation that has completed, or NULL. */
-static const struct pending_undo *compensation_find(const struct run *run, uint32_t id)
-{
-    /* A compensation names its operation by the item path of the lane. The lane no longer exists,
-     * so rebuild the two frames from which that path is computed. */
-    struct task_frame frames[] = {run->tokens->frames[0], {.task = CODE_FUNCTION, .round = id}};
-    struct item_buffer buffer;
-    const struct bytes item = wf_item_path(&(struct token){.frames = frames}, 1, &buffer);
-
-    for (size_t i = run->undo_count; i-- > 0;)
-        if (!run->undos[i].is_unknown && bytes_equal(run->undos[i].item, item))
-            return &run->undos[i];
-    return NULL;
-}
-
-/* A compensation does not record the type of the step that it reverses. The operation's name stands
- * in for it, because the SDKs name a declared step after its type. */
-static struct bytes work_type(const struct undo_row *undo)
-{
-    if (!id128_is_none(undo->child))
-        return undo->type;
-
-    size_t start = undo->pointer.size;
-    while (start > 0 && undo->pointer.data[start - 1] != '/')
-        start--;
-    return bytes_of(undo->pointer.data + start, undo->pointer.size - start);
-}
-
-/* Lists a completed step or child as abandoned, if it has a pending compensation. The entry stays
- * until the work is compensated or settled. `type` is empty if the caller does not know it. */
-static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_t id,
-                                 struct bytes type)
-{
-    const struct pending_undo *pending = compensation_find(run, id);
-    if (pending == NULL || run->reliving != NULL) /* the original of a fork lists its own keys */
-        return PAWL_OK;
-
-    struct undo_row undo;
-    TRY(wf_undo_get(decide, run, pending->number, &undo));
-
-    uint32_t *item = ARENA_NEW(decide->arena, uint32_t);
-    if (item == NULL)
-        return PAWL_E_NO_MEMORY;
-    *item = id;
-
-    struct unknown_step step = {.task = undo.pointer,
-                                .type = type.size > 0 ? type : work_type(&undo),
-                                .items = {item, 1},
-                                .is_interrupted = true};
-    TRY(wf_undo_work_key(decide, run, &undo, &step.key));
-    step.covered_by = step.key;
-    if (wf_effects_are_kept(decide, run))
-        step.cause = LISTED_ABANDONED;
-    return wf_unknown_add(decide, run, &step);
-}
-
-enum pawl_error code_unseen_result_list(struct decide *decide, struct run *run,
-                                        struct code_operation *operation)
-{
-    if (operation->state != OPERATION_COMPLETED || !operation_is_work(operation))
-        return PAWL_OK;
-    if (operation->task == CODE_CHILD)
-        return work_list(decide, run, operation->id, bytes_of(NULL, 0));
-
-    TRY(code_describe(run->definition, operation, decide->arena));
-    return work_list(decide, run, operation->id, operation->own_task->call_type);
-}
-
-enum pawl_error code_losers_list(struct decide *decide, struct run *run, struct bytes ids)
-{
-    struct node_elements elements = node_elements_of(ids);
-    if (elements.left > UNDOS_PENDING_MAX)
-        return code_turn_reject(decide, "'losers' can have at most %d IDs", UNDOS_PENDING_MAX);
-
-    for (struct bytes each; node_element_next(&elements, &each);) {
-        int64_t id;
-        if (!value_integer(each, &id) || id < 1 || id > run_code(&run->row)->operation_last)
-            return code_turn_reject(decide, "'losers' must list the IDs of operations");
-        TRY(work_list(decide, run, (uint32_t)id, bytes_of(NULL, 0)));
-    }
-    return PAWL_OK;
-}
-
-/* ---- work that has not happened ---- */
 
 /* Lists an omission under the key `RUN/key`. That is not the idempotency key of any step; it only
  * gives an operator a name by which to settle the entry. */
