@@ -4,7 +4,6 @@
 
 #include "proto/codec/codec_delta.h"
 #include "proto/codec/codec_loops.h"
-#include "workflow/rows/code/pages.h"
 
 /* A fence among the fields around it, with four keys: most rows of a step have two. */
 #define FENCE(structure, member, key)                                                              \
@@ -456,7 +455,8 @@ enum pawl_error run_row_read(struct bytes value, struct arena *arena, struct run
     }
     if (error != PAWL_OK)
         return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
-    row.has_lanes |= run_paging(&row) != NULL;
+    const struct code_row *code = row.code.elements;
+    row.has_lanes |= row.code.count > 0 && code->paging.count > 0;
     row.is_unnamed = row.workflow_id.size == 0;
     if (row.is_unnamed) {
         id128_format(row.request, text);

@@ -807,6 +807,35 @@ struct code_queue {
     struct bytes cancelled; /* a bit for each ID, from `first_id` rounded down to a whole byte */
 };
 
+/* An operation in a page (code/pages.h): the body to which its stub points. */
+struct paged_operation {
+    struct code_operation operation;
+    struct list lane; /* one struct token_row, or none */
+    /* The values that it refers to. Those that nothing else refers to leave the header with it. */
+    struct list own_values;    /* struct live_value */
+    struct list pinned_values; /* uint32_t: the others, whose `pin_count` includes it */
+};
+
+struct page_row {
+    struct bytes stubs, bodies;
+};
+
+/* A page, as the header lists it. */
+struct listed_page {
+    uint32_t number, row_bytes;
+    uint64_t present;    /* a bit for each stub whose operation is still paged out */
+    struct page_row row; /* not stored; empty until it is read */
+};
+
+struct paging {
+    struct list pages;              /* struct listed_page */
+    struct list counts;             /* uint32_t, by enum paged_count */
+    uint32_t page_last, order_last; /* the numbers given to pages and to lanes so far */
+    struct event_number searched;   /* run/paging/listeners.h */
+};
+
+extern const struct schema schema_paging, schema_page_row, schema_paged_operation;
+
 struct code_row {
     uint8_t phase;
     uint8_t ending;        /* that the last turn has asked for */

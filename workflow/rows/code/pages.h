@@ -49,26 +49,6 @@ struct stub {
 };
 _Static_assert(sizeof(struct stub) == 65, "a stub is stored as it is");
 
-/* The body to which a stub points. */
-struct paged_operation {
-    struct code_operation operation;
-    struct list lane; /* one struct token_row, or none */
-    /* The values that it refers to. Those that nothing else refers to leave the header with it. */
-    struct list own_values;    /* struct live_value */
-    struct list pinned_values; /* uint32_t: the others, whose `pin_count` includes it */
-};
-
-struct page_row {
-    struct bytes stubs, bodies;
-};
-
-/* A page, as the header lists it. */
-struct listed_page {
-    uint32_t number, row_bytes;
-    uint64_t present;    /* a bit for each stub whose operation is still paged out */
-    struct page_row row; /* not stored; empty until it is read */
-};
-
 /* What admission needs to know without reading a page. Stored, as positions in `counts`. */
 enum paged_count {
     PAGED_OPEN = 0,                           /* plus the stub's `task`: those without an outcome */
@@ -82,15 +62,6 @@ enum paged_count {
     PAGED_VALUE_BYTES, /* of all `own_values` */
     PAGED_COUNTS,
 };
-
-struct paging {
-    struct list pages;              /* struct listed_page */
-    struct list counts;             /* uint32_t, by enum paged_count */
-    uint32_t page_last, order_last; /* the numbers given to pages and to lanes so far */
-    struct event_number searched;   /* run/paging/listeners.h */
-};
-
-extern const struct schema schema_paging, schema_page_row, schema_paged_operation;
 
 /* Returns NULL if the run has no pages. */
 static inline struct paging *run_paging(const struct run_row *row)
@@ -143,7 +114,8 @@ MUST_USE enum pawl_error pages_search(const struct changes *rows, struct id128 r
                                       const struct run_row *row, struct stub_filter filter,
                                       bool *is_found_out);
 /* Moves the matching operations into the row's list, whose `capacity` may be 0. The caller inserts
- * their lanes and values. `taken_out` points to a struct paged_operation for each, in the order of the lanes. */
+ * their lanes and values. `taken_out` has a pointer to the struct paged_operation of each, in the
+ * order of the lanes. */
 MUST_USE enum pawl_error pages_take(const struct changes *rows, struct id128 run,
                                     struct run_row *row, struct stub_filter filter,
                                     size_t *capacity, struct list *taken_out);
