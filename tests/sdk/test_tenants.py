@@ -26,7 +26,8 @@ def shared_routes(request):
 def test_an_idle_namespace_holds_up_no_other(test, program, route, fault):
     test.cluster(1, worker_lease='10m').form()  # An idle poll then waits for two minutes.
     gateway = Gateway(test).start()
-    wanted, seen = {'workflows', 'poll'}, set()
+    wanted = {'workflows'} if program == 'python' else {'workflows', 'poll'}
+    seen = set()
 
     def plan(request):
         """An early fault in another group could end combining before starts or polls have met."""

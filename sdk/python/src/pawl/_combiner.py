@@ -1,4 +1,4 @@
-"""Transports that send concurrent starts, signals, waits, polls and reports together."""
+"""Transports that send concurrent starts, signals and waits together."""
 
 import asyncio
 import contextlib
@@ -14,11 +14,8 @@ from pawl._errors import PawlError
 from pawl._gateways import Attempt, Gateways, NotStreamedError, Request
 from pawl._groups import Group, Groups, Member, is_combinable
 from pawl._transport import AsyncTransport, Transport
-from pawl._worker_transport import WorkerTransport
 
 _FIRST_LINE_TIMEOUT = 2.0
-# It must be shorter than the wait of an idle poll, which ends a buffered response.
-_STEPS_FIRST_LINE_TIMEOUT = 0.8
 
 
 def _is_traced(handler: object) -> bool:
@@ -37,8 +34,7 @@ def _remaining(attempt: Attempt) -> Attempt:
 
 def _waits(group: Group, attempt: Attempt) -> Iterator[float]:
     """Yield the seconds for which to wait for an answer, and then raise the timeout."""
-    first_line = _STEPS_FIRST_LINE_TIMEOUT if group.is_for_steps else _FIRST_LINE_TIMEOUT
-    yield min(attempt.timeout, first_line)
+    yield min(attempt.timeout, _FIRST_LINE_TIMEOUT)
     cause = TimeoutError() if group.line_count else NotStreamedError()
     if group.line_count:
         yield _remaining(attempt).timeout
@@ -51,17 +47,14 @@ def _waits(group: Group, attempt: Attempt) -> Iterator[float]:
 class Combiner:
     """The first member of a group starts the thread that sends it."""
 
-    def __init__(
-        self, gateways: Gateways, kind: type[Transport] | type[WorkerTransport] = Transport
-    ) -> None:
+    def __init__(self, gateways: Gateways) -> None:
         self.gateways = gateways
-        self._transport = kind(gateways)
+        self._transport = Transport(gateways)
         self._is_closed = False
         self._enter_process()
 
     def _enter_process(self) -> None:
-        is_worker = isinstance(self._transport, WorkerTransport)
-        self._groups = Groups((os.getpid(), is_worker, self.gateways.identity))
+        self._groups = Groups((os.getpid(), self.gateways.identity))
         self._pid = os.getpid()
 
     def close(self) -> None:
@@ -79,26 +72,18 @@ class Combiner:
         member = Member(request, attempt, woken.set)
         group = None if _is_traced(httpx.HTTPTransport.handle_request) else groups.join(member)
         try:
-            if group and self._is_answered_in(group, member, woken):
+            if group:
+                with groups.lane(request, member.attempt).request(group):
+                    if group.first is member:
+                        self._start(groups, group)
+                    for seconds in _waits(group, member.attempt):
+                        if woken.wait(seconds):
+                            break
+            if member.result:
                 return member.answer()
             return self._alone(groups, member)
         finally:
             groups.leave(member, group)
-
-    def _is_answered_in(self, group: Group, member: Member, woken: threading.Event) -> bool:
-        """A poll or report is safe to repeat, so it goes alone if the group gets no stream."""
-        try:
-            with self._groups.lane(member.request, member.attempt).request(group):
-                if group.first is member:
-                    self._start(self._groups, group)
-                for seconds in _waits(group, member.attempt):
-                    if woken.wait(seconds):
-                        break
-        except PawlError as error:
-            if not group.is_for_steps or not isinstance(error.__cause__, NotStreamedError):
-                raise
-
-        return member.result is not None and (group.line_count > 0 or not group.is_for_steps)
 
     def _alone(self, groups: Groups, member: Member) -> Any:
         """Queue for half of the timeout at most. A wait becomes a poll instead of queueing."""

@@ -70,7 +70,6 @@ class Request:
     wait: int = 0
     transfer: float = 0.0  # further seconds for a file
     wants_file: bool = False
-    is_for_steps: bool = False  # a worker's poll or report
 
     def __post_init__(self) -> None:
         if not re.fullmatch(r"[!-~]+", self.path):

@@ -15,7 +15,6 @@ from pawl._lanes import Lane, kind_of
 from pawl._responses import STREAM_TYPE, decode
 
 _SINGLE_CALLS_MAX = 8  # in flight, before further ones are combined
-_SINGLE_STEP_CALLS_MAX = 2  # the poll and the report of a process's only worker
 _ALL_NAMESPACES = "-"
 _BODY_BYTES_MAX = 32 << 10
 _GROUP_CALLS_MAX = 128
@@ -31,7 +30,7 @@ _PER_CALL = {"Idempotency-Key": "idempotencyKey", "Traceparent": "traceparent"}
 
 
 def is_combinable(request: Request) -> bool:
-    return request.is_for_steps or (
+    return (
         request.form is not None
         and _COMBINABLE.match(f"{request.method} {request.path}") is not None
     )
@@ -79,9 +78,7 @@ class _Call:
 class Group:
     def __init__(self, key: Hashable, headers: dict[str, str], first: Member) -> None:
         self.key, self.first = key, first
-        self.is_for_steps = first.request.is_for_steps
-        # Idle workers have polls in flight too, so a delay would add to the latency of every step.
-        self.delay = 0.0 if self.is_for_steps else _GROUP_DELAY
+        self.delay = _GROUP_DELAY
         self.waiting: dict[Member, _Call] = {}
         self.size = 0
         self.line_count = 0
@@ -102,9 +99,7 @@ class Group:
         self._sent, self._lanes = list(calls), {call.lane for call in calls.values()}
         namespace, *others = {call.namespace for call in calls.values()}
         self._is_mixed = bool(others)
-        # Gateways before 0.6.0 reject a request for all namespaces as a whole. In any other, they
-        # would answer each poll and report with a final error.
-        if self._is_mixed or self.is_for_steps:
+        if self._is_mixed:
             namespace = _ALL_NAMESPACES
 
         items = [call.encode(member.request.body, namespace) for member, call in calls.items()]
@@ -153,7 +148,7 @@ class Group:
 
 @dataclass
 class _Traffic:
-    """The calls of all clients or workers that may share a request."""
+    """The calls of all clients that may share a request."""
 
     lock: threading.Lock = field(default_factory=threading.Lock)
     in_flight: set[Member] = field(default_factory=set)
@@ -164,7 +159,7 @@ _traffics: weakref.WeakValueDictionary[Hashable, _Traffic] = weakref.WeakValueDi
 
 
 class Groups:
-    """The lanes of one client or worker. It shares its groups with those of the same `identity`."""
+    """The lanes of one client. It shares its groups with those of the same `identity`."""
 
     def __init__(self, identity: Hashable) -> None:
         self._traffic = _traffics.setdefault(identity, _Traffic())
@@ -182,13 +177,12 @@ class Groups:
 
         self._traffic.in_flight.add(member)
         lane = self.lane(request, attempt)
-        single_max = _SINGLE_STEP_CALLS_MAX if request.is_for_steps else _SINGLE_CALLS_MAX
-        if len(self._traffic.in_flight) <= single_max or lane.is_paused:
+        if len(self._traffic.in_flight) <= _SINGLE_CALLS_MAX or lane.is_paused:
             return None
 
         *_, namespace, path = request.path.split("/", 4)
         is_confined = lane.is_confined or _may_span_clusters(attempt.token)
-        if not _NAMESPACE.fullmatch(namespace) or (is_confined and request.is_for_steps):
+        if not _NAMESPACE.fullmatch(namespace):
             return None
 
         delay = lane.extra_delay

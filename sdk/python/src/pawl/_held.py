@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from pawl import _pairs
 from pawl._logs import log
 from pawl._step import Step
 from pawl._values import encode
@@ -98,6 +99,9 @@ class HeldSteps:
         self._jobs: dict[str, Job] = {}
         self._reports: collections.deque[Job] = collections.deque()
         self._released: set[str] = set()  # since the current poll was sent
+        self._quick_count = 0  # of the latest steps in a row
+        self._expected: Job | None = None  # its report goes to the next poll, not to `_reports`
+        self._has_expected = threading.Condition(self._lock)
         self._sequence = 0
         self._lease_end = 0.0
         self.is_draining = False
@@ -178,6 +182,9 @@ class HeldSteps:
         """Record that the handler has returned. `report` is None if it was cancelled."""
         with self._lock:
             job.interrupt = None
+            is_quick = time.monotonic() - job.received_at < _pairs.QUICK_STEP_SECONDS
+            self._quick_count = self._quick_count + 1 if is_quick else 0
+
             # The cluster rejects a late result, but keeps it as evidence.
             has_result = report is not None and job.has_succeeded and not job.step.detached
             if job.is_revoked and job.reports_its_stop and report is None:
@@ -192,8 +199,32 @@ class HeldSteps:
                 self._on_idle()
             else:
                 job.state, job.report = State.REPORTING, report
-                self._reports.append(job)
-                self._has_reports.notify()
+                self._offer_report(job)
+
+    def _offer_report(self, job: Job) -> None:
+        if job is self._expected:
+            self._has_expected.notify()
+            if len(job.report) <= _pairs.REPORT_BYTES_MAX:
+                return
+            self._expected = None
+
+        self._reports.append(job)
+        self._has_reports.notify()
+
+    def expect_report(self, job: Job) -> None:
+        """Reserve the report of a new step if it is likely to be quick. `take_expected` follows."""
+        with self._lock:
+            if len(self._jobs) == 1 and self._quick_count >= _pairs.QUICK_STEPS_MIN:
+                self._expected = job
+
+    def take_expected(self) -> Job | None:
+        """Wait briefly for the reserved report. If there is one, `reported` must follow."""
+        with self._lock:
+            if self._expected and self._expected.state is not State.REPORTING:
+                self._has_expected.wait(_pairs.QUICK_STEP_SECONDS)
+
+            job, self._expected = self._expected, None
+            return job if job and job.state is State.REPORTING else None
 
     def reclaim(self, job: Job) -> bool:
         """Return whether an abandoned step is still held. If so, `finish` must follow again."""
@@ -220,6 +251,8 @@ class HeldSteps:
         with self._lock:
             for job in acknowledged:
                 self._release(job)
+            if again:
+                self._quick_count = 0
             self._reports.extend(again)
             self._has_reports.notify(len(again))
 

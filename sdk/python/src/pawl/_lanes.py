@@ -1,4 +1,4 @@
-"""The limits on the requests of a client or worker to one gateway. There is no I/O here."""
+"""The limits on the requests of a client to one gateway. There is no I/O here."""
 
 import asyncio
 import contextlib
@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from pawl._gateways import Attempt, Request
 
-_CONNECTIONS_MAX = {"writes": 64, "polls": 16, "waits": 256, "steps": 2}
+_CONNECTIONS_MAX = {"writes": 64, "polls": 16, "waits": 256}
 _CROWDED_REQUESTS = 128
 _DELAY_PER_REQUEST = 0.004
 _EXTRA_DELAY_MAX = 0.25
@@ -17,8 +17,6 @@ _PAUSE = 60.0
 
 def kind_of(request: Request, attempt: Attempt) -> str:
     """A poll asks for a result or a reply without waiting for it."""
-    if request.is_for_steps:
-        return "steps"
     if attempt.wait:
         return "waits"
     return "polls" if request.method == "GET" or "?reply=true" in request.path else "writes"

@@ -3,8 +3,10 @@
 Polls and reports have threads of their own, so that busy handlers do not delay them.
 """
 
+import contextlib
 import functools
 import json
+import math
 import os
 import socket
 import threading
@@ -13,7 +15,7 @@ import uuid
 from collections.abc import Callable
 from typing import Any
 
-from pawl._combiner import Combiner
+from pawl import _pairs
 from pawl._errors import PawlError
 from pawl._function.rules import known_rules
 from pawl._gateways import Attempt, Gateways, Request, segment
@@ -25,6 +27,7 @@ from pawl._progress import SEND_INTERVAL, STEPS_MAX
 from pawl._responses import Form, having
 from pawl._retries import Backoff, Retries
 from pawl._step import Step
+from pawl._transport import Reader
 from pawl._values import encode
 from pawl._worker_transport import WorkerTransport
 
@@ -50,6 +53,19 @@ def _answers(batch: list[Job], answer: dict[str, Any]) -> bool:
         isinstance(result, dict) and result.get("fence") == job.step.fence and "code" in result
         for job, result in zip(batch, results, strict=True)
     )
+
+
+def _sort_results(batch: list[Job], results: list[Any]) -> tuple[list[Job], list[Job]]:
+    """Return the jobs whose reports have a final answer, and those to report again."""
+    acknowledged: list[Job] = []
+    again: list[Job] = []
+    for job, result in zip(batch, results, strict=True):
+        job.answer = result
+        (again if result.get("retryable") else acknowledged).append(job)
+        if result["code"] not in ("OK", "STALE") and not result.get("retryable"):
+            log.error("the report of step %s of workflow %r was rejected: %s", job.step.type,
+                      job.step.workflow_id, result.get("detail") or result["code"])
+    return acknowledged, again
 
 
 def _is_rejection(error: PawlError) -> bool:
@@ -81,12 +97,13 @@ class Session:
         self.is_rejected = False  # the cluster has rejected the token since the last answer
         self.error: PawlError | None = None  # of the last poll, if it failed on every gateway
         self._gateways = gateways
-        self._transport = Combiner(gateways, WorkerTransport)
+        self._transport = WorkerTransport(gateways)
         self._submit = submit
         self._description = description | {"host": socket.gethostname(), "pid": os.getpid()}
         self._on_failure = on_failure
         self._path = f"/v1/namespaces/{segment(gateways.namespace)}/workers/{uuid.uuid4()}"
         self._lease = _DEFAULT_LEASE
+        self._poll_failed_at = -math.inf
         held.save, held.read_turns = self._save, self._read_turns
 
     def start(self) -> None:
@@ -165,12 +182,14 @@ class Session:
             self._transport.close()
 
     def _send(self, route: str, body: bytes, form: Form) -> Any:
-        request = Request("POST", f"{self._path}/{route}", body, form=form, is_for_steps=True)
+        return self._attempt(Request("POST", f"{self._path}/{route}", body, form=form))
+
+    def _attempt(self, request: Request, reader: Reader | None = None) -> Any:
         # Two attempts fit into a lease, so a silent gateway does not cost the worker its steps.
         timeout = 0.45 * self._lease
         attempt = Attempt(self._gateways.current, self.token, timeout, 0, time.monotonic())
         try:
-            return self._transport.send(request, attempt)
+            return self._transport.send(request, attempt, reader)
         except PawlError as error:
             self._gateways.failed(attempt, error)
             raise
@@ -185,9 +204,12 @@ class Session:
 
     def _poll(self) -> None:
         backoff, may_wait, was_stale = Backoff(self._gateways), False, False
+        paired: Job | None = None
         while poll := self.held.next_poll():
             # Until a poll has been answered, none waits, so that the worker's state is current.
             wait = self._gateways.limit_wait(self._lease / 5) if may_wait else 0
+            if paired:
+                wait = min(wait, _pairs.POLL_WAIT_SECONDS)
             body = self._description | {
                 "sequence": poll[0], "held": poll[1], "waitMs": int(wait * 1000)
             }
@@ -195,24 +217,55 @@ class Session:
                 body["slots"] = 0
             sent_at = time.monotonic()
             try:
-                answer = self._send("poll", encode(body), _is_poll_answer)
+                answer = (self._send_pair(paired, encode(body)) if paired
+                          else self._send("poll", encode(body), _is_poll_answer))
             except PawlError as error:
-                # The leader sees a poll twice if a proxy held back the request that it shared.
+                # The leader sees a poll twice if a gateway or a proxy has repeated it.
                 if error.code != "STALE" or was_stale:
                     self._poll_failed(error, backoff)
                 may_wait, was_stale = False, error.code == "STALE"
                 continue
+            if answer is None:
+                paired, may_wait = None, False
+                continue
+
             if self.error:
                 log.info("polling for steps again")
             backoff.reset()
             was_stale = False
             self.has_served, self.is_rejected, self.error, may_wait = True, False, None, True
             self._lease = answer["leaseMs"] / 1000
-            self._submit(self.held.polled(answer, sent_at))
+            paired = self._serve(self.held.polled(answer, sent_at))
+
+    def _serve(self, jobs: list[Job]) -> Job | None:
+        """Start the steps of a poll. Returns one whose report is to go with the next poll."""
+        is_healthy = time.monotonic() - self._poll_failed_at >= _pairs.PAUSE_SECONDS
+        # The caller's own HTTP client may observe or route requests by their paths.
+        if jobs and is_healthy and self._gateways.http_client is None:
+            self.held.expect_report(jobs[0])
+        self._submit(jobs)
+        return self.held.take_expected()
+
+    def _send_pair(self, job: Job, poll: bytes) -> Any:
+        """Return the answer to the poll, or None after any failure of it."""
+        pair = _pairs.Pair(self._path, job.report, poll)
+        with contextlib.suppress(PawlError):  # The lines that have arrived still count.
+            self._attempt(pair.request, pair.wants_more_after)
+        reported, polled = pair.answers(functools.partial(_answers, [job]), _is_poll_answer)
+
+        if reported:
+            self.held.reported(*_sort_results([job], reported["results"]))
+        else:
+            self.held.reported([], [job])
+
+        if polled is None:
+            self._poll_failed_at = time.monotonic()
+        return polled
 
     def _poll_failed(self, error: PawlError, backoff: Backoff) -> None:
         if self.held.is_closed:
             return
+        self._poll_failed_at = time.monotonic()
         delay = backoff.failed(error.retry_after)
         if not self._is_transient(error, backoff):
             raise error
@@ -255,15 +308,7 @@ class Session:
             if _is_invalid(error):
                 return self._isolate_rejected(batch, error)
             raise
-        acknowledged: list[Job] = []
-        again: list[Job] = []
-        for job, result in zip(batch, results, strict=True):
-            job.answer = result
-            (again if result.get("retryable") else acknowledged).append(job)
-            if result["code"] not in ("OK", "STALE") and not result.get("retryable"):
-                log.error("the report of step %s of workflow %r was rejected: %s", job.step.type,
-                          job.step.workflow_id, result.get("detail") or result["code"])
-        return acknowledged, again
+        return _sort_results(batch, results)
 
     def _isolate_rejected(self, batch: list[Job], error: PawlError) -> tuple[list[Job], list[Job]]:
         """Find the report that spoils the request, and fail its step instead.
