@@ -4,10 +4,14 @@
  * concurrent requests, and Kafka commits only one offset for a partition. The window therefore
  * keeps the unfinished records in a list, in the order of their arrival. window.h states the rules.
  *
- * Each ordering key works like a lock with a queue. Among the entries that have the same key in one
- * slot, all but the oldest are blocked, and releasing the key unblocks the next. `done_offset`
- * advances only when the first entry is removed. An entry that is removed from the middle leaves
- * its `last_offset` with its predecessor.
+ * An entry has one *slot* for each kind of ordering key: KEY_RECORD, KEY_WORKFLOW and KEY_SIGNAL.
+ * Each key works like a lock with a queue. Among the entries that have the same key in one slot,
+ * all but the oldest are blocked, and releasing the key unblocks the next. `done_offset`, which is
+ * the offset to commit, advances only when the first entry is removed. An entry that is removed
+ * from the middle leaves its `last_offset` with its predecessor.
+ *
+ * The window also sets the pace. A request that must be retried pauses the whole partition, which
+ * then resumes with one record in flight, and allows one more after each answer.
  *
  * For example, offset 5 is a signal, and offset 6 starts the signal's workflow. The signal finds no
  * workflow, so it waits and releases all keys except KEY_SIGNAL. The start is then sent,

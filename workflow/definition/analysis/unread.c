@@ -6,8 +6,8 @@
  * An output becomes the input of the next task, and many tasks pass their input on unchanged. The
  * search follows the list along every such path, until a task reads or replaces it. One possible
  * reader on any path is enough to keep the list. Each task is visited at most once for its input
- * and once for its output. A second visit returns false, because the first visit reports any
- * reader, so the search also terminates in loops.
+ * and once for its output. A second visit answers "not read", which is safe because the first visit
+ * reports any reader. The search therefore also terminates in loops.
  *
  * For example, a `listen` is followed by a `wait` and by `set: {done: true}`. The `wait` passes the
  * list on and the `set` replaces it, so the list may be discarded. Without the `set`, the list

@@ -7,7 +7,8 @@
  * This file therefore pairs the branches by their settings. Those with the same kind, label and
  * condition pair first. The remaining ones of each kind count as edited, and pair in their order.
  * Each task then takes the number of its branch's partner. A branch has at most one partner, which
- * is of its own kind, and the tasks of a branch without a partner get an empty name.
+ * is of its own kind, and the tasks of a branch without a partner get an empty name. So does the
+ * correction of a "Send back" whose number would decrease; task_rename gives the reason.
  *
  * For example, the answers of the block `review` change from [Approve, Reject] to [Approve,
  * Escalate, Reject]. The task `review-0` keeps its name, and `review-1` becomes `review-2`.
@@ -71,10 +72,10 @@ static enum pawl_error task_rename(uint32_t task, struct designer_name name,
     renaming->has_send_back |= is_correction;
 
     /* The corrections of a block follow each other in the order of their numbers, and each runs
-         * if `.returnedBy` equals its name. A migration does not change that value. If correction 2
-         * became 1, a run inside it would finish it and then also enter the new correction 2, so
-         * the task gets no name. A higher number is safe, because the run is then already past any
-         * task that has the old name. */
+     * if `.returnedBy` equals its name. A migration does not change that value. If correction 2
+     * became 1, a run inside it would finish it and then also enter the new correction 2, so
+     * the task gets no name. A higher number is safe, because the run is then already past any
+     * task that has the old name. */
     if (partner == UNPAIRED || (is_correction && partner < *number)) {
         renaming->names[task] = bytes_of(NULL, 0);
         return PAWL_OK;

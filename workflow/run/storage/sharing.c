@@ -6,9 +6,10 @@
  * input, the values that this decision has replaced, and its new lasting values. A *lasting* value
  * keeps its row as long as the run exists, because the history refers to it.
  *
- * Rows have no reference counts. Instead, every row that a patch reads is either lasting or owned
- * by that patch alone. A base that is not lasting therefore has at most one *heir*, which takes
- * over the rows that it needs. The other rows that the base owned are deleted in the same decision.
+ * Rows have no reference counts. Instead, every row that a patch reads is owned by that patch,
+ * or kept by a lasting value, which may itself be a patch that owns the row. A base that is not
+ * lasting therefore has at most one *heir*, which takes over the rows that it needs. The other rows
+ * that the base owned are deleted in the same decision.
  *
  * For example, $context is value 5, with 100 kB, and a task appends a few bytes. Value 6 becomes a
  * patch that owns row 5. After another append, value 7 takes over row 5 and copies the few bytes of

@@ -1,8 +1,9 @@
 /* Warns about rejections and deadlines that lead somewhere that the author is unlikely to intend.
  *
- * An *exit* is a way out of a wait other than success: a person rejects, or a deadline passes. The
- * language has no construct for a rejection, so this file looks for later conditions that read the
- * answer, among the reads that the analysis of the data flow has logged. It reports five mistakes:
+ * Here, an *exit* is a way out of a wait other than success: a person rejects, or a deadline
+ * passes. It need not raise one of the errors that the manual calls exits. A rejection is an
+ * ordinary answer, so this file looks for later conditions that read the answer, among the reads
+ * that the analysis of the data flow has logged. It reports five mistakes:
  *
  * - A caught deadline continues as if the answer had arrived.
  * - An exit ends the run or the item without compensating an earlier step.
