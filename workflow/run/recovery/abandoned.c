@@ -9,7 +9,7 @@
  * last two exclude earlier visits and other items of the same tasks. These selectors are never
  * stored, so the decision that ends the branches must also list their work. Listing neither runs
  * nor removes a compensation. The engine does not see the branches of a function, whose work
- *  lists instead.
+ * tasks/code/unused_work.c lists instead.
  *
  * For example, one branch of a race reserves a seat, with a compensation, and then waits for a
  * payment. The other branch, a timer, wins. The reservation is listed as abandoned until it is
