@@ -32,7 +32,7 @@ def test_a_released_connector_sends_nothing(test: Test, today: Programs, release
                  *({'call': 'pawl.file.read', 'with': {**file, **more}}
                    for more in ({'format': 'base64'}, {'format': 'json', 'store': '.'}))]
     if release.has_keyed_schedules:
-        types = (*types, 'shell')
+        types.append('shell')
         tasks = [{'call': 'http', 'with': {**request, 'sensitive': True}, 'output': {'as': '.a'}},
                  {'run': {'shell': {'command': f'touch {marker}'}, 'sensitive': True}},
                  {'call': 'pawl.file.read', 'with': {**file, 'sensitive': True}}]
