@@ -22,6 +22,16 @@ func TestAnOlderGatewayKeepsTheEffectIfItCan(t *testing.T) {
 	}
 }
 
+// translated is reported as one StepError, and wraps another.
+type translated struct {
+	reported *StepError
+	cause    error
+}
+
+func (e translated) Error() string      { return e.reported.Error() }
+func (e translated) Unwrap() error      { return e.cause }
+func (e translated) As(target any) bool { return errors.As(e.reported, target) }
+
 func TestDataBelongsToTheReportedError(t *testing.T) {
 	declined, other := &StepError{Type: "declined"}, &StepError{Type: "other"}
 	withData := declined.WithData([]int{1})
@@ -32,7 +42,7 @@ func TestDataBelongsToTheReportedError(t *testing.T) {
 	for want, err := range map[string]error{
 		`{"type":"declined","data":[1]}`: fmt.Errorf("wrapped: %w", withData),
 		`{"type":"declined"}`:            declined,
-		`{"type":"other"}`:               errors.Join(other, withData),
+		`{"type":"other"}`:               translated{other, withData},
 	} {
 		if got := string(problemOf(err)); got != want {
 			t.Errorf("got %s, want %s", got, want)
