@@ -216,5 +216,6 @@ def test_the_manual_teaches_only_standard_names():
 
 def test_every_history_event_type_is_explained():
     page = (names.ROOT / 'docs/reference/history-events.md').read_text()
-    assert (re.findall(r'^\| `(.+?)` \| \w', page, re.MULTILINE)
+    table = page.partition('| Type | Meaning |')[2].partition('\n\n')[0]
+    assert (re.findall(r'^\| `(.+?)` \| \w', table, re.MULTILINE)
             == names.read_schemas()['HistoryEventType']['enum'])

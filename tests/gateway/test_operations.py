@@ -290,6 +290,22 @@ def renew_a_compensation(api):
     assert api.migrateRun(renewal, run=run)['renewedCompensations'] == 1
 
 
+def follow_a_migrated_step(api):
+    for number, first in ((1, ''), (2, 'check: {set: {n: 1}},')):
+        api.deploy(f"""
+            document: {{dsl: 1.0.3, namespace: shop, name: lend, version: {number}.0.0}}
+            do: [{first} lend: {{call: lend}}]
+            """)
+    before = api.listEvents(after='now')['next']
+    api.migrateRun({'version': '2.0.0'}, run=api.start('lend', 'lend', version='1.0.0'))
+    serve(api, 'lend', output={})
+
+    for page in (api.getWorkflowHistory(workflowId='lend'), api.listEvents(after=before)):
+        paths = {(event['task'], event.get('originalTask'))
+                 for event in page['events'] if event.get('type') == 'lend'}
+        assert paths == {('/do/0/lend', None), ('/do/1/lend', '/do/0/lend')}
+
+
 def state_consequences(api):
     old, new = (f"""
         document:
@@ -840,6 +856,7 @@ def test_every_operation(test):
     leave_a_note(api)
     delete_unsettled_runs(api)
     renew_a_compensation(api)
+    follow_a_migrated_step(api)
     state_consequences(api)
     cancel_too_late(api)
     submit_and_reassign(api)
