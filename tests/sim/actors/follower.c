@@ -108,7 +108,7 @@ static bool is_there(struct page *page, struct id128 run, uint64_t index, bool *
     const struct changes rows = {.view = &view, .arena = &page->arena};
     const struct bytes space = page->follower->namespace_name;
     struct run_row row;
-    if (find_run(&rows, run, &row) != PAWL_OK)
+    if (find_header(&rows, run, &row) != PAWL_OK)
         return false;
     *is_followed_out = space.size == 0 || bytes_equal(space, row.namespace_name);
     return true;

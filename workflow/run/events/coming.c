@@ -3,7 +3,6 @@
 #include "proto/base/array.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/topics.h"
-#include "workflow/run/paging/listeners.h"
 #include "workflow/run/state/listening.h"
 
 /* Of the largest events they are half of what a run may hold. */
@@ -105,15 +104,11 @@ static enum pawl_error listeners_expect(struct decide *decide, const struct run 
                                                                    : PAWL_OK;
 }
 
-enum pawl_error wf_coming_expect(struct decide *decide, struct run *run)
+enum pawl_error wf_coming_expect(struct decide *decide, const struct run *run)
 {
     struct listeners listeners;
-    struct event_number paged;
     if (run->reliving != NULL) /* its history says what comes */
         return PAWL_OK;
-    TRY(wf_paged_event_find(decide, run, &paged));
-    if (paged.index != EVENT_NOWHERE.index)
-        return wf_look_later(decide, run);
     TRY(wf_listeners_find(decide, run, &listeners));
     return listeners_expect(decide, run, &listeners);
 }

@@ -18,7 +18,7 @@
 #include "workflow/run/events/reply.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
-#include "workflow/run/paging/listeners.h"
+#include "workflow/run/paged_events/listeners.h"
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/state/listening.h"
 #include "workflow/run/state/value.h"
@@ -189,7 +189,7 @@ enum pawl_error wf_event_receive_unbounded(struct decide *decide, struct run *ru
                                            bool *is_known_out)
 {
     TRY(arrive(decide, run, event, wf_event_number(decide), sent, is_known_out));
-    return wf_coming_expect(decide, run);
+    return wf_events_expect(decide, run);
 }
 
 enum pawl_error wf_event_receive(struct decide *decide, struct run *run, struct bytes event,
@@ -393,7 +393,7 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
             break;
         if (coming.number.index == EVENT_NOWHERE.index) {
             TRY(seen_note(decide, run, &listeners, seen, had_count));
-            return next.index == EVENT_NOWHERE.index ? PAWL_OK : wf_coming_expect(decide, run);
+            return next.index == EVENT_NOWHERE.index ? PAWL_OK : wf_events_expect(decide, run);
         }
         const enum pawl_error error =
             coming.place > 0
@@ -409,7 +409,7 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
     }
     TRY(seen_note(decide, run, &listeners, seen, had_count));
     TRY(wf_advance(decide, run));
-    return wf_coming_expect(decide, run);
+    return wf_events_expect(decide, run);
 }
 
 /* The listeners have nothing to look at before the newest arrival. */
@@ -449,7 +449,7 @@ enum pawl_error wf_event_offer_now(struct decide *decide, struct run *run,
                          "the task of that visit does not accept this event; nothing was "
                          "changed; check the event's type and the values that the task expects");
     TRY(wf_advance(decide, run));
-    return wf_coming_expect(decide, run);
+    return wf_events_expect(decide, run);
 }
 
 /* ---- a history ---- */

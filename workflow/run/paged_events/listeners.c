@@ -1,4 +1,4 @@
-#include "workflow/run/paging/listeners.h"
+#include "workflow/run/paged_events/listeners.h"
 
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
@@ -193,13 +193,12 @@ static enum pawl_error first_find(struct decide *decide, struct run *run, struct
     return signal_find(decide, run, first);
 }
 
-enum pawl_error wf_paged_event_find(struct decide *decide, struct run *run,
-                                    struct event_number *number_out)
+enum pawl_error wf_events_expect(struct decide *decide, struct run *run)
 {
     struct candidate first;
     TRY(first_find(decide, run, &first));
-    *number_out = first.number;
-    return PAWL_OK;
+    return first.number.index != EVENT_NOWHERE.index ? wf_look_later(decide, run)
+                                                     : wf_coming_expect(decide, run);
 }
 
 enum pawl_error wf_page_in_listeners(struct decide *decide, struct run *run,

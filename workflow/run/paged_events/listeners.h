@@ -13,15 +13,15 @@
  * a stub. The search leaves the cursor at 9, and the run pages in that listen. The next search
  * finds no stub for 9, and passes it.
  */
-#ifndef PAWL_WORKFLOW_RUN_PAGING_LISTENERS_H
-#define PAWL_WORKFLOW_RUN_PAGING_LISTENERS_H
+#ifndef PAWL_WORKFLOW_RUN_PAGED_EVENTS_LISTENERS_H
+#define PAWL_WORKFLOW_RUN_PAGED_EVENTS_LISTENERS_H
 
 #include "workflow/run/eval/run.h"
 
-/* Returns the first event or signal that a paged listen may want, or EVENT_NOWHERE. */
-MUST_USE enum pawl_error wf_paged_event_find(struct decide *decide, struct run *run,
-                                             struct event_number *number_out);
-/* Also pages in the listens that may want it. The decision must not look at any later event. */
+/* Like wf_coming_expect, but includes the listens that are paged out. */
+MUST_USE enum pawl_error wf_events_expect(struct decide *decide, struct run *run);
+/* Finds the first event or signal that paged listens may want, or EVENT_NOWHERE, and pages them in.
+ * The decision must not look at any later event. */
 MUST_USE enum pawl_error wf_page_in_listeners(struct decide *decide, struct run *run,
                                               struct event_number *number_out);
 
