@@ -101,7 +101,9 @@ function Nothing({ workflow, isDecided, q }: TaskListProps & { q?: string }) {
 }
 
 export function TaskList({ workflow, isDecided }: TaskListProps) {
-  const q = useDebounced(useSearchParam('q')[0].trim(), TYPING_MS) || undefined;
+  // A copied amount has no-break spaces.
+  const words = useSearchParam('q')[0].replace(/\s/g, ' ').trim();
+  const q = useDebounced(words, TYPING_MS) || undefined;
   const noun = isDecided ? 'decisions' : 'tasks';
   const list = usePages(
     [LIST_KEY, workflow, noun, q],
