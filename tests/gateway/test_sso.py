@@ -10,6 +10,7 @@ import uuid
 import pytest
 
 from cluster import ROOT, wait_until
+from contract import Api
 from gateway import Gateway
 from sso import Browser, Key, Provider, Sso, encode, expect, query_of
 from traces import get, metric
@@ -348,6 +349,22 @@ def test_the_audit_log_names_the_person(test):
     expect(ann.request('POST', '/v1/credentials', credential), 201)
     assert any('sso:ann' in line and ' ci' in line
                for line in test.pawl_ok('audit').out.splitlines())
+
+
+def test_a_run_finds_a_person_who_is_signed_out(test):
+    provider = Provider(test).start()
+    _, gateway = open_shop(test, provider, login=login_of(session='1s'))
+    browser = Browser(gateway)
+    browser.finish(provider.authorize(browser.begin(), 'ann', groups=['finance'],
+                                      email='ann@example.com', email_verified=True))
+    wait_until('the session to end', lambda: 'sso:ann' not in test.pawl_ok('auth', 'issued').out)
+
+    api = Api(gateway)
+    api.deploy("document: { dsl: '1.0.3', namespace: shop, name: find, version: '1.0.0' }\n"
+               'do: [ find: { call: pawl.people, with: { groups: [ finance ] } } ]')
+    run = api.startWorkflow({'definition': 'find'})['run']
+    assert api.getRunResult(run=run)['output'] == [{'name': 'sso:ann', 'email': 'ann@example.com'}]
+    expect(browser.request('GET', '/v1/whoami'), 401)
 
 
 def test_a_login_that_does_not_add_up_starts_no_session(test):

@@ -141,6 +141,22 @@ static void test_a_task_reaches_a_signed_out_person_from_cluster_version_15(void
     }
 }
 
+static void test_a_login_succeeds_without_space_for_its_contact(void **state)
+{
+    (void)state;
+    prepare();
+    uint8_t total[8];
+    be64_put(total, ISSUED_MAX);
+    world_put(&driven, TABLE_CREDENTIAL,
+              issued_key(&driven.lasting, ISSUED_TOTAL, bytes_of(NULL, 0)),
+              bytes_of(total, sizeof total));
+
+    log_in("sso:ada", 'a', "work", "finance");
+    assert_string_equal(found(ADA), "[\"sso:ada\"]");
+    driver_advance_ms(DAY_MS);
+    assert_string_equal(found(ADA), "[]");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -148,6 +164,7 @@ int main(void)
         TEST(test_the_latest_login_decides),
         TEST(test_a_contact_ends_with_its_name_or_its_issuer),
         TEST(test_a_task_reaches_a_signed_out_person_from_cluster_version_15),
+        TEST(test_a_login_succeeds_without_space_for_its_contact),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
