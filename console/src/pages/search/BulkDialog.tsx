@@ -73,15 +73,6 @@ function useErrors(namespace: string, query?: string) {
   });
 }
 
-/** Returns why no bulk action can start. */
-export function bulkObstacle(search: string, selectedCount: number): string | undefined {
-  if (selectedCount > RUN_IDS_MAX)
-    return `Select at most ${RUN_IDS_MAX} workflows, or none to change all that match the search.`;
-  return search || selectedCount
-    ? undefined
-    : 'Select or search for the workflows to change first.';
-}
-
 interface BulkDialogProps {
   search: string;
   /** If there are any, only these runs are changed, and only if they still match the search. */
@@ -89,7 +80,7 @@ interface BulkDialogProps {
   onClose: () => void;
 }
 
-export function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
+export default function BulkDialog({ search, selected, onClose }: BulkDialogProps) {
   const runs = `@run in (${selected.map(({ run }) => run).join(', ')})`;
   const query = selected.length === 0 ? search : search ? `(${search}) and ${runs}` : runs;
   const namespace = useNamespace();

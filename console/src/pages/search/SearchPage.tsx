@@ -1,4 +1,4 @@
-import { useState } from 'react';
+import { lazy, Suspense, useState } from 'react';
 import { Link, useNavigate, useSearchParams } from 'react-router-dom';
 import { ApiError } from '../../api/client';
 import { useVersions } from '../../api/definitions';
@@ -13,13 +13,24 @@ import { ColumnChoice, useChosenColumns } from '../lists/ColumnChoice';
 import { ExportButton } from '../lists/ExportButton';
 import { SavedViews } from '../lists/SavedViews';
 import { ClearSelection, useSelection } from '../lists/selection';
-import { BulkDialog, bulkObstacle } from './BulkDialog';
 import { searchColumns, workflowCells, type WorkflowRow } from './columns';
 import { literal, queryOf, type Vocabulary } from './completion';
+import { RUN_IDS_MAX } from './errors';
 import { useCount } from './count';
 import { workflowPages } from './list';
 import { QueryInput } from './QueryInput';
 import { RequestSearch, useRequestSearch } from './RequestSearch';
+
+const BulkDialog = lazy(() => import('./BulkDialog'));
+
+/** Returns why no bulk action can start. */
+function bulkObstacle(search: string, selectedCount: number): string | undefined {
+  if (selectedCount > RUN_IDS_MAX)
+    return `Select at most ${RUN_IDS_MAX} workflows, or none to change all that match the search.`;
+  return search || selectedCount
+    ? undefined
+    : 'Select or search for the workflows to change first.';
+}
 
 const PRESETS = {
   All: '',
@@ -178,7 +189,9 @@ export function SearchPage() {
         </Card>
       </div>
       {isBulkOpen && (
-        <BulkDialog search={query} selected={selected} onClose={() => setBulkOpen(false)} />
+        <Suspense>
+          <BulkDialog search={query} selected={selected} onClose={() => setBulkOpen(false)} />
+        </Suspense>
       )}
     </Page>
   );
