@@ -37,6 +37,18 @@ test.each<[string, Block[]]>([
   ['pay stays?, book undone', [PAY, BOOK, BOSS]],
   ['pay stays, book stays', [PAY, BOOK, boss(finish('No'))]],
   ['pay stays', [boss(PAY, stop('No')), BOOK]],
+  [
+    '',
+    [
+      person(
+        'boss',
+        {},
+        answer('No', stop('No')),
+        answer('Yes', PAY),
+        answer('Again', { kind: 'back', to: 'boss' }),
+      ),
+    ],
+  ],
   ['', [service('render', { harmless: true }), BOSS]],
   ['', [service('pay', {}, refused(stop('No')))]],
   ['book undone?', [BOOK, first('trip', after('9 days')), BOSS]],

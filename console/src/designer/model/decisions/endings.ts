@@ -32,6 +32,7 @@ import {
   type Place,
 } from '../tree';
 import type { Subject } from './approvals';
+import { repeatedIn } from './repeated';
 import { recordOf, releasedBy } from './uses';
 
 export type EndingKind = Exclude<Exit['kind'], 'back'>;
@@ -237,7 +238,7 @@ export function processEndings(subject: Subject): Ending[] {
   const all = allBlocks(process.blocks);
   const exits = all.flatMap(({ branches }) => branches.flatMap(({ exit }) => exit ?? []));
   const targets = new Set(exits.flatMap((exit) => (exit.kind === 'back' ? exit.to : [])));
-  const stages = [...targets].map((id) => allBlocks(stageAt(id, process, places)));
+  const stages = [...targets].map((id) => repeatedIn(stageAt(id, process, places)));
 
   const ran = continuing(process.blocks);
   const passed = [...ran, ...leftByRounds(ran, stages)];
