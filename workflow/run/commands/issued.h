@@ -17,7 +17,7 @@ MUST_USE enum pawl_error wf_issued_put(struct decide *decide, struct credential_
                                        bool *is_changed_out);
 /* Returns PAWL_E_EXISTS if the name or the key of the command's credential is issued or blocked. */
 MUST_USE enum pawl_error wf_issued_check_unused(struct decide *decide);
-/* Handles the TIMER_CREDENTIAL of the credential with this public key, or of the contact with this row key. */
+/* Handles a TIMER_CREDENTIAL, which has the public key of a credential or a contact's row key. */
 MUST_USE enum pawl_error wf_issued_expire(struct decide *decide, struct bytes key);
 /* Returns PAWL_E_NOT_FOUND if the name is neither issued nor reserved for an issuer. Sets
  * is_matched_out if this call or an earlier one revoked a credential. */
