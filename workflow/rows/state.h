@@ -831,7 +831,7 @@ struct paging {
     struct list pages;              /* struct listed_page */
     struct list counts;             /* uint32_t, by enum paged_count */
     uint32_t page_last, order_last; /* the numbers given to pages and to lanes so far */
-    struct event_number searched;   /* run/paging/listeners.h */
+    struct event_number searched;   /* run/paged_events/listeners.h */
 };
 
 extern const struct schema schema_paging, schema_page_row, schema_paged_operation;
