@@ -20,17 +20,21 @@ if (role === 'worker') {
   const services = settings.namespaces.map((name) => workflow({ name, handlers: { run } }));
   createServer(createEndpointHandler({ services })).listen(settings.handlerPort, '127.0.0.1');
 } else {
-  const options = {
-    agent: new Agent({ keepAlive: true }),
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-  };
+  const agent = new Agent({ keepAlive: true });
+  const headers = { 'content-type': 'application/json' };
+  const send = (method, url, body) =>
+    new Promise((resolve, reject) => {
+      request(url, { agent, method, headers }, resolve).on('error', reject).end(body);
+    });
+
   await load(async (namespace, order) => {
     const port = settings.ports[settings.namespaces.indexOf(namespace) % settings.ports.length];
-    const url = `http://127.0.0.1:${port}/${namespace}/${order.orderId}/run`;
-    const response = await new Promise((resolve, reject) => {
-      request(url, options, resolve).on('error', reject).end(JSON.stringify(order));
-    });
-    return json(response);
+    const [origin, path] = [`http://127.0.0.1:${port}`, `${namespace}/${order.orderId}`];
+    const response = await send('POST', `${origin}/${path}/run`, JSON.stringify(order));
+    if (response.statusCode !== 409) return json(response);
+
+    // A cluster that has just started can report a new workflow as already invoked.
+    response.resume();
+    return json(await send('GET', `${origin}/restate/workflow/${path}/attach`));
   });
 }
