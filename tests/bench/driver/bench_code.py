@@ -1,7 +1,8 @@
 """Measure workflows as code against Restate and DBOS, and the cost of long and sleeping runs.
 
 Only the function's three steps count. A rival that is not installed is omitted. The latency of
-one function is also compared with the last release, which uses its own SDKs."""
+one function is also compared with the last release, which uses its own SDKs. With --release,
+so are the rate and the memory, in Python and TypeScript."""
 
 import argparse
 import contextlib
@@ -37,7 +38,7 @@ from harness import (
     run,
     status_number,
 )
-from options import add_json, add_number, add_shared
+from options import add_json, add_number, add_release, add_shared
 
 HERE = ROOT / 'tests' / 'bench' / 'sdk'
 WORKERS: dict[str, list[object]] = {
@@ -105,16 +106,20 @@ def measure_rate(
         if language == 'java':
             load(JAVA_WARM_UP_SECONDS)  # Its rate stays level for a while during compilation.
         warm_until_steady(load)
-        return load(options.seconds)
+        return load(options.seconds) | {
+            'node_memory_mb': setup.node_memory_mb(),
+            'worker_memory_mb': status_number(worker.pid, 'VmHWM') * 1024 / 1e6,
+        }
 
 
 def race(options: argparse.Namespace, languages: list[str], concurrency: int) -> Figures:
     systems: dict[str, Callable[[], Figures]] = {
         language: partial(measure_rate, options, language, concurrency) for language in languages
     }
-    for each in languages if concurrency == 1 and options.runs else ():
+    for each in languages if (concurrency == 1 or options.release) and options.runs else ():
         if each not in COMPILED:
-            systems[f'released {each}'] = partial(measure_rate, options, each, 1, last_release())
+            released = partial(measure_rate, options, each, concurrency, last_release())
+            systems[f'released {each}'] = released
     if 'typescript' in languages and bench_restate.is_installed():
         build('restate_steps')
         words = ('--concurrency', concurrency, '--payload', options.payload)
@@ -196,6 +201,12 @@ def describe(options: argparse.Namespace, figures: Figures) -> str:
             ratio = each['p50_ms'] / released['p50_ms']
             rows.append((name, f'{ratio:.2f} x the latency of the last release', ''))
 
+    for name, each in figures['loaded'].items():
+        if released := figures['loaded'].get(f'released {name}'):
+            for key in ('steps_per_s', 'node_memory_mb', 'worker_memory_mb'):
+                text = f'{each[key] / released[key]:.2f} x the {key} of the last release'
+                rows.append((name, text, f'({each[key]:.0f} / {released[key]:.0f})'))
+
     def add_goal(name: str, text: str, goal: str, is_met: bool) -> None:
         rows.append((name, text, f'goal: {goal}, {"met" if is_met else "MISSED"}'))
 
@@ -234,6 +245,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_number(parser, 'sleepers', 100_000, 'sleeping runs', zero=True)
     parser.add_argument('--only', choices=PARTS, help='measure only this part')
     bench_restate.add_partitions(parser)
+    add_release(parser)
     add_json(parser)
 
 

@@ -41,7 +41,7 @@ def measure_steps(options: argparse.Namespace, programs: Path) -> Figures:
     with cluster(programs=programs) as nodes:
         warm_until_steady(lambda seconds: nodes.native_steps(options.concurrency, seconds, 200))
         figures = nodes.native_steps(options.concurrency, options.seconds, 200)
-    return {'steps_per_s': figures['steps_per_s']}
+        return {'steps_per_s': figures['steps_per_s'], 'node_memory_mb': nodes.node_memory_mb()}
 
 
 def choose_systems(options: argparse.Namespace) -> Systems:
@@ -86,6 +86,12 @@ def compare(results: Results) -> Figures:
             lambda figures: figures['store_bytes_per_run'],
         ),
         ('steps/s of `steps`, against the last release', 'steps', 'release steps', rate),
+        (
+            'MB of a node in `steps`, against the last release',
+            'steps',
+            'release steps',
+            lambda figures: figures['node_memory_mb'],
+        ),
     ]
     return {
         label: ratio(figure(median(results[own])), figure(median(results[base])))

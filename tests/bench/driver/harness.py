@@ -179,6 +179,10 @@ class Cluster:
         document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0'}
         self.run(PAWL, 'def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks}))
 
+    def node_memory_mb(self) -> float:
+        """Returns the largest anonymous resident size of a node."""
+        return max(status_number(pid, 'RssAnon') for pid in self.node_pids) * 1024 / 1e6
+
     def run_printing(self, program: str, *words: object) -> None:
         """Runs a measuring program that inspects the nodes and prints its own report."""
         data = commas(self.directory / f'n{k + 1}' for k in range(len(self.node_pids)))

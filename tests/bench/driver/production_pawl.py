@@ -134,12 +134,12 @@ def measure_load(options: argparse.Namespace, version: Version, has_statistics: 
 
         figures = site.job.measure(site.cluster.part_pids | {'worker': [worker]})
         workflows = options.age + figures['workflows']
-        memory_kb = max(status_number(pid, 'RssAnon') for pid in site.cluster.node_pids)
+        memory_mb = site.cluster.node_memory_mb()
         return figures | {
             # Statistics that fall behind during the load would hide a part of their cost.
             'statistics_catch_up_s': site.wait_counted(workflows) if has_statistics else 0,
             'store_bytes_per_run': (used_bytes(site.cluster) - empty_bytes) / workflows,
-            'node_memory_mb': memory_kb * 1024 / 1e6,
+            'node_memory_mb': memory_mb,
         }
 
 
