@@ -125,7 +125,7 @@ for (const [namespace, format] of [
     await expect(page.getByRole('row', { name: /60 days/ })).toContainText('Rejected');
     await look(page, 'list');
     await main.getByRole('link', { name: 'Unsettled' }).click();
-    await expect(page.getByRole('row', { name: /Crane/ })).toHaveText([/3 days/]);
+    await expect(page.getByRole('row', { name: /Crane/ })).toHaveText([/4 days/]);
     await button(page, 'Bulk action').click();
     await dialog.getByLabel('Action').selectOption('settle');
     await dialog.getByLabel('Effect').selectOption('done');

@@ -2,6 +2,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/compile.h"
 
 static struct bytes part_of(struct bytes map, const char *key)
@@ -31,6 +32,34 @@ bool request_field_is_email(struct bytes schema)
 {
     return bytes_equal(value_map_string(schema, BYTES_LITERAL("x-requester")),
                        BYTES_LITERAL("email"));
+}
+
+void request_field_pack(struct buffer *out, struct bytes value, struct bytes schema)
+{
+    const struct bytes properties = value_map_part(schema, BYTES_LITERAL("properties"));
+    const struct bytes items = value_map_part(schema, BYTES_LITERAL("items"));
+    if (value_kind_of(value) == VALUE_ARRAY && items.size > 0) {
+        struct node_elements at = node_elements_of(value);
+        pack_array(out, at.left);
+        for (struct bytes element; node_element_next(&at, &element);)
+            request_field_pack(out, element, items);
+        return;
+    }
+    if (value_kind_of(value) != VALUE_MAP || properties.size == 0) {
+        pack_value(out, value);
+        return;
+    }
+
+    struct node_pair pair;
+    const struct counted map = counted_map(out);
+    for (struct node_pairs at = node_pairs_of(value); node_pair_next(&at, &pair);) {
+        const struct bytes property = value_map_part(properties, pair.key);
+        if (property.size == 0)
+            continue;
+        pack_string(out, pair.key);
+        request_field_pack(out, pair.value, property);
+    }
+    counted_close(map);
 }
 
 bool request_is_binding(const struct request_form *form, struct bytes context)

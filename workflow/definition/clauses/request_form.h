@@ -22,4 +22,9 @@ bool request_field_is_email(struct bytes schema);
 bool request_is_binding(const struct request_form *form, struct bytes context);
 MUST_USE enum pawl_error compile_request_form(struct compile *compile, struct bytes node);
 
+/* Packs the value without the members that the schema's `properties` omit, at any depth. The
+ * items of a list often hold more than their columns, such as decisions. The value limits the
+ * depth. */
+void request_field_pack(struct buffer *out, struct bytes value, struct bytes schema);
+
 #endif

@@ -73,37 +73,6 @@ static enum pawl_error members_pick(struct query *query, struct bytes map, struc
     return query_answer_take(query, begin, picked);
 }
 
-/* Packs the value without the members that the schema's `properties` omit, at any depth. The
- * items of a list often hold more than their columns, such as decisions. The value limits the
- * depth. */
-static void declared_pack(struct buffer *out, struct bytes value, struct bytes schema)
-{
-    const struct bytes properties = value_map_part(schema, BYTES_LITERAL("properties"));
-    const struct bytes items = value_map_part(schema, BYTES_LITERAL("items"));
-    if (value_kind_of(value) == VALUE_ARRAY && items.size > 0) {
-        struct node_elements at = node_elements_of(value);
-        pack_array(out, at.left);
-        for (struct bytes element; node_element_next(&at, &element);)
-            declared_pack(out, element, items);
-        return;
-    }
-    if (value_kind_of(value) != VALUE_MAP || properties.size == 0) {
-        pack_value(out, value);
-        return;
-    }
-
-    struct node_pair pair;
-    const struct counted map = counted_map(out);
-    for (struct node_pairs at = node_pairs_of(value); node_pair_next(&at, &pair);) {
-        const struct bytes property = value_map_part(properties, pair.key);
-        if (property.size == 0)
-            continue;
-        pack_string(out, pair.key);
-        declared_pack(out, pair.value, property);
-    }
-    counted_close(map);
-}
-
 /* Applies to each member of `fields` its schema in `schemas`. */
 static enum pawl_error fields_narrow(struct query *query, struct bytes schemas,
                                      struct bytes *fields)
@@ -113,7 +82,7 @@ static enum pawl_error fields_narrow(struct query *query, struct bytes schemas,
     pack_map(query->scratch, at.left);
     for (struct node_pair pair; node_pair_next(&at, &pair);) {
         pack_string(query->scratch, pair.key);
-        declared_pack(query->scratch, pair.value, value_map_part(schemas, pair.key));
+        request_field_pack(query->scratch, pair.value, value_map_part(schemas, pair.key));
     }
     return query_answer_take(query, begin, fields);
 }
@@ -127,7 +96,7 @@ static enum pawl_error change_pack(struct query *query, const struct field_chang
                              value_map_part(field.value, BYTES_LITERAL("after"))};
     for (size_t i = 0; i < 2 && values[i].size > 0; i++) {
         const size_t begin = out->size;
-        declared_pack(out, values[i], schema);
+        request_field_pack(out, values[i], schema);
         TRY(query_answer_take(query, begin, &values[i]));
     }
     if (schema.size == 0 || (values[0].size > 0 && value_equal(values[0], values[1])))

@@ -13,6 +13,7 @@
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/checkpoint.h"
+#include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/paging/page_out.h"
 #include "workflow/run/state/retention.h"
@@ -272,7 +273,31 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run
                                                     key_run(decide->arena, id), header);
 }
 
-/* Notes the changed fields of a request for the next journal record, and its outcome. */
+/* A title that fails does not affect the run. */
+static enum pawl_error title_renew(struct decide *decide, struct run *run)
+{
+    const struct definition *definition = run->definition;
+    const struct fault fault = decide->fault;
+    struct bytes input, title = value_null;
+    struct place place = {.token = NULL};
+    TRY(wf_value_get(decide, run, run->row.input, &input));
+    TRY(wf_record_title_input(decide, definition->value, input, run->journaled_context,
+                              &place.dot));
+
+    enum pawl_error error = PAWL_OK;
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    if (definition->request_title != NULL)
+        error = wf_render(decide, run, &place, definition->request_title, &title);
+    decide->fault = fault;
+    if (error != PAWL_E_EXPRESSION)
+        TRY(error);
+
+    const struct bytes requester = bytes_of(run->row.submission.data, sizeof(struct id128));
+    return wf_record_submission(decide, definition->value, requester,
+                                error == PAWL_OK ? title : value_null, &run->row.submission);
+}
+
+/* Notes the changed fields of a request for the next journal record, its title and its outcome. */
 static enum pawl_error request_note(struct decide *decide, struct run *run)
 {
     const struct bytes before = run->journaled_context;
@@ -289,6 +314,13 @@ static enum pawl_error request_note(struct decide *decide, struct run *run)
     if (!run->definition->keeps_record || run->event_count == 0)
         return PAWL_OK;
     TRY(wf_value_get(decide, run, run->row.context, &run->journaled_context));
+
+    /* `onMigrate` needs LEVEL_FOLLOWED_RECORDS, so older definitions keep their first title. A
+     * migration or a fork can change the title without changing the record. */
+    if (run->definition->on_migrate != NULL && run->reliving == NULL &&
+        (decide->command->kind == CMD_CONTROL || !bytes_equal(before, run->journaled_context)))
+        TRY(title_renew(decide, run));
+
     return wf_record_compare(decide, run->definition->value, before, run->journaled_context,
                              &run->changed_fields);
 }

@@ -15,8 +15,9 @@
 #include "workflow/run/forms/own_files.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/run/state/correction.h"
+#include "workflow/run/storage/request_record.h"
 
-enum { INPUT_BYTES_MAX = 64 << 10, TITLE_BYTES_MAX = 200 };
+enum { INPUT_BYTES_MAX = 64 << 10 };
 
 static struct id128 requester_get(const struct decide *decide)
 {
@@ -61,26 +62,24 @@ static enum pawl_error input_check(struct decide *decide, const struct run *run,
 static enum pawl_error title_render(struct decide *decide, struct run *run, struct bytes *title)
 {
     const struct place place = {.token = run->tokens, .dot = decide->command->start.input};
-    struct bytes value, text;
+    struct bytes value;
     if (run->definition->request_title == NULL)
         return PAWL_OK;
     const enum pawl_error error =
         wf_render(decide, run, &place, run->definition->request_title, &value);
-    if (error == PAWL_OK && value_string(value, &text) && text.size > 0)
-        *title = text;
+    if (error == PAWL_OK)
+        *title = value;
     decide->fault = (struct fault){.step = 0};
     return error == PAWL_E_EXPRESSION ? PAWL_OK : error;
 }
 
-static enum pawl_error requester_record(struct decide *decide, struct run *run, struct bytes title)
+static enum pawl_error requester_record(struct decide *decide, struct run *run)
 {
     const struct id128 requester = requester_get(decide);
-    struct bytes submission;
+    struct bytes title = value_null, submission;
     TRY(title_render(decide, run, &title));
-    const size_t begin = decide->scratch->size;
-    buffer_append(decide->scratch, requester.byte, sizeof requester.byte);
-    buffer_append(decide->scratch, title.data, utf8_cut(title, TITLE_BYTES_MAX).size);
-    TRY(wf_scratch_take(decide, begin, &submission));
+    TRY(wf_record_submission(decide, run->definition->value, id128_bytes(&requester), title,
+                             &submission));
     return wf_submission_add(decide, run, submission);
 }
 
@@ -129,7 +128,7 @@ static enum pawl_error run_start(struct decide *decide, struct command *filled,
 
     decide->command = filled;
     TRY(wf_run_enter(decide, &run));
-    TRY(requester_record(decide, &run, form.title));
+    TRY(requester_record(decide, &run));
     TRY(wf_advance(decide, &run));
     *run_out = run.id;
     return wf_run_finish(decide, &run);
