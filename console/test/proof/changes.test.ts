@@ -430,3 +430,30 @@ test.each([
   if (counts) await expect(migration).rejects.toThrow('migration-changes-approved');
   else expect((await migration).variables?.after).toMatchObject({ request: { total: 90 } });
 });
+
+test.each([
+  ['boss', 2, false],
+  ['boss', 1, true],
+  ['limit', 2, true],
+])('a Choice sends back to %s; centre %i counts as approved: %s', async (to, centre, counts) => {
+  const name = `chosen-${to}-${centre}`;
+  const blocks = [
+    kit.person('boss', {}, kit.answer('Yes'), kit.refusal('No', kit.back('boss', 'centre'))),
+    kit.choice('limit', kit.when('centre > 1', kit.back(to, 'centre'))),
+    kit.person('filing'),
+  ];
+  for (const at of [0, 1]) {
+    const text = JSON.stringify(definitionOf({ ...designOf([], at), blocks }, name, at));
+    await send('deploy', { definition: text.replaceAll('${ $workflow.startedBy }', 'requester') });
+  }
+
+  const each = new Case(name, () => 0, true);
+  const input = { centre, lines: [{ nights: 3 }] };
+  await each.send('start', { definition: name, version: '0.0.0', input });
+  await each.send('decide', { task: each.task?.id, output: { answer: 'Yes' } });
+  expect(each.task?.arguments.title === 'Correct your request').toBe(centre > 1);
+
+  const migration = each.run.control('migrate', { version: '1.0.0', dryRun: true });
+  if (counts) await expect(migration).rejects.toThrow('migration-changes-approved');
+  else expect((await migration).variables?.after).toMatchObject({ request: { total: 90 } });
+});

@@ -44,6 +44,7 @@ static enum pawl_error updates_read(struct compile *compile, struct bytes node,
     TRY(node_want_array(compile, node, "onMigrate.updates"));
     TRY(compile_variable(compile, bytes_of(NULL, 0), "onMigrate", "previous",
                          &spec->previous_slot));
+    TRY(compile_variable(compile, bytes_of(NULL, 0), "onMigrate", "tasks", &spec->tasks_slot));
 
     struct node_elements updates = node_elements_of(node);
     spec->updates = arena_array(compile->arena, updates.left + 1, sizeof *spec->updates);

@@ -13,6 +13,7 @@ struct variable_update {
 struct on_migrate {
     struct bytes required, optional; /* arrays of paths such as "$context.total"; may be empty */
     uint32_t previous_slot; /* of $previous, the metadata of the version that the run leaves */
+    uint32_t tasks_slot;    /* of $tasks, the names of the tasks at which the run is */
     size_t update_count;
     struct variable_update *updates;
 };

@@ -14,6 +14,7 @@
 #include <assert.h>
 
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/on_migrate.h"
@@ -71,6 +72,30 @@ static enum pawl_error change_decide(const struct variables_plan *plan,
     return wf_consequence_add(decide, plan->run, consequence);
 }
 
+/* Makes $tasks. Each name occurs once, however many items are at that task. */
+static enum pawl_error task_names_make(struct decide *decide, const struct run *run,
+                                       struct bytes *names_out)
+{
+    const struct token *token;
+    const size_t count = run->definition->task_count;
+    bool *is_current = arena_array(decide->arena, count, sizeof *is_current);
+    if (is_current == NULL)
+        return PAWL_E_NO_MEMORY;
+    memset(is_current, 0, count * sizeof *is_current);
+
+    TRY(wf_migration_tokens(decide, run, &token));
+    for (; token != NULL; token = token->next)
+        for (uint32_t i = 0; i < token->frame_count; i++)
+            is_current[token->frames[i].task] = true;
+
+    const struct counted names = counted_array(decide->scratch);
+    for (size_t i = 1; i < count; i++)
+        if (is_current[i])
+            pack_string(decide->scratch, run->definition->tasks[i]->name);
+    counted_close(names);
+    return wf_scratch_take(decide, names.head, names_out);
+}
+
 enum update_selection { UPDATES_ALL, UPDATES_UNTITLED };
 
 static enum pawl_error updates_run(const struct variables_plan *plan,
@@ -84,6 +109,7 @@ static enum pawl_error updates_run(const struct variables_plan *plan,
                        BYTES_LITERAL("metadata"));
     struct bytes kept[EXPRESSION_SLOTS_MAX] = {[SLOT_CONTEXT] = before};
     kept[spec->previous_slot] = metadata.size > 0 ? metadata : value_null;
+    kept[spec->tasks_slot] = plan->task_names;
 
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
     for (size_t i = 0; i < spec->update_count; i++) {
@@ -175,13 +201,15 @@ static enum pawl_error context_store(struct variables_plan *plan, uint32_t *numb
 enum pawl_error wf_variables_plan(struct decide *decide, struct run *run,
                                   const struct definition *to, struct variables_plan *plan_out)
 {
-    *plan_out = (struct variables_plan){decide, run, to, NULL};
+    *plan_out = (struct variables_plan){.decide = decide, .run = run, .to = to};
     if (bytes_equal(to->version, run->row.version))
         return PAWL_OK;
 
     TRY(wf_outdated_values_report(decide, run, to));
-    if (to->on_migrate != NULL && !run_is_queued(&run->row))
+    if (to->on_migrate != NULL && !run_is_queued(&run->row)) {
+        TRY(task_names_make(decide, run, &plan_out->task_names));
         return contexts_visit(plan_out, context_plan);
+    }
 
     if (decide->command->control.variables.size == 0)
         return PAWL_OK;

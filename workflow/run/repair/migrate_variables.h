@@ -9,6 +9,7 @@ struct variables_plan {
     struct run *run;
     const struct definition *to;
     struct planned_context *contexts; /* NULL: the variables stay as they are */
+    struct bytes task_names;          /* the value of $tasks */
 };
 
 /* Computes the new variables, and changes nothing. The run still has its old version. Returns

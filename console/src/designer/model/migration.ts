@@ -8,8 +8,8 @@ import { inputsOf } from './formula';
 import { DONE, isAsked, isComputed, type Block, type Field, type Process } from './process';
 import { computedInOrder, computedJq, isRequired, withDefinitions } from './record';
 import { stageAt } from './stages';
-import { FORM_MARK } from './taskNames';
-import { allBlocks, endingsOf, isApproval, ownBlocks, placesOf, type Records } from './tree';
+import { FORM_MARK, partName } from './taskNames';
+import { allBlocks, hasAnswer, isApproval, ownBlocks, placesOf, type Records } from './tree';
 
 interface Update {
   filter: string;
@@ -59,7 +59,7 @@ function updatesOf(fields: Field[], zone: string): Update[] {
 function withoutReturnedAnswers(process: Process): string[] {
   const places = placesOf(process);
   return [...places.values()].flatMap(({ block, records }) =>
-    endingsOf(block).flatMap(({ label, exit }) => {
+    block.branches.flatMap(({ label, exit }, at) => {
       if (exit?.kind !== 'back' || !exit.correct) return [];
 
       const pathOf = ({ id }: Block) => `.${records.at(-1)}.${id}`;
@@ -67,7 +67,14 @@ function withoutReturnedAnswers(process: Process): string[] {
         .filter(isApproval)
         .map(pathOf);
       if (paths.length === 0) return [];
-      return `if ${pathOf(block)}.answer == ${quoted(label)} then del(${paths.join(', ')}) else . end`;
+
+      const dropIf = (condition: string) =>
+        `if ${condition} then del(${paths.join(', ')}) else . end`;
+      if (hasAnswer(block)) return dropIf(`${pathOf(block)}.answer == ${quoted(label)}`);
+
+      // A Choice leaves no answer, so the position decides. In a loop, it may be another item's.
+      if (records.length > 1) return [];
+      return dropIf(`any($tasks[]; . == ${quoted(partName(block.id, 'correction', at))})`);
     }),
   );
 }
