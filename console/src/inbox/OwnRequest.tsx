@@ -65,8 +65,9 @@ function WithdrawDialog({ request, onClose }: { request: Request; onClose: () =>
   return (
     <Dialog title="Withdraw this request?" footer={footer} onClose={onClose}>
       <p>
-        Its open approvals are cancelled, and what was done for it is undone where possible. You
-        cannot reopen it, but you can submit a new one.
+        <strong>Work that was already done for it is undone</strong> where possible, including any
+        payment or booking. Its open approvals are cancelled. You cannot reopen it, but you can
+        submit a new one.
       </p>
       {withdraw.error && <ErrorState error={withdraw.error} />}
     </Dialog>
