@@ -191,6 +191,21 @@ def check_analysis(test, gateway):
     (blocker,) = diff['migrationBlockers']
     assert (blocker['task'], 'missing' in blocker['reason']) == (f'{TRY}/6/done', True)
     assert ask(gateway, 'diff', {'from': ORDER, 'to': '['}, 400)['detail'].startswith('to:')
+
+    group = 'group' * 12
+    path = f'/do/0/{group}1/do/0/{group}2'
+
+    def blockers(new: str) -> list[dict]:
+        old, new = (definition(f'- {group}1: {{do: [{group}2: {{do: [{tasks}]}}]}}')
+                    for tasks in ('a: {call: x}, b: {call: y}', new))
+        return ask(gateway, 'diff', {'from': old, 'to': new})['migrationBlockers']
+
+    moved = blockers('b: {call: y}, a: {call: x}')[0]
+    assert moved['otherTask'] == moved['reason'].split()[0] == f'{path}/do/1/b'
+    lacking = blockers('a: {call: x, export: {as: {n: 1}}}, '
+                       'b: {call: y, with: {n: "${ $context.n }"}}')[0]
+    assert '/do/0/.../b reads $context.n' in lacking['reason']
+
     graph = ask(gateway, 'graph', {'source': ORDER})['mermaid']
     assert graph == test.pawl_ok('def', 'graph', str(ORDER_FILE), '-o', 'json').json
     assert gateway.get('/v1/authoring/schema').json == test.pawl_ok('def', 'schema').json

@@ -7,7 +7,7 @@ import { useEffect, useMemo, useRef, useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { capitalize, plural, taskName } from '../lib/format';
 import { processChanges, type Change } from '../process/comparison';
-import { isGenerated, titleOf, withLabels, withTitles } from '../process/names';
+import { isGenerated, titleOf, withLabels, withSubject } from '../process/names';
 import { Consequences } from '../repairs/Consequences';
 import { Badge, Checkbox, Loaded, type Tone } from '../ui';
 import { editorAppearance } from '../ui/codemirror';
@@ -87,10 +87,10 @@ function Blockers({ diff, blocks, target }: BlockersProps) {
         {plural(blockers.length, blocks ? 'block' : 'task')}.
       </summary>
       <ul>
-        {blockers.map(({ task, reason }) => (
+        {blockers.map(({ task, otherTask, reason }) => (
           <li key={task} className="wrap">
             <strong>{titleOf(blocks, task)}</strong>:{' '}
-            {withLabels(target, withTitles(blocks, reason))}
+            {withLabels(target, withSubject(blocks, reason, otherTask ?? task))}
           </li>
         ))}
       </ul>

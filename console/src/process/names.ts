@@ -89,13 +89,19 @@ export function startsBlock(document: unknown, pointer: string): boolean {
   return part === 'stage' || (part === 'block' && !pointer.includes(`/${partName(id, 'stage')}/`));
 }
 
+/** Replaces the path that starts a message by its title. A field of the answer has `pointer`. */
+export function withSubject(document: unknown, message: string, pointer?: string): string {
+  if (!pointer || !isDesigned(document) || !message.startsWith(`${pointer} `)) return message;
+  return `“${titleOf(document, pointer)}”${message.slice(pointer.length)}`;
+}
+
 /** Replaces the paths in a message of the cluster, and the name that starts it, by titles. */
 export function withTitles(document: unknown, message: string): string {
   if (!isDesigned(document)) return message;
   const named = message.replace(/^'([\w-]+)'/, (quoted, name: string) =>
     ownerOf(document, name) ? `“${titleOf(document, name)}”` : quoted,
   );
-  return named.replace(/\/do\/\d+\/[\w/-]+(\[\d+\])*/g, (pointer) =>
+  return named.replace(/\/do\/\d+\/[\w/-]+(\.{3}\/[\w-]+)?(\[\d+\])*/g, (pointer) =>
     mayBeInBlock(pointer) ? `“${titleOf(document, pointer)}”` : pointer,
   );
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { buildGraph } from '../diagram/graph';
 import { fieldsOf } from '../forms/schema';
 import { processChanges } from './comparison';
-import { isGenerated, startsBlock, titleOf, withTitles } from './names';
+import { isGenerated, startsBlock, titleOf, withSubject, withTitles } from './names';
 import { eventSchema, recordSchema } from './record';
 import { definitionOf, rental } from '../../test/fixtures/rental';
 
@@ -19,8 +19,17 @@ describe.each([{ format: 1 as const }, {}])('a design with %o', (format) => {
     expect(withTitles(document, `failed at ${pointerOf('order')}[2].`)).toBe(
       'failed at “Place the order, item 3”.',
     );
+    expect(withTitles(document, '/do/1/request-0/try/.../order')).toBe('“Place the order”');
     expect(isGenerated(document, pointerOf('manager-result'))).toBe(true);
     expect(isGenerated(document, pointerOf('manager'))).toBe(false);
+  });
+
+  test('the subject of a message is the task in its field', () => {
+    const pointer = pointerOf('order');
+    const message = `${pointer} is missing`;
+    expect(withSubject(document, message, pointer)).toBe('“Place the order” is missing');
+    expect(withSubject(document, message, pointerOf('order-block'))).toBe(message);
+    expect(withSubject(undefined, message, pointer)).toBe(message);
   });
 
   test('a move offers each block once', () => {

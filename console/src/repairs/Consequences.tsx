@@ -1,6 +1,6 @@
 import type { Schemas } from '../api/client';
 import { capitalize } from '../lib/format';
-import { withTitles } from '../process/names';
+import { withSubject } from '../process/names';
 import { Notice, Time } from '../ui';
 
 /** The operator has asked for these. */
@@ -17,11 +17,11 @@ export function Consequences({ list = [], blocks }: ConsequencesProps) {
   if (list.length === 0) return null;
   return (
     <Notice tone={list.every(({ kind }) => REQUESTED.includes(kind)) ? 'neutral' : 'warning'}>
-      {list.map(({ kind, message, title, dueAt }) => (
+      {list.map(({ kind, message, task, title, dueAt }) => (
         <p key={message} className="wrap">
           {title
             ? message.replace(`'${title}'`, () => title)
-            : capitalize(withTitles(blocks, message))}
+            : capitalize(withSubject(blocks, message, task))}
           {dueAt && kind !== 'deadline-expired' && (
             <>
               , <Time value={dueAt} />

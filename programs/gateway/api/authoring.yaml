@@ -340,6 +340,9 @@ components:
         task: { type: string, description: A run at this task of `from` cannot migrate. }
         reason: { type: string, x-legacy: because }
         needsMapping: { type: boolean, description: A task mapping can remove this obstacle. }
+        otherTask:
+          type: string
+          description: The path that starts `reason`, if it is another task of `from`.
     DefinitionGraph:
       type: object
       required: [mermaid]

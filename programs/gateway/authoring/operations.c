@@ -56,6 +56,8 @@ static void blockers_pack(struct bytes refusals, struct buffer *out)
         const struct counted map = counted_map(out);
         pack_pair_string(out, "task", value_map_string(refusal, BYTES_LITERAL("task")));
         pack_pair_string(out, "reason", value_map_string(refusal, BYTES_LITERAL("because")));
+        pack_optional_string(out, "otherTask",
+                             value_map_string(refusal, BYTES_LITERAL("otherTask")));
         if (needs_mapping) {
             pack_text(out, "needsMapping");
             pack_bool(out, true);

@@ -28,8 +28,9 @@ static const char *messages_of(struct bytes answer)
         node_elements_of(value_map_part(answer, BYTES_LITERAL("consequences")));
     for (struct bytes each; node_element_next(&all, &each);) {
         const size_t size = strlen(text);
-        snprintf(text + size, sizeof text - size, "%s%.*s", size > 0 ? "; " : "",
-                 TEXT_OF(value_map_string(each, BYTES_LITERAL("message"))));
+        const struct bytes message = value_map_string(each, BYTES_LITERAL("message"));
+        snprintf(text + size, sizeof text - size, "%s%.*s", size > 0 ? "; " : "", (int)message.size,
+                 (const char *)message.data);
     }
     return text;
 }
@@ -186,6 +187,23 @@ static void test_a_diff_names_a_changed_deadline(void **state)
     DIFFERS(LISTEN(AFTER("PT1H")), LISTEN(AFTER("PT60M")), "");
 }
 
+#define LONG_NAME   "a-name-that-is-long-enough-to-make-a-long-path"
+#define DEEP(tasks) BLOCK(LONG_NAME "1", BLOCK(LONG_NAME "2", BLOCK(LONG_NAME "3", tasks)))
+#define DEEP_PATH   "/do/0/" LONG_NAME "1/do/0/" LONG_NAME "2/do/0/" LONG_NAME "3"
+
+static void test_a_long_path_stays_whole(void **state)
+{
+    (void)state;
+    DIFFERS(DEEP(SOURCE READER), DEEP(SOURCE NEW READER), DEEP_PATH "/do/2/r" REPLACED);
+    DIFFERS(DEEP(WAIT("PT1H")), DEEP(WAIT("PT2H")),
+            DEEP_PATH "/do/0/a has another deadline, but a run that has started it keeps the old "
+                      "one");
+
+    five_minutes_pass(SAFE DO(DEEP(WAIT("PT1H"))), SECOND DO(DEEP(WAIT("PT2H"))));
+    ACCEPTED(MIGRATE);
+    STATES(DEEP_PATH "/do/0/a keeps its old deadline");
+}
+
 static void test_a_diff_accepts_harmless_edits(void **state)
 {
     (void)state;
@@ -330,6 +348,7 @@ int main(void)
         CASE(test_a_worker_keeps_the_timeout_of_its_attempt),
         CASE(test_a_diff_names_a_reader_with_another_producer),
         CASE(test_a_diff_names_a_changed_deadline),
+        CASE(test_a_long_path_stays_whole),
         CASE(test_a_diff_accepts_harmless_edits),
         CASE(test_a_dry_run_names_only_what_is_ahead),
         CASE(test_an_approved_value_changes_only_on_request),

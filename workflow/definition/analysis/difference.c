@@ -1,7 +1,8 @@
 #include "workflow/definition/analysis/difference.h"
 
-#include <stdio.h>
+#include <string.h>
 
+#include "proto/value/counted.h"
 #include "workflow/definition/analysis/counterpart.h"
 #include "workflow/definition/read/node.h"
 
@@ -184,26 +185,33 @@ static enum pawl_error changes_find(struct difference *difference)
 
 /* ---- refusals ---- */
 
-static void blocker_pack(struct difference *difference, const struct task *task, const char *text,
-                         bool needs_mapping)
+/* `subject` is the task whose path starts the text, or NULL. */
+static void blocker_pack(struct difference *difference, const struct task *task, struct bytes text,
+                         const struct task *subject)
 {
     struct buffer *list = &difference->list;
-    pack_map(list, 2U + needs_mapping);
+    const struct counted map = counted_map(list);
     pack_pair_string(list, "task", task->pointer);
-    pack_pair_string(list, "because", bytes_string(text));
-    if (needs_mapping) {
-        pack_text(list, "needsMapping");
-        pack_bool(list, true);
-    }
+    pack_pair_string(list, "because", text);
+    if (subject != NULL && subject != task)
+        pack_pair_string(list, "otherTask", subject->pointer);
+    pack_optional_flag(list, "needsMapping",
+                       subject != NULL && difference->tasks.there[subject->index] == 0);
+    counted_close(map);
     difference->count++;
 }
 
 static void refusal_add(struct difference *difference, const struct task *task, const char *because,
                         const struct task *other)
 {
-    char text[400];
-    snprintf(text, sizeof text, "%.*s %s", TEXT_OF(other->pointer), because);
-    blocker_pack(difference, task, text, difference->tasks.there[other->index] == 0);
+    struct buffer text = {0};
+    buffer_append(&text, other->pointer.data, other->pointer.size);
+    buffer_append(&text, " ", 1);
+    buffer_append(&text, because, strlen(because));
+
+    blocker_pack(difference, task, buffer_bytes(&text), other);
+    difference->list.is_failed |= text.is_failed;
+    buffer_done(&text);
 }
 
 /* A task that a run is in, or at. False: that was told. */
@@ -259,7 +267,7 @@ static void refusal_find(struct difference *difference, const struct task *task)
     struct pawl_diag reason = {.text = ""};
     difference->check(difference->user, task->index, &reason);
     if (reason.text[0] != '\0')
-        blocker_pack(difference, task, reason.text, false);
+        blocker_pack(difference, task, bytes_string(reason.text), NULL);
 }
 
 /* ---- all together ---- */

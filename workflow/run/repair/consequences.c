@@ -69,7 +69,16 @@ void wf_consequences_pack(struct buffer *out, const struct consequence *first)
     counted_close(list);
 }
 
-struct bytes wf_consequence_subject(const struct task *task)
+struct bytes wf_consequence_message(struct arena *arena, const struct task *task, const char *words)
 {
-    return task->index != 0 ? task->pointer : BYTES_LITERAL("the workflow");
+    const struct bytes subject = task->index != 0 ? task->pointer : BYTES_LITERAL("the workflow");
+    struct buffer text = {0};
+    buffer_append(&text, subject.data, subject.size);
+    buffer_append(&text, " ", 1);
+    buffer_append(&text, words, strlen(words));
+
+    const struct bytes message =
+        text.is_failed ? bytes_of(NULL, 0) : arena_copy(arena, buffer_bytes(&text));
+    buffer_done(&text);
+    return message;
 }

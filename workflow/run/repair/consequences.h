@@ -32,7 +32,9 @@ MUST_USE enum pawl_error wf_consequence_add(struct decide *decide, struct run *r
                                             struct consequence added);
 /* Packs the pair `consequences`, the most urgent kind first, unless the list is empty. */
 void wf_consequences_pack(struct buffer *out, const struct consequence *first);
-/* Returns the task's path, or words for the workflow itself. */
-struct bytes wf_consequence_subject(const struct task *task);
+/* Returns the task's whole path, or words for the workflow itself, followed by `words`. The data is
+ * NULL if there is no memory. */
+struct bytes wf_consequence_message(struct arena *arena, const struct task *task,
+                                    const char *words);
 
 #endif

@@ -128,8 +128,7 @@ static enum pawl_error report(struct decide *decide, struct run *run,
     const struct consequence consequence = {
         .kind = kind,
         .task = deadline->task,
-        .message =
-            wf_text(decide, "%.*s %s", TEXT_OF(wf_consequence_subject(deadline->task)), words),
+        .message = wf_consequence_message(decide->arena, deadline->task, words),
         .due_us = *deadline->due_us,
         .is_renewable = kind == CONSEQUENCE_DEADLINE_KEPT && is_renewable(deadline)};
     return wf_consequence_add(decide, run, consequence);

@@ -175,13 +175,12 @@ static enum pawl_error change_add(struct comparison *comparison, const struct ta
     producer_describe(producer, now, sizeof now);
     if (replaced != NULL)
         producer_describe(replaced, before, sizeof before);
-    snprintf(text, sizeof text, "%.*s reads '.', which %s from %s%s%s",
-             TEXT_OF(wf_consequence_subject(reader)),
+    snprintf(text, sizeof text, "reads '.', which %s from %s%s%s",
              replaced != NULL ? "now comes" : "can now also come", now,
              replaced != NULL ? " instead of " : "", before);
 
     struct changed_input *change = ARENA_NEW(comparison->arena, struct changed_input);
-    const struct bytes message = arena_copy(comparison->arena, bytes_string(text));
+    const struct bytes message = wf_consequence_message(comparison->arena, reader, text);
     if (change == NULL || message.data == NULL)
         return PAWL_E_NO_MEMORY;
     *change = (struct changed_input){reader, producer, message, NULL};

@@ -323,12 +323,28 @@ static bool is_missing(struct data_check *check, const struct read_site *site, b
            (!is_optional && site->read.use == READ_FOR_VALUE && is_new_read(check, site));
 }
 
+/* The list is short, so a long path loses its middle. Its end says which task it is. */
+static struct bytes path_shorten(const struct task *task, struct pawl_diag *storage)
+{
+    enum { PATH_BYTES_MAX = 120, HEAD_BYTES_MAX = 40 };
+    if (task->pointer.size <= PATH_BYTES_MAX)
+        return task->pointer;
+
+    int head = HEAD_BYTES_MAX;
+    while (head > 0 && task->pointer.data[head] != '/')
+        head--;
+    snprintf(storage->text, sizeof storage->text, "%.*s/.../%.*s", head,
+             (const char *)task->pointer.data, TEXT_OF(task->name));
+    return utf8_cut(bytes_string(storage->text), PATH_BYTES_MAX);
+}
+
 /* Returns false if the text is full. */
 static bool site_describe(const struct read_site *site, struct pawl_diag *text)
 {
     const size_t size = strlen(text->text);
+    struct pawl_diag path;
     const struct bytes task =
-        site->task->index != 0 ? utf8_cut(site->task->pointer, 120) : BYTES_LITERAL("the workflow");
+        site->task->index != 0 ? path_shorten(site->task, &path) : BYTES_LITERAL("the workflow");
     char part[LIST_BYTES_MAX];
     snprintf(part, sizeof part, "%.*s reads %s", TEXT_OF(task), site->read.path);
     const char *known = strstr(text->text, part + task.size);

@@ -64,12 +64,9 @@ static enum pawl_error consequences_pack(const struct counterparts *tasks, struc
             (!timeout_differs(tasks, old) && !wait_differs(tasks, old)))
             continue;
 
-        char text[256];
-        snprintf(text, sizeof text,
-                 "%.*s has another deadline, but a run that has started it keeps the old one",
-                 TEXT_OF(wf_consequence_subject(task)));
+        const char *words = "has another deadline, but a run that has started it keeps the old one";
         all[count] = (struct consequence){
-            CONSEQUENCE_DEADLINE_KEPT, task, .message = arena_copy(arena, bytes_string(text)),
+            CONSEQUENCE_DEADLINE_KEPT, task, .message = wf_consequence_message(arena, task, words),
             .is_renewable = task->call_type.size == 0 || task->is_human || task->awaits_child};
         if (all[count++].message.data == NULL)
             return PAWL_E_NO_MEMORY;
