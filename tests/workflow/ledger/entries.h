@@ -30,6 +30,7 @@ struct book_entry {
     struct id128 child; /* its workflow ID; none: a worker's step */
     struct bytes key, work, task;
     struct bytes identity; /* of its task; see identities.c */
+    int64_t operation;     /* its ID in a function; 0: it is a task */
     struct book_track track;
     struct bytes holder; /* the task that declares its compensation; empty: it has none */
     bool is_harmless, is_at_most_once; /* by its declaration */
@@ -62,6 +63,7 @@ struct book_entry {
     const struct book_entry *lost_with; /* a later step of its branch that was dropped */
     bool is_dropped;   /* its branch was ended at this step, and has not continued */
     bool was_accepted; /* its last report was a failure after the effect */
+    bool has_faulted;  /* it is a child whose last outcome was an error */
     bool has_result;   /* an operator may have supplied it since */
     bool is_waived;    /* by a commit, a skip or a fork */
     bool is_forked;    /* a fork has copied its history */
@@ -176,6 +178,8 @@ bool book_is_count_right(struct bytes shown);
 void book_name_check(struct books *books, struct bytes shown, const struct book_entry *entry);
 /* Returns the element of that answer's list with the key; empty if there is none. */
 struct bytes book_listing_of(struct bytes shown, struct bytes key);
+/* Returns the ID of the function's operation that the event is about, or 0. */
+int64_t book_operation_of(const struct book_page *page, const struct journal_event *event);
 bool book_is_note(struct bytes listing);
 bool book_has_member(struct bytes map, const char *name, const char *text);
 

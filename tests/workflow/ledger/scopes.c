@@ -79,20 +79,14 @@ static void abandoned_check(const struct book_page *page, const struct journal_e
 
 /* A function's `compensate` can wait, so a later operation can fail after its effect before the
  * compensation starts. Until the function consumes that error, an operator can repeat the step
- * under its key, so it is not owed. The clause `hidden` still requires that it is named. */
+ * under its key or resume the child, so neither is owed. The clause `hidden` still requires that
+ * such a step is named. */
 static bool is_later_failure(const struct book_page *page, const struct journal_event *start,
                              const struct book_entry *entry)
 {
-    if (!page->definition->is_code || start->items.size == 0 || !entry->was_accepted ||
-        !entry->may_have_lost)
-        return false;
-
-    struct node_elements items = node_elements_of(start->items);
-    struct bytes item;
-    int64_t compensation;
-    const char *operation = strrchr(arena_string(&page->books->scratch, entry->key), '[');
-    return operation != NULL && node_element_next(&items, &item) &&
-           value_integer(item, &compensation) && strtoll(operation + 1, NULL, 10) > compensation;
+    const int64_t compensation = book_operation_of(page, start);
+    const bool has_failed = entry->has_faulted || (entry->was_accepted && entry->may_have_lost);
+    return has_failed && compensation != 0 && entry->operation > compensation;
 }
 
 static void start_follow(const struct book_page *page, const struct journal_event *event,

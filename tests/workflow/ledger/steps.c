@@ -165,6 +165,7 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
         entry->is_ruled_out = entry->is_dropped = false;
         entry->lost_with = NULL;
         entry->identity = assignment->identity;
+        entry->operation = book_operation_of(page, event);
         for (const struct book_doubt *doubt = page->run->doubts; doubt != NULL; doubt = doubt->next)
             entry->is_doubtful |= doubt->step == event->step;
         entry->is_in_branch |= book_branch_of(page->definition, event->task) != NULL;
@@ -284,6 +285,7 @@ static void end_follow(const struct book_page *page, const struct journal_event 
         entry->is_undoing &= event->kind != EV_STEP_COMPLETED;
     } else if (book_is_child(entry)) {
         entry->is_current |= assignment->is_held && !book_is_command(page->events, "move");
+        entry->has_faulted = event->kind == EV_STEP_FAILED;
     } else if (event->kind == EV_STEP_COMPLETED) {
         completion_follow(page, event, entry);
     } else if (event->kind == EV_STEP_FAILED) {
