@@ -155,7 +155,8 @@ def check_rejections(shop):
         assert text in error
     wait_until('the metrics', lambda: (shop.value('rejected_rows'), shop.value('rejections_total'),
                                        shop.value('oldest_seconds')) == (8, 8, 0))
-    assert 'no rule matches' in shop.program.log()
+    assert "its column 'error' has the cause" in shop.program.log()
+    assert 'no rule matches' not in shop.program.log()
     shop.server.query("update pawl_outbox set error = null where error like '%EXISTS%'")
     shop.insert(*items('r', 1))
     shop.settle()
