@@ -532,13 +532,13 @@ test('a waiting run migrates to a version with notices, and on to the next', asy
     const tasks = ['first', 'second'].map((id) => ({ ...approval(id, ...more), notify }));
     return { ...kit.processOf([], tasks, 'Done'), origin: cluster.url };
   };
-  const run = await started(cluster, 'notices', version(), {});
+  const run = await started(cluster, 'added-notices', version(), {});
 
   await run.migrate(version('mail.office'), '1.1.0');
   await run.decide({ answer: 'Yes' });
   await run.migrate(version('mail.office', kit.answer('Later', kit.finish('Put off'))), '1.2.0');
   await run.decide({ answer: 'Later' });
 
-  const result = await cluster.api('GET', `/v1/namespaces/notices/runs/${run.run}/result`);
+  const result = await cluster.api('GET', `/v1/namespaces/added-notices/runs/${run.run}/result`);
   expect(result).toMatchObject({ output: { outcome: 'Put off' } });
 });
