@@ -7,7 +7,7 @@
 
 #define MORE ", 'more': true"
 
-enum kind { CHILD, LISTEN, SLEEP, STEP, HEAVY_STEP, CALLBACK, HUMAN };
+enum kind { CHILD, LISTEN, SLEEP, BARE_STEP, STEP, HEAVY_STEP, CALLBACK, HUMAN };
 
 static uint32_t last_id;
 
@@ -34,6 +34,8 @@ static const char *command_of(enum kind kind, uint32_t id)
         return text("'listen', 'type': 'paid', 'correlate': {'data.n': %u}", id);
     case SLEEP:
         return text("'sleep', 'until': %llu", (unsigned long long)driven.now_us / 1000 + id);
+    case BARE_STEP:
+        return "'step', 'type': 'work'";
     case STEP:
         return "'step', 'type': 'work', 'timeoutMs': 90000, 'attemptTimeoutMs': 80000";
     case HEAVY_STEP: /* with every option that costs a row */
@@ -104,7 +106,7 @@ static struct world_cost cost_of(const char *id, enum kind kind, uint32_t count)
     size_t next = driven.handout_count;
     driven.cost = (struct world_cost){.read_count = 0};
     issue(id, count, kind, "");
-    if (kind == STEP)
+    if (kind == BARE_STEP)
         steps_detach(id, 1, count);
 
     for (uint32_t i = 0; i < count; i++) {
@@ -116,7 +118,7 @@ static struct world_cost cost_of(const char *id, enum kind kind, uint32_t count)
                                 "");
         } else if (kind == LISTEN) {
             paid_publish(first_id + scattered);
-        } else if (kind == STEP) {
+        } else if (kind == BARE_STEP) {
             const struct bytes key = assigned(id, scattered).handout.idempotency_key;
             assert_int_equal(finish(VERB_SERVE, key), PAWL_OK);
         }
@@ -165,7 +167,7 @@ static void a_sleep_costs_the_same_among_many(void **state)
 static void a_detached_step_costs_the_same_among_many(void **state)
 {
     (void)state;
-    assert_flat(STEP, 5);
+    assert_flat(BARE_STEP, 5);
 }
 
 static void a_step_reads_and_writes_no_page(void **state)
@@ -209,7 +211,7 @@ static void detached_steps_make_room_for_500(void **state)
     (void)state;
     checks_disable();
     wide_start("w");
-    issue("w", 600, HEAVY_STEP, "");
+    issue("w", 600, BARE_STEP, "");
     steps_detach("w", 1, 500);
     assert_int_equal(driven.handouts[driven.handout_count - 1].handout.operation, 500);
 
@@ -218,6 +220,41 @@ static void detached_steps_make_room_for_500(void **state)
     assert_int_equal(driven.handouts[driven.handout_count - 1].handout.operation, 501);
     control("w", CONTROL_TERMINATE);
     assert_in_range(driven.cost.writes_max, 1, DECISION_WRITES_MAX);
+}
+
+/* A step has the most rows in a further attempt, with a checkpoint. */
+static void one_decision_ends_the_heaviest_steps(void **state)
+{
+    (void)state;
+    checks_disable();
+    wide_start("w");
+    size_t next = driven.handout_count;
+    issue("w", 500, HEAVY_STEP, MORE);
+
+    while (next < driven.handout_count) {
+        const struct msg_handout step = driven.handouts[next++].handout;
+        if (step.operation == 0)
+            continue;
+
+        const struct command save = {.kind = CMD_STEP_SAVE,
+                                     .session = world_id(1),
+                                     .save = {.run = step.run,
+                                              .step = step.step,
+                                              .fence = step.fence,
+                                              .sequence = 1,
+                                              .value = json("1")}};
+        assert_int_equal(driver_decide(save), PAWL_OK);
+        steps_detach("w", step.operation, step.operation);
+    }
+
+    issue("w", 16, CHILD, MORE);
+    issue("w", 16, HUMAN, "");
+    driver_advance_ms(85000);
+    assert_int_equal(assigned("w", 300).handout.attempt, 2);
+    control("w", CONTROL_TERMINATE);
+
+    /* The run could also have stored further compensations. */
+    assert_in_range(driven.cost.writes_max, 1, DECISION_WRITES_MAX - UNDOS_PENDING_MAX / 2);
 }
 
 static void a_fork_starts_steps_when_the_original_did(void **state)
@@ -346,6 +383,7 @@ int main(void)
         FUNCTION_TEST(a_step_reads_and_writes_no_page),
         FUNCTION_TEST(one_decision_ends_the_widest_run),
         FUNCTION_TEST(detached_steps_make_room_for_500),
+        FUNCTION_TEST(one_decision_ends_the_heaviest_steps),
         FUNCTION_TEST(a_fork_starts_steps_when_the_original_did),
         FUNCTION_TEST(a_callback_finds_its_step),
         FUNCTION_TEST(the_attempt_of_a_detached_step_times_out),

@@ -64,10 +64,16 @@ static inline bool operation_has_lane(const struct code_operation *operation)
     return operation->state == OPERATION_OPEN || operation->state == OPERATION_CANCELLED;
 }
 
-/* Returns how many rows the end of a child, listen or human task deletes because of its options. */
+/* Returns how many rows the end of a child, listen, human task or detached step deletes because of
+ * its options. The definition can give a declared call both timeouts, and computed arguments. */
 static inline uint8_t operation_extra_writes(const struct code_operation *operation)
 {
     const uint32_t task = operation->task;
+    if (operation->frees_slot && task > CODE_STEP)
+        return 3;
+    if (operation->frees_slot)
+        return (uint8_t)((operation->timeout_us != 0) + (operation->attempt_timeout_us != 0));
+
     if (task != CODE_CHILD && task != CODE_LISTEN && task != CODE_HUMAN)
         return 0;
     return (uint8_t)(operation->has_argument_row + (operation->timeout_us != 0));

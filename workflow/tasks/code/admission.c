@@ -45,7 +45,7 @@ enum {
 
     /* A detached step gives its slot to another. Each step beyond the slots uses the budget. */
     STEPS_MAX = 500,
-    STEP_ENDING_WRITES = 5,
+    STEP_ENDING_WRITES = 5, /* its own row, assignment, arguments, checkpoint and last error */
 };
 
 static const struct {
@@ -80,7 +80,7 @@ static void tally_add(struct tally *tally, const struct run *run,
 
     tally->open[kind]++;
     tally->freed_slots += operation->frees_slot;
-    if (limits[kind].ending_writes > 0)
+    if (limits[kind].ending_writes > 0 || operation->frees_slot)
         tally->ending_writes += limits[kind].ending_writes + operation_extra_writes(operation);
 }
 
