@@ -190,9 +190,12 @@ def repeat_settings(repeat, api, limit):
         put(body, **where)
         repeat(f'delete{kind}', None, lambda p=put, b=body, w=where: p(b, **w), observe, **where)
 
-    repeat('suspendRetention', None, api.resumeRetention, api.getRetention)
+    def is_suspended():  # `applied` changes in the background
+        return api.getRetention().get('suspended')
+
+    repeat('suspendRetention', None, api.resumeRetention, is_suspended)
     api.suspendRetention()
-    repeat('resumeRetention', None, api.suspendRetention, api.getRetention)
+    repeat('resumeRetention', None, api.suspendRetention, is_suspended)
     api.resumeRetention()
 
 

@@ -51,7 +51,8 @@ def case_snapshot(test):
     wait_until('the restart in the logs', lambda: 'restarts=1' in lost.log() and any(
         'must start again' in node.log() for node in cluster.running()))
     cluster.wait_level()
-    assert 'snapshotBytes' not in lost.status()
+    # Until the leader hears of the new store, its heartbeats still ask for a snapshot.
+    wait_until('the end of the progress', lambda: 'snapshotBytes' not in lost.status())
 
 
 def case_backup(test):

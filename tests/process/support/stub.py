@@ -57,6 +57,8 @@ class Stub:
                 pass
 
         class Server(http.server.ThreadingHTTPServer):
+            request_queue_size = 128  # with the default of 5, a burst loses connections
+
             def handle_error(self, *_):
                 pass  # whoever asked has gone
 
