@@ -16,8 +16,6 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
-#include "workflow/definition/read/problem.h"
-#include "workflow/expression/reads.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
@@ -364,27 +362,6 @@ static enum pawl_error lane_continue(struct decide *decide, struct run *run, str
     return PAWL_OK;
 }
 
-/* The responses in 64 whole errors could fill the loop's output, so `collect` must name them. */
-static enum pawl_error error_reduce(struct decide *decide, const struct for_spec *spec,
-                                    struct bytes *error)
-{
-    struct problem problem;
-    problem_unpack(*error, &problem);
-    if (problem.data.value.size == 0 || spec->collect.expression == NULL)
-        return PAWL_OK;
-
-    bool uses_whole = false, names_data = false;
-    expression_note_member(spec->collect.expression, spec->error_slot, BYTES_LITERAL("data"),
-                           &uses_whole, &names_data);
-    if (!uses_whole || names_data)
-        return PAWL_OK;
-
-    const size_t begin = decide->scratch->size;
-    problem.data = (struct error_data){0};
-    problem_pack(&problem, decide->scratch);
-    return wf_scratch_take(decide, begin, error);
-}
-
 static enum pawl_error item_collect(struct decide *decide, struct run *run, struct token *token,
                                     uint32_t output)
 {
@@ -395,8 +372,6 @@ static enum pawl_error item_collect(struct decide *decide, struct run *run, stru
     struct bytes results;
     TRY(wf_place_dot(decide, run, output, &place));
     TRY(wf_value_get(decide, run, frame->error, &place.error));
-    if (frame->error != 0)
-        TRY(error_reduce(decide, spec, &place.error));
     TRY(wf_render(decide, run, &place, &spec->collect, &results));
     return wf_collected_append(decide, run, frame->round, results, &frame->collected);
 }

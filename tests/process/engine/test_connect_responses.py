@@ -50,6 +50,22 @@ def case_a_loop_collects_responses_only_on_request(test: Test) -> None:
     assert collected(1, '$error.data.status') == collected(1, '$error | .data.status') == [404]
 
 
+def case_a_catch_keeps_responses_only_on_request(test: Test) -> None:
+    stub = serve(test, {'*': lambda _: (404, {}, 'x' * 15_000)})
+    shop = connect(test, {'crm': {'url': stub.at('')}})
+
+    def kept(count: int, expression: str) -> Any:
+        export = {'as': f'{{all: [$context.all[]?, {expression}]}}'}
+        note = {'set': {'failed': True}, 'export': export}
+        attempt = {'try': call('crm', 'get', '/a'), 'catch': {'do': [{'note': note}]}}
+        loop = {'for': {'in': f'[range({count})]'}, 'do': [{'attempt': attempt}]}
+        return shop.result([{'each': loop}, {'report': {'set': '${ $context.all }'}}], {})
+
+    assert [error['status'] for error in kept(80, '$error')] == [404] * 80
+    [whole] = kept(1, '$error + {data: $error.data}')
+    assert whole['status'] == 404 and whole['data']['body'] == 'x' * 15_000
+
+
 def case_a_response_is_parsed_and_masked(test: Test) -> None:
     bodies = [
         ({SECRET: [f'Bearer {SECRET}', 7]}, {'***': ['Bearer ***', 7]}),

@@ -4,6 +4,8 @@
 #include "proto/text/json.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/definition/read/problem.h"
+#include "workflow/expression/reads.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/state/fault.h"
@@ -237,6 +239,41 @@ static enum pawl_error heavy_get(struct decide *decide, const struct run *run,
     return wf_heavy_get(decide, &asked, value_out, diag);
 }
 
+static bool is_error_slot(const struct run *run, const struct place *place, uint32_t slot)
+{
+    if (slot == place->error_slot)
+        return true;
+
+    for (uint32_t i = 0; i < place->token->frame_count; i++) {
+        const struct task_frame *frame = &place->token->frames[i];
+        const struct catch_spec *spec = wf_run_task(run, frame)->catch_spec;
+        if (spec != NULL && frame->phase == PHASE_CATCH && spec->error_slot == slot)
+            return true;
+    }
+    return false;
+}
+
+/* Removes `data` from an error that the expression uses whole, unless it names that member. The
+ * data can have 16 KiB, so 64 collected errors would otherwise reach the limit of a value. */
+static enum pawl_error error_reduce(struct decide *decide, const struct expression *expression,
+                                    uint32_t slot, struct bytes *error)
+{
+    if (error_data_unpack(*error).value.size == 0)
+        return PAWL_OK;
+
+    bool uses_whole = false, names_data = false;
+    expression_note_member(expression, slot, BYTES_LITERAL("data"), &uses_whole, &names_data);
+    if (!uses_whole || names_data)
+        return PAWL_OK;
+
+    struct problem problem;
+    const size_t begin = decide->scratch->size;
+    problem_unpack(*error, &problem);
+    problem.data = (struct error_data){0};
+    problem_pack(&problem, decide->scratch);
+    return wf_scratch_take(decide, begin, error);
+}
+
 static inline enum pawl_error variables_get(struct decide *decide, struct run *run,
                                             const struct place *place,
                                             const struct expression *expression,
@@ -248,6 +285,8 @@ static inline enum pawl_error variables_get(struct decide *decide, struct run *r
     for (uint32_t slot = 0; used != 0; slot++, used >>= 1)
         if ((used & 1) != 0) {
             TRY(wf_variable_get(decide, run, place, slot, &variables[slot]));
+            if (slot >= SLOT_TASKS_FIRST && is_error_slot(run, place, slot))
+                TRY(error_reduce(decide, expression, slot, &variables[slot]));
             *is_large_out |= variables[slot].size >= SERIES_BYTES_MIN;
         }
     return PAWL_OK;
