@@ -1,3 +1,12 @@
+/* Remembers the opened form of a large container from one decision to the next.
+ *
+ * Looking up one element *opens* an encoded container, which makes a datum for each of its elements
+ * (datum.h). A note keeps those datums, with the fuel and memory that opening has cost. Using the
+ * note charges the same again, so an evaluation reaches its limits at the same point without it.
+ *
+ * For example, each item of a loop reads `$workflow.input.prices[$index]` from 8,000 prices. The
+ * first evaluation that finds the input in a memo opens the list, and the later ones use the note.
+ */
 #include "workflow/expression/data/opened_note.h"
 
 #include <assert.h>

@@ -1,9 +1,18 @@
-/* Waiting operations collect in the header until there are WAITING_MIN, and then move together. A
+/* Moves the waiting operations of a function into pages, when a decision stores the run's header.
+ *
+ * Waiting operations collect in the header until there are WAITING_MIN, and then move together. A
  * narrow function therefore has no pages, and a wide one writes a page in few of its decisions.
  *
  * Operations finish in any order, so a few slow ones could each keep a page in the header's list.
  * Whenever pages are written, they therefore also take over the operations of all pages that are
  * less than half full. Afterwards, at most one page is less than half full.
+ *
+ * The decision may continue to use the run, so there are two headers. `stored` is written, and has
+ * lost the operations. `row` keeps them, and lists the new pages with their bits clear, as if they
+ * had been paged in again. Paging in all operations gives the same run from both.
+ *
+ * For example, page 1 has 10 operations left, and the header has 16 that wait. Page 2 gets all 26,
+ * and page 1 is deleted. `stored` has 26 bits set for page 2, and `row` has the first 10.
  */
 #include "workflow/run/paging/page_out.h"
 

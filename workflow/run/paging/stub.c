@@ -1,3 +1,16 @@
+/* Decides which operations only wait, and summarises each in a stub (rows/code/pages.h).
+ *
+ * An operation *only waits* if nothing can move it until a timer, an event, a report or a turn
+ * arrives. Those are a sleep, a listen, a running child, a detached step, a lane that is parked
+ * before its first task, and an operation without a lane. A step that is queued or at a worker
+ * stays in the header, and so does a compensation.
+ *
+ * A decision pages in only what a stub lets it find. The stub therefore has every number and name
+ * by which a command can refer to the operation, and a new way to wake a lane needs a place here.
+ *
+ * For example, a detached step waits for a callback, and has a timeout. Its stub has the step's
+ * number for a report, the hashes of its key and of the callback's name, and the timer's number.
+ */
 #include "workflow/run/paging/stub.h"
 
 #include <assert.h>

@@ -230,8 +230,8 @@ enum pawl_error wf_abandoned_list(struct decide *decide, struct run *run, struct
 enum pawl_error wf_abandoned_redone(struct decide *decide, struct run *run, struct token *token)
 {
     /* The report of a step removes that step itself. */
-    const bool is_function = wf_run_task(run, wf_token_top(token))->first != 0;
-    if (!is_function || run->row.unknown_count == 0 || !wf_effects_are_kept(decide, run))
+    const bool is_reusable = wf_run_task(run, wf_token_top(token))->first != 0;
+    if (!is_reusable || run->row.unknown_count == 0 || !wf_effects_are_kept(decide, run))
         return PAWL_OK;
 
     const struct pending_undo *pending;

@@ -9,9 +9,12 @@
  * - `sole_effect` is what the only doubtful attempt has done, if there was only one. From that,
  *   rows/derived/note.h decides whether the entry still needs an operator.
  *
- * Neither of them moves a token. For example, an at-most-once charge loses its lease, and the run
- * stops with an incident. The worker then reports a receipt. The run remains stopped, but the entry
- * now has the effect `done` and the receipt, with which an operator can settle the step.
+ * A step that is being retried may have no entry yet, and gets one if the report shows an effect.
+ * No report moves a token.
+ *
+ * For example, an at-most-once charge loses its lease, and the run stops with an incident. The
+ * worker then reports a receipt. The run remains stopped, but the entry now has the effect `done`
+ * and the receipt, with which an operator can settle the step.
  */
 #include "workflow/run/recovery/evidence.h"
 

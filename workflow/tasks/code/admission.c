@@ -14,6 +14,10 @@
  * An operation that only waits can be paged out in stages 2 to 4 (rows/code/pages.h). It still
  * counts as being in the header here, because a replay has no pages and must admit the same ones.
  *
+ * Each kind has its own limit. Children, listens and human tasks also share a *budget*, which
+ * bounds the rows that ending them would delete. A detached step gives its slot to the next step,
+ * so the steps beyond STEP_LANES_MAX use that budget too.
+ *
  * The operations of one queue enter the header in the order of their IDs. A kind that has nothing
  * in the header always has room for one operation, so the other kinds cannot starve it.
  *
