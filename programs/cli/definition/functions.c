@@ -65,7 +65,7 @@ static enum pawl_error library_add(struct library *library, const struct wanted 
     struct buffer value = {.limit = 0};
     enum pawl_error error = yaml_read(source, NULL, &arena, &value, NULL, diag);
     if (error == PAWL_OK && value_kind_of(buffer_bytes(&value)) != VALUE_MAP)
-        error = diag_fail(diag, PAWL_E_INVALID, "the document is not a function");
+        error = diag_fail(diag, PAWL_E_INVALID, "the document is not a reusable task");
     if (error == PAWL_OK) {
         pack_string(&library->pairs, wanted->name);
         function_pack(buffer_bytes(&value), source, wanted->request, &library->pairs);
@@ -125,7 +125,7 @@ static bool wanted_get(const struct arguments *arguments, struct findings *findi
         enum pawl_error error =
             library->count == FUNCTIONS_MAX
                 ? diag_fail(&diag, PAWL_E_LIMIT,
-                            "the definition uses more than %d remote functions", FUNCTIONS_MAX)
+                            "the definition uses more than %d remote reusable tasks", FUNCTIONS_MAX)
                 : fetch(arguments, wanted->request, &source, &diag);
         if (error == PAWL_OK)
             error = library_add(library, wanted, buffer_bytes(&source), &diag);

@@ -404,7 +404,8 @@ static void test_unsafe_combinations_are_rejected(void **state)
     driver_assert_rejected(SAFE FUNCTION DO(TASK("a", "call: f, " COMMIT)),
                            "applies only to a step");
 
-    driver_assert_rejected(SAFE FUNCTION DO(TASK("a", "call: f, " UNDO)), "out of the function");
+    driver_assert_rejected(SAFE FUNCTION DO(TASK("a", "call: f, " UNDO)),
+                           "out of the reusable task");
     driver_assert_rejected(SAFE DO(GUARD(SAGA("charge") SHIP, "retry: {}")), "a 'try' of its own");
     driver_assert_rejected(SAFE DO(FORK(SHIP COMPENSATE)), "beyond its branch");
 

@@ -71,7 +71,7 @@ static enum pawl_error place_check(const struct compile *compile, const struct t
         if (around->compensation != NULL)
             return compile_fail(compile, node, PAWL_E_INVALID, bypassed(compile, step, around),
                                 "the compensation of '%.*s' would reverse the committing step "
-                                "'%.*s'; move that step out of the function",
+                                "'%.*s'; move that step out of the reusable task",
                                 TEXT_OF(around->name), TEXT_OF(step->name));
 
         const struct task *repeated = repeated_find(compile, step, around);

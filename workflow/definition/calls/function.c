@@ -56,11 +56,11 @@ static enum pawl_error function_entry(struct compile *compile, struct bytes entr
     struct bytes part;
     (void)node_get(entry, "call", &part);
     *node_out = part;
-    TRY(node_want_string(compile, part, "the call of a function", name_out));
+    TRY(node_want_string(compile, part, "the call of a reusable task", name_out));
     struct bytes *with = &use->with[use->with_count++];
     if (!node_get(entry, "with", &part))
         return PAWL_OK;
-    TRY(node_want_map(compile, part, "the arguments of a function"));
+    TRY(node_want_map(compile, part, "the arguments of a reusable task"));
     if (node_pairs_of(part).left > FUNCTION_ARGUMENTS_MAX)
         return compile_fail(
             compile, part, PAWL_E_LIMIT,
@@ -121,7 +121,7 @@ static enum pawl_error function_find(struct compile *compile, struct bytes node,
     for (int i = 0; !is_innermost(compile, name) && value_map_get(compile->functions, name, &entry);
          i++) {
         struct bytes before = name;
-        TRY(node_want_map(compile, entry, "a function"));
+        TRY(node_want_map(compile, entry, "a reusable task"));
         if (!is_call(entry)) {
             use.name = name;
             use.body = entry;

@@ -154,7 +154,7 @@ static enum pawl_error function_result(struct decide *decide, struct run *run,
     const struct task *step = run->definition->tasks[call->last];
     if (call->first != call->last || step->export_as != NULL ||
         (step->output_as != NULL && (step->output_as->slots & ~SLOT(SLOT_OUTPUT)) != 0))
-        return wf_fault(decide, PROBLEM_RUNTIME, "it reads the result of the whole function");
+        return wf_fault(decide, PROBLEM_RUNTIME, "it reads the result of the whole reusable task");
     return output_transform(decide, run, step, (struct list){NULL, 0}, value);
 }
 
