@@ -480,6 +480,25 @@ static enum pawl_error segment_recover(struct wal *wal, size_t position, struct 
                                            : damage_report(wal, stop, recovery->health, recovery);
 }
 
+/* A log without its newest segment looks complete. But a summary is written only after the name of
+ * the next segment is durable, so a summary of the last segment proves that loss. */
+static enum pawl_error lost_segment_detect(const struct wal *wal, struct wal_recovery *recovery,
+                                           struct pawl_diag *diag)
+{
+    const struct wal_segment_header *last = &wal_segments_last(&wal->segments)->header;
+    struct wal_summary summary = {.item = 0};
+    const enum pawl_error error =
+        wal_summary_read(&summary, &wal->options.disk, last, wal->next_sequence, diag);
+    wal_summary_done(&summary);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+
+    recovery->health = WAL_DAMAGED;
+    return diag_fail(&recovery->diag, PAWL_OK,
+                     "the segment that followed segment %" PRIu64 " of the log is missing",
+                     last->sequence);
+}
+
 enum pawl_error wal_recover(struct wal *wal, struct wal_recovery *recovery, struct pawl_diag *diag)
 {
     TRY(void_segments_retire(wal, diag));
@@ -490,6 +509,8 @@ enum pawl_error wal_recover(struct wal *wal, struct wal_recovery *recovery, stru
     struct stop stop = {0};
     for (size_t i = 0; i < wal->segments.count && recovery->health == WAL_HEALTHY; i++)
         TRY(segment_recover(wal, i, &stop, recovery, diag));
+    if (recovery->health == WAL_HEALTHY)
+        TRY(lost_segment_detect(wal, recovery, diag));
     if (recovery->health != WAL_HEALTHY && wal->options.rejects_damage)
         return diag_fail(diag, PAWL_E_CORRUPT, "%s", recovery->diag.text);
     if (recovery->health != WAL_HEALTHY)

@@ -1,9 +1,11 @@
 /* The summary of a segment: all that its records say but the payloads of entries. It is a file
  * beside the segment, so that a start need not read those that are full.
  *
- * 1. It is written when its segment is full. Nothing rests on it: one that is missing, damaged or
+ * 1. It is written when its segment is full. No record rests on it: one that is missing, damaged or
  *    of another content is left aside, and the segment is read. So it is never synced.
  * 2. Entries of one term are one item, with 4 bytes for each.
+ * 3. It is written only after the next segment has its name. Recovery relies on that order to
+ *    notice a lost newest segment.
  */
 #ifndef PAWL_NODE_LOG_SUMMARY_H
 #define PAWL_NODE_LOG_SUMMARY_H

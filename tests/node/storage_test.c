@@ -362,6 +362,33 @@ static void test_storage_of_a_member_continues_before_a_headless_segment(void **
     }
 }
 
+static void test_storage_notices_that_its_newest_segment_is_deleted(void **state)
+{
+    char path[128], moved[128];
+    bool is_withheld;
+    (void)state;
+    snprintf(path, sizeof path, "%s/log/segment-%020u", directory, 3);
+    snprintf(moved, sizeof moved, "%s/moved", directory);
+
+    /* The only member changes nothing, so it is enough to put the file back. */
+    begin_with_three_segments(1);
+    assert_int_equal(rename(path, moved), 0);
+    assert_int_equal(start(&is_withheld), PAWL_E_CORRUPT);
+    assert_int_equal(recoverable_index(), FILLED_INDEX + 2);
+    assert_int_equal(rename(moved, path), 0);
+    assert_int_equal(start(&is_withheld), PAWL_OK);
+    assert_false(is_withheld);
+    assert_int_equal(last_restored.log.last_index, FILLED_INDEX + 3);
+
+    begin_with_three_segments(3);
+    assert_int_equal(unlink(path), 0);
+    for (int again = 0; again < 2; again++) {
+        assert_int_equal(start(&is_withheld), PAWL_OK);
+        assert_true(is_withheld);
+        assert_int_equal(last_restored.log.last_index, FILLED_INDEX + 2);
+    }
+}
+
 static void test_storage_loses_nothing_with_an_old_segment_that_the_store_covers(void **state)
 {
     char folder[128];
@@ -405,6 +432,8 @@ int main(void)
             test_storage_of_the_only_member_keeps_a_damaged_log_as_it_is, setup, teardown),
         cmocka_unit_test_setup_teardown(
             test_storage_of_a_member_continues_before_a_headless_segment, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_storage_notices_that_its_newest_segment_is_deleted,
+                                        setup, teardown),
         cmocka_unit_test_setup_teardown(
             test_storage_loses_nothing_with_an_old_segment_that_the_store_covers, setup, teardown),
     };

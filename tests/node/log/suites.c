@@ -498,6 +498,15 @@ const char *suite_damage_then_power_cuts(uint64_t seed)
     return wrong;
 }
 
+/* Cuts the power at each call of the repair, and then lets the repair finish. */
+static const char *repair_check(struct world *world)
+{
+    const char *wrong = NULL;
+    for (uint64_t calls = 0; wrong == NULL && damage_cut(world, calls, &wrong); calls++)
+        continue;
+    return wrong != NULL ? wrong : damage_cut_check(world);
+}
+
 /* Zeroes the headers of the segments in the set, whose bit N stands for segment N. */
 static const char *headless_check(struct world *world, unsigned set)
 {
@@ -507,14 +516,13 @@ static const char *headless_check(struct world *world, unsigned set)
         for (uint64_t copy = 0; copy < 2 && (set >> segment & 1) != 0; copy++)
             if (!sim_disk_zero_sector(world->disk, name, copy))
                 return "the log has too few segments";
+
+        /* A power cut can lose the summaries, so the names alone must show the damage. */
+        snprintf(name, sizeof name, "summary-%020u", segment);
+        (void)sim_disk_lose(world->disk, name);
     }
 
-    const char *wrong = NULL;
-    for (uint64_t calls = 0; wrong == NULL && damage_cut(world, calls, &wrong); calls++)
-        continue;
-    if (wrong == NULL)
-        wrong = damage_cut_check(world);
-
+    const char *wrong = repair_check(world);
     for (unsigned segment = 1; wrong == NULL && set >> segment != 0; segment++) {
         snprintf(name, sizeof name, "corrupt-%020u", segment);
         if ((sim_disk_content(world->disk, name).size > 0) != ((set >> segment & 1) != 0))
@@ -535,6 +543,31 @@ const char *suite_headless_segments(uint64_t seed)
         if (damage_subject(&subject, seed) != PAWL_OK)
             return subject.diag.text;
         wrong = at(headless_check(&subject, sets[i]), "headless segments", seed, sets[i]);
+        world_done(&subject);
+    }
+    return wrong;
+}
+
+const char *suite_deleted_segments(uint64_t seed)
+{
+    enum { NEWEST = 3 };
+    static struct world subject;
+    char name[40];
+
+    const char *wrong = NULL;
+    for (unsigned first = NEWEST; first > 1 && wrong == NULL; first--) {
+        if (damage_subject(&subject, seed) != PAWL_OK)
+            return subject.diag.text;
+
+        /* The summaries are never synced, but the kernel has written them back by now. */
+        sim_disk_crash_keeping(subject.disk, subset_keeps, &(struct subset){.mode = KEEP_ALL});
+
+        unsigned segment = first;
+        do
+            snprintf(name, sizeof name, "segment-%020u", segment++);
+        while (sim_disk_lose(subject.disk, name));
+
+        wrong = at(repair_check(&subject), "deleted segments", seed, first);
         world_done(&subject);
     }
     return wrong;

@@ -48,5 +48,7 @@ const char *suite_reuse_power_cuts(uint64_t seed);
 const char *suite_damaged_summaries(uint64_t seed, uint32_t steps);
 /* Segments without a header are kept, and no power cut during the repair restores the vote. */
 const char *suite_headless_segments(uint64_t seed);
+/* Deleting the newest segments costs the vote too. */
+const char *suite_deleted_segments(uint64_t seed);
 
 #endif

@@ -86,6 +86,12 @@ static void test_wal_segment_without_a_header_is_kept_and_costs_the_vote(void **
     check_right(suite_headless_segments(1));
 }
 
+static void test_wal_deleted_newest_segment_costs_the_vote(void **state)
+{
+    (void)state;
+    check_right(suite_deleted_segments(1));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -102,6 +108,7 @@ int main(void)
         cmocka_unit_test(test_wal_segment_used_again_shows_nothing_old),
         cmocka_unit_test(test_wal_power_cut_between_aligned_records_leaves_no_stale_one),
         cmocka_unit_test(test_wal_segment_without_a_header_is_kept_and_costs_the_vote),
+        cmocka_unit_test(test_wal_deleted_newest_segment_costs_the_vote),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
