@@ -133,6 +133,24 @@ static void test_wal_open_of_newer_format_is_version(void **state)
         sim_disk_put(world.disk, "segment-00000000000000000001", bytes_of(copy, content.size)));
     free(copy);
     assert_int_equal(world_open(&world), PAWL_E_VERSION);
+    assert_non_null(strstr(world.diag.text, "run the release of pawl that wrote it"));
+    assert_non_null(sim_disk_content(world.disk, "segment-00000000000000000001").data);
+}
+
+static void test_wal_open_without_permission_advises_and_repairs_nothing(void **state)
+{
+    (void)state;
+    entries(0, 3, 50);
+    must(world_sync(&world));
+    world_close(&world);
+
+    sim_disk_fail_at(world.disk, SIM_DISK_OPEN, 1, EACCES);
+    assert_int_equal(world_open(&world), PAWL_E_IO);
+    assert_non_null(strstr(world.diag.text, "writable for the user that runs pawl"));
+
+    must(world_open(&world));
+    assert_int_equal(world.recovery.incarnation, 0);
+    check_right(world_check(&world));
 }
 
 static void test_wal_open_with_one_damaged_header_copy_repairs_it(void **state)
@@ -797,6 +815,7 @@ int main(void)
         TEST(test_wal_open_of_another_owner_is_wrong_cluster),
         TEST(test_wal_open_with_bad_segment_size_is_invalid),
         TEST(test_wal_open_of_newer_format_is_version),
+        TEST(test_wal_open_without_permission_advises_and_repairs_nothing),
         TEST(test_wal_open_with_one_damaged_header_copy_repairs_it),
         TEST(test_wal_open_with_both_header_copies_damaged_is_corrupt),
         TEST(test_wal_open_with_larger_segments_uses_them_from_the_next_on),

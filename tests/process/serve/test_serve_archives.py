@@ -151,6 +151,26 @@ def test_runs_stay_while_the_storage_hangs_or_is_unmounted(test: Any) -> None:
     wait_until('it to be overdue', lambda: shop.stored('ended < 3s ago') == {'third'})
 
 
+def test_a_run_stays_while_its_file_store_is_missing(test: Any) -> None:
+    """An empty mount point must not look like a store that has lost the file."""
+    store, away = Path(test.path('store')), Path(test.path('away'))
+    store.mkdir()
+    away.mkdir()
+    shop = Shop(test, files={'directory': str(store)}).open()
+    file = shop.put('invoice')
+    for entry in list(store.iterdir()):
+        entry.rename(away / entry.name)
+
+    shop.finish('paid', file)
+    shop.machine.wait_log('1 run(s) stay in the cluster')
+    assert shop.stored() == {'paid'}
+
+    for entry in list(away.iterdir()):
+        entry.rename(store / entry.name)
+    shop.wait_stored()
+    assert (shop.folder / 'shop/files' / file['$file']).read_text() == 'invoice'
+
+
 def archiver_kill(shop: Shop) -> Machine:
     """Kills the machine that archives, as soon as it has started a file."""
     def find() -> Machine | None:

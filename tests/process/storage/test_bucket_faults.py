@@ -10,6 +10,7 @@ from typing import Any
 import connector
 from aws import authorization
 from cluster import wait_until
+from machines import Site
 
 CONTENT = bytes(range(256)) * (3 << 12)
 DAY_S = 86400
@@ -233,3 +234,33 @@ def test_a_sweep_deletes_nothing_whose_age_it_cannot_confirm(test: Any) -> None:
     bucket.failing = set()
     start_keeper()
     wait_until('the deletion', lambda: not bucket.files())
+
+
+def test_a_staging_copy_cannot_change_the_bucket_of_its_original(test: Any) -> None:
+    bucket, backup = Bucket(test), test.path('monday.pawl')
+    s3 = {**json.loads(test.environment.pop('PAWL_FILES'))['s3'],
+          'accessKeyId': {'file': test.write('s3.id', 'writer')},
+          'secretAccessKey': {'file': test.write('s3.key', 'secret')}}
+    site = Site(test, files={'s3': s3})
+    [machine] = site.start()
+    invoice = machine.pawl('file', 'put', test.write('upload', 'invoice'))['$file']
+    machine.pawl('backup', 'create', backup)
+    machine.stop()
+    before = dict(bucket.objects)
+
+    machine.data = Path(test.path('staging'))
+    test.pawl_ok('backup', 'restore', backup, '--copy', '--data', machine.data,
+                 '--config', site.file)
+    machine.start()
+    wait_until('the rejection',
+               lambda: 'is not the file store' in str(machine.parts().get('files')))
+    for words in (('rm', invoice), ('put', test.write('upload', 'test'))):
+        outcome = test.pawl('--connection', machine.data / 'pawl.sock', 'file', *words)
+        assert 'is not the file store' in outcome.err
+    machine.stop()
+    assert bucket.objects == before
+
+    s3['prefix'] = 'staging'
+    site.write()
+    own = machine.start().wait_ready().pawl('file', 'put', test.write('upload', 'test'))['$file']
+    assert bucket.objects[f'staging/{own}'] == b'test'
