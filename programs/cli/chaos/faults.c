@@ -87,15 +87,20 @@ struct fault_schedule fault_schedule_of(uint32_t seed, struct fault_set set)
 
 /* A round has each kind once, in a random order. The first round fits into one short workflow.
  * Later ones are ever sparser, because each fault delays the tests by about a second. */
-bool fault_schedule_advance(struct fault_schedule *schedule, struct process_fault *fault_out)
+bool fault_schedule_advance(struct fault_schedule *schedule, bool may_partition,
+                            struct process_fault *fault_out)
 {
     if (++schedule->work_count < schedule->next_at || schedule->kind_count == 0)
         return false;
 
     assert(schedule->used_count < schedule->kind_count);
     enum fault_kind *unused = &schedule->kinds[schedule->used_count];
-    const uint64_t chosen =
-        random_next(&schedule->random) % (schedule->kind_count - schedule->used_count);
+    uint64_t random = schedule->random;
+    const uint64_t chosen = random_next(&random) % (schedule->kind_count - schedule->used_count);
+    if (unused[chosen] == CHAOS_PARTITION && !may_partition)
+        return false; /* the next unit makes the same choice */
+
+    schedule->random = random;
     const uint32_t extra_ms = (uint32_t)(random_next(&schedule->random) % DURATION_MS_SPREAD);
     *fault_out = (struct process_fault){.kind = unused[chosen],
                                         .at = schedule->work_count,

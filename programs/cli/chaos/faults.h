@@ -50,7 +50,9 @@ struct fault_schedule {
 };
 
 struct fault_schedule fault_schedule_of(uint32_t seed, struct fault_set set);
-/* Counts one unit of work, and returns whether a fault is due. */
-bool fault_schedule_advance(struct fault_schedule *schedule, struct process_fault *fault_out);
+/* Counts one unit of work, and returns whether a fault is due. If that is a partition and
+ * `may_partition` is false, it stays due until a later unit. */
+bool fault_schedule_advance(struct fault_schedule *schedule, bool may_partition,
+                            struct process_fault *fault_out);
 
 #endif

@@ -124,8 +124,13 @@ static struct chaos_order order_choose(struct injector *injector, struct node_li
 
     struct chaos_order order = {.fate = must_defer(injector, entry.step, now_ms) ? FATE_DEFERRED
                                                                                  : entry.fate};
+
+    /* A leader that is cut off at a start still dispatches the run's first step, but cannot revoke
+     * it. The second attempt would begin after the first has returned, and prove nothing. */
+    const bool may_partition =
+        note->kind != NOTE_RUN_STARTED || !injector->ledger.faults.has[CHAOS_OVERLAP];
     struct process_fault fault;
-    if (entry.is_work && fault_schedule_advance(&injector->schedule, &fault) &&
+    if (entry.is_work && fault_schedule_advance(&injector->schedule, may_partition, &fault) &&
         strike(injector, leader, &fault, &order)) {
         memory_require(ARRAY_RESERVE(&injector->struck, &injector->struck_capacity,
                                      injector->struck_count + 1));

@@ -48,7 +48,12 @@ struct ledger_task {
 
 /* The fault that is to strike a step during its first attempt. */
 struct interruption {
-    enum { INTERRUPTION_UNPLANNED, INTERRUPTION_PLANNED, INTERRUPTION_OVER } state;
+    enum {
+        INTERRUPTION_UNPLANNED,
+        INTERRUPTION_NONE,
+        INTERRUPTION_PLANNED,
+        INTERRUPTION_OVER,
+    } state;
     enum fault_kind kind;
     uint64_t due_ms;
 };

@@ -47,6 +47,15 @@ static bool is_failing(const struct ledger_step *step)
     return step != NULL && step->is_broken && step->error != NULL;
 }
 
+/* Returns NULL unless the step fails since a fault has struck it. A handler that trips over its own
+ * interrupted attempt never succeeds, whereas the error of a declined card is not retried. */
+static const char *retried_error(const struct ledger_step *step)
+{
+    if (is_failing(step))
+        return step->error;
+    return step != NULL && step->fate == FATE_EXCUSED ? step->excused_error : NULL;
+}
+
 static void wait_judge(struct unfinished *found, struct bytes run,
                        const struct ledger_run *recorded, struct bytes wait)
 {
@@ -57,9 +66,10 @@ static void wait_judge(struct unfinished *found, struct bytes run,
         return;
 
     const struct ledger_step *step = step_of(recorded, wait);
+    const char *error = retried_error(step);
     found->queued_count += is_queued;
-    if (is_failing(step)) {
-        step_pack(&found->failing, run, bytes_string(step->type), step->error);
+    if (error != NULL) {
+        step_pack(&found->failing, run, bytes_string(step->type), error);
         found->retrying_count++;
     } else if (is_running || (is_queued && step != NULL && ledger_step_owes_report(step))) {
         step_pack(&found->unawaited, run, value_map_string(wait, BYTES_LITERAL("type")), "");

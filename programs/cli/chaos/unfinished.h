@@ -11,7 +11,7 @@
 
 struct unfinished {
     struct buffer unawaited; /* an array of steps that are running, or due to be delivered again */
-    struct buffer failing;   /* an array of steps that had succeeded, and now fail */
+    struct buffer failing;   /* an array of steps that fail since a fault */
     uint32_t unawaited_count, failing_count;
     uint32_t retrying_count; /* the failing steps that will get another attempt */
     uint32_t queued_count;   /* all steps that wait for a worker */

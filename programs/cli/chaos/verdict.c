@@ -80,13 +80,23 @@ static void differing_pack(const struct ledger *ledger, struct buffer *out)
     counted_close(array);
 }
 
+static bool is_listed(struct bytes steps, const struct ledger_step *step)
+{
+    struct bytes listed;
+    EACH_ELEMENT (listed, steps)
+        if (id128_equal(run_id_of(listed), step->run->id) &&
+            bytes_equal(value_map_string(listed, BYTES_LITERAL("type")), bytes_string(step->type)))
+            return true;
+    return false;
+}
+
 /* A declined card looks like a handler that trips over its own first attempt. The team can tell. */
-static void excused_pack(const struct ledger *ledger, struct buffer *out)
+static void excused_pack(const struct ledger *ledger, struct bytes failing, struct buffer *out)
 {
     const struct counted array = counted_array(out);
     for (const struct ledger_run *run = ledger->runs; run != NULL; run = run->next)
         for (const struct ledger_step *step = run->steps; step != NULL; step = step->next) {
-            if (step->fate != FATE_EXCUSED || step->is_broken)
+            if (step->fate != FATE_EXCUSED || step->is_broken || is_listed(failing, step))
                 continue;
 
             const struct counted map = counted_map(out);
@@ -104,7 +114,7 @@ static void coverage_pack(const struct chaos_verdict *verdict, struct buffer *ou
     pack_optional_value(out, "failing", buffer_bytes(&unfinished->failing));
     pack_optional_value(out, "unawaited", buffer_bytes(&unfinished->unawaited));
     pack_text(out, "excused");
-    excused_pack(&verdict->injector->ledger, out);
+    excused_pack(&verdict->injector->ledger, buffer_bytes(&unfinished->failing), out);
     pack_text(out, "unrepeated");
     ledger_pack_unrepeated(&verdict->injector->ledger, out);
     pack_text(out, "noOverlap");

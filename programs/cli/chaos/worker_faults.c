@@ -163,7 +163,7 @@ static void interruption_plan(struct worker_faults *faults, const struct sightin
     else if (is_own && has[CHAOS_WORKER_FREEZE] && number == 3)
         plan.kind = CHAOS_WORKER_FREEZE;
     else if (!has[CHAOS_OVERLAP] || number > TASK_INTERRUPTIONS_MAX)
-        plan.state = INTERRUPTION_OVER;
+        plan.state = INTERRUPTION_NONE;
     else if (number % 2 == 1)
         plan.due_ms = seen->now_ms + OVERLAP_AFTER_MS;
     step->interruption = plan;
@@ -204,7 +204,9 @@ static enum report_fate running_strike(struct worker_faults *faults, const struc
     }
     if (step->interruption.state == INTERRUPTION_UNPLANNED)
         interruption_plan(faults, seen);
-    if (step->interruption.state == INTERRUPTION_OVER || seen->now_ms < step->interruption.due_ms)
+    if (step->interruption.state != INTERRUPTION_PLANNED ||
+        seen->now_ms < step->interruption.due_ms ||
+        seen->now_ms < step->received_ms + OVERLAP_AFTER_MS)
         return FATE_ACCEPTED;
 
     step->interruption.state = INTERRUPTION_OVER;
@@ -222,6 +224,10 @@ static enum report_fate orphan_fate(const struct sighting *seen)
         step->run->has_injected_doubt = true;
         return FATE_ACCEPTED;
     }
+
+    /* The kill was aimed at another step. It may have rolled back the writes of both attempts. */
+    if (step->interruption.state == INTERRUPTION_OVER && step->interruption.kind == CHAOS_OVERLAP)
+        step->interruption.state = INTERRUPTION_PLANNED;
 
     step->revoked_delivery = seen->note->delivery;
     return seen->now_ms < step->deferred_until_ms ? FATE_ACCEPTED : FATE_LOST;

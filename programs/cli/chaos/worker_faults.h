@@ -9,7 +9,8 @@
  *    the repetition, or the replay of a function, runs in a process with an empty memory.
  *
  * For example, the first charge is revoked after 10 ms, so that two attempts overlap. The second
- * attempt reports and its worker is killed, and the third completes in a new process.
+ * attempt reports and its worker is killed, and the third completes in a new process. If the kill
+ * for another step ends two overlapping attempts early, the overlap is repeated in the new process.
  *
  * A worker is not killed while it is known to hold an at-most-once step, nor while the fault
  * `cancel` drains a run. Neither step would be delivered again, so its outcome would be unknown. */

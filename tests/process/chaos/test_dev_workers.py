@@ -133,6 +133,37 @@ def test_attempts_overlap_without_using_a_retry(test: Any) -> None:
     assert verdict['noOverlap'] == []
 
 
+@pytest.mark.parametrize(('faults', 'at'), [('partition', 1), ('partition,overlap', 2)])
+def test_a_partition_leaves_the_first_step_to_its_overlap(test: Any, faults: str, at: int) -> None:
+    project(test, CHARGE)
+    verdict = chaos(test, f'({serve(":")}) & {ORDER}', '--faults', faults)
+
+    assert verdict['sequence'][0] == {'fault': 'partition', 'at': at}
+
+
+def test_an_overlap_that_a_kill_ends_is_repeated(test: Any) -> None:
+    """The step of `a` overlaps, and that of `b` then gets the worker killed."""
+    project(test, CHARGE)
+    hold = 'echo >>$PAWL_WORKFLOW_ID; until [ -e released ]; do sleep 0.1; done'
+    set_workers(test, bank=serve(hold))
+    script = """touch a; pawl wf start order --id a; until_true '[ $(wc -l <a) = 2 ]'
+        pawl wf start order --id b; until_true '[ $(wc -l <a) = 4 ]'"""
+    verdict = chaos(test, script, '--faults', 'overlap,worker-kill', '--timeout', '1m')
+
+    assert (verdict['faults']['overlap'], verdict['faults']['worker-kill']) == (2, 1)
+
+
+def test_a_step_that_trips_over_its_interrupted_attempt_fails_the_test(test: Any) -> None:
+    project(test, CHARGE)
+    set_workers(test, bank=serve('mkdir row || exit 75; sleep 900'))
+    script = """pawl wf start order --id a
+        until_true 'pawl wf history a | grep -q step-failed'"""
+    verdict = chaos(test, script, '--faults', 'overlap')
+
+    assert (verdict['failures'], verdict['excused']) == (['failing'], [])
+    assert 'mkdir' in verdict['failing'][0]['error']
+
+
 def test_the_verdict_names_a_step_without_room_to_overlap(test: Any) -> None:
     project(test, CHARGE)
     until_revoked = '[ -e started ] || { touch started; sleep 300; }'
