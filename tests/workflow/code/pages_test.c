@@ -4,6 +4,7 @@
 #include "tests/workflow/code/function.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/storage/unknown_limit.h"
 
 #define MORE ", 'more': true"
 
@@ -204,6 +205,60 @@ static void one_decision_ends_the_widest_run(void **state)
     wf_check(driven.engine, &view, world_run(&driven, "test", "w"));
 }
 
+/* ---- unused work ---- */
+
+enum { UNUSED_COUNT = UNKNOWN_LISTED_MAX + 8 };
+
+/* Completes more children with compensations than the list of unknown outcomes holds. */
+static void children_leave_unconsumed(void)
+{
+    checks_disable();
+    wide_start("w");
+    driver_deploy(
+        DRIVER_HEAD("kid", "2.0.0", "") "do: [ { a: { call: work, metadata: "
+                                        "{ pawl: { compensate: { call: undo } } } } } ]\n");
+    size_t next = driven.handout_count;
+    issue("w", UNUSED_COUNT, CHILD, "");
+    for (const size_t end = driven.handout_count; next < end; next++)
+        if (!driven.handouts[next].handout.is_of_function)
+            assert_string_equal(report(driven.handouts[next], (struct msg_report){.step = 0}), "");
+    assert_int_equal(header_of("w").undos.count, UNUSED_COUNT);
+}
+
+static void unused_work_beyond_the_list_is_counted_once(void **state)
+{
+    (void)state;
+    children_leave_unconsumed();
+    const char *ids = "";
+    for (uint32_t id = 1; id <= UNUSED_COUNT; id++)
+        ids = text("%s%u,", ids, id);
+    turn("w", text(COMMAND("'return', 'losers': [%s]"), ids), "");
+    assert_int_equal(header_of("w").unknown_count, UNUSED_COUNT);
+}
+
+static void unused_work_beyond_the_list_is_settled_by_its_compensation(void **state)
+{
+    (void)state;
+    children_leave_unconsumed();
+    const char *cancels = "";
+    for (uint32_t id = 1; id <= UNUSED_COUNT; id++) {
+        cancels = text("%s{'command': 'cancel', 'id': %u},", cancels, id);
+        if (id % 100 == 0 || id == UNUSED_COUNT) {
+            turn("w", cancels, MORE);
+            cancels = "";
+        }
+    }
+    assert_int_equal(header_of("w").unknown_count, UNUSED_COUNT);
+
+    size_t next = driven.handout_count;
+    turn("w", COMMAND("'compensate', 'id': 1000"), "");
+    for (; next < driven.handout_count; next++)
+        if (bytes_equal(driven.handouts[next].handout.type, BYTES_LITERAL("undo")))
+            assert_string_equal(report(driven.handouts[next], (struct msg_report){.step = 0}), "");
+    assert_int_equal(header_of("w").undos.count, 0);
+    assert_int_equal(header_of("w").unknown_count, 0);
+}
+
 /* ---- detached steps ---- */
 
 static void detached_steps_make_room_for_500(void **state)
@@ -382,6 +437,8 @@ int main(void)
         FUNCTION_TEST(a_detached_step_costs_the_same_among_many),
         FUNCTION_TEST(a_step_reads_and_writes_no_page),
         FUNCTION_TEST(one_decision_ends_the_widest_run),
+        FUNCTION_TEST(unused_work_beyond_the_list_is_counted_once),
+        FUNCTION_TEST(unused_work_beyond_the_list_is_settled_by_its_compensation),
         FUNCTION_TEST(detached_steps_make_room_for_500),
         FUNCTION_TEST(one_decision_ends_the_heaviest_steps),
         FUNCTION_TEST(a_fork_starts_steps_when_the_original_did),

@@ -21,7 +21,7 @@
 #include "workflow/tasks/code/tasks.h"
 
 /* Returns the pending compensation of an operation that has completed, or NULL. */
-static const struct pending_undo *compensation_find(const struct run *run, uint32_t id)
+static struct pending_undo *compensation_find(const struct run *run, uint32_t id)
 {
     /* A compensation names its operation by the item path of the lane. The lane no longer exists,
      * so rebuild the two frames from which that path is computed. */
@@ -53,8 +53,10 @@ static struct bytes work_type(const struct undo_row *undo)
 static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_t id,
                                  struct bytes type)
 {
-    const struct pending_undo *pending = compensation_find(run, id);
-    if (pending == NULL || run->reliving != NULL) /* the original of a fork lists its own keys */
+    struct pending_undo *pending = compensation_find(run, id);
+    if (pending == NULL || pending->is_counted)
+        return PAWL_OK;
+    if (run->reliving != NULL) /* the original of a fork lists its own keys */
         return PAWL_OK;
 
     struct undo_row undo;
@@ -73,7 +75,13 @@ static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_
     step.covered_by = step.key;
     if (wf_effects_are_kept(decide, run))
         step.cause = LISTED_ABANDONED;
-    return wf_unknown_add(decide, run, &step);
+    TRY(wf_unknown_add(decide, run, &step));
+
+    /* A full list counts the work without its key, so the compensation has to remember that. */
+    struct unknown_step *listed;
+    TRY(wf_unknown_find(decide, run, step.key, &listed));
+    pending->is_counted = listed == NULL && wf_effects_are_kept(decide, run);
+    return PAWL_OK;
 }
 
 enum pawl_error code_unseen_result_list(struct decide *decide, struct run *run,
