@@ -188,3 +188,25 @@ def test_the_printed_command_gives_up(test: Any) -> None:
 
     order.run(order.command('to let the run fail'))
     assert order.api.getWorkflow(workflowId='o')['status'] == 'faulted'
+
+
+@pytest.mark.parametrize('flags', ['', '--children'])
+def test_a_deletion_does_not_count_a_note_as_discarded(test: Any, flags: str) -> None:
+    order = Order(test, 'quote: {call: quote, metadata: {pawl: {harmless: true}}}')
+    Worker(order.api, 'quote').take()
+    assert '1 note' in order.run('wf cancel o')
+    assert order.run(f'wf delete o {flags}') == 'o is deleted\n'
+
+
+@pytest.mark.parametrize('verb', ['cancel', 'pause'])
+def test_a_definition_with_a_timeout_is_not_said_to_clean_up(test: Any, verb: str) -> None:
+    test.use_node(worker_lease='10m')
+    api = Api(use_gateway(test))
+    api.deploy('document: {dsl: 1.0.3, namespace: shop, name: order, version: 1.0.0,'
+               ' metadata: {pawl: {onFault: compensate}}}\n'
+               f'do: [{CHARGE}, ship: {{call: ship}}]\ntimeout: {{after: PT1H}}')
+    api.start('order', 'o')
+    serve(api, 'charge', output={})
+    serve(api, 'ship', outcome='failed', error=EXCEPTION | {'effect': 'none'})
+    text = test.pawl_ok('wf', verb, 'o', namespace=test.shop).out
+    assert 'finishes after compensation: 1 step remaining' in text, text

@@ -210,9 +210,9 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     struct buffer *out = decide->scratch;
     const bool is_shown = decide->command->control.is_dry_run;
     const uint32_t unpaused = unpaused_count(decide, run);
-    const uint32_t unknown = decide->command->control.act == CONTROL_DELETE
-                                 ? wf_owed_work(&run->row).counts[OWED_OUTCOMES]
-                                 : run->row.unknown_count;
+    const bool is_deleted = run->row.status == RUN_FORGOTTEN;
+    const uint32_t unknown =
+        is_deleted ? wf_owed_work(&run->row).counts[OWED_OUTCOMES] : run->row.unknown_count;
 
     const struct counted answer = counted_map(out);
     pack_pair_id(out, "run", run->id);
@@ -227,7 +227,7 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     pack_optional_flag(out, "committed",
                        decide->command->control.act == CONTROL_CANCEL && run->row.has_committed);
     pack_optional_unsigned(out, "unknownOutcomes", unknown);
-    if (decide->command->control.act != CONTROL_DELETE)
+    if (!is_deleted)
         pack_optional_unsigned(out, "noteCount", run_note_count(&run->row));
     if (unpaused > 0)
         unpaused_pack(out, run, unpaused);
