@@ -250,6 +250,17 @@ static void a_run_of_cluster_version_14_keeps_its_concurrent_compensations(void 
 
     compensate_twice("old");
     assert_json(driver_show("old", "[.steps[-2:][].type]"), "['undo','undo']");
+
+    /* In sequence, the later compensation could not have completed first. */
+    const size_t end = driven.handout_count;
+    for (size_t i = end; i-- > end - 2;)
+        assert_string_equal(report(driven.handouts[i], (struct msg_report){.step = 0}), "");
+    turn("old", RESULT(4) RESULT(3) COMMAND("'step', 'id': 5, 'name': 'last', 'type': 'work'"), "");
+    const struct msg_control fork = {
+        .act = CONTROL_FORK, .task = BYTES_LITERAL("last"), .new_id = BYTES_LITERAL("copy")};
+    if (driver_control("old", fork) != PAWL_OK)
+        fail_msg("%s", driven.decision.diag.text);
+    assert_string_equal(running("copy"), "work");
 }
 
 static void a_compensation_leaves_a_later_step_that_will_be_retried(void **state)

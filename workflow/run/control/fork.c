@@ -294,6 +294,8 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     run->row.since_index = old->since_index;
     run->row.started_by = old->started_by;
     run->row.starter_subject = old->starter_subject;
+    if (run_code(old) != NULL) /* it decides whether compensations overlap, and so the replay */
+        run->row.keeps_notes = old->keeps_notes;
     TRY(wf_submission_add(decide, run, old->submission));
     TRY(wf_replay(decide, run, past, old, &start));
     if (run_code(old) != NULL && run_code(&run->row) != NULL)
