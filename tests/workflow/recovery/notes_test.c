@@ -87,6 +87,7 @@ static void test_the_loser_of_a_race(void **state)
         {HTTP("'${ \"get\" }'"), "read"},
         {"call: api.x, with: { method: get, path: /a }", "read"},
         {"call: model.x, with: { messages: [] }", "read"},
+        {"call: model.x, with: { messages: [], options: { seed: 1 }, sensitive: true }", "read"},
         {"call: pawl.file.read, with: { file: '${ . }' }", "read"},
         {MCP("tools/list"), "read"},
         {SQL(", readOnly: true"), "read"},
@@ -99,6 +100,7 @@ static void test_the_loser_of_a_race(void **state)
         {HTTP("'${ \"delete\" }'"), "undeclared"},
         {"call: api.x, with: { operation: getPrice }", "undeclared"},
         {"call: model.x, with: { weights: 1 }", "undeclared"},
+        {"call: model.x, with: { messages: [], epochs: 3 }", "undeclared"},
         {MCP("tools/call"), "undeclared"},
         {SQL(""), "undeclared"},
         {HTTP("get") OPTIONS("atMostOnce: true"), "unsettled"},
@@ -361,6 +363,21 @@ static void test_an_unread_doubt_is_not_handled(void **state)
     verdict_check("no-effect undeclared");
 }
 
+static void test_the_doubt_of_an_incident_is_not_handled(void **state)
+{
+    (void)state;
+    turn("w", START STEP(1, "work", ""), RULES_2);
+    fail_step("w", 1, failure(EFFECT_UNKNOWN).fault);
+    SHOWS("[.noteCount, .unknownSteps[].note]", "[1,\"handled\"]");
+
+    turn("w", "", ", 'uncaught': 1");
+    SHOWS("[.status, .noteCount // 0, .unknownSteps[].note]", "[\"paused\",0,null]");
+
+    ACCEPTED(CONTROL_RETRY);
+    complete("w", 1);
+    SHOWS("[.unknownSteps[]?]", "[]");
+}
+
 static void test_invalid_declarations_in_a_turn(void **state)
 {
     (void)state;
@@ -477,6 +494,7 @@ int main(void)
         FUNCTION_TEST(test_an_unfinished_clean_up),
         FUNCTION_TEST(test_an_unread_rejection),
         FUNCTION_TEST(test_an_unread_doubt_is_not_handled),
+        FUNCTION_TEST(test_the_doubt_of_an_incident_is_not_handled),
         FUNCTION_TEST(test_invalid_declarations_in_a_turn),
         CASE(test_an_old_run_is_held_until_it_is_released),
         CASE(test_a_release_leaves_every_possible_write),

@@ -2,6 +2,7 @@
 
 #include "proto/base/http_method.h"
 #include "proto/value/value.h"
+#include "workflow/definition/read/node.h"
 
 static bool mcp_method_is_read(struct bytes method)
 {
@@ -13,6 +14,19 @@ static bool mcp_method_is_read(struct bytes method)
         if (bytes_equal(method, bytes_string(reads[i])))
             return true;
     return false;
+}
+
+/* The connector rejects any other argument, so such a step is meant for a user's worker. */
+static bool is_model_prompt(struct bytes arguments)
+{
+    static const char *const options[] = {"tools", "schema", "options", "files", "sensitive"};
+    if (value_map_part(arguments, BYTES_LITERAL("messages")).size == 0)
+        return false;
+
+    uint32_t known_count = 1;
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++)
+        known_count += value_map_part(arguments, bytes_string(options[i])).size > 0;
+    return known_count == node_pairs_of(arguments).left;
 }
 
 static struct bytes method_of(struct bytes arguments)
@@ -29,7 +43,7 @@ bool step_is_read(struct bytes type, struct bytes arguments)
     if (bytes_equal(type, BYTES_LITERAL("mcp")))
         return mcp_method_is_read(method_of(arguments));
     if (bytes_have_prefix(type, BYTES_LITERAL("model.")))
-        return value_map_part(arguments, BYTES_LITERAL("messages")).size > 0;
+        return is_model_prompt(arguments);
     if (bytes_have_prefix(type, BYTES_LITERAL("sql.")))
         return value_map_part(arguments, BYTES_LITERAL("statements")).size > 0 &&
                value_map_is_true(arguments, BYTES_LITERAL("readOnly"));

@@ -36,7 +36,14 @@ enum pawl_error wf_handled_catch(struct decide *decide, struct run *run, const s
 {
     if (step == 0 || run->row.unknown_count == 0 || awaits_retry(token))
         return PAWL_OK;
-    return wf_unknown_handle(decide, run, step);
+    return wf_unknown_handle(decide, run, step, true);
+}
+
+enum pawl_error wf_handled_uncaught(struct decide *decide, struct run *run, uint32_t step)
+{
+    if (step == 0 || run->row.handled_count == 0 || !run->row.keeps_notes)
+        return PAWL_OK;
+    return wf_unknown_handle(decide, run, step, false);
 }
 
 static bool has_failed_in_catch(const struct run *run)

@@ -19,6 +19,8 @@ uint32_t wf_handled_cause(const struct decide *decide, const struct token *token
 /* Records that the token's innermost task has taken the fault of that step. */
 MUST_USE enum pawl_error wf_handled_catch(struct decide *decide, struct run *run,
                                           const struct token *token, uint32_t step);
+/* Records that a function, which receives every error, has not caught the fault of that step. */
+MUST_USE enum pawl_error wf_handled_uncaught(struct decide *decide, struct run *run, uint32_t step);
 /* Applies rule 3 to a run that has just finished. */
 MUST_USE enum pawl_error wf_handled_close(struct decide *decide, struct run *run);
 

@@ -201,13 +201,14 @@ enum pawl_error wf_unknown_change(struct decide *decide, struct run *run, struct
     return PAWL_OK;
 }
 
-enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32_t step)
+enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32_t step,
+                                  bool is_handled)
 {
     assert(step != 0);
     TRY(list_load(decide, run));
     for (size_t i = 0; i < run->unknowns->count; i++)
         if (run->unknowns->steps[i].step == step)
-            handled_set(run, &run->unknowns->steps[i], true);
+            handled_set(run, &run->unknowns->steps[i], is_handled);
     return PAWL_OK;
 }
 

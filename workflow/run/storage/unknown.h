@@ -19,8 +19,9 @@ MUST_USE enum pawl_error wf_unknown_add(struct decide *decide, struct run *run,
                                         const struct unknown_step *step);
 MUST_USE enum pawl_error wf_unknown_change(struct decide *decide, struct run *run, struct bytes key,
                                            enum unknown_change change);
-/* Marks the entry that has this step number as handled, if there is one. */
-MUST_USE enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32_t step);
+/* Sets whether the entry that has this step number is handled, if there is one. */
+MUST_USE enum pawl_error wf_unknown_handle(struct decide *decide, struct run *run, uint32_t step,
+                                           bool is_handled);
 /* Makes all handled failures of the run unhandled. */
 MUST_USE enum pawl_error wf_unknown_unhandle(struct decide *decide, struct run *run);
 /* Finds the entry with the key, or NULL. It is valid until the list changes. */

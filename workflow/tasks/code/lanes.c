@@ -9,6 +9,7 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/recovery/handled.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/tasks.h"
 #include "workflow/tasks/code/unused_work.h"
@@ -162,6 +163,7 @@ enum pawl_error code_lane_halt(struct decide *decide, struct run *run,
     token->row.order = 0; /* it is now the last lane */
 
     TRY(wf_listen_again(decide, run, wf_token_top(token)));
+    TRY(wf_handled_uncaught(decide, run, place->step));
 
     struct bytes summary;
     TRY(wf_fault_summary(decide, &summary));
