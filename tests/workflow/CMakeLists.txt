@@ -151,7 +151,7 @@ pawl_test(workflow_search_test SOURCES query/search_test.c support/driver.c ROOM
   LIBRARIES support_workflow)
 pawl_test(workflow_signal_options_test SOURCES run/signal_options_test.c ROOMS workflow
   LIBRARIES support_workflow)
-foreach(part releases schedules pages pages_random)
+foreach(part releases schedules pages pages_random cold_children)
   pawl_test(workflow_code_${part}_test SOURCES code/${part}_test.c code/function.c support/driver.c
     ROOMS workflow LIBRARIES support_workflow)
 endforeach()

@@ -6,6 +6,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/family.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/correction.h"
@@ -162,6 +163,7 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
                 "workflow was started; choose a step before or after the branches",
                 (int)event->task.size, (const char *)event->task.data);
     run->failed = (struct list){NULL, 0}; /* of an error that the replay has just caught */
+    TRY(wf_children_load(decide, run));
     TRY(branch_pack(decide, branch, &event->value));
     TRY(wf_journal(decide, run, event));
     TRY(branch->undoes ? wf_undos_detach(decide, run) : wf_undos_drop(decide, run));

@@ -200,6 +200,7 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
     run->row.ended_us = 0;
     run->row.result = 0;
     TRY(wf_tokens_open(decide, run));
+    TRY(wf_children_load(decide, run));
     for (struct token *token = run->tokens; token != NULL; token = token->next)
         TRY(token_reopen(decide, run, token));
     return PAWL_OK;

@@ -13,6 +13,23 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 
+enum pawl_error wf_children_load(struct decide *decide, const struct run *run)
+{
+    enum pawl_error result = PAWL_OK;
+    if (run->reliving != NULL) /* a replay reads no child */
+        return PAWL_OK;
+
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct step_row *step = &token->row.awaited;
+        struct run_row child;
+        struct id128 id;
+        if (step->is_child && !id128_is_none(step->session) &&
+            find_child(&decide->changes, run->id, step->session, &id, &child) == PAWL_E_NOT_LOADED)
+            result = PAWL_E_NOT_LOADED;
+    }
+    return result;
+}
+
 enum pawl_error wf_children_have_work(struct decide *decide, struct id128 run,
                                       const struct list *places, bool *have_work_out)
 {
@@ -263,6 +280,16 @@ static enum step_effect abandoned_recall(const struct run *run, uint32_t step)
     return EFFECT_UNSTATED;
 }
 
+/* A decision that abandons one child often abandons its siblings too. */
+static enum pawl_error abandoned_find(struct decide *decide, const struct run *run,
+                                      struct id128 child, enum step_effect *effect_out)
+{
+    const enum pawl_error error = wf_child_effect_find(decide, run->id, child, effect_out);
+    if (error == PAWL_E_NOT_LOADED)
+        TRY(wf_children_load(decide, run));
+    return error;
+}
+
 enum pawl_error wf_child_effect_abandon(struct decide *decide, struct run *run,
                                         const struct token *token, struct id128 child,
                                         struct journal_event *event)
@@ -275,7 +302,7 @@ enum pawl_error wf_child_effect_abandon(struct decide *decide, struct run *run,
     if (run->reliving != NULL)
         effect = abandoned_recall(run, event->step);
     else if (run->row.work != 0 || is_replaceable(run, token))
-        TRY(wf_child_effect_find(decide, run->id, child, &effect));
+        TRY(abandoned_find(decide, run, child, &effect));
 
     wf_work_forbid_repeat(run, effect);
     effect_count(run, token, effect, event);

@@ -5,6 +5,11 @@
 
 #include "workflow/run/eval/run.h"
 
+/* Asks for the rows of the children of all tokens together. A decision starts again after each load,
+ * so one that reads a thousand children in turn would otherwise run two thousand times. Returns
+ * PAWL_OK or PAWL_E_NOT_LOADED, and leaves other errors to the reader that needs the child. */
+MUST_USE enum pawl_error wf_children_load(struct decide *decide, const struct run *run);
+
 /* Whether a child at one of the places (struct token_row) where a run has failed is open or has
  * work to compensate, at any depth. An operator may have retried it since. */
 MUST_USE enum pawl_error wf_children_have_work(struct decide *decide, struct id128 run,
