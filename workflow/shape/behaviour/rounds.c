@@ -1,6 +1,7 @@
 #include "workflow/shape/behaviour/rounds.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/designer_name.h"
 #include "workflow/shape/behaviour/decisions.h"
 #include "workflow/shape/behaviour/support/route.h"
 #include "workflow/tasks/kinds.h"
@@ -38,7 +39,7 @@ static bool must_not_repeat(const struct review *review, const struct task *task
 }
 
 struct return_search {
-    const struct task *round;
+    const struct task *step, *round;
     bool is_found;
 };
 
@@ -60,7 +61,28 @@ static bool return_find(struct route *route, const struct task *task)
     return true;
 }
 
-/* Returns false if no "Send back" can follow a step of blocks, as in the branch of a rejection. */
+/* A step that takes one of its own error exits has been refused, and has had no effect. */
+static bool follows_effect(struct route *route, const struct task *task, const struct flow *flow)
+{
+    (void)task;
+    const struct review *review = route->review;
+    const struct task *step = ((const struct return_search *)route->user)->step;
+    struct designer_name name;
+    if (flow->kind != FLOW_TASK ||
+        !designer_name_parse(review->compile->tasks[flow->task]->name, step->name, &name) ||
+        name.part != DESIGNER_BRANCH || name.form != DESIGNER_NO_BRANCH)
+        return true;
+
+    struct node_elements at = node_elements_of(member_of(review_block(review, step), "branches"));
+    struct bytes branch;
+    for (uint32_t i = 0; node_element_next(&at, &branch); i++)
+        if (i == name.number)
+            return !bytes_equal(text_member_of(branch, "on"), BYTES_LITERAL("error"));
+    return true;
+}
+
+/* Returns false if no "Send back" can follow the effect of a step of blocks, as in the branch of a
+ * rejection. */
 static bool may_be_sent_back(const struct review *review, const struct task *step)
 {
     struct return_search search = {.round = NULL};
@@ -69,12 +91,13 @@ static bool may_be_sent_back(const struct review *review, const struct task *ste
          task = review->compile->tasks[task->owner]) {
         has_siblings |= task->kind->has_branches || task->items != NULL;
         if (task_is_round(review, task))
-            search = (struct return_search){task, has_siblings};
+            search = (struct return_search){step, task, has_siblings};
     }
     if (search.round == NULL || search.is_found)
         return true;
 
-    struct route route = {.review = review, .enters = return_find, .user = &search};
+    struct route route = {
+        .review = review, .enters = return_find, .takes = follows_effect, .user = &search};
     route_leave(&route, step, &step->flow);
     return search.is_found;
 }

@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
-import { definitionOf, findingsOf } from '../../../../test/support/engine';
+import {
+  definitionOf,
+  failuresOf,
+  findingsOf,
+  problemsExcept,
+} from '../../../../test/support/engine';
 import * as kit from '../../../../test/support/kit';
-import type { Block, Exit } from '../process';
+import type { Block, Branch, Exit } from '../process';
 import { repeatedIn } from './repeated';
 
 const PAY = kit.service('pay');
@@ -30,4 +35,42 @@ test.each<[boolean, Block[]]>([
 
   expect(findings.some(({ reason }) => reason === 'write-in-round')).toBe(repeats);
   expect(repeatedIn(blocks).includes(PAY)).toBe(repeats);
+});
+
+const BACK = kit.back('form');
+const REFUSED = kit.refused(BACK);
+
+test.each<[boolean, Branch[], Block[]]>([
+  [false, [REFUSED], []],
+  [false, [kit.after('1 hours', NO), REFUSED], [clerk(NO)]],
+  [false, [kit.refused(boss(NO))], []],
+  [true, [REFUSED], [boss(NO)]],
+  [true, [kit.refused(NO), kit.after('1 hours', BACK)], []],
+  [true, [kit.after('1 hours', BACK), REFUSED], []],
+  [true, [], [kit.lookup('check', [], REFUSED)]],
+])('a refused step has no effect that could repeat: %s (%#)', (repeats, exits, rest) => {
+  const pay = kit.service('pay', {}, ...exits);
+  const blocks = [kit.person('form'), pay, ...rest];
+  const findings = findingsOf([definitionOf(kit.processOf([], blocks, 'Done'))]);
+
+  expect(findings.some(({ reason }) => reason === 'write-in-round')).toBe(repeats);
+  expect(repeatedIn(blocks).includes(pay)).toBe(repeats);
+});
+
+test('a refused payment is corrected and sent again, without a problem', () => {
+  const action = kit.request('pay', { iban: '{request.iban}' });
+  const pay = kit.service('pay', { action }, kit.refused(kit.back('pay', 'iban')));
+  const process = kit.processOf([kit.field('iban')], [pay], 'Paid');
+  const steps = {
+    pay: [kit.REFUSAL, { output: {} }],
+    pay_correction0: { by: 'requester', output: { answer: 'Submit again', iban: 'DE2' } },
+  };
+  const answers = {
+    pay: { answer: 'Done' },
+    pay_correction0: { answer: 'Submit again', by: 'requester' },
+  };
+  const expected = { status: 'completed', output: { iban: 'DE2', outcome: 'Paid', ...answers } };
+
+  expect(problemsExcept(process)).toEqual([]);
+  expect(failuresOf(process, { input: { iban: 'FR1' }, steps, expect: expected })).toEqual([]);
 });

@@ -4,7 +4,10 @@ import { allBlocks } from '../tree';
 const sendsBack = (blocks: Block[]) =>
   allBlocks(blocks).some(({ branches }) => branches.some(({ exit }) => exit?.kind === 'back'));
 
-/** Returns the blocks of a stage that a "Send back" can follow. `isFollowed` is about its end. */
+/**
+ * Returns the blocks of a stage whose effects a "Send back" can follow. `isFollowed` is about its
+ * end.
+ */
 export function repeatedIn(blocks: Block[], isFollowed = false): Block[] {
   return blocks.flatMap((block, at) => {
     const isLater = isFollowed || sendsBack(blocks.slice(at + 1));
@@ -16,6 +19,9 @@ export function repeatedIn(blocks: Block[], isFollowed = false): Block[] {
         ? allBlocks(held)
         : repeatedIn(held, exit ? exit.kind === 'back' : isLater),
     );
-    return [block, ...inner];
+
+    // A step that takes one of its own error exits has been refused, and has had no effect.
+    const branches = block.branches.filter(({ on }) => on !== 'error');
+    return isLater || sendsBack([{ ...block, branches }]) ? [block, ...inner] : inner;
   });
 }
