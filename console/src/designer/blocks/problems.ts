@@ -9,6 +9,7 @@ import { outdatedByCorrection } from '../model/decisions/corrections';
 import { doubtfulEndings } from '../model/decisions/endings';
 import { outdatedByEntry } from '../model/decisions/entries';
 import { alwaysUndone, lostEntries } from '../model/decisions/futile';
+import { negativeAmounts } from '../model/decisions/negative';
 import { unfinishedBlocks } from '../model/decisions/unfinished';
 import { unseenEntries } from '../model/decisions/unseen';
 import { interruptedSteps } from '../model/decisions/votes';
@@ -37,6 +38,7 @@ const warningsOf = memoized((design: Design) => [
   ...outdatedByEntry(design),
   ...unfinishedBlocks(design),
   ...unseenEntries(design),
+  ...negativeAmounts(design),
   ...doubtfulSteps(design),
   ...doubtfulEndings(design),
 ]);
