@@ -83,6 +83,7 @@ test.each<[string, Block[]]>([
     [look(), review(), limit('limit', kit.back('limit'))],
   ],
   ['pay: It can go back to "look" endlessly', [look(), pay('pay', kit.refused(kit.back('look')))]],
+  ['pay: The same happens after "Refused" as after a success', [pay('pay', kit.refused())]],
   ['copy: It repeats the call of "pay"', [pay(), TELL, pay('copy')]],
   ['tell: Its effect stays after "review: No"', [pay(), TELL, review()]],
 ])('warns: %s', (text, blocks) => {
@@ -100,11 +101,35 @@ test.each<[string, Block[]]>([
   ],
   ['polling with a pause', [PAUSE, look(), limit('limit', kit.back('pause'))]],
   ['a round with a correction', [look(), limit('limit', kit.back('limit', 'amount'))]],
+  [
+    'a refusal that a later block tests',
+    [pay('pay', kit.refused()), kit.choice('c', kit.when('pay.answer = Done', AMEND))],
+  ],
+  [
+    'a refusal that leaves a tested result empty',
+    [pay('pay', kit.refused()), kit.choice('c', kit.when('wire filled', AMEND))],
+  ],
+  ['a refusal with a block', [pay('pay', kit.refused(kit.mail('sorry', 'Not paid')))]],
+  ['a refused lookup', [kit.lookup('check', [], kit.refused())]],
+  [
+    'a refused deletion',
+    [kit.service('drop', { action: kit.request('holds/7', {}, 'delete') }, kit.refused())],
+  ],
   ['instalments', [pay(), PAUSE, pay('second')]],
   ['a mail that is retracted', [pay(), TELL, review([], kit.mail('sorry', 'Recalled'))]],
   ['an acknowledgement', [pay(), kit.mail('thanks', 'Received {request.amount}'), review()]],
 ])('accepts %s', (_, blocks) => {
   expect(problemsOf(withoutWithdrawal(blocks))).toEqual([]);
+});
+
+test('a step that only a withdrawal leaves behind is told where withdrawal can end', () => {
+  const process = processOf(review(), AMEND);
+  const request = { title: '', sees: ASKED, mayWithdraw: true, withdrawUntil: 'amend' };
+
+  expect(problemsOf(process)).toEqual([
+    expect.stringContaining('choose it under "Withdrawal ends"'),
+  ]);
+  expect(problemsOf({ ...process, request })).toEqual([]);
 });
 
 test('a withdrawal outdates a mail only if the request waits after it', () => {

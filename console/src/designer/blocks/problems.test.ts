@@ -354,7 +354,10 @@ test.each<[string, Block[]]>([
   ['it stops', [payment(mail('m', 'Sorry'), stop('Late')), AGAIN]],
   ['its case ends', [choice('c', when('price > 5', payment(), finish('Over'))), AGAIN]],
   ['a person checks first', [payment(approval('a'), AGAIN)]],
-  ['only a refusal continues', [service('pay', {}, refused(), overdue(stop('Late'))), AGAIN]],
+  [
+    'only a refusal continues',
+    [service('pay', {}, refused(mail('m', 'Sorry')), overdue(stop('Late'))), AGAIN],
+  ],
   ['its step only reads', [lookup('l', [], overdue()), AGAIN]],
   ['its group is undone', [group('g', body(service('pay', UNDO)), overdue(AGAIN))]],
 ])('a deadline gets no warning if %s', (_, blocks) => {

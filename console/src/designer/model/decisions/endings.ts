@@ -66,6 +66,8 @@ interface Way extends Omit<Ending, 'effects'> {
   reversed?: Block[];
 }
 
+const WITHDRAWAL = 'The requester withdraws';
+
 const hasEffect = (block: Block): block is Block & Step =>
   block.kind === 'step' &&
   !isClosing(block) &&
@@ -174,7 +176,7 @@ function withdrawal({ process: { request }, places }: Subject): Way[] {
       ({ id }) => id === request.withdrawUntil,
     );
   const passed = [...places.values()].filter(isExposed).map(({ block }) => block);
-  return [{ name: 'The requester withdraws', about: [], outcome: '', kind: 'stop', passed }];
+  return [{ name: WITHDRAWAL, about: [], outcome: '', kind: 'stop', passed }];
 }
 
 // ---- what becomes of it ----
@@ -276,7 +278,9 @@ export function doubtfulEndings(subject: Subject): Mistake[] {
   return [...open.values()].map(({ step, isUndone, name, doubts }) => {
     const others = doubts.length - 1;
     const when = `"${name}"${others > 0 ? ` and ${plural(others, 'other ending')}` : ''}`;
-    const remedy = step.undo ? 'Review' : 'Give it an undo, or review';
+    const isExposed = name === WITHDRAWAL && others === 0;
+    const undo = `Give it an undo, ${isExposed ? 'choose it under "Withdrawal ends", ' : ''}`;
+    const remedy = step.undo ? 'Review' : `${undo}or review`;
     const fact = isUndone
       ? `It is undone after ${when}, although it may have been used during a wait.`
       : `Its effect stays after ${when}.`;

@@ -6,6 +6,7 @@ import type { Mistake } from '../check';
 import { isHarmless, type Block } from '../process';
 import { allBlocks, blocksBefore, changesSystem, writtenBy, type Place } from '../tree';
 import type { Subject } from './approvals';
+import { recordOf, usedBy } from './uses';
 
 const mayWait = ({ kind, custom, branches }: Block) =>
   kind === 'ask' ||
@@ -57,6 +58,26 @@ function repeatedCall({ block, targets }: Place): Mistake[] {
   return [];
 }
 
+function ignoredRefusals({ block }: Place, subject: Subject): Mistake[] {
+  if (block.kind !== 'step' || !changesSystem(block) || isHarmless(block)) return [];
+
+  // A refused DELETE usually means that its target is already gone.
+  if (block.action.type === 'service' && block.action.method === 'delete') return [];
+
+  const traces = [`${block.id}.answer`, ...writtenBy(block)].map(
+    (key) => `${recordOf(block, subject)}.${key}`,
+  );
+  const isNoticed = allBlocks(subject.process.blocks).some((other) =>
+    usedBy(other, subject).some((ref) => traces.includes(ref)),
+  );
+  return block.branches.flatMap(({ on, label, blocks, exit }) => {
+    if (on !== 'error' || blocks.length > 0 || exit || isNoticed) return [];
+
+    const message = `The same happens after "${label}" as after a success. Choose under "Then" how it ends.`;
+    return doubtful(block.id, 'ignored-refusal', [`on ${label}`], message);
+  });
+}
+
 export function unfinishedBlocks(subject: Subject): Mistake[] {
   return [...subject.places.values()]
     .filter(({ block }) => !block.custom)
@@ -64,5 +85,6 @@ export function unfinishedBlocks(subject: Subject): Mistake[] {
       ...idleChoice(place),
       ...busyRounds(place, subject),
       ...repeatedCall(place),
+      ...ignoredRefusals(place, subject),
     ]);
 }
