@@ -122,6 +122,9 @@ for (const [namespace, format] of [
     await page.setViewportSize(DESK);
 
     await visit(page, `${pages}/workflows`, 'Place the order');
+    await expect(page.getByRole('row', { name: /3 days|4 days/ })).toContainText(
+      '“Place the order”',
+    );
     await expect(page.getByRole('row', { name: /60 days/ })).toContainText('Rejected');
     await look(page, 'list');
     await main.getByRole('link', { name: 'Unsettled' }).click();
@@ -328,7 +331,7 @@ test('a migration asks about new fields, approved values and deadlines', async (
   const design = (rate: number, deadline: string, ...added: string[]) => {
     const fields = [
       kit.field('nights', 'integer'),
-      kit.field('total', 'integer', { label: 'Allowance', formula: `nights * ${rate}` }),
+      kit.field('total', 'money', { label: 'Allowance', formula: `nights * ${rate}` }),
       ...added.map((key) => kit.field(key, 'text', { label: 'Cost centre' })),
     ];
     const values = Object.fromEntries(['total', ...added].map((key) => [key, `{request.${key}}`]));
@@ -356,9 +359,9 @@ test('a migration asks about new fields, approved values and deadlines', async (
   await expect(beside(page)).toContainText('Allowance keeps its approved value');
 
   await dialog.getByLabel('If an approved value').selectOption('');
-  await expect(beside(page)).toContainText(/has been approved.*Allowance: 1200 → 120/);
+  await expect(beside(page)).toContainText(/has been approved.*Allowance: 1.200.00.EUR → 120.00/);
   await dialog.getByLabel('If an approved value').selectOption('change');
-  await expect(beside(page)).toContainText('Allowance: 1200 → 120');
+  await expect(beside(page)).toContainText(/Allowance: 1.200.00.EUR → 120.00.EUR/);
   await expect(beside(page)).toContainText('“filing” keeps its old deadline');
   await dialog.getByLabel('Apply the new deadlines').check();
   await expect(beside(page)).toContainText('“filing” gets its new deadline');

@@ -1,10 +1,11 @@
 import type { Schemas } from '../api/client';
 import { usedBy } from '../designer/model/decisions/uses';
-import { isComputed, isScalar, REQUEST, type Block } from '../designer/model/process';
+import { isComputed, isScalar, REQUEST, type Block, type Field } from '../designer/model/process';
 import { read } from '../designer/model/read';
 import { allBlocks, isApproval, placesOf, recordsOf } from '../designer/model/tree';
 import { taskName } from '../lib/format';
 import { stringifyJson, valueAt } from '../lib/json';
+import { formatMoney, isNumeric } from '../lib/numbers';
 import { Notice } from '../ui';
 import { ownerOf } from './names';
 
@@ -16,7 +17,10 @@ interface RecordChangesProps {
   current: readonly string[];
 }
 
-const textOf = (value: unknown) => (value === null ? 'empty' : stringifyJson(value));
+function textOf({ currency }: Field, value: unknown): string {
+  if (value === null) return 'empty';
+  return currency && isNumeric(value) ? formatMoney(value, currency) : stringifyJson(value);
+}
 
 /** A form only displays a value, and the blocks in a loop answer for themselves. */
 const actsOnValues = (block: Block) =>
@@ -34,7 +38,7 @@ export default function RecordChanges({
 
   const changed = process.fields.flatMap((field) => {
     const [before, after] = [variables.before, variables.after].map((all) =>
-      textOf(valueAt(all, REQUEST, field.key) ?? null),
+      textOf(field, valueAt(all, REQUEST, field.key) ?? null),
     );
     return before === after ? [] : { field, text: `${field.label}: ${before} → ${after}` };
   });

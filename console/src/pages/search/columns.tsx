@@ -2,7 +2,7 @@ import type { Schemas } from '../../api/client';
 import { displayValue, valueAt } from '../../lib/json';
 import type { Cell } from '../../measure/csv';
 import { useBlocksOfRow } from '../../process/context';
-import { titleOf } from '../../process/names';
+import { titleOf, withTitles } from '../../process/names';
 import { Elapsed, Time } from '../../ui';
 import { StatusBadge, WorkflowLink } from '../common';
 import type { ListColumn } from '../lists/ColumnChoice';
@@ -55,13 +55,12 @@ function textColumn(
   id: string,
   header: string,
   textOf: (row: WorkflowRow) => string | undefined,
-  maxWidth?: number,
 ): WorkflowColumn {
   const cell = (row: WorkflowRow) => {
     const text = textOf(row);
     return (
       text && (
-        <div className="clamp small" style={{ maxWidth }} title={text}>
+        <div className="clamp small" title={text}>
           {text}
         </div>
       )
@@ -75,6 +74,15 @@ function Tasks({ row }: { row: WorkflowRow }) {
   const text = row.tasks?.map((task) => titleOf(blocks, task)).join(', ');
   return (
     <div className="clamp small" title={text}>
+      {text}
+    </div>
+  );
+}
+
+function ErrorText({ row, maxWidth }: { row: WorkflowRow; maxWidth?: number }) {
+  const text = withTitles(useBlocksOfRow(row, row.tasks?.[0]), row.errorMessage ?? '');
+  return (
+    <div className="clamp small" style={{ maxWidth }} title={text}>
       {text}
     </div>
   );
@@ -111,7 +119,9 @@ export function searchColumns(rows: WorkflowRow[], chosen: string[]): WorkflowCo
       cell: (row) => Boolean(row.tasks?.length) && <Tasks row={row} />,
     },
     {
-      ...textColumn('error', 'Error', (row) => row.errorMessage, errorWidth),
+      id: 'error',
+      header: 'Error',
+      cell: (row) => row.errorMessage && <ErrorText row={row} maxWidth={errorWidth} />,
       isOptional: errorCount === 0,
     },
     { ...attributes, isOptional: names.size === 0 },
