@@ -81,3 +81,28 @@ test('each kind of operation can change its fields, but not its values', async (
     'the field sku is now absent, but was "a"; 5 operations differ',
   );
 });
+
+test('without a schema, the incident recommends one, and a retry with it succeeds', async () => {
+  const go = signal('go');
+  let [item, options]: object[] = [{ sku: 'a' }, {}];
+  const flow = workflow('flow', '1.0.0', async () => {
+    await step('pack', options)(item);
+    await go();
+  });
+  const box = new Sandbox({ workflows: [flow], mocks: { pack: () => null } });
+  onTestFinished(() => box.close());
+  const [added, changed] = [await box.start(flow), await box.start(flow)];
+  const incidentOf = async (run: typeof added) => {
+    await run.signal(go);
+    return run.result().then(String, String);
+  };
+
+  item = { sku: 'b', gift: true };
+  expect(await incidentOf(changed)).toMatch(/the field gift(?!.*the option fields)/s);
+  item = { sku: 'a', gift: true };
+  expect(await incidentOf(added)).toContain('declare its schema with the option fields');
+
+  options = { fields: Item };
+  await added.retry();
+  expect(await added.result()).toBeNull();
+});

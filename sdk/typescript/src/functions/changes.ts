@@ -42,6 +42,7 @@ export class Changes {
   readonly #message: string;
   readonly #entries: Json[] = [];
   readonly #paths = new Set<string>();
+  #needsSchema = false;
 
   constructor(message: string, first: Difference) {
     this.#message = message + clauseOf(first);
@@ -59,6 +60,13 @@ export class Changes {
     this.#entries.push(entry);
   }
 
+  /** Notes a change of an operation without a schema, which might have explained it. */
+  noteUntyped({ command }: Command, found: Difference[]): void {
+    const isOneSided = ({ now, recorded }: Difference) =>
+      now === undefined || recorded === undefined;
+    this.#needsSchema ||= ['step', 'child'].includes(command) && found.every(isOneSided);
+  }
+
   /** Returns the error of a replay that accepting cannot repair, from its first difference. */
   followedBy(cause: WorkflowCodeError): WorkflowCodeError {
     return new WorkflowCodeError(`${this.#message}; later, ${cause.message}`, { cause });
@@ -69,6 +77,9 @@ export class Changes {
     if (this.#entries.length > 1) parts.push(`${this.#entries.length} operations differ`);
     if (this.#paths.size > 1) {
       parts.push(`the changed fields include ${[...this.#paths].slice(0, FIELDS_MAX).join(', ')}`);
+    }
+    if (this.#needsSchema) {
+      parts.push('if a type has gained or lost a field, declare its schema with the option fields');
     }
     parts.push(
       'restore the code or make it deterministic, and retry, or accept the recorded arguments',

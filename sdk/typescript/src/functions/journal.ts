@@ -322,6 +322,7 @@ export class Journal {
 
     const message = this.#located(now.source ?? recorded.source, contrast(now, recorded));
     (this.#changes ??= new Changes(message, found[0])).add(now, found, digest);
+    if (!fields) this.#changes.noteUntyped(now, found);
   }
 
   #mismatch(now: Command | undefined, recorded: Command | undefined): WorkflowCodeError {
