@@ -327,6 +327,13 @@ export class BaseClient {
     const { signal, idempotencyKey, traceparent, id, ...members } = options;
     const baggage = writeBaggage(options.baggage);
     const name = typeof definition === 'object' ? definition?.name : definition;
+    if (typeof options === 'number' || typeof options === 'boolean') {
+      // Other misplaced inputs have members, which the gateway rejects.
+      const advice =
+        'its second argument is not an object, so the run has no input; pass { input }';
+      this.#warnings.add(`the start of ${name}`, advice);
+    }
+
     const send = (version: string | undefined): Promise<Schemas['StartedWorkflow']> => {
       const body = { definition: name, workflowId: id, ...members, version, baggage };
       const call = { signal, idempotencyKey, traceparent, body, waitS };

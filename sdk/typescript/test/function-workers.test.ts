@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 import {
+  Client,
   type Context,
   RejectedError,
   signal,
@@ -53,6 +54,19 @@ test('the report of a step carries the next turn, and middleware sees inline ste
   expect((await handle.show()).attributes).toEqual({ size: 'small' });
   expect(await space.client.execute(frozen, {})).toBe('old');
   await expect(space.client.start(chain, { input: new Date() as never })).rejects.toThrow('a Date');
+});
+
+test('a start warns of an input in the place of its options', async () => {
+  const space = await testNamespace();
+  const echo = workflow('echo', '1.0.0', async (_ctx, n: number | null) => n);
+  await serve(space, { workflows: [echo] });
+  const warn = vi.fn();
+  const client = new Client({ ...space, logger: { ...console, warn } });
+
+  expect([await client.execute(echo, { input: 20 }), warn.mock.calls]).toEqual([20, []]);
+  await expect(client.start(echo, { cents: 20 } as never)).rejects.toThrow('cents');
+  expect(await client.execute(echo, 20 as never)).toBeNull();
+  expect(warn.mock.calls.join()).toContain('the run has no input; pass { input }');
 });
 
 test('each of several workers executes a function about once', async () => {
