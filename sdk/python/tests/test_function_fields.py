@@ -156,3 +156,8 @@ def test_a_result_that_its_type_cannot_read_names_the_field(result: Any, name: s
 
     with Sandbox(flow) as box, pytest.raises(pawl.WorkflowCodeError, match=f"\n{name}\n"):
         box.start(flow)
+
+
+def test_a_number_that_has_become_a_boolean_is_no_difference():
+    assert not any(differences({"on": True, "off": False}, {"on": 1, "off": 0}, Origin()))
+    assert [each.path for each in differences({"on": True}, {"on": 2}, Origin())] == ["on"]
