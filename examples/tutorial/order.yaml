@@ -14,7 +14,9 @@ do:
       call: charge
       with: { amount: '${ $workflow.input.amount }' }
       metadata:
-        pawl: { compensate: { call: refund, with: { amount: '${ $workflow.input.amount }' } } }
+        pawl:
+          attemptTimeout: PT30S
+          compensate: { call: refund, with: { amount: '${ $workflow.input.amount }' } }
   - approval:
       if: ${ $workflow.input.amount > 40 }
       try:

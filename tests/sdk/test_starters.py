@@ -8,11 +8,12 @@ import subprocess
 
 import pytest
 
-from cluster import wait_until
+from cluster import ROOT, wait_until
 from starters import create_project
 
 TWO_PASSED = {'python': '2 passed', 'ts': r'pass [12]\n.*fail 0', 'go': r'(?s)(--- PASS.*){2}',
               'java': 'Tests run: 2, Failures: 0'}
+SOURCE_SUFFIXES = ('.yaml', '.py', '.ts', '.go', '.java')
 
 
 def start(test, project, name, script):
@@ -69,6 +70,17 @@ def test_the_readme(test, words):
         check_empty_approvals(test)
     if words.startswith('go'):
         assert run('gofmt -l *.go && go vet . 2>/dev/null') == ''
+
+
+def test_the_starters_choose_the_options_that_a_new_program_should_have():
+    def sources(folder):
+        files = pathlib.Path(ROOT, 'examples', folder).rglob('*.*')
+        return ''.join(each.read_text() for each in files if each.suffix in SOURCE_SUFFIXES)
+
+    for folder in ('tutorial', *(f'starter/{language}-code' for language in TWO_PASSED)):
+        assert re.search('(?i)attempt_?timeout', sources(folder)), folder
+    for folder in ('starter/java', 'starter/java-code'):
+        assert 'JacksonCodec.exact()' in sources(folder), folder
 
 
 def test_init_replaces_no_file(test):

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import example.pawl.Definition;
 import example.pawl.StepException;
 import example.pawl.Worker;
+import example.pawl.test.ExactValues;
 import example.pawl.test.PawlTest;
 import example.pawl.test.TestNamespace;
 import example.pawl.test.TestStep;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 @PawlTest
+@ExactValues
 class OrdersTest {
   record Order(String item, int amount, String address) {}
 
