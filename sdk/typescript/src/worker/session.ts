@@ -93,8 +93,6 @@ export interface SessionListener {
   warn(message: string): void;
   /** Called once for each report with a turn. */
   settle(fence: string, isAccepted: boolean): void;
-  /** Whether the process has other workers, with which polls and reports can share a request. */
-  hasPeers(): boolean;
 }
 
 export class Session {
@@ -172,7 +170,7 @@ export class Session {
     try {
       return await this.#poll(slots, waits, signal);
     } catch (error) {
-      // The leader has seen the poll twice, as after a combined request that a proxy held back.
+      // The leader has seen the poll twice, as when a proxy repeats a request.
       const wasRepeated = error instanceof PawlError && error.code === 'STALE';
       if (!wasRepeated || !this.isOpen || signal.aborted) throw error;
       return this.#poll(slots, false, signal);
@@ -338,18 +336,7 @@ export class Session {
 
   #post(route: string, body: string, timeoutMs: number, isAnswer?: Recogniser): Attempt {
     const [path, headers, signal] = [`${this.#path}/${route}`, this.#headers, this.closed];
-    const hasPeers = this.#listener.hasPeers();
-    return {
-      method: 'POST',
-      path,
-      headers,
-      body,
-      timeoutMs,
-      signal,
-      waitMs: 0,
-      isAnswer,
-      hasPeers,
-    };
+    return { method: 'POST', path, headers, body, timeoutMs, signal, waitMs: 0, isAnswer };
   }
 
   #settle(held: Held | undefined, isAccepted: boolean): void {

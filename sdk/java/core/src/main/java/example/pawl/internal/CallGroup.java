@@ -28,9 +28,6 @@ final class CallGroup {
   /** Behind a proxy that buffers the response, a slow workflow would hold back other results. */
   private static final long FIRST_LINE_TIMEOUT_MS = 2000;
 
-  /** It must be shorter than the wait of an idle poll, which ends a buffered response. */
-  private static final long STEPS_FIRST_LINE_TIMEOUT_MS = 800;
-
   private static final String ALL_NAMESPACES = "-";
 
   /** An attempt as an element of "calls". Its JSON has no path, which depends on the group. */
@@ -38,7 +35,7 @@ final class CallGroup {
     static Item of(Lane lane, String namespace, Attempt attempt) {
       Map<String, Object> item = new HashMap<>();
       item.put("method", attempt.method());
-      item.put("waitMs", attempt.isForSteps() ? 0 : attempt.waitMs()); // A poll has it in its body.
+      item.put("waitMs", attempt.waitMs());
       item.computeIfAbsent("idempotencyKey", name -> header(attempt, "Idempotency-Key"));
       item.computeIfAbsent("traceparent", name -> header(attempt, name));
       if (attempt.body() != null) {
@@ -102,8 +99,7 @@ final class CallGroup {
     /** Returns null if the attempt has to be sent alone. */
     @Nullable Line await() throws AttemptException {
       long timeoutMs = item.attempt.timeoutMs();
-      long first =
-          Math.min(timeoutMs, isForSteps ? STEPS_FIRST_LINE_TIMEOUT_MS : FIRST_LINE_TIMEOUT_MS);
+      long first = Math.min(timeoutMs, FIRST_LINE_TIMEOUT_MS);
       try {
         if (!done.await(first, TimeUnit.MILLISECONDS)) {
           leaveUnlessStreaming(this, first);
@@ -127,7 +123,6 @@ final class CallGroup {
   }
 
   private final Gateway gateway;
-  private final boolean isForSteps;
   private final List<Member> members = new ArrayList<>();
 
   /** The unanswered calls of each lane. A lane counts the request only while it has some. */
@@ -142,9 +137,8 @@ final class CallGroup {
   /** Set while the request is in flight. An interrupt aborts the request. */
   private @Nullable Thread sender;
 
-  CallGroup(Gateway gateway, boolean isForSteps) {
+  CallGroup(Gateway gateway) {
     this.gateway = gateway;
-    this.isForSteps = isForSteps;
   }
 
   /** Strips the value, as HTTP does in a single request. */
@@ -200,16 +194,13 @@ final class CallGroup {
       isMixed |= !member.item.namespace.equals(first);
       timeoutMs = Math.max(timeoutMs, member.item.attempt.timeoutMs());
     }
-    // Gateways before 0.6.0 reject a request for all namespaces as a whole. In any other, they
-    // would answer each poll and report with a final error.
-    boolean isForAll = isMixed || isForSteps;
-    String path = "/v1/namespaces/" + (isForAll ? ALL_NAMESPACES : first) + "/calls";
+    String path = "/v1/namespaces/" + (isMixed ? ALL_NAMESPACES : first) + "/calls";
 
     Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     headers.putAll(shared);
     headers.put("Content-Type", "application/json");
     headers.put("Accept", MEDIA_TYPE);
-    return new Attempt("POST", path, headers, encode(isForAll), timeoutMs, 0, false);
+    return new Attempt("POST", path, headers, encode(isMixed), timeoutMs, 0, false);
   }
 
   private byte[] encode(boolean withNamespaces) {
@@ -267,9 +258,9 @@ final class CallGroup {
     }
   }
 
-  /** A call is sent alone if it has not run. A poll or a report is always safe to repeat. */
+  /** A call is sent alone if it has not run. */
   private void settleUnstreamed(Member member, AttemptException failure) {
-    settle(member, null, isForSteps || failure.outcome == Outcome.NONE ? null : failure);
+    settle(member, null, failure.outcome == Outcome.NONE ? null : failure);
   }
 
   private synchronized void leave(Member member, String code, String message) {

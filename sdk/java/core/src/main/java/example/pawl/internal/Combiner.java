@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** Decides which attempts of one client or worker share a request to the route "calls". */
+/** Decides which attempts of one client share a request to the route "calls". */
 final class Combiner {
   private static final long GROUP_DELAY_MS = 1;
   private static final Set<String> PER_CALL_HEADERS =
@@ -34,14 +34,14 @@ final class Combiner {
   <T> T exchange(Gateway gateway, Attempt attempt, Responses.Reader<T> reader)
       throws AttemptException {
     Lane lane = lanes.computeIfAbsent(new Lane.Key(gateway, Lane.Kind.of(attempt)), Lane::new);
-    Traffic.Key key = new Traffic.Key(gateway.route, attempt.authorization(), attempt.isForSteps());
-    Traffic traffic = Traffic.enter(key, lane);
+    Traffic.Key key = new Traffic.Key(gateway.route, attempt.authorization());
+    Traffic traffic = Traffic.enter(key);
     try {
       return traffic.isWorthCombining() && mayCombine(lane, attempt)
           ? combined(traffic, lane, attempt, reader)
           : alone(lane, attempt, reader);
     } finally {
-      traffic.leave(lane);
+      traffic.leave();
     }
   }
 
@@ -49,7 +49,6 @@ final class Combiner {
     return hasValidNamespace
         && attempt.isSmall()
         && !lane.isPaused()
-        && !(attempt.isForSteps() && isConfined(lane, attempt))
         && !Thread.currentThread().isInterrupted();
   }
 
@@ -73,8 +72,7 @@ final class Combiner {
             extraDelayMs > 0,
             isConfined(lane, attempt) ? namespace : null,
             shared);
-    // Idle workers have polls in flight too, so a delay would add to the latency of every step.
-    long delayMs = attempt.isForSteps() ? 0 : GROUP_DELAY_MS + extraDelayMs;
+    long delayMs = GROUP_DELAY_MS + extraDelayMs;
 
     long joined = Pacer.now();
     CallGroup.Line line =

@@ -42,10 +42,6 @@ final class Gateways {
       return "POST".equals(method) && ("workflows".equals(path) || path.startsWith("workflows?"));
     }
 
-    boolean isForSteps() {
-      return path.startsWith("workers/");
-    }
-
     String authorization() {
       return headers.get("Authorization");
     }

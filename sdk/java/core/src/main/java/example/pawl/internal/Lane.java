@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The requests of one kind from one client or worker to one gateway. Lanes share no limit, so that
- * waits hold back neither starts nor the calls of another client.
+ * The requests of one kind from one client to one gateway. Lanes share no limit, so that waits hold
+ * back neither starts nor the calls of another client.
  */
 final class Lane {
   private static final int CROWDED_REQUESTS = 128;
@@ -19,9 +19,7 @@ final class Lane {
   enum Kind {
     WRITES(64),
     POLLS(16),
-    WAITS(256),
-    /** The polls and reports of a worker, which its threads already limit. */
-    STEPS(Integer.MAX_VALUE);
+    WAITS(256);
 
     final int connectionsMax;
 
@@ -30,9 +28,6 @@ final class Lane {
     }
 
     static Kind of(Gateways.Attempt attempt) {
-      if (attempt.isForSteps()) {
-        return STEPS;
-      }
       if (attempt.waitMs() > 0) {
         return WAITS;
       }

@@ -134,7 +134,7 @@ final class Session {
       if (!e.is("STALE")) {
         throw e;
       }
-      // The leader has seen the poll twice, as after a combined request that a proxy held back.
+      // The leader has seen the poll twice, as when a proxy repeats a request.
       pollOnce(false);
     }
   }
@@ -224,7 +224,7 @@ final class Session {
         body,
         timeoutMs,
         waitMs,
-        "poll".equals(route) || "reports".equals(route));
+        false);
   }
 
   /** Commits a checkpoint. */

@@ -7,8 +7,8 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls in flight of all clients, or all workers, that may share a request. An instance exists
- * only while it has calls, so that a process retains no token and no SSLContext here.
+ * The calls in flight of all clients that may share a request. An instance exists only while it has
+ * calls, so that a process retains no token and no SSLContext here.
  */
 final class Traffic {
   /** The calls of clients in flight before further ones are combined. */
@@ -18,17 +18,16 @@ final class Traffic {
   private static final Executor SENDERS =
       Executors.newCachedThreadPool(task -> Service.thread("pawl-calls", task));
 
-  /** Its lock also guards the counts of each instance. */
+  /** Its lock also guards the count of each instance. */
   private static final Map<Key, Traffic> ALL = new HashMap<>();
 
-  record Key(Gateway.Route route, String authorization, boolean isForSteps) {}
+  record Key(Gateway.Route route, String authorization) {}
 
   /** The calls of a group agree in all of this. The namespace is null if it may differ. */
   record Destination(
       Lane.Kind kind, boolean isDelayed, @Nullable String namespace, Map<String, String> headers) {}
 
   private final Key key;
-  private final Map<Lane, Integer> callsByLane = new HashMap<>();
   private final Map<Destination, CallGroup> open = new HashMap<>();
   private int calls;
 
@@ -37,28 +36,25 @@ final class Traffic {
   }
 
   /** Counts a call until {@link #leave}. */
-  static Traffic enter(Key key, Lane lane) {
+  static Traffic enter(Key key) {
     synchronized (ALL) {
       Traffic traffic = ALL.computeIfAbsent(key, Traffic::new);
-      traffic.callsByLane.merge(lane, 1, Integer::sum);
       traffic.calls++;
       return traffic;
     }
   }
 
-  void leave(Lane lane) {
+  void leave() {
     synchronized (ALL) {
-      callsByLane.compute(lane, (same, count) -> count == 1 ? null : count - 1);
       if (--calls == 0) {
         ALL.remove(key);
       }
     }
   }
 
-  /** A single worker already sends its reports in batches. */
   boolean isWorthCombining() {
     synchronized (ALL) {
-      return key.isForSteps ? callsByLane.size() > 1 : calls > SINGLE_CALLS_MAX;
+      return calls > SINGLE_CALLS_MAX;
     }
   }
 
@@ -66,7 +62,7 @@ final class Traffic {
   synchronized CallGroup.Member join(Destination to, long delayMs, CallGroup.Item item) {
     CallGroup group = open.get(to);
     if (group == null || group.isFull()) {
-      CallGroup opened = new CallGroup(item.lane().gateway, key.isForSteps);
+      CallGroup opened = new CallGroup(item.lane().gateway);
       SENDERS.execute(() -> send(to, delayMs, opened));
       open.put(to, opened);
       group = opened;

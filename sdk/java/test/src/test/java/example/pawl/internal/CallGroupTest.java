@@ -51,7 +51,7 @@ class CallGroupTest {
   void anInterruptEndsOnlyItsOwnCall() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       Lane lane = laneOf(gatewayAt(server));
-      CallGroup group = new CallGroup(lane.gateway, false);
+      CallGroup group = new CallGroup(lane.gateway);
       List<CallGroup.Member> calls =
           Stream.of("a", "b", "c").map(name -> group.add(item(lane, name, 60_000))).toList();
       assertEquals(Outcome.NONE, interrupt(calls.get(0)));
@@ -81,7 +81,7 @@ class CallGroupTest {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       Lane hasty = laneOf(gatewayAt(server));
       Lane patient = laneOf(gatewayAt(server));
-      CallGroup group = new CallGroup(hasty.gateway, false);
+      CallGroup group = new CallGroup(hasty.gateway);
       CallGroup.Member first = group.add(item(hasty, "a", 1));
       CallGroup.Member second = group.add(item(patient, "b", 60_000));
       Thread sender = Service.thread("sender", () -> group.send(Map.of()));
@@ -113,18 +113,18 @@ class CallGroupTest {
 
   /** Describes what a response, or none if the status is 0, means for the first of two calls. */
   private static String outcomeOf(int status, String body) throws Exception {
-    return outcomeOf(status, body, "a", false);
+    return outcomeOf(status, body, "a");
   }
 
   private static String stateOf(Lane lane) {
     return lane.isPaused() ? "paused" : lane.isConfined() ? "confined" : "open";
   }
 
-  private static String outcomeOf(
-      int status, String body, String secondNamespace, boolean isForSteps) throws Exception {
+  private static String outcomeOf(int status, String body, String secondNamespace)
+      throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       Lane lane = laneOf(gatewayAt(server));
-      CallGroup group = new CallGroup(lane.gateway, isForSteps);
+      CallGroup group = new CallGroup(lane.gateway);
       CallGroup.Member first = group.add(item(lane, "a", 1));
       group.add(item(laneOf(lane.gateway), secondNamespace, 60_000));
       Thread sender = Service.thread("sender", () -> group.send(Map.of("X-A", "b")));
@@ -156,10 +156,8 @@ class CallGroupTest {
     assertEquals("QUOTA UNKNOWN 0 paused", outcomeOf(500, problem.replace("none", "unknown")));
     assertEquals("TIMEOUT UNKNOWN 0 paused", outcomeOf(0, ""));
 
-    assertEquals("alone confined", outcomeOf(429, problem, "b", false));
-    assertEquals("NETWORK UNKNOWN 0 confined", outcomeOf(403, "no", "b", false));
-    assertEquals("alone confined", outcomeOf(403, "no", "b", true));
-    assertEquals("alone paused", outcomeOf(0, "", "b", true));
+    assertEquals("alone confined", outcomeOf(429, problem, "b"));
+    assertEquals("NETWORK UNKNOWN 0 confined", outcomeOf(403, "no", "b"));
   }
 
   @Test
@@ -178,7 +176,7 @@ class CallGroupTest {
   void aGroupIsBounded() {
     Gateway unused = new Gateway(URI.create("http://a.invalid"), Connection.builder().build());
     for (Map.Entry<Integer, Integer> countBySize : Map.of(1, 128, 32_768, 16).entrySet()) {
-      CallGroup group = new CallGroup(unused, false);
+      CallGroup group = new CallGroup(unused);
       for (int i = 0; i < countBySize.getValue(); i++) {
         assertFalse(group.isFull());
         CallGroup.Item item = item(laneOf(unused), "a", 1);

@@ -17,31 +17,24 @@ import org.junit.jupiter.api.Test;
 class TrafficTest {
   private static Lane lane(Connection.Builder connection) {
     Gateway unused = new Gateway(URI.create("http://a.invalid"), connection.build());
-    return new Lane(new Lane.Key(unused, Lane.Kind.STEPS));
-  }
-
-  private static Gateways.Attempt poll(String token) {
-    return new Gateways.Attempt(
-        "POST", "workers/w/poll", Map.of("Authorization", token), null, 1, 0, true);
+    return new Lane(new Lane.Key(unused, Lane.Kind.WRITES));
   }
 
   @Test
-  void onlySeveralWorkersCombineAndTheLastCallReleasesTheToken() {
-    Lane first = lane(Connection.builder());
-    Lane second = lane(Connection.builder());
-    Traffic.Key key = new Traffic.Key(first.gateway.route, "token", true);
-    Traffic traffic = Traffic.enter(key, first);
-    assertFalse(Traffic.enter(key, first).isWorthCombining());
-
-    assertSame(traffic, Traffic.enter(key, second));
+  void onlyManyCallsCombineAndTheLastOneReleasesTheToken() {
+    Traffic.Key key = new Traffic.Key(lane(Connection.builder()).gateway.route, "token");
+    Traffic traffic = Traffic.enter(key);
+    for (int calls = 1; calls < 9; calls++) {
+      assertFalse(traffic.isWorthCombining());
+      assertSame(traffic, Traffic.enter(key));
+    }
     assertTrue(traffic.isWorthCombining());
-    traffic.leave(second);
-    assertFalse(traffic.isWorthCombining());
 
-    traffic.leave(first);
-    traffic.leave(first);
-    Traffic next = Traffic.enter(key, first);
-    next.leave(first);
+    for (int calls = 9; calls > 0; calls--) {
+      traffic.leave();
+    }
+    Traffic next = Traffic.enter(key);
+    next.leave();
     assertNotSame(traffic, next);
   }
 
@@ -54,14 +47,10 @@ class TrafficTest {
   }
 
   @Test
-  void aPollIsSentAloneWithAJwtOrAnInvalidNamespaceOrAfterARejection() {
+  void aCallIsSentAloneWithAnInvalidNamespace() {
     Lane lane = lane(Connection.builder());
-    Combiner combiner = new Combiner("shop", "/");
-    assertTrue(combiner.mayCombine(lane, poll("token")));
-    assertFalse(combiner.mayCombine(lane, poll("a.b.c")));
-    assertFalse(new Combiner("shop/a", "/").mayCombine(lane, poll("token")));
-
-    lane.confine();
-    assertFalse(combiner.mayCombine(lane, poll("token")));
+    var start = new Gateways.Attempt("POST", "workflows", Map.of(), null, 1, 0, true);
+    assertTrue(new Combiner("shop", "/").mayCombine(lane, start));
+    assertFalse(new Combiner("shop/a", "/").mayCombine(lane, start));
   }
 }
