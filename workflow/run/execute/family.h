@@ -5,8 +5,8 @@
 
 #include "workflow/run/eval/run.h"
 
-/* Asks for the rows of the children of all tokens together. A decision starts again after each load,
- * so one that reads a thousand children in turn would otherwise run two thousand times. Returns
+/* Asks for the rows of all tokens' children together. A decision starts again after each load, so
+ * one that reads a thousand children in turn would otherwise run two thousand times. Returns
  * PAWL_OK or PAWL_E_NOT_LOADED, and leaves other errors to the reader that needs the child. */
 MUST_USE enum pawl_error wf_children_load(struct decide *decide, const struct run *run);
 
