@@ -396,6 +396,15 @@ static enum pawl_error function_tell(struct search *search, const struct code_ro
     struct buffer *out = search->query->scratch;
     const size_t begin = out->size;
     struct node_elements types = node_elements_of(code->signals);
+
+    /* A clean-up can wait for an operation that a failure has ended. Only its timeout is left. */
+    const uint64_t due_us = clean_up_due_us(&search->run->row);
+    if (due_us != 0 && search->run->row.tokens.count == 1) {
+        struct wait *wait = wait_add(search, WAIT_FOR_TIME);
+        wait->task = search->definition->tasks[CODE_FUNCTION]->pointer;
+        wait->due_us = due_us;
+        return PAWL_OK;
+    }
     if (types.left == 0 || code->phase != CODE_RUNNING)
         return PAWL_OK;
 

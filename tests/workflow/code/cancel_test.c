@@ -280,6 +280,21 @@ static void a_cancel_of_a_failed_clean_up_repeats_no_step(void **state)
     assert_json(ending(), "['cancelled']");
 }
 
+static void a_clean_up_without_operations_waits_for_its_timeout(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ", 'atMostOnce': true"), RULES_2);
+    fail_step("w", 1, defect);
+    turn("w", "", ", 'uncaught': 1");
+    control("w", CONTROL_GIVE_UP);
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED, "");
+
+    assert_json(driver_why("w", "[.waits[].because]"), "['time']");
+    driver_advance_ms(60000);
+    assert_json(driver_show("w", ".status"), "'cancelled'");
+}
+
 /* ---- stop ---- */
 
 static void a_stop_waits_for_the_report_of_the_revoked_step(void **state)
@@ -381,6 +396,7 @@ int main(void)
         FUNCTION_TEST(a_clean_up_that_fails_is_listed),
         FUNCTION_TEST(an_incident_that_outlasts_the_clean_up_is_listed),
         FUNCTION_TEST(a_cancel_of_a_failed_clean_up_repeats_no_step),
+        FUNCTION_TEST(a_clean_up_without_operations_waits_for_its_timeout),
         FUNCTION_TEST(a_stop_waits_for_the_report_of_the_revoked_step),
         FUNCTION_TEST(a_stopped_step_that_has_succeeded_stays_listed),
         FUNCTION_TEST(a_step_that_does_not_stop_stays_listed),
