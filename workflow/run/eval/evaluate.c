@@ -243,6 +243,8 @@ static bool is_error_slot(const struct run *run, const struct place *place, uint
 {
     if (slot == place->error_slot)
         return true;
+    if (place->token == NULL) /* a migration or a late result, which has only kept variables */
+        return false;
 
     for (uint32_t i = 0; i < place->token->frame_count; i++) {
         const struct task_frame *frame = &place->token->frames[i];
