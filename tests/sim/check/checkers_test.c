@@ -1,5 +1,6 @@
 /* The simulator's checkers accept a correct history, and reject a similar one that is wrong. */
 #include "tests/node/replica/single.h"
+#include "tests/sim/check/cluster/explicit_deletion.h"
 #include "tests/sim/check/cluster/read_verdict.h"
 #include "tests/sim/check/engine/stalls.h"
 #include "tests/workflow/recovery/steps.h"
@@ -58,11 +59,27 @@ static void a_pending_input_excuses_no_wrong_state(void **state)
     assert_int_equal(read_judge(REQUEST_RESULT, pending, fresh), READ_WRONG_ERROR);
 }
 
+static void an_expiry_is_no_explicit_deletion(void **state)
+{
+    const struct row_write run = {.table = TABLE_INSTANCE, .is_deleted = true};
+    struct row_write of_retention[] = {run, {.table = TABLE_EXPIRY, .is_deleted = true}};
+    struct row_write of_batch[] = {run, {.table = TABLE_BATCH_OPEN}};
+    const struct entry expiry = {.writes = of_retention, .write_count = 2};
+    const struct entry batch_step = {.writes = of_batch, .write_count = 2};
+    const struct bytes no_act = {NULL, 0};
+    (void)state;
+
+    assert_false(is_explicit_deletion(&expiry, no_act));
+    assert_true(is_explicit_deletion(&batch_step, no_act));
+    assert_true(is_explicit_deletion(&expiry, BYTES_LITERAL("workflow-deleted")));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(a_stall_counts_only_while_the_cluster_has_a_quorum),
         CASE(a_pending_input_excuses_no_wrong_state),
+        CASE(an_expiry_is_no_explicit_deletion),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

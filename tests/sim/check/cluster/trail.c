@@ -1,6 +1,7 @@
 #include "tests/sim/check/cluster/trail.h"
 
 #include "tests/sim/actors/definitions.h"
+#include "tests/sim/check/cluster/explicit_deletion.h"
 #include "tests/sim/sim.h"
 #include "workflow/rows/state.h"
 
@@ -102,8 +103,7 @@ static void suspension_check(struct sim *sim, uint64_t index, const struct entry
                              struct bytes act, struct arena *arena)
 {
     const struct chain *chain = &sim->chain;
-    if (bytes_equal(act, BYTES_LITERAL("workflow-deleted")) ||
-        does(&(struct rule){.table = TABLE_BATCH}, entry))
+    if (is_explicit_deletion(entry, act))
         return;
 
     for (size_t i = 0; i < entry->write_count; i++) {
