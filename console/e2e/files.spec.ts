@@ -21,7 +21,7 @@ do:
       call: pawl.human
       with:
         title: Check \${ .purpose }
-        users: [ auditor ]
+        users: [ cashier ]
         show: { receipt: '\${ .receipt }' }
 `;
 
@@ -33,7 +33,7 @@ test('an employee attaches a file, and an approver downloads it', async ({ page,
     await page.goto(url);
   };
   await cluster.api('POST', '/v1/namespaces/receipts/definitions', CLAIM);
-  await enter('traveller', 'request', '/inbox?view=new&namespace=receipts&form=claim');
+  await enter('passenger', 'request', '/inbox?view=new&namespace=receipts&form=claim');
   const content = Buffer.from([0, 255, 13, 10]);
   const file = { name: 'Taxi März.pdf', mimeType: 'application/pdf', buffer: content };
   const receipt = page.getByLabel('Receipt');
@@ -61,7 +61,7 @@ test('an employee attaches a file, and an approver downloads it', async ({ page,
     await expect(page.getByText('Submitted: Claim an expense')).toBeVisible();
   });
 
-  await enter('auditor', 'work', '/inbox');
+  await enter('cashier', 'work', '/inbox');
   await page.getByRole('link', { name: 'Check Taxi' }).click();
   const started = page.waitForEvent('download');
   await page.getByRole('link', { name: file.name }).click();
