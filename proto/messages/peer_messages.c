@@ -398,7 +398,7 @@ enum pawl_error entry_decode(struct bytes payload, struct arena *arena, struct e
     struct bytes rest = bytes_of(payload.data + ENTRY_HEAD_BYTES, payload.size - ENTRY_HEAD_BYTES);
     if (entry.write_count > rest.size / WRITE_HEAD_BYTES)
         return PAWL_E_INVALID;
-    if (entry.write_count > DECISION_WRITES_MAX)
+    if (entry.write_count > ENTRY_WRITES_MAX)
         return PAWL_E_LIMIT;
     entry.writes = arena_array(arena, entry.write_count, sizeof *entry.writes);
     if (entry.writes == NULL && entry.write_count > 0)

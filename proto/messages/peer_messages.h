@@ -6,6 +6,7 @@
 #ifndef PAWL_PROTO_PEER_MESSAGES_H
 #define PAWL_PROTO_PEER_MESSAGES_H
 
+#include "proto/base/limits.h"
 #include "proto/codec/codec.h"
 #include "proto/messages/rows.h"
 
@@ -279,6 +280,16 @@ MUST_USE enum pawl_error raft_message_encode(const struct msg_raft *message, str
 MUST_USE enum pawl_error raft_message_decode(struct bytes frame, struct arena *arena,
                                              struct msg_raft *message_out);
 
+enum { ENTRY_WRITES_MAX = 2 * DECISION_WRITES_MAX };
+
+/* Returns how many writes an entry may have at a cluster version. The engine plans its decisions
+ * for DECISION_WRITES_MAX, which every release decodes. The rest is reserved for ending the
+ * detached steps of a function. */
+static inline size_t entry_writes_max(uint32_t level)
+{
+    return level >= LEVEL_WAITING_ROWS ? ENTRY_WRITES_MAX : DECISION_WRITES_MAX;
+}
+
 /* The payload of a command entry: what one decision changed, and when. */
 struct entry {
     uint64_t clock_us; /* cluster time of the decision */
@@ -296,7 +307,7 @@ MUST_USE enum pawl_error entry_clock(struct bytes payload, uint64_t *clock_us_ou
 /* Whether the first row that it writes is of this table. */
 bool entry_begins_with(struct bytes payload, enum row_table table);
 /* Keys and values are views into payload; the write array is in the arena. PAWL_E_INVALID,
- * PAWL_E_LIMIT (more than DECISION_WRITES_MAX writes), PAWL_E_NO_MEMORY. */
+ * PAWL_E_LIMIT (more than ENTRY_WRITES_MAX writes), PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error entry_decode(struct bytes payload, struct arena *arena,
                                       struct entry *entry_out);
 

@@ -131,7 +131,7 @@ static void test_entry_clock_is_that_of_the_entry(void **state)
 static void test_entry_decode_of_too_many_writes_is_a_limit(void **state)
 {
     (void)state;
-    for (uint32_t count = DECISION_WRITES_MAX; count <= DECISION_WRITES_MAX + 1; count++) {
+    for (uint32_t count = ENTRY_WRITES_MAX; count <= ENTRY_WRITES_MAX + 1; count++) {
         struct arena arena = {0};
         struct buffer payload = {0};
         struct entry entry;
@@ -142,7 +142,7 @@ static void test_entry_decode_of_too_many_writes_is_a_limit(void **state)
         entry_encode(&(struct entry){.writes = writes, .write_count = count}, &payload);
         free(writes);
         assert_int_equal(entry_decode(buffer_bytes(&payload), &arena, &entry),
-                         count <= DECISION_WRITES_MAX ? PAWL_OK : PAWL_E_LIMIT);
+                         count <= ENTRY_WRITES_MAX ? PAWL_OK : PAWL_E_LIMIT);
         arena_done(&arena);
         buffer_done(&payload);
     }

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "node/replica/base/partition.h"
 #include "node/replica/sessions/connections.h"
 #include "tests/node/replica/single.h"
 #include "workflow/rows/state.h"
@@ -63,7 +64,7 @@ static void test_start_asked_again_without_room_gets_its_answer(void **state)
 }
 
 /* The engine keeps its decisions small, so these writes replace those of a start. */
-static struct row_write excess[DECISION_WRITES_MAX + 1];
+static struct row_write excess[ENTRY_WRITES_MAX + 1];
 static size_t excess_count;
 
 /* NOLINTBEGIN(bugprone-reserved-identifier): the linker defines these names */
@@ -86,14 +87,23 @@ static void test_entry_beyond_a_limit_is_rejected_with_the_limit(void **state)
 {
     static const uint8_t value[1 << 20];
     static const struct {
+        uint32_t level;
         size_t count, size;
-        const char *detail;
-    } rows[] = {{DECISION_WRITES_MAX + 1, 1, "would write 4097 rows"},
-                {8, sizeof value, "would write 8 rows"}};
+        const char *detail, *limit;
+    } rows[] = {
+        {LEVEL_WAITING_ROWS - 1, DECISION_WRITES_MAX + 1, 1, "would write 4097 rows",
+         "the limit is 4096 rows and 8323072 bytes"},
+        {LEVEL_WAITING_ROWS, ENTRY_WRITES_MAX + 1, 1, "would write 8193 rows",
+         "the limit is 8192 rows and 8323072 bytes"},
+        {LEVEL_WAITING_ROWS, 8, sizeof value, "would write 8 rows",
+         "the limit is 8192 rows and 8323072 bytes"},
+    };
     struct single *single = *state;
     single_attach(single, 1, 1, 1);
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         const uint64_t applied = replica_status(single->replica).applied_index;
+        single->replica->options.level = rows[i].level;
+        single->replica->partition.members.latest.is.level = rows[i].level;
         for (excess_count = 0; excess_count < rows[i].count; excess_count++)
             excess[excess_count] =
                 (struct row_write){.key = BYTES_LITERAL("k"), .value = {value, rows[i].size}};
@@ -101,7 +111,7 @@ static void test_entry_beyond_a_limit_is_rejected_with_the_limit(void **state)
         excess_count = 0;
         assert_int_equal(single->answers[1 + i].error, PAWL_E_LIMIT);
         assert_non_null(strstr(single->detail, rows[i].detail));
-        assert_non_null(strstr(single->detail, "the limit is 4096 rows and 8323072 bytes"));
+        assert_non_null(strstr(single->detail, rows[i].limit));
         assert_int_equal(replica_status(single->replica).applied_index, applied);
     }
     start(single, 1, 1, 5, 11);

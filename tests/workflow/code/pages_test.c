@@ -8,7 +8,18 @@
 
 #define MORE ", 'more': true"
 
-enum kind { CHILD, LISTEN, SLEEP, BARE_STEP, STEP, HEAVY_STEP, CALLBACK, HUMAN };
+enum kind {
+    CHILD,
+    LISTEN,
+    SLEEP,
+    BARE_STEP,
+    STEP,
+    HEAVY_STEP,
+    CALLBACK,
+    HUMAN,
+    LARGE_STEP,
+    LARGE_LISTEN
+};
 
 static uint32_t last_id;
 
@@ -43,6 +54,12 @@ static const char *command_of(enum kind kind, uint32_t id)
         return text("'step', 'type': 'work', 'timeoutMs': 90000, 'attemptTimeoutMs': 80000, "
                     "'retry': {}, 'compensateUnknown': true, 'arguments': '%600u'" UNDOABLE,
                     id);
+    case LARGE_STEP:
+        return text("'step', 'type': 'work', 'arguments': '%8000u'", id);
+    case LARGE_LISTEN:
+        return text("'listen', 'type': 'paid', 'correlate': {'data.a%0120u': '%1020u', "
+                    "'data.b%0120u': '%1020u', 'data.c%0120u': '%1020u', 'data.d%0120u': '%1020u'}",
+                    0, id, 0, id, 0, id, 0, id);
     case CALLBACK:
         return "'step', 'call': 'ask'";
     case HUMAN:
@@ -277,15 +294,10 @@ static void detached_steps_make_room_for_500(void **state)
     assert_in_range(driven.cost.writes_max, 1, DECISION_WRITES_MAX);
 }
 
-/* A step has the most rows in a further attempt, with a checkpoint. */
-static void one_decision_ends_the_heaviest_steps(void **state)
+/* Detaches each step when it is assigned. A step has the most rows in a further attempt, with a
+ * checkpoint. */
+static void steps_save_and_detach(size_t next)
 {
-    (void)state;
-    checks_disable();
-    wide_start("w");
-    size_t next = driven.handout_count;
-    issue("w", 500, HEAVY_STEP, MORE);
-
     while (next < driven.handout_count) {
         const struct msg_handout step = driven.handouts[next++].handout;
         if (step.operation == 0)
@@ -301,15 +313,70 @@ static void one_decision_ends_the_heaviest_steps(void **state)
         assert_int_equal(driver_decide(save), PAWL_OK);
         steps_detach("w", step.operation, step.operation);
     }
+}
 
-    issue("w", 16, CHILD, MORE);
-    issue("w", 16, HUMAN, "");
+static uint32_t open_count(const char *id, uint32_t task)
+{
+    const struct run_row row = header_of(id);
+    const struct code_operation *operations = run_code(&row)->operations.elements;
+    uint32_t count = paged_count(&row, PAGED_OPEN + task);
+    for (size_t i = 0; i < run_code(&row)->operations.count; i++)
+        count += operations[i].task == task && operations[i].state == OPERATION_OPEN;
+    return count;
+}
+
+static void one_decision_ends_the_heaviest_steps_beside_other_kinds(void **state)
+{
+    (void)state;
+    checks_disable();
+    wide_start("w");
+    const size_t next = driven.handout_count;
+    issue("w", 500, HEAVY_STEP, MORE);
+    steps_save_and_detach(next);
     driver_advance_ms(85000);
-    assert_int_equal(assigned("w", 300).handout.attempt, 2);
+    assert_int_equal(assigned("w", 500).handout.attempt, 2);
+
+    /* Each of those steps has a pending compensation, which lowers the limit of children. */
+    issue("w", 1100, CHILD, MORE);
+    issue("w", 1100, LISTEN, MORE);
+    issue("w", 16, HUMAN, "");
+    assert_int_equal(open_count("w", CODE_STEP), 500);
+    assert_int_equal(open_count("w", CODE_CHILD), 1024 - 500);
+    assert_int_equal(open_count("w", CODE_CHILD) + open_count("w", CODE_LISTEN), 1100);
+
     control("w", CONTROL_TERMINATE);
 
     /* The run could also have stored further compensations. */
-    assert_in_range(driven.cost.writes_max, 1, DECISION_WRITES_MAX - UNDOS_PENDING_MAX / 2);
+    assert_in_range(driven.cost.writes_max, DECISION_WRITES_MAX,
+                    ENTRY_WRITES_MAX - UNDOS_PENDING_MAX);
+}
+
+static void large_detached_steps_leave_room_for_children(void **state)
+{
+    (void)state;
+    checks_disable();
+    wide_start("w");
+    const size_t next = driven.handout_count;
+    for (uint32_t i = 0; i < 5; i++)
+        issue("w", 100, LARGE_STEP, MORE);
+    steps_save_and_detach(next);
+    assert_in_range(open_count("w", CODE_STEP), 200, 499);
+
+    issue("w", 100, CHILD, "");
+    assert_int_equal(open_count("w", CODE_CHILD), 100);
+}
+
+static void one_entry_cancels_large_listens(void **state)
+{
+    (void)state;
+    checks_disable();
+    wide_start("w");
+    for (uint32_t i = 0; i < 11; i++)
+        issue("w", 100, LARGE_LISTEN, i < 10 ? MORE : "");
+    assert_int_equal(open_count("w", CODE_LISTEN), 734);
+
+    control("w", CONTROL_CANCEL);
+    assert_in_range(driven.cost.bytes_max, 1, ENTRY_BYTES_MAX);
 }
 
 static void a_fork_starts_steps_when_the_original_did(void **state)
@@ -440,7 +507,9 @@ int main(void)
         FUNCTION_TEST(unused_work_beyond_the_list_is_counted_once),
         FUNCTION_TEST(unused_work_beyond_the_list_is_settled_by_its_compensation),
         FUNCTION_TEST(detached_steps_make_room_for_500),
-        FUNCTION_TEST(one_decision_ends_the_heaviest_steps),
+        FUNCTION_TEST(one_decision_ends_the_heaviest_steps_beside_other_kinds),
+        FUNCTION_TEST(large_detached_steps_leave_room_for_children),
+        FUNCTION_TEST(one_entry_cancels_large_listens),
         FUNCTION_TEST(a_fork_starts_steps_when_the_original_did),
         FUNCTION_TEST(a_callback_finds_its_step),
         FUNCTION_TEST(the_attempt_of_a_detached_step_times_out),

@@ -282,10 +282,14 @@ void world_adopt(struct world *world, const struct decision *decision)
 {
     if (world->is_checked_inside)
         told_check(world, decision);
+    size_t bytes = 0;
     for (size_t i = 0; i < decision->write_count; i++) {
         row_write(world, &decision->writes[i]);
-        world->cost.written_bytes += decision->writes[i].key.size + decision->writes[i].value.size;
+        bytes += decision->writes[i].key.size + decision->writes[i].value.size;
     }
+    world->cost.written_bytes += bytes;
+    if (bytes > world->cost.bytes_max)
+        world->cost.bytes_max = bytes;
     world->cost.write_count += decision->write_count;
     if (decision->write_count > world->cost.writes_max)
         world->cost.writes_max = decision->write_count;

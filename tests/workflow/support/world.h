@@ -22,7 +22,7 @@ struct world_handout {
 /* Of all decisions so far; `read_count` also has the reads of queries and checks. */
 struct world_cost {
     uint64_t read_count, write_count, written_bytes;
-    size_t writes_max; /* of one decision */
+    size_t writes_max, bytes_max; /* of one decision */
 };
 
 struct world {

@@ -64,19 +64,18 @@ static inline bool operation_has_lane(const struct code_operation *operation)
     return operation->state == OPERATION_OPEN || operation->state == OPERATION_CANCELLED;
 }
 
-/* Returns how many rows the end of a child, listen, human task or detached step deletes because of
- * its options. The definition can give a declared call both timeouts, and computed arguments. */
+enum { CORRELATION_SMALL_BYTES_MAX = 3072 };
+
+/* Returns how many rows the end of a child, listen or human task deletes because of its options.
+ * A large correlation counts as one too. A cancel writes each one twice into the header, so the
+ * usual number of such listens would not fit into a log entry. */
 static inline uint8_t operation_extra_writes(const struct code_operation *operation)
 {
     const uint32_t task = operation->task;
-    if (operation->frees_slot && task > CODE_STEP)
-        return 3;
-    if (operation->frees_slot)
-        return (uint8_t)((operation->timeout_us != 0) + (operation->attempt_timeout_us != 0));
-
     if (task != CODE_CHILD && task != CODE_LISTEN && task != CODE_HUMAN)
         return 0;
-    return (uint8_t)(operation->has_argument_row + (operation->timeout_us != 0));
+    return (uint8_t)(operation->has_argument_row + (operation->timeout_us != 0) +
+                     (operation->correlation.size > CORRELATION_SMALL_BYTES_MAX));
 }
 
 /* Returns the position of the operation, or of the first one with a higher ID. */

@@ -15,8 +15,9 @@
  * counts as being in the header here, because a replay has no pages and must admit the same ones.
  *
  * Each kind has its own limit. Children, listens and human tasks also share a *budget*, which
- * bounds the rows that ending them would delete. A detached step gives its slot to the next step,
- * so the steps beyond STEP_LANES_MAX use that budget too.
+ * bounds the rows that ending them would delete. A detached step gives its slot to the next step.
+ * The steps beyond STEP_LANES_MAX take nothing from the other kinds: they exist only from the
+ * cluster version at which a log entry holds ENTRY_WRITES_MAX writes.
  *
  * The operations of one queue enter the header in the order of their IDs. A kind that has nothing
  * in the header always has room for one operation, so the other kinds cannot starve it.
@@ -27,6 +28,7 @@
  */
 #include "workflow/tasks/code/admission.h"
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/state/value.h"
@@ -47,10 +49,19 @@ enum {
     ENDING_WRITES_MAX = 2200,
     RESERVED_LANES = 16, /* for each kind, whatever the others use */
 
-    /* A detached step gives its slot to another. Each step beyond the slots uses the budget. */
-    STEPS_MAX = 500,
-    STEP_ENDING_WRITES = 5, /* its own row, assignment, arguments, checkpoint and last error */
+    STEPS_MAX = 500, /* with those that are detached */
+
+    /* A step's own row, assignment, arguments, checkpoint and last error, and either its two
+     * timeouts or the three rows of a callback. */
+    STEP_ENDING_WRITES = 8,
+
+    /* Operations start while the run holds less than this in arguments and results. */
+    LIVE_BYTES_MAX = INSTANCE_BYTES_MAX / 4,
 };
+
+_Static_assert((STEPS_MAX - STEP_LANES_MAX) * STEP_ENDING_WRITES <=
+                   ENTRY_WRITES_MAX - DECISION_WRITES_MAX,
+               "one log entry must be able to end all detached steps");
 
 static const struct {
     uint32_t open_max, ending_writes;
@@ -84,7 +95,7 @@ static void tally_add(struct tally *tally, const struct run *run,
 
     tally->open[kind]++;
     tally->freed_slots += operation->frees_slot;
-    if (limits[kind].ending_writes > 0 || operation->frees_slot)
+    if (limits[kind].ending_writes > 0)
         tally->ending_writes += limits[kind].ending_writes + operation_extra_writes(operation);
 }
 
@@ -115,17 +126,6 @@ static struct tally tally_of(const struct run *run)
     return tally;
 }
 
-static bool is_budget_spent(const struct tally *tally)
-{
-    const uint32_t open = tally->open[QUEUE_OF_STEPS], ended = tally->all[QUEUE_OF_STEPS] - open;
-    uint32_t writes = tally->ending_writes;
-    if (tally->freed_slots > 0 && open > STEP_LANES_MAX)
-        writes += (open - STEP_LANES_MAX) * STEP_ENDING_WRITES;
-    if (ended > STEP_LANES_MAX + PENDING_MAX)
-        writes += ended - (STEP_LANES_MAX + PENDING_MAX);
-    return writes >= ENDING_WRITES_MAX;
-}
-
 /* ---- opening lanes ---- */
 
 static bool has_room(struct run *run, const struct tally *tally, enum queue_kind kind)
@@ -134,20 +134,23 @@ static bool has_room(struct run *run, const struct tally *tally, enum queue_kind
     if (tally->all[kind] == 0)
         return true;
 
-    const bool may_reuse_slots =
-        kind == QUEUE_OF_STEPS && tally->all[kind] < STEPS_MAX && !is_budget_spent(tally);
+    const bool may_reuse_slots = kind == QUEUE_OF_STEPS && tally->all[kind] < STEPS_MAX;
     const uint32_t slots = open_max + (may_reuse_slots ? tally->freed_slots : 0);
     if (open >= slots || tally->all[kind] >= slots + PENDING_MAX)
         return false;
-    if (limits[kind].ending_writes > 0 && open >= RESERVED_LANES && is_budget_spent(tally))
+    if (limits[kind].ending_writes > 0 && open >= RESERVED_LANES &&
+        tally->ending_writes >= ENDING_WRITES_MAX)
         return false;
     if (kind == QUEUE_OF_CHILDREN && run->undo_count + open >= UNDOS_PENDING_MAX)
         return false;
     if (kind == QUEUE_OF_SLEEPS || kind == QUEUE_OF_LISTENS)
         return true;
 
-    /* Large arguments and results lower the concurrency, instead of reaching the limit of a run. */
-    return wf_values_sweep(run).live < INSTANCE_BYTES_MAX / 4;
+    /* Large arguments and results lower the concurrency, instead of reaching the limit of a run.
+     * Detached steps can hold all of LIVE_BYTES_MAX, and must not starve the other kinds. */
+    const bool has_own_share =
+        kind != QUEUE_OF_STEPS && tally->open[QUEUE_OF_STEPS] > STEP_LANES_MAX;
+    return wf_values_sweep(run).live < (has_own_share ? 2 * LIVE_BYTES_MAX : LIVE_BYTES_MAX);
 }
 
 static enum pawl_error queued_open(struct decide *decide, struct run *run, enum queue_kind kind,
