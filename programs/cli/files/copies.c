@@ -152,6 +152,15 @@ static enum pawl_error target_find(const struct arguments *arguments, struct wal
     const char *base = dirname(texts_format(&walk->arena, "%s", config != NULL ? config : ""));
     file_setup_make(setup, &walk->arena, member_of(document.root, "files"), base, false, 1);
     walk->to = setup->directory;
+
+    const struct bytes archive =
+        value_map_string(member_of(document.root, "archive"), BYTES_LITERAL("to"));
+    if (walk->is_for_staging && archive.size > 0) {
+        const char *to =
+            texts_format(&walk->arena, "%.*s", (int)archive.size, (const char *)archive.data);
+        staging_archive_warn(&walk->arena,
+                             to[0] == '/' ? to : texts_format(&walk->arena, "%s/%s", base, to));
+    }
     return PAWL_OK;
 }
 

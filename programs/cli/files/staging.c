@@ -3,11 +3,13 @@
 #include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "programs/cli/process/texts.h"
 #include "proto/value/serve_record.h"
+#include "runtime/bounded.h"
 
 /* A store in the data directory does not exist yet. */
 static enum pawl_error marks_list(struct walk *walk, const char *path, struct texts *marks_out)
@@ -60,4 +62,16 @@ enum pawl_error staging_store_claim(struct walk *walk, const char *data)
     for (size_t i = 0; i < own.count; i++)
         TRY(folder_create(walk, own.at[i], BYTES_LITERAL("The file store of a staging copy.\n")));
     return PAWL_OK;
+}
+
+void staging_archive_warn(struct arena *arena, const char *path)
+{
+    /* The first pass of every scheduled archive creates this folder. */
+    const char *audit = texts_format(arena, "%s/_audit", path);
+    if (path_responds(path, MOUNT_PATIENCE_MS) && access(audit, F_OK) == 0)
+        fprintf(stderr,
+                "warning: %s already has an archive, and the copy will add its own runs and audit "
+                "records to it; if that archive is the original's, change 'archive.to' before you "
+                "start the node\n",
+                path);
 }

@@ -267,6 +267,24 @@ def test_a_copy_cannot_change_the_store_of_its_original(test: Any, has_folder: b
     assert (shop.pawl('file', 'get', passport, '-').out == 'passport') == has_folder
 
 
+def test_a_copy_warns_of_the_archive_of_its_original(test: Any) -> None:
+    shop, archive, own = Shop(test), Path(test.path('archive')), Path(test.path('own'))
+    archive.mkdir()
+    own.mkdir()
+    shop.site.settings['archive'] = {'to': str(archive)}
+    shop.open()
+    wait_until('the first pass', lambda: any(archive.iterdir()))
+    assert shop.pawl('backup', 'create', shop.manual).code == 0
+    shop.machine.stop()
+
+    for number, (to, warns) in enumerate((('archive', True), (archive, True), (own, False))):
+        site = Site(test, archive={'to': str(to)})
+        restored = test.pawl('backup', 'restore', shop.manual, '--copy', '--config', site.file,
+                             '--data', test.path(f'staging-{number}'))
+        assert restored.code == 0
+        assert ('already has an archive' in restored.err) == warns
+
+
 def test_a_copy_has_its_own_files_and_leaves_its_store_to_the_next(test: Any) -> None:
     shop, store = Shop(test).open(), Path(test.path('own'))
     shop.hold('invoice')
