@@ -307,7 +307,7 @@ static const struct allowed control_result = {
              "unknownOutcomes,noteCount,deletedChildCount,remainingChildCount,"
              "discardedSignals,discardedCompensations,unsettledChildCount,"
              "renewedCompensations,outdatedCompensations,version,dataUnchecked,"
-             "incidentLeftOpen,from,task,undoneBy",
+             "incidentLeftOpen,from,task,undoneBy,restartedCount",
     .nested = {{"awaitedChildren,remainingChildren", &child},
                {"variables,input", &value_change},
                {"tasks", &task_change},

@@ -43,6 +43,14 @@ static void told_fork(struct bytes answer)
         printf("cancelling this run does not compensate the earlier steps; run %.*s remains "
                "responsible for them\n",
                (int)undoer.size, (const char *)undoer.data);
+
+    const long long restarted = number_of(answer, "restartedCount");
+    if (restarted > 0)
+        printf("warning: this run also repeats %lld %s that had not finished at that step, with "
+               "new idempotency keys; work that the original run has done since is done twice\n",
+               restarted,
+               restarted == 1 ? "concurrent step or child workflow"
+                              : "concurrent steps or child workflows");
 }
 
 /* A pause does not reach the children that the workflow waits for. */

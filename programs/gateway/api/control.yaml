@@ -510,6 +510,11 @@ components:
           type: string
           description: The run that compensates the copied steps if it is cancelled.
           x-from: undoneBy
+        restartedCount:
+          type: integer
+          description: >-
+            The steps and child workflows of other branches that were unfinished at that task. They
+            start again with new idempotency keys. Reads and harmless steps are not counted.
       example:
         workflowId: order-17b
         run: &forked 019b5a40-11f0-7a02-8c44-0d9e3b7a6c15

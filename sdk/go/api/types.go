@@ -377,7 +377,10 @@ type ForkRequest struct {
 type ForkResult struct {
 	// The run that compensates the copied steps if it is cancelled.
 	CompensatedBy string `json:"compensatedBy"`
-	Run           string `json:"run"`
+	// The steps and child workflows of other branches that were unfinished at that task. They
+	// start again with new idempotency keys. Reads and harmless steps are not counted.
+	RestartedCount int64  `json:"restartedCount,omitempty"`
+	Run            string `json:"run"`
 	// The run whose history was copied.
 	SourceRun string         `json:"sourceRun"`
 	Status    WorkflowStatus `json:"status"`

@@ -3,6 +3,7 @@ import os
 import uuid
 
 import pytest
+from cluster import wait_until
 
 ORDER = """
 document: { dsl: '1.0.3', namespace: shop, name: order, version: '%s' }
@@ -107,3 +108,45 @@ def case_failed_one_whose_id_is_taken(test):
     shown = test.pawl('-o', 'json', 'wf', 'show', run, namespace=test.shop)
     test.check('its run id names it still', shown.code == 0 and 'cancelled' in shown.out, shown)
     test.check('and it is undone under that', _lines(notes['stock.release']) == [run], notes)
+
+
+PARALLEL = """
+document: { dsl: '1.0.3', namespace: shop, name: parallel, version: '1.0.0' }
+do:
+  - both:
+      fork:
+        branches:
+          - pay: { call: late.pay, with: {} }
+          - look: { call: late.look, with: {}, metadata: { pawl: { harmless: true } } }
+          - child: { run: { workflow: { namespace: shop, name: child, version: '1.0.0' } } }
+          - other:
+              do:
+                - first: { call: stock.reserve, with: {} }
+                - second: { call: mail.send, with: {} }
+  - last: { call: stock.release, with: {} }
+"""
+CHILD = """
+document: { dsl: '1.0.3', namespace: shop, name: child, version: '1.0.0' }
+do:
+  - pay: { call: late.pay, with: {} }
+"""
+
+
+def case_a_fork_warns_of_the_parallel_work_that_it_repeats(test):
+    test.cluster(1).form()
+    notes = _serve(test)
+    test.pawl_ok('def', 'deploy', test.write('child.yaml', CHILD))
+    test.pawl_ok('def', 'deploy', test.write('parallel.yaml', PARALLEL))
+    test.pawl_ok('wf', 'start', 'parallel', '--id', 'p', namespace=test.shop)
+    wait_until('the second step', lambda: _lines(notes['mail.send']))
+    test.spawn('late', test.words('run', '--type', 'late.pay', '--type', 'late.look', '--',
+                                  'echo', '{}', namespace=test.shop))
+    _result(test, 'p')
+
+    among = _fork(test, 'p', '--from', 'second', '--dry-run')
+    assert 'warning: this run also repeats 2 concurrent steps or child workflows' in among.out
+    assert _fork(test, 'p', '--from', 'second', '--dry-run', '-o', 'json').json[
+        'restartedCount'] == 2
+
+    after = _fork(test, 'p', '--from', 'last')
+    assert after.code == 0 and 'warning' not in after.out

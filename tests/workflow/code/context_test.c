@@ -166,6 +166,37 @@ static void a_fork_keeps_the_data(void **state)
         "['declined',false]");
 }
 
+static bool fork_restarts(const char *task, const char *count)
+{
+    struct command fork = {.kind = CMD_CONTROL,
+                           .request = world_id(900000),
+                           .control = {.act = CONTROL_FORK,
+                                       .namespace_name = BYTES_LITERAL("test"),
+                                       .workflow_id = BYTES_LITERAL("w"),
+                                       .task = bytes_string(task),
+                                       .new_id = BYTES_LITERAL("copy"),
+                                       .is_dry_run = true}};
+    world_past(&driven, &fork);
+    const struct decision *decision = world_decide(&driven, &fork);
+    assert_int_equal(decision->rejection, PAWL_OK);
+
+    const struct bytes found = value_map_part(decision->answer, BYTES_LITERAL("restartedCount"));
+    return count == NULL ? found.size == 0 : bytes_equal(found, json(count));
+}
+
+static void a_fork_counts_the_operations_that_it_restarts(void **state)
+{
+    (void)state;
+    turn("w", START COMMAND("'step', 'id': 1, 'name': 'first', 'type': 'work'"), RULES_2);
+    complete("w", 1);
+    turn("w", RESULT(1) WORK(2, "") WORK(3, "") WORK(4, ", 'harmless': true") WORK(5, ""), "");
+    complete("w", 5);
+    turn("w", RESULT(5) COMMAND("'step', 'id': 6, 'name': 'next', 'type': 'work'"), "");
+
+    assert_true(fork_restarts("first", NULL));
+    assert_true(fork_restarts("next", "2"));
+}
+
 static void data_beyond_the_limit_or_the_cluster_version_is_dropped(void **state)
 {
     (void)state;
@@ -191,6 +222,7 @@ int main(void)
         FUNCTION_TEST(invalid_baggage_starts_nothing),
         FUNCTION_TEST(data_passes_a_catch_a_parent_and_a_function),
         FUNCTION_TEST(a_fork_keeps_the_data),
+        FUNCTION_TEST(a_fork_counts_the_operations_that_it_restarts),
         FUNCTION_TEST(data_beyond_the_limit_or_the_cluster_version_is_dropped),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

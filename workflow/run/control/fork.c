@@ -12,6 +12,7 @@
  */
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/branch.h"
@@ -261,8 +262,26 @@ static enum pawl_error signals_receive(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
+/* Counts the steps and children that the replayed history leaves unfinished. The new run starts
+ * them again under its own keys, although the original may have completed them since. */
+static uint32_t restarted_count(const struct run *run)
+{
+    uint32_t count = 0;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct step_row *step = &token->row.awaited;
+        count += step_is_awaited(step) && !step_is_turn(&run->row, step) && !step->is_human &&
+                 step->nature == NATURE_WRITE;
+    }
+    return count;
+}
+
+struct forked {
+    bool undoes; /* the new run takes over the compensations */
+    uint32_t restarted_count;
+};
+
 static enum pawl_error run_fork(struct decide *decide, const struct past *past, struct run_row *old,
-                                struct run *run, bool *undoes_out)
+                                struct run *run, struct forked *forked_out)
 {
     const struct msg_control *control = control_of(decide);
     const struct command start = {.kind = CMD_START,
@@ -303,7 +322,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     if (bytes_equal(branch.version, run->row.version))
         branch.version = bytes_of(NULL, 0);
     TRY(undos_settle(decide, run, past, old, &branch));
-    *undoes_out = branch.undoes;
+    *forked_out = (struct forked){branch.undoes, restarted_count(run)};
     TRY(wf_branch(decide, run, &branch, &event));
     if (wf_has_fault(run))
         return wf_refuse_fault(decide, "the new run would fail immediately");
@@ -312,11 +331,12 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
 }
 
 static enum pawl_error answer_make(struct decide *decide, const struct run *run,
-                                   const struct past *past, struct id128 undoer)
+                                   const struct past *past, struct forked forked)
 {
+    const struct id128 keeper = id128_is_none(past->keeper) ? past->run : past->keeper;
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
-    pack_map(out, 7);
+    pack_map(out, 7u + (forked.restarted_count > 0));
     pack_pair_id(out, "run", run->id);
     pack_pair_string(out, "workflowId", run->row.workflow_id);
     pack_text(out, "status");
@@ -324,7 +344,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run,
     pack_pair_string(out, "version", run->row.version);
     pack_pair_id(out, "from", past->run);
     pack_pair_string(out, "task", past->task);
-    pack_pair_id(out, "undoneBy", undoer);
+    pack_pair_id(out, "undoneBy", forked.undoes ? run->id : keeper);
+    pack_optional_unsigned(out, "restartedCount", forked.restarted_count);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
 
@@ -352,7 +373,8 @@ enum pawl_error wf_fork(struct decide *decide)
     struct run_row old;
     struct run run;
     struct request_row request = {.answer = {NULL, 0}};
-    bool is_answered, undoes;
+    struct forked forked;
+    bool is_answered;
     TRY(wf_permit(decide, control_of(decide)->namespace_name));
     if (control_of(decide)->visit.size > 0)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID, "a fork takes no visit");
@@ -366,9 +388,8 @@ enum pawl_error wf_fork(struct decide *decide)
     TRY(error);
     TRY(wf_quota_given(decide, old.namespace_name));
     TRY(renamed_check(decide, past.run, &old));
-    TRY(run_fork(decide, &past, &old, &run, &undoes));
-    const struct id128 keeper = id128_is_none(past.keeper) ? past.run : past.keeper;
-    TRY(answer_make(decide, &run, &past, undoes ? run.id : keeper));
+    TRY(run_fork(decide, &past, &old, &run, &forked));
+    TRY(answer_make(decide, &run, &past, forked));
     request.answer = decide->decision->answer;
     TRY(wf_request_keep(decide, &request));
     TRY(size_check(decide));

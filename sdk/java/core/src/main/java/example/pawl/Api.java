@@ -239,7 +239,13 @@ public final class Api {
 
   /** The schema ForkResult. */
   public record ForkResult(String workflowId, String run, String status, String version,
-      String sourceRun, String task, String compensatedBy) {}
+      String sourceRun, String task, String compensatedBy, @Nullable Long restartedCount) {
+    /** Sets the components of later releases to null or false. */
+    public ForkResult(String workflowId, String run, String status, String version,
+        String sourceRun, String task, String compensatedBy) {
+      this(workflowId, run, status, version, sourceRun, task, compensatedBy, null);
+    }
+  }
 
   /** The schema History. */
   public record History(String workflowId, String run, String status, List<HistoryEvent> events,
