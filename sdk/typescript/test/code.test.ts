@@ -6,7 +6,7 @@ import { format } from 'node:util';
 
 import { expect, onTestFinished, test, vi } from 'vitest';
 
-import type { Entry } from '../dist/frozen/execution.js';
+import { type Entry, Execution } from '../dist/frozen/execution.js';
 import { Host } from '../dist/frozen/host.js';
 import { copied } from '../dist/functions/values.js';
 import { Client, type Context, signal, step, StepError, Worker, workflow } from '../dist/index.js';
@@ -203,6 +203,13 @@ test.each([
   [{}, null, false],
 ])('the arguments %j repeat %j: %j', (now, recorded, expected) => {
   expect(isCompatible(now, recorded)).toBe(expected);
+});
+
+test('a failure that 0.6.0 has recorded is replayed', async () => {
+  const flow = declared(() => Promise.reject(new StepError('gave up', { status: 409, data: 1 })));
+  const entry = await new Execution(flow, '1.0.0').advance({ time: 0 }, '1');
+  expect(Object.keys(entry.arguments as object)).toEqual(['type', 'status', 'detail']);
+  await new Execution(flow, '1.0.0').replay([entry]);
 });
 
 const timeOut = () => Promise.reject(new StepError('', { type: 'timeout' }));

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { messageOf, nameOf, type Problem, StepError } from '../errors.js';
-import { problemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
+import { basicProblemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
 import { whenIdle } from '../functions/idle.js';
 import { sourcesOf } from '../functions/source.js';
 import { copied } from '../functions/values.js';
@@ -279,7 +279,7 @@ export class Execution {
       throw error;
     }
     this.failure = error;
-    return { operation: 'fail', arguments: problemOf(error) };
+    return { operation: 'fail', arguments: basicProblemOf(error) };
   }
 
   #checkAwaited(awaited: Request[]): void {

@@ -3,7 +3,7 @@ import type { Logger } from '../caller.js';
 import type { BaseClient } from '../client.js';
 import { StepError } from '../errors.js';
 import { checkLatest } from '../functions/deployment.js';
-import { problemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
+import { basicProblemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
 import { stringify } from '../json.js';
 import type { Schemas } from '../types.js';
 import { Warnings } from '../values.js';
@@ -188,7 +188,7 @@ export class Host {
         ) {
           detail += '; retry does not repeat it: skip it with a result, or fork the run';
         }
-        throw new StepError(detail, { ...problemOf(cause), retryable: false, effect: 'none' });
+        throw new StepError(detail, { ...basicProblemOf(cause), retryable: false, effect: 'none' });
       }
       if (!(cause instanceof WorkflowCodeError)) throw unexpected(cause, 'none');
       throw new StepError(cause.message, {

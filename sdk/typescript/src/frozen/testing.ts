@@ -1,6 +1,6 @@
 /** Runs and replays workflow functions without a cluster. */
 import { invalid, StepError } from '../errors.js';
-import { problemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
+import { basicProblemOf, StepFailedError, WorkflowCodeError } from '../functions/errors.js';
 import { copied } from '../functions/values.js';
 import { stringify } from '../json.js';
 import type { Fixed } from '../typed.js';
@@ -87,7 +87,7 @@ class Driver {
     } catch (cause) {
       if (!(cause instanceof StepError || cause instanceof StepFailedError)) throw cause;
       if (!request.use) throw new Uncaught('', { cause });
-      return { completed: request.name, error: problemOf(cause) };
+      return { completed: request.name, error: basicProblemOf(cause) };
     }
   }
 

@@ -112,10 +112,15 @@ export function rejectionOf(error: unknown): Problem {
   return { message, ...dataOf(error) };
 }
 
-export function problemOf(error: StepError | StepFailedError): Problem {
+/** Returns the members that a `uses` workflow records. Its replays compare all of them. */
+export function basicProblemOf(error: StepError | StepFailedError): Problem {
   const { type, title, status = STATUSES.get(type) ?? 500 } = error;
   const text = error instanceof StepFailedError ? error.detail : error.message;
   const detail = [...text].slice(0, DETAIL_CHARACTERS_MAX).join('');
+  return { type, status, ...(title && { title }), detail };
+}
+
+export function problemOf(error: StepError | StepFailedError): Problem {
   const message = error instanceof StepFailedError ? error.problem.message : undefined;
-  return { type, status, ...(title && { title }), detail, message, ...dataOf(error) };
+  return { ...basicProblemOf(error), message, ...dataOf(error) };
 }
