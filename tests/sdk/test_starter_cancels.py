@@ -12,7 +12,6 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -28,15 +27,6 @@ OTHER_STARTERS = ('python --code', 'ts', 'ts --code', 'go', 'go --code', 'java',
 
 # Node.js would buffer what does not fit into the pipe.
 BLOCKING_LOG = r"console.log = (line) => require('fs').appendFileSync('/dev/stdout', `${line}\n`);"
-
-
-def link_node_modules(project: Path) -> None:
-    """Give the project the checkout's packages, so that it needs nothing from npm's cache."""
-    sdk, modules = Path(ROOT, 'sdk/typescript'), project / 'node_modules'
-    (modules / '@types').mkdir(parents=True)
-    (modules / 'pawl-sdk').symlink_to(sdk)
-    for name in ('.bin', '@types/node'):
-        (modules / name).symlink_to(sdk / 'node_modules' / name)
 
 
 class Log:
@@ -76,7 +66,7 @@ class Shop:
         if words.startswith('python'):  # a virtual environment would take most of the time
             serve = f'env PYTHONPATH={ROOT}/sdk/python/src {sys.executable} worker.py'
         elif words.startswith('ts'):
-            link_node_modules(project)
+            (project / 'node_modules/pawl-sdk').symlink_to(f'{ROOT}/sdk/typescript')
             serve = 'npm start'  # it also compiles
             preload = test.write('blocking.cjs', BLOCKING_LOG)
             test.environment['NODE_OPTIONS'] = f'--require={preload}'
