@@ -78,12 +78,20 @@ def test_machines_go_forward_back_and_forward(test, today, release, count):
     held = {**site.settings['node'], 'maxClusterVersion': old.cluster_version}
     stages = ((today, held, old), (old, held, old), (today, site.settings['node'], today))
     for request, (programs, node, version_of) in zip(service.of('/'), stages, strict=True):
-        site.settings['node'] = node
+        site.settings['node'] = held
         site.write()
         programs.use(test)
         for machine in machines:
             machine.stop()
             machine.start().wait_ready()
+
+        if node != held:
+            site.settings['node'] = node
+            site.write()
+            for machine in machines:
+                machine.reload()
+            for machine in machines:
+                machine.wait_ready()
         wait_until('the cluster version', lambda expected=version_of.cluster_version:
                    first.pawl('node', 'status')['clusterVersion'] == expected)
 
