@@ -413,7 +413,8 @@ static struct bytes turn_obstacle(const struct decide *decide, const struct run 
     if (!step_is_turn(&run->row, step))
         return bytes_of(NULL, 0);
     if (report_of(decide)->turn.size == 0 && code->offered_count == code->turn_count)
-        return BYTES_LITERAL("the worker has completed a turn step without a turn");
+        return BYTES_LITERAL("the worker has completed a turn step without a turn; if the cluster "
+                             "was restored, restart the worker before you retry");
     return decide->turn_error;
 }
 
