@@ -1,4 +1,4 @@
-"""The clients of a process share requests, and its tenants stay independent."""
+"""The clients and workers of a process share requests, and stay independent."""
 import json
 
 import pytest
@@ -26,22 +26,23 @@ def shared_routes(request):
 def test_an_idle_namespace_holds_up_no_other(test, program, route, fault):
     test.cluster(1, worker_lease='10m').form()  # An idle poll then waits for two minutes.
     gateway = Gateway(test).start()
+    wanted = {'workflows', 'poll'} if program == 'typescript' else {'workflows'}
     seen = set()
 
     def plan(request):
-        """An early fault in another group could end combining before starts have met."""
-        seen.update(shared_routes(request))
-        return fault if request.route == 'calls' and 'workflows' in seen else 'pass'
+        """An early fault in another group could end combining before starts or polls have met."""
+        routes = shared_routes(request) & wanted
+        seen.update(routes)
+        return fault if request.route == 'calls' and (routes or seen == wanted) else 'pass'
 
     proxy = Proxy(test, [gateway.url], plan)
     tenants = Tenants(test, program, behind(test, route, proxy.url), gateway.token)
 
-    wait_until('shared requests', lambda: 'workflows' in seen, SHARING_DEADLINE_S)
+    wait_until('shared requests', lambda: seen == wanted, SHARING_DEADLINE_S)
     tenants.wait_progress()
     tenants.stop_and_check()
     assert {line['attempt'] for line in tenants.lines('begin')} == {1}
     assert 'pawl:' not in tenants.process.log()
-    assert not seen & {'poll', 'reports'}
 
 
 def test_a_missing_permission_and_a_revocation_stop_only_their_own_tenant(test, program):

@@ -8,16 +8,17 @@ import { maySpanClusters } from './token.js';
 const SINGLE_CALLS_MAX = 8;
 const BODY_BYTES_MAX = 32 << 10;
 const GROUP_DELAY_MS = 1;
-const CONNECTIONS_MAX = { writes: 64, polls: 16, waits: 256 };
+const CONNECTIONS_MAX = { writes: 64, polls: 16, waits: 256, steps: Infinity };
 
 /** A name that is not valid must get the error of its own request. */
 const NAMESPACE = /^\/v1\/namespaces\/([A-Za-z0-9][A-Za-z0-9-]{0,62})\//;
 const START = /^workflows(\?|$)/;
 const WRITE = /^(workflows|(workflows|runs)\/[^/]+\/(signals|signal-with-start))(\?|$)/;
 const READ = /^(workflows|runs)\/[^/]+\/result(\?|$)/;
+const WORK = /^workers\/[^/]+\/(poll|reports)$/;
 const PER_CALL = ['idempotency-key', 'traceparent', 'prefer', 'content-type', 'accept'];
 
-/** The calls of all clients that reach one gateway in the same way. */
+/** The calls of all clients or workers that reach one gateway in the same way. */
 interface Traffic {
   inFlight: number;
   open: Map<string, Group>;
@@ -33,7 +34,8 @@ function isSmall(body = ''): boolean {
 }
 
 /** A poll asks for a result or a reply without waiting for it. */
-function kindOf({ method, path, waitMs }: Call): keyof typeof CONNECTIONS_MAX {
+function kindOf({ method, path, waitMs, hasPeers }: Call): keyof typeof CONNECTIONS_MAX {
+  if (hasPeers) return 'steps';
   if (waitMs > 0) return 'waits';
   return method === 'GET' || path.includes('?reply=true') ? 'polls' : 'writes';
 }
@@ -63,6 +65,7 @@ export class Combiner {
     writes: new Lane(CONNECTIONS_MAX.writes),
     polls: new Lane(CONNECTIONS_MAX.polls),
     waits: new Lane(CONNECTIONS_MAX.waits),
+    steps: new Lane(CONNECTIONS_MAX.steps),
   };
 
   constructor(url: string, transport: Transport) {
@@ -75,7 +78,7 @@ export class Combiner {
     const namespace = NAMESPACE.exec(call.path)?.[1];
     if (!namespace || !transport.ownsConnections) return transport.send(call);
     const path = call.path.slice(NAMESPACES.length + namespace.length + 1);
-    const combinable = call.method === 'GET' ? READ : WRITE;
+    const combinable = call.hasPeers ? WORK : call.method === 'GET' ? READ : WRITE;
     if (!combinable.test(path)) return transport.send(call);
 
     const lane = this.#lanes[kindOf(call)];
@@ -86,7 +89,7 @@ export class Combiner {
     if (traffic.inFlight++ === 0) traffics.set(identity, traffic);
     const now = performance.now();
     try {
-      const isBusy = traffic.inFlight > SINGLE_CALLS_MAX;
+      const isBusy = call.hasPeers || traffic.inFlight > SINGLE_CALLS_MAX;
       if (!isBusy || now < lane.pausedUntil) return await this.#alone(lane, call);
       if (lane.extraDelayMs > 0 && call.waitMs > 0 && START.test(path)) {
         return await this.send(withoutWait(call));
@@ -94,6 +97,8 @@ export class Combiner {
 
       const [shared, own] = split(call.headers);
       const isConfined = now < lane.confinedUntil || maySpanClusters(shared.authorization ?? '');
+      if (isConfined && call.hasPeers) return await this.#alone(lane, call);
+
       const group = this.#groupFor(traffic, call, shared, isConfined ? namespace : '');
       const response = await group.join({ call, lane, namespace, own });
       return response ?? (await this.#alone(lane, this.#resume(call, now)));
@@ -135,12 +140,16 @@ export class Combiner {
     const existing = open.get(key);
     if (existing?.hasSpace) return existing;
 
-    const group = new Group(this.#url, this.#transport, headers);
-    open.set(key, group);
-    setTimeout(() => {
+    const group = new Group(this.#url, this.#transport, headers, call);
+    const send = (): void => {
       if (open.get(key) === group) open.delete(key);
       void group.send();
-    }, GROUP_DELAY_MS + extraDelayMs);
+    };
+    open.set(key, group);
+
+    // Idle workers have polls in flight too, so a delay would add to the latency of every step.
+    if (call.hasPeers) setImmediate(send);
+    else setTimeout(send, GROUP_DELAY_MS + extraDelayMs);
     return group;
   }
 }

@@ -19,11 +19,14 @@ const CALLS_MAX = 128;
 const LENGTH_MAX = 512 << 10;
 const PAUSE_MS = 60_000;
 const BODY_MEMBER = ',"body":';
-const FIRST_LINE_MS = 2000;
+/** That of workers must be shorter than the wait of an idle poll, which ends a buffered response. */
+const FIRST_LINE_MS = { clients: 2000, workers: 800 };
 
 export interface Call extends HttpRequest {
   /** How long the gateway may hold the request. */
   waitMs: number;
+  /** It is from one of several workers of the process. */
+  hasPeers?: boolean;
 }
 
 export interface Entry {
@@ -44,7 +47,9 @@ function itemOf({ call, own }: Entry, base: string): string {
   const { method, body, waitMs } = call;
   const { 'idempotency-key': idempotencyKey, traceparent } = own;
   const path = call.path.slice(base.length);
-  const head = JSON.stringify({ method, path, idempotencyKey, traceparent, waitMs });
+  // A worker's wait is in its body, and can exceed the limit of this member.
+  const wait = call.hasPeers ? undefined : waitMs;
+  const head = JSON.stringify({ method, path, idempotencyKey, traceparent, waitMs: wait });
   return body ? `${head.slice(0, -1)}${BODY_MEMBER}${body}}` : head;
 }
 
@@ -63,6 +68,7 @@ export class Group {
   readonly #url: string;
   readonly #transport: Transport;
   readonly #headers: HeaderMap;
+  readonly #senders: keyof typeof FIRST_LINE_MS;
   readonly #waiting = new Set<Member>();
   /** The request counts in a lane only while that lane has calls in it. These are their numbers. */
   readonly #lanes = new Map<Lane, number>();
@@ -72,10 +78,11 @@ export class Group {
   #length = 0;
   #lineCount = 0;
 
-  constructor(url: string, transport: Transport, headers: HeaderMap) {
+  constructor(url: string, transport: Transport, headers: HeaderMap, { hasPeers }: Call) {
     this.#url = url;
     this.#transport = transport;
     this.#headers = headers;
+    this.#senders = hasPeers ? 'workers' : 'clients';
   }
 
   get hasSpace(): boolean {
@@ -116,7 +123,7 @@ export class Group {
       const cause = new Error('the response did not start in time');
       this.#transport.close();
       this.#fail(noResponse(this.#url, 'TIMEOUT', cause, true));
-    }, FIRST_LINE_MS);
+    }, FIRST_LINE_MS[this.#senders]);
 
     try {
       const response = await this.#transport.send({
@@ -142,10 +149,14 @@ export class Group {
     }
   }
 
+  /**
+   * Gateways before 0.6.0 reject a request for all namespaces as a whole. Workers rely on that,
+   * because such a gateway would otherwise answer each poll and report with a final error.
+   */
   #namespace(): string {
     const { namespace } = (this.#sent[0] as Member).entry;
     const isShared = this.#sent.every(({ entry }) => entry.namespace === namespace);
-    return isShared ? namespace : ALL_NAMESPACES;
+    return isShared && this.#senders === 'clients' ? namespace : ALL_NAMESPACES;
   }
 
   #enter(lane: Lane): void {
@@ -169,17 +180,18 @@ export class Group {
     const isUnsupported = this.#lineCount === 0 && !isUnsent;
     if (isUnsupported) this.#restrictLanes(error);
 
-    // After a gateway's problem no call has run.
+    // After a gateway's problem no call has run. Polls and reports are safe to repeat in any case.
     const isRejected = error.outcome === 'none' && error.response !== undefined;
+    const goesAlone = isRejected || (isUnsupported && this.#senders === 'workers');
     const message = error.message.slice(`${error.code}: `.length);
     for (const member of this.#waiting) {
-      member.settle(isRejected ? undefined : new PawlError(message, error));
+      member.settle(goesAlone ? undefined : new PawlError(message, error));
     }
   }
 
   /** An older gateway, or a proxy that checks paths, may still take the calls of one namespace. */
   #restrictLanes({ code }: PawlError): void {
-    const isMixed = this.#namespace() === ALL_NAMESPACES;
+    const isMixed = this.#senders === 'clients' && this.#namespace() === ALL_NAMESPACES;
     const until = performance.now() + PAUSE_MS;
     for (const lane of this.#lanes.keys()) {
       if (isMixed && code !== 'TIMEOUT') lane.confinedUntil = until;

@@ -17,7 +17,7 @@ const LIMITS = { timeoutMs: 9000, waitMs: 0, signal: undefined };
 const RESULT = { method: 'GET', path: '/v1/namespaces/n/runs/r/result', body: '', waitMs: 7000 };
 const TRANSPORT = { ownsConnections: true, canCombine: true, close: () => undefined };
 
-type Own = Partial<HttpRequest & { waitMs: number }>;
+type Own = Partial<HttpRequest & { waitMs: number; hasPeers: boolean }>;
 type Sent = HttpRequest & { respond: (status: number, text: string) => void };
 
 afterEach(() => void vi.useRealTimers());
@@ -149,9 +149,12 @@ test('clients share requests only if they connect in the same way', () => {
 test('with a JWT, the URL of each request names the namespace of its calls', async () => {
   const [requests, send] = busyCombiner();
   const headers = { Authorization: 'Bearer a.b.c' };
-  for (const name of 'aabb') void send({ headers, path: `/v1/namespaces/${name}/workflows` });
+  for (const name of 'aabb') {
+    void send({ headers, path: `/v1/namespaces/${name}/workflows` });
+    void send({ headers, path: `/v1/namespaces/${name}/workers/w/poll`, hasPeers: true });
+  }
   await vi.advanceTimersByTimeAsync(1);
-  expect(requests.map(({ path }) => path.split('/')[3]).join('')).toBe('ab');
+  expect(requests.map(({ path }) => path.split('/')[3]).join('')).toBe('aabbab');
 });
 
 test('an older gateway still gets the calls of each namespace together', async () => {

@@ -80,6 +80,9 @@ function identityOf(token: string): string {
   }
 }
 
+/** The workers that this thread serves. */
+const services = new Set<Service>();
+
 class Service {
   readonly #options: ServiceOptions;
   readonly #post: (message: FromService) => void;
@@ -210,6 +213,7 @@ class Service {
     return new Session(this.#options, this.#token, this.#gateways, {
       warn: (message) => this.#post({ kind: 'warning', message }),
       settle: (fence, isAccepted) => this.#settle(fence, isAccepted),
+      hasPeers: () => services.size > 1,
     });
   }
 
@@ -248,6 +252,10 @@ class Service {
 export async function serve(options: ServiceOptions, port: MessagePort): Promise<void> {
   const service = new Service(options, (message) => port.postMessage(message));
   port.on('message', (message: ToService) => service.receive(message));
-  port.on('close', () => service.close());
+  port.on('close', () => {
+    services.delete(service);
+    service.close();
+  });
+  services.add(service);
   await service.run();
 }

@@ -93,6 +93,8 @@ export interface SessionListener {
   warn(message: string): void;
   /** Called once for each report with a turn. */
   settle(fence: string, isAccepted: boolean): void;
+  /** Whether the process has other workers, with which polls and reports can share a request. */
+  hasPeers(): boolean;
 }
 
 export class Session {
@@ -170,7 +172,7 @@ export class Session {
     try {
       return await this.#poll(slots, waits, signal);
     } catch (error) {
-      // The leader has seen the poll twice, as when a proxy repeats a request.
+      // The leader has seen the poll twice, as after a combined request that a proxy held back.
       const wasRepeated = error instanceof PawlError && error.code === 'STALE';
       if (!wasRepeated || !this.isOpen || signal.aborted) throw error;
       return this.#poll(slots, false, signal);
@@ -336,7 +338,18 @@ export class Session {
 
   #post(route: string, body: string, timeoutMs: number, isAnswer?: Recogniser): Attempt {
     const [path, headers, signal] = [`${this.#path}/${route}`, this.#headers, this.closed];
-    return { method: 'POST', path, headers, body, timeoutMs, signal, waitMs: 0, isAnswer };
+    const hasPeers = this.#listener.hasPeers();
+    return {
+      method: 'POST',
+      path,
+      headers,
+      body,
+      timeoutMs,
+      signal,
+      waitMs: 0,
+      isAnswer,
+      hasPeers,
+    };
   }
 
   #settle(held: Held | undefined, isAccepted: boolean): void {
