@@ -57,6 +57,11 @@ void book_identity_check(const struct book_page *page, const struct journal_even
         event->task.size == 0)
         return;
 
+    /* The incident of an enclosing task names the step at which its branch has stopped. */
+    if (event->kind == EV_INCIDENT_RAISED && event->task.size < assignment->identity.size &&
+        book_is_inside(assignment->identity, event->task))
+        return;
+
     const struct book_entry *entry = assignment->entry;
     const struct bytes key = assignment->is_compensation ? assignment->key : entry->key;
     if (!bytes_equal(event_identity(event), assignment->identity))
