@@ -188,6 +188,8 @@ def control_a_parent(api, by):
     family = Target(api, by, 'family', 'family')
     shown = family.get_()
     assert len(shown['positions']) == 2
+    fork = family.fork_({'task': 'rest', 'workflowId': 'second-family', 'dryRun': True})
+    assert fork['restartedCount'] == 1
     child = shown['steps'][0]['childWorkflowId']
     assert wait_until('the child', lambda: api.request('getWorkflow', workflowId=child)
                       .json.get('parentRun')) == family.run
