@@ -283,6 +283,8 @@ static void command_follow(const struct book_page *page, const struct journal_ev
     if (book_is_command(event, "settle"))
         settlement_follow(page, event);
 
+    /* That fails a function in its clean-up, before the compensations of the cancel. */
+    const bool gives_up_function = page->definition->is_code && book_is_command(event, "give up");
     const bool allows_resending =
         repeats || (book_is_command(event, "retry") && event->task.size > 0);
     for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next) {
@@ -290,6 +292,7 @@ static void command_follow(const struct book_page *page, const struct journal_ev
         entry->is_dropped &= page->run->outcome != EV_WORKFLOW_FAULTED;
         entry->may_be_repeated |= repeats && book_is_child(entry);
         entry->is_in_scope |= book_is_command(event, "cancel");
+        entry->may_be_cut |= gives_up_function && entry->is_in_scope;
         if (!book_is_command(event, "move"))
             continue;
         entry->may_be_repeated = entry->has_result = true;
