@@ -58,7 +58,10 @@ void book_identity_check(const struct book_page *page, const struct journal_even
         return;
 
     /* The incident of an enclosing task names the step at which its branch has stopped. */
-    if (event->kind == EV_INCIDENT_RAISED && event->task.size < assignment->identity.size &&
+    const bool is_of_incident = event->kind == EV_INCIDENT_RAISED ||
+                                event->kind == EV_INCIDENT_RESOLVED ||
+                                event->kind == EV_STEP_SKIPPED;
+    if (is_of_incident && event->task.size < assignment->identity.size &&
         book_is_inside(assignment->identity, event->task))
         return;
 
