@@ -87,6 +87,11 @@ def test_a_login_continues_with_its_rotated_token(test: Any, sample: Sample) -> 
 def test_keyed_schedules_and_late_reports_are_kept(test: Any, sample: Sample) -> None:
     stored = sample.unpack(test)
     stored_node(test).start()
+
+    # The sample's schedules are overdue, and the node may advance them before they are read.
+    for schedule in stored['schedules']:
+        schedule.pop('nextAt', None)
+        schedule.pop('missed', None)
     assert lost_values(stored, _read_records(test)) == []
 
     for key in SCHEDULES:
