@@ -2,8 +2,8 @@ pawl_support(workflow SOURCES support/world.c ROOMS workflow)
 pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledger/scopes.c
   ledger/steps.c ledger/calls.c ledger/commits.c ledger/debts.c ledger/effects.c
   ledger/identities.c ledger/keys.c ROOMS workflow)
-pawl_test(workflow_ledger_test SOURCES ledger/clauses_test.c recovery/steps.c support/driver.c
-  ROOMS workflow LIBRARIES support_workflow support_ledger)
+pawl_test(workflow_ledger_test SOURCES ledger/clauses_test.c recovery/steps.c code/function.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow support_ledger)
 pawl_support(play SOURCES support/play.c support/play_person.c support/play_work.c
   support/author.c support/deeds.c support/taken.c support/play_signals.c ROOMS workflow)
 pawl_test(workflow_timer_owners_test SOURCES run/timer_owners_test.c recovery/steps.c

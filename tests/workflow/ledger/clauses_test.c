@@ -6,6 +6,8 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
+#include "tests/workflow/code/function.h"
+#undef WORK /* steps.h has its own */
 #include "tests/workflow/ledger/effects.h"
 #include "tests/workflow/ledger/entries.h"
 #include "tests/workflow/recovery/steps.h"
@@ -66,7 +68,7 @@ static void finish(const char *part, struct msg_report report)
     follow();
 }
 
-static void complete(const char *part)
+static void succeed(const char *part)
 {
     finish(part, (struct msg_report){.outcome = REPORT_COMPLETED, .output = value_empty_map});
 }
@@ -77,7 +79,7 @@ static void reject(const char *part)
                                      .fault = {.status = 503, .effect = EFFECT_NONE}});
 }
 
-static void control(uint8_t act)
+static void operate(uint8_t act)
 {
     ACCEPTED(act);
     follow();
@@ -112,8 +114,8 @@ static struct bytes naming(struct bytes effect, struct bytes run)
 static void saga_cancel(void)
 {
     start(PLAIN DO(STEP("a", "item: 1") REST));
-    complete("/a/");
-    control(CONTROL_CANCEL);
+    succeed("/a/");
+    operate(CONTROL_CANCEL);
 }
 
 /* ---- the workers' books ---- */
@@ -122,43 +124,43 @@ static void a_completion_is_not_recorded(bool is_wrong)
 {
     hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
     start(PLAIN DO(STEP("a", "")));
-    complete("/a/");
+    succeed("/a/");
 }
 
 static void no_worker_has_compensated(bool is_wrong)
 {
     saga_cancel();
-    (is_wrong ? step_complete : complete)("/undo");
+    (is_wrong ? step_complete : succeed)("/undo");
 }
 
 static void a_compensation_has_no_outcome(bool is_wrong)
 {
     start(PLAIN DO(STEP("a", "") COMPENSATE));
-    complete("/a/");
+    succeed("/a/");
     hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
-    complete("/undo");
+    succeed("/undo");
 }
 
 static void no_compensation_has_started(bool is_wrong)
 {
     hidden_kind = is_wrong ? EV_COMPENSATION_STARTED : 0;
     start(PLAIN DO(STEP("a", "") COMPENSATE));
-    complete("/a/");
+    succeed("/a/");
 }
 
 static void two_steps_do_one_work(bool is_wrong)
 {
     start(is_wrong ? PLAIN DO(STEP("a", "work: /x") STEP("b", "work: /x"))
                    : PLAIN DO(STEP("a", "work: /x") STEP("b", "work: /y")));
-    complete("/a/");
-    complete("/b/");
+    succeed("/a/");
+    succeed("/b/");
 }
 
 static void a_step_is_named_without_a_cause(bool is_wrong)
 {
     hidden_kind = is_wrong ? EV_STEP_ABANDONED : 0;
     start(SAFE DO(STEP("a", "")));
-    control(CONTROL_TERMINATE);
+    operate(CONTROL_TERMINATE);
 }
 
 static void effect_change(struct journal_event *event)
@@ -197,30 +199,30 @@ static void a_cancel_omits_a_compensation(bool is_wrong)
 {
     saga_cancel();
     hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
-    complete("/undo");
+    succeed("/undo");
 }
 
 static void a_cancel_omits_the_work_of_a_child(bool is_wrong)
 {
     driver_deploy(DRIVER_HEAD("inner", "1.0.0", "") DO(STEP("a", "item: 1")));
     start(PLAIN DO(CHILD("child", "inner") REST));
-    complete("/a/");
-    control(CONTROL_CANCEL);
+    succeed("/a/");
+    operate(CONTROL_CANCEL);
     if (!is_wrong)
-        complete("/undo");
+        succeed("/undo");
     (void)books_are_settled(&books);
 }
 
 static void a_fork_omits_an_inherited_compensation(bool is_wrong)
 {
     start(PLAIN DO(STEP("a", "item: 1") WORK("b")));
-    complete("/a/");
-    control(CONTROL_TERMINATE);
+    succeed("/a/");
+    operate(CONTROL_TERMINATE);
     ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("b"), .new_id = BYTES_LITERAL("w"));
     follow();
-    control(CONTROL_CANCEL);
+    operate(CONTROL_CANCEL);
     hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
-    complete("/undo");
+    succeed("/undo");
 }
 
 static void a_compensation_with_an_operators_arguments_is_unfinished(bool is_wrong)
@@ -228,14 +230,45 @@ static void a_compensation_with_an_operators_arguments_is_unfinished(bool is_wro
     start(PLAIN DO(TASK("a", "call: " EFFECT_APPLY ", with: { item: 1 }, metadata: { pawl: "
                              "{ compensate: { call: " EFFECT_REVERT
                              ", with: { n: '${ $output + 1 }' } } } }") REST));
-    complete("/a/");
-    control(CONTROL_CANCEL);
+    succeed("/a/");
+    operate(CONTROL_CANCEL);
     ACCEPTED(CONTROL_SET, .input = value_of("{\"n\": 7}"));
-    control(CONTROL_RETRY);
+    operate(CONTROL_RETRY);
 
     if (!is_wrong)
-        complete("/undo");
+        succeed("/undo");
     (void)books_are_settled(&books);
+}
+
+static void give_up_rename(struct journal_event *event)
+{
+    if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("give up")))
+        event->type = BYTES_LITERAL("retry");
+}
+
+/* Only `give-up` may end a cancelled function before its compensations. */
+static void a_failed_clean_up_leaves_a_compensation(bool is_wrong)
+{
+    falsify = is_wrong ? give_up_rename : NULL;
+    worker_put(1, 9);
+    driver_deploy(FUNCTION("1.0.0", "cleanUpMs: 60000, calls: { a: { call: work, " UNDO " } }"));
+    driver_start("fn", "w", "{}");
+    follow();
+    turn("w", START COMMAND("'step', 'id': 1, 'name': 'a', 'type': 'work'" UNDOABLE), RULES_2);
+    follow();
+    succeed(text("%.*s", TEXT_OF(assigned("w", 1).handout.idempotency_key)));
+    turn("w", RESULT(1), "");
+    follow();
+
+    operate(CONTROL_CANCEL);
+    turn("w", CANCELLED COMMAND("'step', 'id': 2, 'name': 'b', 'type': 'work'"), "");
+    follow();
+    fail_step("w", 2, (struct msg_fault){.status = 500, .is_final = true, .effect = EFFECT_NONE});
+    follow();
+    turn("w", "", ", 'uncaught': 2");
+    follow();
+    operate(CONTROL_GIVE_UP);
+    STATUS("faulted");
 }
 
 /* ---- keys ---- */
@@ -244,7 +277,7 @@ static void a_completed_compensation_is_sent_again(bool is_wrong)
 {
     saga_cancel();
     if (is_wrong)
-        complete("/undo");
+        succeed("/undo");
     redispatch(step_find("/undo")->handout);
 }
 
@@ -269,8 +302,8 @@ static void a_compensation_changes_its_key(bool is_wrong)
 static void two_compensations_share_a_key(bool is_wrong)
 {
     start(PLAIN DO(STEP("a", "item: 1") STEP("b", "item: 1") COMPENSATE));
-    complete("/a/");
-    complete("/b/");
+    succeed("/a/");
+    succeed("/b/");
 
     const struct bytes key = driven.handouts[is_wrong ? 0 : 1].handout.idempotency_key;
     struct msg_handout again = step_find("/undo")->handout;
@@ -282,7 +315,7 @@ static void two_compensations_share_a_key(bool is_wrong)
 static void move_back(void)
 {
     start(PLAIN DO(STEP("a", "item: 1") REST));
-    complete("/a/");
+    succeed("/a/");
     ACCEPTED(CONTROL_MOVE, .task = BYTES_LITERAL("/do/0/a"), .input = value_empty_map);
     follow();
 }
@@ -309,7 +342,7 @@ static void a_key_recurs_without_a_retry(bool is_wrong)
 {
     hidden_kind = is_wrong ? EV_TIMER_FIRED : 0;
     start(PLAIN DO(GUARD(STEP("a", "item: 1") STEP("b", ""), "retry: { delay: PT1S }")));
-    complete("/a/");
+    succeed("/a/");
     reject("/b/");
     driver_advance_ms(1000);
 }
@@ -321,15 +354,15 @@ static void a_key_recurs_without_a_retry(bool is_wrong)
 static void a_failed_item_is_kept(bool is_wrong)
 {
     start(is_wrong ? PLAIN DO(CLAIM OUTCOME(0, true)) : PLAIN DO(CLAIM OUTCOME(0, false)));
-    complete(EFFECT_ITEM_TASK);
+    succeed(EFFECT_ITEM_TASK);
 }
 
 static void a_completed_item_is_compensated(bool is_wrong)
 {
     start(is_wrong ? PLAIN DO(CLAIM COMPENSATE OUTCOME(0, false))
                    : PLAIN DO(CLAIM COMPENSATE OUTCOME(0, true)));
-    complete(EFFECT_ITEM_TASK);
-    complete("/undo");
+    succeed(EFFECT_ITEM_TASK);
+    succeed("/undo");
 }
 
 static void a_result_is_out_of_order(bool is_wrong)
@@ -358,15 +391,33 @@ static void a_step_completes_under_another_identity(bool is_wrong)
     falsify = is_wrong ? identity_drop : NULL;
     start(PLAIN DO(STEP("a", "item: 1") REST));
     migrate();
-    complete("/a/");
+    succeed("/a/");
 }
 
 static void a_compensation_has_another_identity(bool is_wrong)
 {
     a_step_completes_under_another_identity(false);
     falsify = is_wrong ? identity_drop : NULL;
-    control(CONTROL_CANCEL);
-    complete("/undo");
+    operate(CONTROL_CANCEL);
+    succeed("/undo");
+}
+
+static const char *incident_task;
+
+static void incident_move(struct journal_event *event)
+{
+    if (event->kind == EV_INCIDENT_RAISED)
+        event->task = bytes_string(incident_task);
+}
+
+/* Only a task around a step may name that step in its incident. */
+static void an_incident_names_the_step_of_another_task(bool is_wrong)
+{
+    incident_task = is_wrong ? "/do/1/rest" : "/do/0/outer";
+    falsify = incident_move;
+    start(SAFE DO(BLOCK("outer", STEP("a", "")) REST));
+    finish("/a/", (struct msg_report){.outcome = REPORT_FAILED,
+                                      .fault = {.status = 400, .effect = EFFECT_NONE}});
 }
 
 /* Only a run of an older cluster is excused by the name of its task. */
@@ -377,10 +428,10 @@ static void a_skip_has_only_the_name_of_its_task(bool is_wrong)
     books.checks_only_tracked = true;
 
     start(PLAIN DO(STEP("a", "item: 1") REST));
-    complete("/a/");
+    succeed("/a/");
     migrate();
-    control(CONTROL_CANCEL);
-    control(CONTROL_SKIP);
+    operate(CONTROL_CANCEL);
+    operate(CONTROL_SKIP);
     STATUS("cancelled");
 }
 
@@ -449,6 +500,7 @@ int main(void)
         REJECTS(a_cancel_omits_the_work_of_a_child, "owed"),
         REJECTS(a_fork_omits_an_inherited_compensation, "owed"),
         REJECTS(a_compensation_with_an_operators_arguments_is_unfinished, "owed"),
+        REJECTS(a_failed_clean_up_leaves_a_compensation, "interrupted"),
         REJECTS(a_completed_compensation_is_sent_again, "miscompensated: the effect is"),
         REJECTS(a_compensation_changes_its_arguments, "miscompensated: other arguments"),
         REJECTS(a_compensation_changes_its_key, "miscompensated: the compensation has two"),
@@ -462,6 +514,7 @@ int main(void)
         REJECTS(a_result_is_out_of_order, "miscollected: the results"),
         REJECTS(a_step_completes_under_another_identity, "misnamed: the events"),
         REJECTS(a_compensation_has_another_identity, "misnamed: the identity"),
+        REJECTS(an_incident_names_the_step_of_another_task, "misnamed: the events"),
         REJECTS(a_skip_has_only_the_name_of_its_task, "owed"),
         CASE(a_count_must_match_its_list),
     };
