@@ -41,3 +41,38 @@ def test_only_an_upgraded_machine_enters_maintenance(
     older.pawl("node", "resume", upgraded.name, "--wait")
     assert upgraded.request("monitor", "/readyz/gateway")[0] == 200
     assert upgraded.parts()["connect/shop"]["state"] == "ready"
+
+
+@pytest.mark.parametrize("release", RELEASES[5:6], ids=str)  # 0.6.0
+def test_a_maintenance_outlasts_a_rollback_unless_its_file_is_deleted(
+    test: Any, today: Programs, release: Release
+) -> None:
+    old = release.programs()
+    today.use(test)
+    site = Site(test, 3, namespaces={"shop": {}})
+    site.settings["node"]["maxClusterVersion"] = old.cluster_version
+    site.write()
+    other, machine, _ = site.start()
+    wait_until("three voters", lambda: not other.pawl("cluster", "status")["problems"])
+    other.pawl("node", "maintain", machine.name, "--wait")
+
+    def restart(programs: Programs) -> None:
+        machine.stop()
+        programs.use(test)
+        machine.start()
+        wait_until("the node", partial(machine.pawl, "node", "status"))
+
+    restart(old)
+    machine.wait_ready()
+    assert machine.parts()["connect/shop"]["state"] == "ready"
+
+    restart(today)
+    machine.wait_log("gateway is ready")
+    assert machine.request("monitor", "/readyz/gateway")[0] == 503
+    assert "connect/shop" not in machine.parts()
+
+    restart(old)
+    (machine.data / "maintenance").unlink()
+    restart(today)
+    machine.wait_ready()
+    assert machine.parts()["connect/shop"]["state"] == "ready"
