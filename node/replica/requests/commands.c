@@ -467,9 +467,22 @@ bool commands_take_now(struct partition *partition, const struct command *comman
     return partition->commands.decision_count > decision_count;
 }
 
-/* Decide what waited. What came under an attachment that is not its session's newest any more is
- * never decided: the session has asked again, and counts on the answer to that. A remote worker's
- * reports belong to no attachment. */
+static bool is_from_remote_worker(const struct waiting *waiting)
+{
+    const struct command *command = &waiting->command;
+    if (command->kind == CMD_STEP_SAVE || command->kind == CMD_TURNS)
+        return !id128_is_none(command->save.worker.id);
+    return waiting->origin.part != NULL;
+}
+
+/* A session that has attached again repeats its requests, and relies on the responses to those. A
+ * remote worker has no attachment: the one in its origin belongs to the gateway. */
+static bool is_superseded(const struct partition *partition, const struct waiting *waiting)
+{
+    return waiting->origin.connection != 0 && !is_from_remote_worker(waiting) &&
+           !session_is_newest(partition, waiting->command.session, waiting->origin.attachment);
+}
+
 static void decide_waiting(struct partition *partition)
 {
     struct waiting *waiting;
@@ -480,8 +493,7 @@ static void decide_waiting(struct partition *partition)
         struct attempt attempt = {.computed = computing_results(partition, waiting),
                                   .chance = waiting->chance};
         const struct command *command = &waiting->command;
-        if (waiting->origin.connection != 0 && waiting->origin.part == NULL &&
-            !session_is_newest(partition, command->session, waiting->origin.attachment)) {
+        if (is_superseded(partition, waiting)) {
             respond(partition, waiting->origin, PAWL_E_NOT_ATTACHED, NULL);
             wait_remove(partition, waiting);
         } else if (decide(partition, command, waiting->origin, &attempt) == NEEDS_MORE) {

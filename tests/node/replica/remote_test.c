@@ -239,6 +239,34 @@ static void test_a_report_to_an_overloaded_leader_can_be_sent_again(void **state
     assert_true(bytes_equal(text, BYTES_LITERAL("OK")));
 }
 
+/* Its gateway would attach again after NOT_ATTACHED, and repeat the requests of all its workers. */
+static void test_a_checkpoint_that_waited_for_rows_is_saved(void **state)
+{
+    struct single *single = *state;
+    start(single);
+    assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
+    struct msg_save save = {.worker.id = id_of_number(1),
+                            .step = 1,
+                            .fence = step_fence(single),
+                            .sequence = 1,
+                            .value = value_empty_map};
+    struct bytes text = {NULL, 0};
+    assert_true(value_string(item_member(single, "steps", "run"), &text));
+    assert_true(id128_parse(text, &save.run));
+
+    restart(single, 0);
+    const uint64_t decided = replica_status(single->replica).decision_count;
+    single->holds_loads = true;
+    single_request(single, GATEWAY, 1, 2, 12, REQUEST_SAVE, &schema_save, &save);
+    assert_int_equal(replica_status(single->replica).waiting_count, 1);
+
+    single->holds_loads = false;
+    single_settle(single);
+    assert_true(single->answers[2].is_here);
+    assert_int_equal(single->answers[2].error, PAWL_OK);
+    assert_int_equal(replica_status(single->replica).decision_count, decided + 1);
+}
+
 static void test_a_short_lease_shortens_the_wait(void **state)
 {
     struct single *single = *state;
@@ -402,6 +430,7 @@ int main(void)
         TEST(test_a_poll_and_a_report_renew_the_lease),
         TEST(test_polls_return_within_a_second_while_a_revoked_step_is_held),
         TEST(test_a_report_to_an_overloaded_leader_can_be_sent_again),
+        TEST(test_a_checkpoint_that_waited_for_rows_is_saved),
         TEST(test_a_short_lease_shortens_the_wait),
         TEST(test_a_long_lease_applies_but_does_not_lengthen_the_wait),
         TEST(test_a_step_that_was_never_sent_is_not_lost),
