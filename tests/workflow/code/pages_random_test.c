@@ -4,6 +4,7 @@
  *
  * The optional argument is the number of seeds.
  */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "proto/base/random.h"
@@ -189,6 +190,7 @@ static char *row_describe(const struct run_row *row)
         buffer_append(&out, part, strlen(part));
     }
 
+    assert(out.data != NULL);
     char *description = strndup((const char *)out.data, out.size);
     buffer_done(&out);
     return description;

@@ -124,6 +124,7 @@ static enum pawl_error call_check(struct check *check, struct bytes type,
 {
     for (size_t i = 0; i < sizeof arguments / sizeof arguments[0]; i++) {
         const struct bytes wanted = bytes_string(arguments[i].type);
+        assert(wanted.size > 0);
         const bool is_prefix = wanted.data[wanted.size - 1] == '.';
 
         if ((is_prefix ? bytes_have_prefix(type, wanted) : bytes_equal(type, wanted)) &&
