@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <search.h>
+#include <stdlib.h>
 
 #include "programs/cli/process/texts.h"
 #include "proto/value/counted.h"
@@ -82,6 +83,9 @@ static struct ledger_task *task_ensure(struct ledger *ledger, const struct ledge
     memory_require(task != NULL);
     *task = wanted;
     memory_require(tsearch(task, &ledger->task_tree, task_compare) != NULL);
+    task->next = ledger->tasks;
+    ledger->tasks = task;
+    ledger->task_count++;
     return task;
 }
 
@@ -281,44 +285,31 @@ bool ledger_step_owes_report(const struct ledger_step *step)
 /* What a fault has done to a task. A step type has the highest value among its tasks. */
 enum coverage { COVERAGE_UNKNOWN, COVERAGE_MISSED, COVERAGE_TESTED };
 
-/* The tasks of one type are neighbours in their tree. */
-struct type_walk {
-    struct buffer *out;
-    enum coverage (*coverage_of)(const struct ledger_task *task);
-    const char *type;
-    enum coverage coverage;
-};
-
-static void type_finish(const struct type_walk *walk)
+static void missed_types_pack(const struct ledger *ledger,
+                              enum coverage (*coverage_of)(const struct ledger_task *task),
+                              struct buffer *out)
 {
-    if (walk->coverage == COVERAGE_MISSED)
-        pack_text(walk->out, walk->type);
-}
+    struct ledger_task *tasks = calloc(ledger->task_count + 1, sizeof *tasks);
+    size_t count = 0;
+    memory_require(tasks != NULL);
+    for (const struct ledger_task *task = ledger->tasks; task != NULL; task = task->next)
+        if (!task->is_turn && task->has_reported)
+            tasks[count++] = *task;
+    qsort(tasks, count, sizeof *tasks, task_compare); /* by type first */
 
-static void task_visit(const void *node, VISIT visit, void *self)
-{
-    const struct ledger_task *task = *(const struct ledger_task *const *)node;
-    struct type_walk *walk = self;
-    if ((visit != postorder && visit != leaf) || task->is_turn || !task->has_reported)
-        return;
+    const struct counted array = counted_array(out);
+    for (size_t i = 0; i < count;) {
+        const char *type = tasks[i].type;
+        enum coverage highest = COVERAGE_UNKNOWN;
+        for (; i < count && strcmp(tasks[i].type, type) == 0; i++)
+            if (coverage_of(&tasks[i]) > highest)
+                highest = coverage_of(&tasks[i]);
 
-    if (walk->type == NULL || strcmp(walk->type, task->type) != 0) {
-        type_finish(walk);
-        walk->type = task->type;
-        walk->coverage = COVERAGE_UNKNOWN;
+        if (highest == COVERAGE_MISSED)
+            pack_text(out, type);
     }
-
-    const enum coverage coverage = walk->coverage_of(task);
-    if (coverage > walk->coverage)
-        walk->coverage = coverage;
-}
-
-static void missed_types_pack(const struct ledger *ledger, struct type_walk walk)
-{
-    const struct counted array = counted_array(walk.out);
-    twalk_r(ledger->task_tree, task_visit, &walk);
-    type_finish(&walk);
     counted_close(array);
+    free(tasks);
 }
 
 static enum coverage repeat_coverage(const struct ledger_task *task)
@@ -328,7 +319,7 @@ static enum coverage repeat_coverage(const struct ledger_task *task)
 
 void ledger_pack_unrepeated(const struct ledger *ledger, struct buffer *out)
 {
-    missed_types_pack(ledger, (struct type_walk){.out = out, .coverage_of = repeat_coverage});
+    missed_types_pack(ledger, repeat_coverage, out);
 }
 
 static enum coverage overlap_coverage(const struct ledger_task *task)
@@ -340,5 +331,5 @@ static enum coverage overlap_coverage(const struct ledger_task *task)
 
 void ledger_pack_without_overlap(const struct ledger *ledger, struct buffer *out)
 {
-    missed_types_pack(ledger, (struct type_walk){.out = out, .coverage_of = overlap_coverage});
+    missed_types_pack(ledger, overlap_coverage, out);
 }

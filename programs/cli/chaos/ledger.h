@@ -33,6 +33,7 @@ struct ledger_run {
 /* The steps of one type that a task creates, in all runs and loop iterations. All turn steps of a
  * function count as one task. */
 struct ledger_task {
+    struct ledger_task *next;
     const char *type;
     struct bytes pointer;
     bool is_compensation, is_turn;
@@ -95,6 +96,8 @@ struct ledger {
     uint64_t fault_counts[FAULT_KINDS];
     struct ledger_run *runs;       /* the newest first */
     struct ledger_step *differing; /* the newest first */
+    struct ledger_task *tasks;
+    size_t task_count;
     void *run_tree, *step_tree, *task_tree;
     struct arena arena;
 };
