@@ -239,10 +239,10 @@ static void test_a_report_to_an_overloaded_leader_can_be_sent_again(void **state
     assert_true(bytes_equal(text, BYTES_LITERAL("OK")));
 }
 
-/* Its gateway would attach again after NOT_ATTACHED, and repeat the requests of all its workers. */
-static void test_a_checkpoint_that_waited_for_rows_is_saved(void **state)
+/* Sends a request about the worker's step that has to wait for rows. Returns its result. */
+static enum pawl_error request_after_waiting(struct single *single, enum request_kind kind,
+                                             const struct schema *schema)
 {
-    struct single *single = *state;
     start(single);
     assert_true(poll(single, GATEWAY, 1, 1, 0)->is_here);
     struct msg_save save = {.worker.id = id_of_number(1),
@@ -257,14 +257,27 @@ static void test_a_checkpoint_that_waited_for_rows_is_saved(void **state)
     restart(single, 0);
     const uint64_t decided = replica_status(single->replica).decision_count;
     single->holds_loads = true;
-    single_request(single, GATEWAY, 1, 2, 12, REQUEST_SAVE, &schema_save, &save);
+    single_request(single, GATEWAY, 1, 2, 12, kind, schema, &save);
     assert_int_equal(replica_status(single->replica).waiting_count, 1);
 
     single->holds_loads = false;
     single_settle(single);
     assert_true(single->answers[2].is_here);
-    assert_int_equal(single->answers[2].error, PAWL_OK);
-    assert_int_equal(replica_status(single->replica).decision_count, decided + 1);
+    if (kind == REQUEST_SAVE)
+        assert_int_equal(replica_status(single->replica).decision_count, decided + 1);
+    return single->answers[2].error;
+}
+
+/* Its gateway would attach again after NOT_ATTACHED, and repeat the requests of all its workers. */
+static void test_a_checkpoint_that_waited_for_rows_is_saved(void **state)
+{
+    assert_int_equal(request_after_waiting(*state, REQUEST_SAVE, &schema_save), PAWL_OK);
+}
+
+/* The run is not a function, which only the engine can tell. */
+static void test_a_read_of_turns_that_waited_for_rows_reaches_the_engine(void **state)
+{
+    assert_int_equal(request_after_waiting(*state, REQUEST_TURNS, &schema_turns), PAWL_E_INVALID);
 }
 
 static void test_a_short_lease_shortens_the_wait(void **state)
@@ -431,6 +444,7 @@ int main(void)
         TEST(test_polls_return_within_a_second_while_a_revoked_step_is_held),
         TEST(test_a_report_to_an_overloaded_leader_can_be_sent_again),
         TEST(test_a_checkpoint_that_waited_for_rows_is_saved),
+        TEST(test_a_read_of_turns_that_waited_for_rows_reaches_the_engine),
         TEST(test_a_short_lease_shortens_the_wait),
         TEST(test_a_long_lease_applies_but_does_not_lengthen_the_wait),
         TEST(test_a_step_that_was_never_sent_is_not_lost),
