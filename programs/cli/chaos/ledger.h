@@ -96,7 +96,7 @@ struct ledger {
     uint64_t fault_counts[FAULT_KINDS];
     struct ledger_run *runs;       /* the newest first */
     struct ledger_step *differing; /* the newest first */
-    struct ledger_task *tasks;
+    struct ledger_task *tasks;     /* those of task_tree, because glibc 2.28 lacks twalk_r */
     size_t task_count;
     void *run_tree, *step_tree, *task_tree;
     struct arena arena;
