@@ -16,6 +16,7 @@ def _parts_of(item):
 
 @pytest.hookimpl(tryfirst=True)  # before the cases are selected by their markers
 def pytest_collection_modifyitems(items):
+    """A case with several releases runs in the part of the oldest, which must build them all."""
     for item in items:
         parameters = item.callspec.params.values() if hasattr(item, 'callspec') else ()
         parts = {each.part for each in parameters if isinstance(each, Release)}

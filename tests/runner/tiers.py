@@ -49,6 +49,12 @@ def _build_release(name: str, release: str) -> Job:
                ('build-sdks',))
 
 
+def _older_compat(release: str) -> Job:
+    successor = ('build-0.5',) if release == '0.4' else ()  # one case compares these two
+    return _pytest(f'compat-{release}', 'sim', 'tests/compat',
+                   needs=(f'build-{release}', *successor, 'build-last'))
+
+
 _CONSOLE = 'NO_COLOR=1 npm --prefix console run -s'
 _WEB = ('build-console', 'build-manual', 'build-typescript')
 _SDKS = ('sdk-libraries', 'pack-sdks')
@@ -104,8 +110,7 @@ JOBS = {job.name: job for job in (
     _pytest('slow-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
     _pytest('chaos-seeds', 'sim', 'tests/sdk/chaos', needs=_SDKS),
     _pytest('slow-compat', 'sim', 'tests/compat', needs=('build-last', 'sdk-libraries')),
-    *(_pytest(f'compat-{release}', 'sim', 'tests/compat', needs=(f'build-{release}', 'build-last'))
-      for release in OLDER_RELEASES),
+    *(_older_compat(release) for release in OLDER_RELEASES),
     _browser('more-browser', '--grep-invert', '@first'),
     _ctest('asan-ctest', 'dev', "-LE 'seeds|search|plain'"),
     _pytest('asan-gateway', 'dev', 'tests/gateway', needs=_WEB),

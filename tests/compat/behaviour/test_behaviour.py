@@ -5,7 +5,7 @@ from behaviour import changes
 from behaviour.comparison import Change, compare
 from behaviour.observe import observe
 from databases import MariaDB
-from releases import RELEASES, WITH_SERVE
+from releases import WITH_SERVE
 
 
 def _observe_both(test, *builds):
@@ -24,9 +24,8 @@ def test_only_accepted_results_have_changed(test, today, release):
     _assert_none(compare(old, new, changes.since(release)))
 
 
-@pytest.mark.parametrize('release', WITH_SERVE[:1], ids=str)
-def test_check_detects_the_eight_breaks_of_0_5(test, release):
-    successor = RELEASES[RELEASES.index(release) + 1]
+@pytest.mark.parametrize(('release', 'successor'), [WITH_SERVE[:2]], ids=str)
+def test_check_detects_the_eight_breaks_of_0_5(test, release, successor):
     old, new = _observe_both(test, release.programs(), successor.programs())
     _assert_none(compare(old, new, changes.IN_0_5))
 
