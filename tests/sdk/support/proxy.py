@@ -222,6 +222,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     def stream(self, response, kind, fault):
         self.send_response(response.status)
         self.send_header('Content-Type', kind)
+        # Without this header, an nginx in front of the proxy buffers the stream.
+        self.send_header('X-Accel-Buffering', response.getheader('X-Accel-Buffering', 'yes'))
         self.send_header('Connection', 'close')
         self.end_headers()
         while (chunk := response.read1()) and fault != 'drop-response':
