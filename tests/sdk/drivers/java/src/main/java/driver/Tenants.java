@@ -41,13 +41,23 @@ final class Tenants {
 
   void run(String tenants) throws IOException, InterruptedException {
     System.setProperty("java.util.logging.SimpleFormatter.format", "pawl: %5$s%n");
+    Tenant[] all = Driver.JSON.readValue(tenants, Tenant[].class);
     List<Worker> workers = new ArrayList<>();
-    List<Thread> loops = new ArrayList<>();
-    for (Tenant tenant : Driver.JSON.readValue(tenants, Tenant[].class)) {
+    for (Tenant tenant : all) {
       Worker worker = workerOf(tenant);
       workers.add(worker);
       start("worker", tenant, worker::run);
+    }
 
+    // On a busy machine, a first poll can time out while the JVM starts, and the worker says so.
+    // Java combines no polls, so no request is shared before the clients start.
+    while (!workers.stream().allMatch(Tenants::hasBeenAnswered)) {
+      Thread.sleep(10);
+    }
+    System.err.println("the workers have started");
+
+    List<Thread> loops = new ArrayList<>();
+    for (Tenant tenant : all) {
       Client client = new Client(tenant.connection(), Duration.ofMinutes(2));
       for (int i = 0; i < tenant.open; i++) {
         loops.add(start("client", tenant, () -> repeat(client, tenant)));
@@ -58,6 +68,10 @@ final class Tenants {
       loop.join();
     }
     workers.forEach(Worker::close);
+  }
+
+  private static boolean hasBeenAnswered(Worker worker) {
+    return worker.state() == Worker.State.SERVING || worker.state() == Worker.State.FAILED;
   }
 
   private Worker workerOf(Tenant tenant) {
