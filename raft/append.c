@@ -185,6 +185,7 @@ static void accept(struct raft *raft, const struct raft_message *message, size_t
 
 enum raft_error raft_take_append(struct raft *raft, const struct raft_message *message)
 {
+    raft_enter_reported_term(raft, message->term);
     if (message->term < raft->hard.term) {
         refuse_stale(raft, message);
         return RAFT_OK;

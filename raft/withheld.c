@@ -1,6 +1,6 @@
 /* Withheld: a node whose log has lost its end, until its vote is back.
  *
- * 1. It takes part in nothing: it is told terms, and filled.
+ * 1. It counts in no quorum: it is told terms, and filled.
  * 2. Its vote comes back when every other voter has told its term, a leader of a term no lower has
  *    filled its log, durably, up to a commit of that term, and its vote of that term is durably
  *    spent.
@@ -49,13 +49,22 @@ static bool is_only_voter(const struct raft *raft)
 static bool is_filled(const struct raft *raft)
 {
     raft_index needed = raft->leader_commit_index;
-    if (raft_untold(raft) != 0 || raft->hard.term < raft->told_term ||
-        raft->durable.term != raft->hard.term ||
+    if (raft_untold(raft) != 0 || raft->durable.term != raft->hard.term ||
         raft_log_term(&raft->log, needed) != raft->hard.term)
         return false;
     if (needed < raft->readmit_index)
         needed = raft->readmit_index;
     return raft->stable_index >= needed && raft->leader_match_index >= needed;
+}
+
+/* A leader below the highest reported term cannot readmit this node. If a removed node has reported
+ * that term, no other member may ever see it. Once only the term is missing, this node therefore
+ * enters it, and its rejection of the leader causes an election. */
+void raft_enter_reported_term(struct raft *raft, raft_term leader_term)
+{
+    const bool is_term_missing = leader_term < raft->told_term && raft->hard.term < raft->told_term;
+    if (raft->is_vote_withheld && is_term_missing && raft_voters(raft) != 0 && is_filled(raft))
+        raft_become_follower(raft, raft->told_term, 0);
 }
 
 static void give_back(struct raft *raft)
@@ -70,8 +79,9 @@ static void give_back(struct raft *raft)
  * voter has joined others, and lost that too. */
 void raft_readmit_if_filled(struct raft *raft)
 {
-    if (!raft->is_vote_withheld || !raft->is_readmission_asked || raft_voters(raft) == 0 ||
-        (!is_only_voter(raft) && !is_filled(raft)))
+    if (!raft->is_vote_withheld || !raft->is_readmission_asked || raft_voters(raft) == 0)
+        return;
+    if (!is_only_voter(raft) && (raft->hard.term < raft->told_term || !is_filled(raft)))
         return;
     if (raft->hard.vote == 0 && raft->hard.term > 0)
         raft->hard.vote = raft->options.self;

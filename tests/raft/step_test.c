@@ -517,6 +517,36 @@ static void test_withheld_vote_is_not_back_in_a_term_below_what_it_was_told(void
     raft_free(raft);
 }
 
+/* Node 4 was removed, so the leader never contacts it and does not learn its term. */
+static void test_withheld_node_tells_the_leader_the_term_of_a_removed_node(void **state)
+{
+    (void)state;
+    static const struct raft_entry noop = {.term = 6, .kind = RAFT_ENTRY_NOOP};
+    const struct raft_options options = options_of(3);
+    struct raft *raft = raft_new(&options, &(struct raft_restored){.is_vote_withheld = true}, 0);
+    assert_non_null(raft);
+    const struct raft_message append = {.kind = RAFT_MSG_APPEND,
+                                        .from = 2,
+                                        .term = 6,
+                                        .commit_index = 1,
+                                        .entries = &noop,
+                                        .entry_count = 1};
+
+    struct raft_outputs outputs = take(raft, append);
+    const struct raft_synced token = find(&outputs, RAFT_OUT_PERSIST)->persist.token;
+    (void)take(raft, (struct raft_message){.kind = RAFT_MSG_PRE_VOTE, .from = 4, .term = 8});
+    (void)take(raft, (struct raft_message){.kind = RAFT_MSG_PRE_VOTE, .from = 3, .term = 7});
+    (void)take(raft, append);
+    assert_int_equal(raft_current_term(raft), 6); /* the entry is not durable yet */
+
+    (void)step(raft, (struct raft_input){.kind = RAFT_IN_SYNCED, .synced = token});
+    outputs = take(raft, append);
+    const struct raft_message *answer = &find(&outputs, RAFT_OUT_SEND)->message;
+    assert_true(answer->to == 2 && answer->is_rejected && answer->is_withheld);
+    assert_int_equal(answer->term, 7);
+    raft_free(raft);
+}
+
 /* Members may have become fewer since, so that votes of then would be enough now. */
 static void test_late_vote_counts_for_nobody_once_the_term_has_a_leader(void **state)
 {
@@ -690,6 +720,7 @@ int main(void)
         cmocka_unit_test(test_follower_timeout_is_drawn_afresh_within_its_bounds),
         cmocka_unit_test(test_learner_neither_campaigns_nor_counts),
         cmocka_unit_test(test_withheld_vote_is_not_back_in_a_term_below_what_it_was_told),
+        cmocka_unit_test(test_withheld_node_tells_the_leader_the_term_of_a_removed_node),
         cmocka_unit_test(test_late_vote_counts_for_nobody_once_the_term_has_a_leader),
         cmocka_unit_test(test_withheld_vote_is_not_back_while_nobody_is_known),
         cmocka_unit_test(test_withheld_vote_of_a_whole_log_is_back_when_it_is_vouched_for),
