@@ -16,8 +16,8 @@ void book_late_report_follow(const struct journal_event *event,
                              const struct book_assignment *assignment)
 {
     struct book_entry *entry = assignment->entry;
-    if (!assignment->is_compensation && fence_equal(&event->fence, &assignment->fence) &&
-        event->value.size > 0)
+    const bool is_kept = event->value.size > 0 || event->value_number != 0;
+    if (!assignment->is_compensation && fence_equal(&event->fence, &assignment->fence) && is_kept)
         entry->was_reported_first = attempt_count(entry, true) == 0;
 }
 

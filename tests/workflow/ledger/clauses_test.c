@@ -435,6 +435,45 @@ static void a_skip_has_only_the_name_of_its_task(bool is_wrong)
     STATUS("cancelled");
 }
 
+static void large_value_drop(struct journal_event *event)
+{
+    event->value_number = 0;
+}
+
+static void report_late(const struct world_handout *attempt, struct msg_report report)
+{
+    report.run = attempt->handout.run;
+    report.step = attempt->handout.step;
+    report.fence = attempt->handout.fence;
+    const struct command command = {
+        .kind = CMD_STEP_REPORT, .session = attempt->session, .report = report};
+    assert_int_equal(driver_decide(command), PAWL_E_STALE);
+    follow();
+}
+
+/* A success after the compensation needs an operator, even if another report came before it. */
+static void a_large_late_success_is_overlooked(bool is_wrong)
+{
+    falsify = is_wrong ? large_value_drop : NULL;
+    start(PLAIN DO(TASK("a", "call: " EFFECT_APPLY ", metadata: { pawl: { compensate: { call: "
+                             "unserved }, compensateOn: [unknown] } }")));
+    const struct world_handout attempt = *step_find("/a/");
+    books_perform(&books, attempt.handout.run, &attempt.handout.fence);
+    operate(CONTROL_CANCEL);
+    report_late(&attempt, (struct msg_report){.outcome = REPORT_FAILED, .fault = {.status = 500}});
+
+    const struct bytes type = world_type(&driven.lasting, "test", "unserved");
+    assert_int_equal(dispatch_session_put(driven.dispatch, world_id(1), &type, 1, 9), PAWL_OK);
+    assert_int_equal(driver_decide((struct command){.kind = CMD_DISPATCH, .type = type}), PAWL_OK);
+    follow();
+    succeed("/undo");
+
+    char json[VALUE_REPEATED_BYTES_MAX + 3];
+    (void)snprintf(json, sizeof json, "\"%0*d\"", VALUE_REPEATED_BYTES_MAX, 0);
+    report_late(&attempt,
+                (struct msg_report){.outcome = REPORT_COMPLETED, .output = value_of(json)});
+}
+
 /* ---- the test ---- */
 
 struct violation {
@@ -516,6 +555,7 @@ int main(void)
         REJECTS(a_compensation_has_another_identity, "misnamed: the identity"),
         REJECTS(an_incident_names_the_step_of_another_task, "misnamed: the events"),
         REJECTS(a_skip_has_only_the_name_of_its_task, "owed"),
+        REJECTS(a_large_late_success_is_overlooked, "needless: work that is in order"),
         CASE(a_count_must_match_its_list),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
