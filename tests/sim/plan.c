@@ -168,7 +168,7 @@ static void draw_workloads(const struct random *root, const struct mix *mix, str
 
 struct plan plan_draw(const struct random *root, const struct mix *mix)
 {
-    static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* an entry fits */
+    static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* most entries fit */
     static const uint64_t cleans[] = {4 << 10, 16 << 10, 64 << 10, 8 << 20};
     static const uint64_t caches[] = {1 << 10, 32 << 10, 4 << 20};
     static const uint64_t windows[] = {16 << 10, 64 << 20, 64 << 20};
@@ -227,6 +227,8 @@ struct plan plan_draw(const struct random *root, const struct mix *mix)
     draw_members(root, mix, &plan);
     draw_whole_logs(root, &plan);
     draw_workloads(root, mix, &plan);
+    if (plan.has_functions && plan.segment_bytes < segments[2])
+        plan.segment_bytes = segments[2]; /* a turn of the wide function can exceed 80 kB */
     if (plan.has_families) /* children in nested loops can have thousands of steps */
         plan.heal_until_us *= 4;
     if (plan.change != CHANGE_NONE)
