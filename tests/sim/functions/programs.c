@@ -210,8 +210,11 @@ static void turn_step_answer(struct program *program)
 
     for (struct bytes input; node_element_next(&inputs, &input);) {
         const struct bytes kind = value_map_string(input, BYTES_LITERAL("input"));
+        const bool is_shielded = number_of(input, "id") % IDS_PER_TURN == SHIELDED;
+        /* A shielded outcome alone starts no work, so no later turn would make up for this one. */
+        const bool would_strand = is_shielded && !is_only_shielded;
         if (bytes_equal(kind, BYTES_LITERAL("error")) && !program->is_entity &&
-            chance(program, 40)) {
+            chance(program, 40) && !would_strand) {
             say(program, "], \"uncaught\": %u}", number_of(input, "id"));
             return;
         }
@@ -220,7 +223,7 @@ static void turn_step_answer(struct program *program)
         (void)value_integer(value_map_part(input, BYTES_LITERAL("at")), &now_ms);
         is_cancelled |= bytes_equal(kind, BYTES_LITERAL("cancel"));
         has_tidied |= number_of(input, "id") % IDS_PER_TURN == TIDY;
-        is_only_shielded &= number_of(input, "id") % IDS_PER_TURN == SHIELDED;
+        is_only_shielded &= is_shielded;
     }
 
     if (is_cancelled && program->has_rules_2)
