@@ -157,11 +157,11 @@ void restoration_strike(struct sim *sim)
     struct rows_map *rows = make_rows(sim, &mark);
     sim_trace(sim, "all nodes are lost; a new cluster goes on from entry %llu, in term %llu",
               (unsigned long long)mark.index, (unsigned long long)mark.term);
+    sim->restoration.is_done = true;
     read_again(sim, mark.index);
     ask_again(sim, mark.index);
     forget_later(sim, mark.index);
     chain_set_back(&sim->chain, rows, &mark);
-    sim->restoration.is_done = true;
     sim->restoration.is_paused = sim->plan.restores_paused;
     sim->plan.founder_count = sim->plan.node_count = 1;
     sim->plan.voter_count = sim->plan.restored_count;

@@ -814,9 +814,10 @@ static void effects_checked(const struct page *page, const struct journal_record
     struct rows_view over = {.rows = &chain->port, .snapshot = chain_snapshot(chain, page->index)};
     const struct view view = rows_view_of(&over);
 
-    /* With a mender, all nodes have the release that names unknown outcomes. */
+    /* With a mender, all nodes have the release that names unknown outcomes. A restore reads the
+     * log again, but cannot repeat what the workers did. */
     struct books *books = &page->promises->books;
-    books->checks_only_tracked = !page->sim->plan.has_mender || chain->first != 0;
+    books->checks_only_tracked = !page->sim->plan.has_mender || page->sim->restoration.is_done;
     if (story != NULL && (story->is_in_ledger || !books->checks_only_tracked) &&
         !books_follow(books, &view, record))
         sim_fail(page->sim, books->promise, "entry %llu: %s", (ull)page->index, books->violation);
