@@ -49,7 +49,7 @@ final class Tenants {
       start("worker", tenant, worker::run);
     }
 
-    // On a busy machine, a first poll can time out while the JVM starts, and the worker says so.
+    // On a busy machine, a first poll can time out while the JVM starts, which logs a warning.
     // Java combines no polls, so no request is shared before the clients start.
     while (!workers.stream().allMatch(Tenants::hasBeenAnswered)) {
       Thread.sleep(10);
