@@ -370,6 +370,41 @@ static void a_result_is_out_of_order(bool is_wrong)
     start(is_wrong ? PLAIN DO(OUTCOME(1, false)) : PLAIN DO(OUTCOME(0, false)));
 }
 
+/* Item 0 does nothing, because its keys are parts of those of the other items. */
+#define ITEM_STEP(name)                                                                            \
+    TASK(name, "if: $index > 0, call: " EFFECT_APPLY ", with: { work: '/each[${ $index }]/" name   \
+               "' }, metadata: { pawl: { " EFFECT_COMPENSATION " } }")
+#define ITEMS(tasks)                                                                               \
+    TASK("each", "for: { in: [0, 1, 2] }, do: [ " tasks " ], "                                     \
+                 "metadata: { pawl: { concurrency: 3, tolerate: 1, collect: $error } }")
+#define ITEM_KEY(name, index) "/" name "/0.0.0[" #index "]"
+#define COMPENSATE_FORK       TASK("back", "call: pawl.compensate, with: { scope: both }")
+
+/* A branch compensates its fork. Meanwhile, item 1 is tolerated and item 2 fails the fork, which
+ * limits that compensation to the work that it began with. `c` of item 2 therefore remains, but no
+ * step of item 1 may. */
+static void a_failed_item_keeps_a_step_while_its_fork_compensates(bool is_wrong)
+{
+    start(PLAIN DO(FORK(BLOCK("other", STEP("a", "work: /a") COMPENSATE_FORK)
+                            ITEMS(ITEM_STEP("b") ITEM_STEP("c") ITEM_STEP("d")))));
+    succeed(ITEM_KEY("b", 2));
+    succeed("/a/");
+
+    succeed(ITEM_KEY("c", 2));
+    succeed(ITEM_KEY("b", 1));
+    succeed(ITEM_KEY("c", 1));
+    reject(ITEM_KEY("d", 1));
+    reject(ITEM_KEY("d", 2));
+
+    succeed("/a/0/undo");
+    succeed(ITEM_KEY("b", 2) "/undo");
+
+    hidden_kind = is_wrong ? EV_STEP_HANDED_OUT : 0;
+    succeed(ITEM_KEY("c", 1) "/undo");
+    (is_wrong ? step_complete : succeed)(ITEM_KEY("b", 1) "/undo");
+    STATUS("faulted");
+}
+
 /* ---- migrations ---- */
 
 static void identity_drop(struct journal_event *event)
@@ -551,6 +586,8 @@ int main(void)
         REJECTS(a_failed_item_is_kept, "miscollected: a failed item"),
         REJECTS(a_completed_item_is_compensated, "miscollected: a completed item"),
         REJECTS(a_result_is_out_of_order, "miscollected: the results"),
+        REJECTS(a_failed_item_keeps_a_step_while_its_fork_compensates,
+                "interrupted: a compensation has left"),
         REJECTS(a_step_completes_under_another_identity, "misnamed: the events"),
         REJECTS(a_compensation_has_another_identity, "misnamed: the identity"),
         REJECTS(an_incident_names_the_step_of_another_task, "misnamed: the events"),

@@ -141,7 +141,11 @@ void book_compensation_follow(struct books *books, struct book_entry *entry)
     book_commit_check(books, entry);
     entry->is_undoing = true;
     reach_follow(entry);
-    if (!entry->is_due || iteration.size == 0)
+
+    /* The history does not say which iteration compensates, so the compensated step shows it. That
+     * fails for a step that is also owed to another branch, which may leave the later steps. */
+    const bool may_be_for_other_branch = entry->is_owed && run->compensates_widely;
+    if (!entry->is_due || iteration.size == 0 || may_be_for_other_branch)
         return;
     for (struct book_entry *other = run->entries; other != NULL; other = other->next)
         other->is_owed |= other->is_due && book_is_inside(other->work, iteration);
