@@ -185,7 +185,8 @@ static void accept(struct raft *raft, const struct raft_message *message, size_t
 
 enum raft_error raft_take_append(struct raft *raft, const struct raft_message *message)
 {
-    raft_enter_reported_term(raft, message->term);
+    /* This comes first, so that the stale answer carries the entered term to the leader. */
+    raft_enter_told_term(raft, message->term);
     if (message->term < raft->hard.term) {
         refuse_stale(raft, message);
         return RAFT_OK;

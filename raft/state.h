@@ -167,7 +167,8 @@ void raft_read_confirm(struct raft *raft);
 void raft_note_told_term(struct raft *raft, const struct raft_message *message);
 /* Withheld: the voters that have not told their term since the start. */
 raft_slots raft_untold(const struct raft *raft);
-void raft_enter_reported_term(struct raft *raft, raft_term leader_term);
+/* Withheld: enters `told_term` if only the leader's lower term prevents the readmission. */
+void raft_enter_told_term(struct raft *raft, raft_term leader_term);
 void raft_take_readmit(struct raft *raft, raft_index index);
 void raft_take_vouch(struct raft *raft);
 void raft_readmit_if_filled(struct raft *raft);

@@ -57,10 +57,11 @@ static bool is_filled(const struct raft *raft)
     return raft->stable_index >= needed && raft->leader_match_index >= needed;
 }
 
-/* A leader below the highest reported term cannot readmit this node. If a removed node has reported
- * that term, no other member may ever see it. Once only the term is missing, this node therefore
- * enters it, and its rejection of the leader causes an election. */
-void raft_enter_reported_term(struct raft *raft, raft_term leader_term)
+/* A leader below `told_term` cannot readmit this node. If that term came from a removed node, no
+ * other member may ever see it. Once only the term is missing, this node therefore enters it, and
+ * its rejection of the leader causes an election. A node that knows no voters cannot tell yet
+ * whether it has caught up. */
+void raft_enter_told_term(struct raft *raft, raft_term leader_term)
 {
     const bool is_term_missing = leader_term < raft->told_term && raft->hard.term < raft->told_term;
     if (raft->is_vote_withheld && is_term_missing && raft_voters(raft) != 0 && is_filled(raft))

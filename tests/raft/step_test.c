@@ -544,6 +544,46 @@ static void test_withheld_node_tells_the_leader_the_term_of_a_removed_node(void 
     const struct raft_message *answer = &find(&outputs, RAFT_OUT_SEND)->message;
     assert_true(answer->to == 2 && answer->is_rejected && answer->is_withheld);
     assert_int_equal(answer->term, 7);
+    (void)sync(raft, &outputs);
+    outputs = step(raft, (struct raft_input){.kind = RAFT_IN_READMIT});
+    assert_null(find(&outputs, RAFT_OUT_READMITTED));
+
+    /* Node 2 has stepped down and won the next election. */
+    static const struct raft_entry later = {.term = 8, .kind = RAFT_ENTRY_NOOP};
+    outputs = take(raft, (struct raft_message){.kind = RAFT_MSG_APPEND,
+                                               .from = 2,
+                                               .term = 8,
+                                               .previous_index = 1,
+                                               .previous_term = 6,
+                                               .commit_index = 2,
+                                               .entries = &later,
+                                               .entry_count = 1});
+    outputs = sync(raft, &outputs);
+    outputs = sync(raft, &outputs); /* the spent vote */
+    assert_non_null(find(&outputs, RAFT_OUT_READMITTED));
+    raft_free(raft);
+}
+
+static void test_withheld_node_that_knows_no_voters_causes_no_election(void **state)
+{
+    (void)state;
+    static const struct raft_entry noop = {.term = 6, .kind = RAFT_ENTRY_NOOP};
+    struct raft_options options = options_of(3);
+    options.configuration = (struct raft_configuration){.voter_count = 0};
+    struct raft *raft = raft_new(&options, &(struct raft_restored){.is_vote_withheld = true}, 0);
+    assert_non_null(raft);
+    const struct raft_message append = {.kind = RAFT_MSG_APPEND,
+                                        .from = 2,
+                                        .term = 6,
+                                        .commit_index = 1,
+                                        .entries = &noop,
+                                        .entry_count = 1};
+
+    struct raft_outputs outputs = take(raft, append);
+    (void)sync(raft, &outputs);
+    (void)take(raft, (struct raft_message){.kind = RAFT_MSG_PRE_VOTE, .from = 4, .term = 8});
+    (void)take(raft, append);
+    assert_int_equal(raft_current_term(raft), 6);
     raft_free(raft);
 }
 
@@ -721,6 +761,7 @@ int main(void)
         cmocka_unit_test(test_learner_neither_campaigns_nor_counts),
         cmocka_unit_test(test_withheld_vote_is_not_back_in_a_term_below_what_it_was_told),
         cmocka_unit_test(test_withheld_node_tells_the_leader_the_term_of_a_removed_node),
+        cmocka_unit_test(test_withheld_node_that_knows_no_voters_causes_no_election),
         cmocka_unit_test(test_late_vote_counts_for_nobody_once_the_term_has_a_leader),
         cmocka_unit_test(test_withheld_vote_is_not_back_while_nobody_is_known),
         cmocka_unit_test(test_withheld_vote_of_a_whole_log_is_back_when_it_is_vouched_for),
