@@ -830,7 +830,7 @@ void promises_audit(struct sim *sim)
                              .snapshot = chain_snapshot(chain, chain_last_index(chain))};
     const struct view view = rows_view_of(&over);
     struct books *books = &sim->promises.books;
-    if (sim->plan.has_mender && chain->first == 0 &&
+    if (sim->plan.has_mender && !sim->restoration.is_done &&
         !books_audit(books, &view)) /* a restore forgets effects */
         sim_fail(sim, "P22", "%s", books->violation);
     sim->totals.figures[TOTAL_EFFECTS] += books->effect_count;
