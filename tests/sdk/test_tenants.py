@@ -42,7 +42,7 @@ def test_an_idle_namespace_holds_up_no_other(test, program, route, fault):
     tenants.wait_progress()
     tenants.stop_and_check()
     assert {line['attempt'] for line in tenants.lines('begin')} == {1}
-    assert 'pawl:' not in tenants.process.log().rpartition('the workers have started')[2]
+    assert tenants.warnings() == []
 
 
 def test_a_missing_permission_and_a_revocation_stop_only_their_own_tenant(test, program):

@@ -39,6 +39,12 @@ class Tenants:
     def failures(self):
         return {(line['namespace'], line['role'], line['code']) for line in self.lines('failed')}
 
+    def warnings(self):
+        """Return the SDK's log messages. Only the Java driver prints the marker: a poll can time
+        out while the JVM starts, and no request is shared before then."""
+        log = self.process.log().rpartition('the workers have started')[2]
+        return [line for line in log.splitlines() if 'pawl:' in line]
+
     def wait_progress(self, namespaces='abcd'):
         """Wait for more results in each namespace than it can have had in flight."""
         wanted = {name: len(self.lines('result', name)) + 5 for name in namespaces}
