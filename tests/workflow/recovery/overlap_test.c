@@ -5,6 +5,9 @@
 #define EAGER(name)                                                                                \
     TASK(name, "call: work, metadata: { pawl: { compensate: { call: undo }, "                      \
                "compensateOn: [completed, unknown] } }")
+#define TIMED_SAGA(tasks)                                                                          \
+    TASK("guard", "try: [ " tasks " ], catch: { do: [ " COMPENSATE " ] }, "                        \
+                  "timeout: { after: PT5S }")
 #define INTERRUPTED(json)                                                                          \
     SHOWS("[.unknownSteps[]? | select(.interrupted) | .task[-1:]] | sort", json)
 
@@ -18,14 +21,17 @@ static void test_a_revoked_attempt_is_named_after_a_rejected_one(void **state)
     SHOWS(".unknownOutcomes", "1");
 }
 
-static void terminate_in_quarantine(void)
+static void quarantine(struct id128 run)
 {
-    const struct defect defect = {
-        .run = world_run(&driven, "test", "w"), .at_us = driven.now_us, .cause = "test"};
+    const struct defect defect = {.run = run, .at_us = driven.now_us, .cause = "test"};
     driven.defect = &defect;
     assert_true(world_decide(&driven, &(struct command){.kind = CMD_DISPATCH})->has_quarantined);
     driven.defect = NULL;
+}
 
+static void terminate_in_quarantine(void)
+{
+    quarantine(world_run(&driven, "test", "w"));
     ACCEPTED(CONTROL_TERMINATE);
 }
 
@@ -127,6 +133,57 @@ static void test_forks_replay_a_child_that_was_abandoned_as_it_started(void **st
     }
 }
 
+static enum pawl_error child_control(struct id128 child, struct msg_control control)
+{
+    control.run = child;
+    return driver_control("", control);
+}
+
+/* The quarantine delays the child's answer, that it has nothing to compensate, until the parent has
+ * timed out. The child would not keep the compensations of further work. */
+static void test_a_child_cannot_continue_after_it_has_answered_its_compensation(void **state)
+{
+    (void)state;
+    driver_deploy(KID(TASK("a", "call: work, metadata: { pawl: { atMostOnce: true } }") SAGA("b")));
+    steps_start(PLAIN DO(TIMED_SAGA(FORK(CHILD("k", "kid") WORK("x")))));
+    const struct id128 child = step_find("/a/")->handout.run;
+    quarantine(child);
+    step_fail("/x/", 400);
+    driver_advance_ms(5000);
+    STATUS("faulted");
+
+    assert_int_equal(child_control(child, (struct msg_control){.act = CONTROL_RETRY}), PAWL_OK);
+    const struct msg_control skip = {.act = CONTROL_SKIP};
+    assert_int_equal(child_control(child, skip), PAWL_E_CONFLICT);
+    assert_non_null(strstr(driven.decision.diag.text, "would not compensate its further work"));
+
+    ACCEPTED(CONTROL_RETRY);
+    STATUS("completed");
+    DISPATCHED("x a");
+}
+
+/* An operator continues a child whose error the parent has caught. */
+static void test_a_cancel_reaches_a_continued_child_until_the_parent_commits(void **state)
+{
+    const bool commits = steps_position(state) == 1;
+    driver_deploy(KID(SAGA("a") WORK("b")));
+    steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), "") WORK("c") TASK("keep", "call: pawl.commit")
+                             TASK("rest", "wait: P1D")));
+    step_complete("/a/");
+    step_fail("/b/", 400);
+    const struct id128 child = step_find("/b/")->handout.run;
+    assert_int_equal(child_control(child, (struct msg_control){.act = CONTROL_RETRY}), PAWL_OK);
+    if (commits)
+        step_complete("/c/");
+    DISPATCHED("a b c b");
+
+    ACCEPTED(CONTROL_CANCEL);
+    DISPATCHED(commits ? "" : "-a");
+    assert_int_equal(step_report("/b/", (struct msg_report){.outcome = REPORT_COMPLETED,
+                                                            .output = value_empty_map}),
+                     commits ? PAWL_OK : PAWL_E_STALE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -139,6 +196,9 @@ int main(void)
         CASE(test_a_step_that_a_retry_would_repeat_is_not_compensated),
         CASE(test_a_drain_keeps_the_compensation_that_is_running),
         CASE(test_forks_replay_a_child_that_was_abandoned_as_it_started),
+        CASE(test_a_child_cannot_continue_after_it_has_answered_its_compensation),
+        AT(test_a_cancel_reaches_a_continued_child_until_the_parent_commits, 0),
+        AT(test_a_cancel_reaches_a_continued_child_until_the_parent_commits, 1),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

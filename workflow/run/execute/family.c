@@ -52,16 +52,25 @@ enum pawl_error wf_children_have_work(struct decide *decide, struct id128 run,
     return PAWL_OK;
 }
 
+/* A child that has answered its compensation keeps none for further work, even if the answer came
+ * too late for the parent's step. */
+static bool awaits_child(const struct step_row *step, const struct run_row *child)
+{
+    const bool has_answered = step->is_undo && child->parent.step == 0;
+    return step->is_child && id128_equal(step->session, child->request) && !has_answered;
+}
+
 /* The run has failed while it waited for that child, and no other run has taken its place. */
 static enum pawl_error is_failed_at(struct decide *decide, struct id128 id,
-                                    const struct run_row *row, struct id128 child, bool *is_so_out)
+                                    const struct run_row *row, const struct run_row *child,
+                                    bool *is_so_out)
 {
     const struct token_row *tokens = row->tokens.elements;
     struct id128 newest;
     *is_so_out = false;
     for (size_t i = 0; i < row->tokens.count; i++)
         *is_so_out |= step_state_of(&tokens[i].awaited) == STEP_SHELVED &&
-                      id128_equal(tokens[i].awaited.session, child);
+                      awaits_child(&tokens[i].awaited, child);
     if (row->status != RUN_FAULTED || !id128_is_none(row->heir))
         return PAWL_OK;
     const enum pawl_error error =
@@ -71,7 +80,7 @@ static enum pawl_error is_failed_at(struct decide *decide, struct id128 id,
     if (error == PAWL_OK && !id128_equal(newest, id))
         return PAWL_OK;
     for (size_t i = 0; i < row->tokens.count; i++)
-        *is_so_out |= tokens[i].awaited.is_child && id128_equal(tokens[i].awaited.session, child);
+        *is_so_out |= awaits_child(&tokens[i].awaited, child);
     return PAWL_OK;
 }
 
@@ -103,7 +112,7 @@ enum pawl_error wf_child_standing(struct decide *decide, const struct run_row *c
             *standing_out = CHILD_UNAWAITED;
             return PAWL_OK;
         }
-        TRY(is_failed_at(decide, row.parent.run, &parent, row.request, &is_wanted));
+        TRY(is_failed_at(decide, row.parent.run, &parent, &row, &is_wanted));
         if (!is_wanted && *standing_out != CHILD_ABANDONED)
             *standing_out = is_covered(&parent, &row) ? CHILD_UNAWAITED : CHILD_ABANDONED;
     }
