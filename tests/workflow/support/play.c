@@ -236,10 +236,15 @@ static bool undos_check(struct play *play, const struct run_row *row)
     return true;
 }
 
-/* Compensations of steps with an unknown outcome follow all others. */
+/* A committing step in doubt comes first. Compensations of other steps with an unknown outcome
+ * follow all others. */
 static uint32_t undo_next(const struct run_row *row)
 {
     const struct pending_undo *undos = row->undos.elements;
+    for (size_t i = row->undos.count; i-- > 0;)
+        if (undos[i].is_commit)
+            return undos[i].number;
+
     for (size_t i = row->undos.count; i-- > 0;)
         if (!undos[i].is_unknown)
             return undos[i].number;
