@@ -100,6 +100,14 @@ bool books_look_up(struct books *books, struct bytes key)
 
 /* ---- runs ---- */
 
+bool books_is_child_waived(const struct books *books, struct id128 child)
+{
+    const struct book_run *run = book_run_find(books, child);
+    while (run != NULL && run->origin != NULL && !run->origin->is_waived)
+        run = run->origin->run;
+    return run != NULL && run->origin != NULL;
+}
+
 static_assert(LEVEL_STEP_IDENTITY == LEVEL_NOTES, "`keeps_notes` tells both");
 
 /* Searches all runs, because a fork may have become the parent. */

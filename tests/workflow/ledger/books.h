@@ -94,6 +94,8 @@ void books_straggle(struct books *books, uint64_t odds);
 /* Returns whether the effect under the key has happened, as an operator would find out. The answer
  * is final: no earlier assignment performs it afterwards. */
 bool books_look_up(struct books *books, struct bytes key);
+/* Whether a commit, a skip or a fork has waived the compensation of the child or of an ancestor. */
+bool books_is_child_waived(const struct books *books, struct id128 child);
 
 /* Follows one history record. `view` holds the rows after the entry that wrote the record. Returns
  * false if there is a violation, as do the next functions. */

@@ -52,12 +52,12 @@ static bool run_cancel(struct scenario *scenario, struct id128 run)
     return repair_control(scenario, (struct msg_control){.run = run, .act = CONTROL_CANCEL});
 }
 
-/* No cancel reaches a child that an operator has continued after its family had finished, or below
- * an ancestor that stays completed because its work was committed. */
+/* No cancel reaches a child that an operator has continued, if its family has finished or an
+ * ancestor has committed its work. */
 static bool is_stuck(struct scenario *scenario, struct id128 run)
 {
     struct run_row row = inspect_run(&scenario->world, run);
-    if (!run_status_is_open(row.status))
+    if (!run_status_is_open(row.status) || books_is_child_waived(&scenario->books, run))
         return false;
     while (row.parent.depth > 0 && row.status != RUN_TERMINATED && row.status != RUN_COMPLETED)
         row = inspect_run(&scenario->world, row.parent.run);
