@@ -193,6 +193,23 @@ static void a_denied_step_is_compensated(bool is_wrong)
     saga_cancel();
 }
 
+#define REUSABLE                                                                                   \
+    "use: { functions: { f: { do: [ inner: { call: " EFFECT_APPLY ", with: { work: /a } } ] } } "  \
+                                                                  "}\n"
+
+/* The compensation has the key of the call, and the operator's arguments name no effect. */
+static void a_reusable_task_with_an_operators_arguments_is_not_compensated(bool is_wrong)
+{
+    start(SAFE REUSABLE DO(TASK("a", "call: f, metadata: { pawl: { " EFFECT_COMPENSATION " } }")));
+    finish("/inner/", (struct msg_report){.outcome = REPORT_FAILED,
+                                          .fault = {.status = 500, .effect = EFFECT_DONE}});
+    operate(CONTROL_CANCEL);
+    ACCEPTED(CONTROL_SET, .input = value_of("{\"n\": 7}"));
+    operate(CONTROL_RETRY);
+    (is_wrong ? step_complete : succeed)("/undo");
+    STATUS("cancelled");
+}
+
 /* ---- debts ---- */
 
 static void a_cancel_omits_a_compensation(bool is_wrong)
@@ -570,6 +587,8 @@ int main(void)
         REJECTS(a_step_is_named_without_a_cause, "needless"),
         REJECTS(another_effect_is_recorded, "misrecorded"),
         REJECTS(a_denied_step_is_compensated, "phantom"),
+        REJECTS(a_reusable_task_with_an_operators_arguments_is_not_compensated,
+                "hidden: a step has failed"),
         REJECTS(a_cancel_omits_a_compensation, "owed"),
         REJECTS(a_cancel_omits_the_work_of_a_child, "owed"),
         REJECTS(a_fork_omits_an_inherited_compensation, "owed"),

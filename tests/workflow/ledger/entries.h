@@ -30,6 +30,7 @@ struct book_entry {
     struct id128 child; /* its workflow ID; none: a worker's step */
     struct bytes key, work, task;
     struct bytes identity; /* of its task; see identities.c */
+    struct bytes items;    /* the indices of the loops around it */
     int64_t operation;     /* its ID in a function; 0: it is a task */
     struct book_track track;
     struct bytes holder; /* the task that declares its compensation; empty: it has none */

@@ -52,9 +52,26 @@ static struct book_entry *entry_get(const struct book_page *page, struct bytes k
     return page->run->entries = entry;
 }
 
+static bool lacks_result(const struct book_entry *entry)
+{
+    return (entry->is_doubtful || entry->was_accepted) && !entry->is_compensated;
+}
+
+/* Returns the step without a result that ran inside the event's task and loop items, or NULL. */
+static struct book_entry *held_find(const struct book_page *page, const struct journal_event *event)
+{
+    struct book_entry *entry = page->run->entries;
+    while (entry != NULL && !(lacks_result(entry) && bytes_equal(entry->holder, event->task) &&
+                              bytes_equal(entry->items, event->items)))
+        entry = entry->next;
+    return entry;
+}
+
 /* Returns the effect that a compensation reverses: the one under its key. The compensation of a
- * function has another key, and names the effect, or at least the work. */
+ * function has another key, and names the effect, or at least the work. If an operator has replaced
+ * those arguments, only its task identifies the effect. */
 static struct book_entry *compensated_find(const struct book_page *page,
+                                           const struct journal_event *event,
                                            const struct msg_handout *handout)
 {
     const struct bytes key = handout->idempotency_key;
@@ -67,13 +84,13 @@ static struct book_entry *compensated_find(const struct book_page *page,
         return entry;
     if (effect.size > RUN_TEXT_BYTES && id128_parse(bytes_of(effect.data, RUN_TEXT_BYTES), &run))
         return entry_find(book_run_find(page->books, run), effect);
-    if (work.size == 0 ||
-        !id128_parse(value_map_string(handout->input, BYTES_LITERAL("run")), &run))
+    if (!id128_parse(value_map_string(handout->input, BYTES_LITERAL("run")), &run))
+        return page->definition->is_code ? NULL : held_find(page, event);
+    if (work.size == 0)
         return NULL;
     const struct book_run *owner = book_run_find(page->books, run);
     for (entry = owner != NULL ? owner->entries : NULL; entry != NULL; entry = entry->next)
-        if (bytes_equal(entry->work, work) && (entry->is_doubtful || entry->was_accepted) &&
-            !entry->is_compensated)
+        if (bytes_equal(entry->work, work) && lacks_result(entry))
             break;
     return entry;
 }
@@ -96,7 +113,8 @@ static void worker_assign(const struct book_page *page, const struct journal_eve
         if (earlier != NULL && earlier->is_confirmed)
             book_violation(page->books, "resent: an operator has confirmed the compensation", key);
         assignment->key = arena_copy(&page->books->arena, key);
-        assignment->entry = earlier != NULL ? earlier->entry : compensated_find(page, &handout);
+        assignment->entry =
+            earlier != NULL ? earlier->entry : compensated_find(page, event, &handout);
         assignment->tracked = book_key_check(page, event, &handout, NULL);
         if (assignment->entry == NULL)
             assignment->entry = assignment->tracked;
@@ -165,6 +183,7 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
         entry->is_ruled_out = entry->is_dropped = false;
         entry->lost_with = NULL;
         entry->identity = assignment->identity;
+        entry->items = arena_copy(&page->books->arena, event->items);
         entry->operation = book_operation_of(page, event);
         for (const struct book_doubt *doubt = page->run->doubts; doubt != NULL; doubt = doubt->next)
             entry->is_doubtful |= doubt->step == event->step;
