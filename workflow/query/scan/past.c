@@ -31,7 +31,7 @@ static struct bytes name_in(struct bytes pointer)
     size_t begin = pointer.size;
     while (begin > 0 && pointer.data[begin - 1] != '/')
         begin--;
-    return bytes_of(pointer.data + begin, pointer.size - begin);
+    return begin == 0 ? pointer : bytes_of(pointer.data + begin, pointer.size - begin);
 }
 
 static bool is_number(struct bytes text, uint32_t number)
