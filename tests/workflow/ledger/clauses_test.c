@@ -17,7 +17,8 @@
 #define STEP(name, arguments)                                                                      \
     TASK(name, "call: " EFFECT_APPLY ", with: { " arguments                                        \
                " }, metadata: { pawl: { " EFFECT_COMPENSATION " } }")
-#define REST TASK("rest", "wait: P1D")
+#define REST               TASK("rest", "wait: P1D")
+#define COMPENSATE_AND_END TASK("back", "call: pawl.compensate, then: end")
 #define OUTCOME(item, failed)                                                                      \
     STEP("sum", "count: 1, outcomes: [ { item: " #item ", failed: " #failed " } ]")
 
@@ -193,9 +194,8 @@ static void a_denied_step_is_compensated(bool is_wrong)
     saga_cancel();
 }
 
-#define REUSABLE                                                                                   \
-    "use: { functions: { f: { do: [ inner: { call: " EFFECT_APPLY ", with: { work: /a } } ] } } "  \
-                                                                  "}\n"
+#define INNER    TASK("inner", "call: " EFFECT_APPLY ", with: { work: /a }")
+#define REUSABLE "use: { functions: { f: { do: [ " INNER " ] } } }\n"
 
 /* The compensation has the key of the call, and the operator's arguments name no effect. */
 static void a_reusable_task_with_an_operators_arguments_is_not_compensated(bool is_wrong)
@@ -208,6 +208,22 @@ static void a_reusable_task_with_an_operators_arguments_is_not_compensated(bool 
     operate(CONTROL_RETRY);
     (is_wrong ? step_complete : succeed)("/undo");
     STATUS("cancelled");
+}
+
+/* `b` runs again under its key before the compensation reaches it, and is then abandoned. */
+static void a_compensation_omits_a_step_that_is_not_running(bool is_wrong)
+{
+    start(PLAIN DO(FORK(BLOCK("other", STEP("a", "work: /a") COMPENSATE_AND_END)
+                            GUARD(STEP("b", "work: /b") STEP("c", ""), "retry: { delay: PT1S }"))));
+    succeed("/b/");
+    reject("/c/");
+    succeed("/a/");
+
+    hidden_kind = is_wrong ? EV_STEP_HANDED_OUT : 0;
+    driver_advance_ms(1000);
+    follow();
+    succeed("/a/0/undo");
+    STATUS("completed");
 }
 
 /* ---- debts ---- */
@@ -589,6 +605,8 @@ int main(void)
         REJECTS(a_denied_step_is_compensated, "phantom"),
         REJECTS(a_reusable_task_with_an_operators_arguments_is_not_compensated,
                 "hidden: a step has failed"),
+        REJECTS(a_compensation_omits_a_step_that_is_not_running,
+                "interrupted: a compensation has left"),
         REJECTS(a_cancel_omits_a_compensation, "owed"),
         REJECTS(a_cancel_omits_the_work_of_a_child, "owed"),
         REJECTS(a_fork_omits_an_inherited_compensation, "owed"),

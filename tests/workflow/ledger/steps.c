@@ -192,6 +192,9 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
             entry_describe(page, entry, event->task);
         entry->has_result |= entry->is_decided;
         entry->is_current = entry->is_due = entry->is_decided = entry->had_incident = false;
+
+        /* The compensation of another branch leaves a step that is running again. */
+        entry->is_owed &= !page->run->compensates_widely;
     } else if (entry->run == page->run) {
         book_compensation_follow(page->books, entry);
     }
