@@ -106,6 +106,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, attempt_timeout_us, 100, FIELD_U64),
     FIELD(struct step_row, attempt_due_us, 101, FIELD_U64),
     FIELD(struct step_row, attempt_timer, 102, FIELD_U32),
+    FIELD(struct step_row, may_repeat_child, 103, FIELD_BOOL),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);

@@ -184,6 +184,7 @@ struct step_row {
     uint8_t empty_segment;
     uint8_t nature;        /* enum step_nature */
     bool is_workless;      /* its child has failed without leaving any work */
+    bool may_repeat_child; /* its next dispatch may repeat the work of its child */
     struct task_name name; /* of its task */
     struct bytes human;    /* struct human_task, encoded, while it has rows in the inbox */
     struct bytes items;    /* as in struct journal_event; gone once the step has ended */

@@ -184,6 +184,65 @@ static void test_a_cancel_reaches_a_continued_child_until_the_parent_commits(voi
                      commits ? PAWL_OK : PAWL_E_STALE);
 }
 
+/* The child fails after its commit. Its parent is paused, so a retry does not reach it yet. */
+static struct id128 fail_the_child_of_a_paused_run(void)
+{
+    driver_deploy(KID(SAGA("a") TASK("keep", "call: pawl.commit") WORK("b")));
+    steps_start(SAFE DO(CHILD("k", "kid") WORK("c")));
+    step_complete("/a/");
+    step_fail("/b/", 400);
+    DISPATCHED("a b");
+    ACCEPTED(CONTROL_PAUSE);
+    return step_find("/b/")->handout.run;
+}
+
+static void test_a_resume_does_not_replace_a_child_that_was_cancelled_since_the_retry(void **state)
+{
+    (void)state;
+    const struct id128 child = fail_the_child_of_a_paused_run();
+    ACCEPTED(CONTROL_RETRY);
+    assert_int_equal(child_control(child, (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
+
+    ACCEPTED(CONTROL_RESUME);
+    DISPATCHED("");
+    INCIDENTS("fault");
+    REJECTED("would repeat work", CONTROL_RETRY);
+
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
+    step_complete("/a/");
+    step_complete("/b/");
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("c"), .new_id = BYTES_LITERAL("copy"));
+    DISPATCHED("a b c c");
+}
+
+static void test_a_resume_replaces_a_child_whose_repetition_the_retry_has_accepted(void **state)
+{
+    (void)state;
+    const struct id128 child = fail_the_child_of_a_paused_run();
+    assert_int_equal(child_control(child, (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
+    DISPATCHED("");
+
+    ACCEPTED(CONTROL_RESUME);
+    DISPATCHED("a");
+}
+
+/* The acceptance covers one attempt. */
+static void test_a_resume_asks_again_about_the_next_child(void **state)
+{
+    test_a_resume_replaces_a_child_whose_repetition_the_retry_has_accepted(state);
+    step_complete("/a/");
+    step_fail("/b/", 400);
+    const struct id128 child = step_find("/b/")->handout.run;
+    ACCEPTED(CONTROL_PAUSE);
+    ACCEPTED(CONTROL_RETRY);
+    assert_int_equal(child_control(child, (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
+
+    ACCEPTED(CONTROL_RESUME);
+    DISPATCHED("b");
+    INCIDENTS("fault");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -199,6 +258,9 @@ int main(void)
         CASE(test_a_child_cannot_continue_after_it_has_answered_its_compensation),
         AT(test_a_cancel_reaches_a_continued_child_until_the_parent_commits, 0),
         AT(test_a_cancel_reaches_a_continued_child_until_the_parent_commits, 1),
+        CASE(test_a_resume_does_not_replace_a_child_that_was_cancelled_since_the_retry),
+        CASE(test_a_resume_replaces_a_child_whose_repetition_the_retry_has_accepted),
+        CASE(test_a_resume_asks_again_about_the_next_child),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -121,9 +121,14 @@ enum pawl_error wf_child_standing(struct decide *decide, const struct run_row *c
 
 /* ---- work that a new child would repeat ---- */
 
+static bool accepts_repetition(const struct command *command)
+{
+    return command->kind == CMD_CONTROL && command->control.repeats;
+}
+
 static bool forbids_repetition(const struct decide *decide)
 {
-    return decide->context->level >= LEVEL_OUTCOMES && !decide->command->control.repeats &&
+    return decide->context->level >= LEVEL_OUTCOMES && !accepts_repetition(decide->command) &&
            !WF_MUTANT(CHILD_REPEATED);
 }
 
@@ -195,23 +200,49 @@ static void recorded_find(const struct run *run, const struct token *token, stru
             repeated_add(found, token->row.awaited.session);
 }
 
+static enum pawl_error token_stop(struct decide *decide, struct run *run, struct token *token,
+                                  bool *is_stopped_out)
+{
+    struct repeated found = {.count = 0};
+    if (run->reliving != NULL)
+        recorded_find(run, token, &found);
+    else
+        TRY(wf_repeated_find(decide, run->id, &token->row.awaited, &found));
+    *is_stopped_out = found.count > 0;
+    if (!*is_stopped_out)
+        return PAWL_OK;
+
+    const struct bytes reason = wf_repeated_describe(decide, &found);
+    (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN, "%.*s", (int)reason.size,
+                   (const char *)reason.data);
+    decide->fault.is_final = true;
+    TRY(wf_fault_pack(decide, token->row.awaited.pointer));
+    return wf_halt_with_incident(decide, run, token, reason);
+}
+
 enum pawl_error wf_repeated_stop(struct decide *decide, struct run *run)
 {
-    for (struct token *token = run->tokens; token != NULL; token = token->next) {
-        struct repeated found = {.count = 0};
-        if (run->reliving != NULL)
-            recorded_find(run, token, &found);
-        else
-            TRY(wf_repeated_find(decide, run->id, &token->row.awaited, &found));
-        if (found.count == 0)
-            continue;
-        const struct bytes reason = wf_repeated_describe(decide, &found);
-        (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN, "%.*s", (int)reason.size,
-                       (const char *)reason.data);
-        decide->fault.is_final = true;
-        TRY(wf_fault_pack(decide, token->row.awaited.pointer));
-        TRY(wf_halt_with_incident(decide, run, token, reason));
-    }
+    bool is_stopped;
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        TRY(token_stop(decide, run, token, &is_stopped));
+    return PAWL_OK;
+}
+
+void wf_repeated_postpone(const struct decide *decide, struct step_row *step)
+{
+    step->may_repeat_child |= step->is_child && accepts_repetition(decide->command);
+}
+
+enum pawl_error wf_repeated_check_again(struct decide *decide, struct run *run, struct token *token,
+                                        bool *is_stopped_out)
+{
+    struct step_row *step = &token->row.awaited;
+    *is_stopped_out = false;
+    if (!step->may_repeat_child && decide->context->level >= LEVEL_RESUMED_CHILDREN)
+        TRY(token_stop(decide, run, token, is_stopped_out));
+
+    if (!*is_stopped_out) /* both describe the attempt that is now replaced */
+        step->is_workless = step->may_repeat_child = false;
     return PAWL_OK;
 }
 

@@ -39,6 +39,12 @@ MUST_USE enum pawl_error wf_repeated_find(struct decide *decide, struct id128 ru
 struct bytes wf_repeated_describe(struct decide *decide, const struct repeated *found);
 /* Opens an incident at each such step of a reopened run. */
 MUST_USE enum pawl_error wf_repeated_stop(struct decide *decide, struct run *run);
+/* A pause delays the retry of a step. The step remembers if the command accepts a repetition. */
+void wf_repeated_postpone(const struct decide *decide, struct step_row *step);
+/* The token's step is about to be dispatched again. Opens an incident instead if its child has
+ * become such a one meanwhile, and nobody has accepted that. */
+MUST_USE enum pawl_error wf_repeated_check_again(struct decide *decide, struct run *run,
+                                                 struct token *token, bool *is_stopped_out);
 
 /* Finds the effect that keeps a policy from replacing a child of the run, or EFFECT_UNSTATED. A
  * running at-most-once step of the child or of a descendant counts as unknown. */

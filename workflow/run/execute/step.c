@@ -21,6 +21,7 @@
 #include "workflow/run/eval/observer.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/execute/child.h"
+#include "workflow/run/execute/family.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/repetition/try_guard.h"
@@ -383,19 +384,30 @@ static enum pawl_error offer_slowly(struct decide *decide, struct run *run, stru
     return wf_step_hand_out(decide, run, token, step, session);
 }
 
+static bool is_cancelled(const struct run *run, const struct step_row *step)
+{
+    return run->row.code.count > 0 && code_holds_step(&run->row, step);
+}
+
+/* A pause, a drain or the cancel of a function keeps the step from being dispatched. */
+static bool is_held_back(const struct run *run, const struct token *token,
+                         const struct step_row *step)
+{
+    return (run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
+           token_row_is_frozen(&token->row) || is_cancelled(run, step);
+}
+
 enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct token *token,
                               struct step_row *step)
 {
     struct id128 session;
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     const struct bytes type = step_type_name(run->row.namespace_name, step->type, room);
-    const bool is_cancelled = run->row.code.count > 0 && code_holds_step(&run->row, step);
-    if (step->is_human && !run->row.is_held && !is_cancelled) {
+    if (step->is_human && !run->row.is_held && !is_cancelled(run, step)) {
         TRY(wf_human_open(decide, run, token, step));
         return wf_step_put(decide, run, token, step);
     }
-    if ((run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) || run->reliving != NULL ||
-        token_row_is_frozen(&token->row) || is_cancelled) {
+    if (is_held_back(run, token, step) || run->reliving != NULL) {
         wf_step_become(step, STEP_HELD);
         return wf_step_put(decide, run, token, step);
     }
@@ -495,8 +507,16 @@ enum pawl_error wf_step_repeat(struct decide *decide, struct run *run, struct to
 {
     if (step_state_of(&token->row.awaited) == STEP_SHELVED)
         TRY(wf_step_reopen(decide, run, token));
+
+    bool is_stopped = false;
+    if (is_held_back(run, token, &token->row.awaited))
+        wf_repeated_postpone(decide, &token->row.awaited);
+    else
+        TRY(wf_repeated_check_again(decide, run, token, &is_stopped));
+    if (is_stopped)
+        return PAWL_OK;
+
     struct step_row step = token->row.awaited;
-    step.is_workless = false;
     return wf_step_offer(decide, run, token, &step);
 }
 
