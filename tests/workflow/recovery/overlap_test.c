@@ -243,6 +243,49 @@ static void test_a_resume_asks_again_about_the_next_child(void **state)
     INCIDENTS("fault");
 }
 
+/* `w` runs `kid`, whose own child fails after its commit. */
+static struct id128 fail_the_grandchild_of_a_paused_run(void)
+{
+    driver_deploy(DRIVER_HEAD("leaf", "1.0.0", "")
+                      DO(SAGA("a") TASK("keep", "call: pawl.commit") WORK("b")));
+    driver_deploy(KID(WORK("x") CHILD("l", "leaf") WORK("y")));
+    steps_start(SAFE DO(CHILD("k", "kid")));
+    step_complete("/x/");
+    step_complete("/a/");
+    step_fail("/b/", 400);
+    DISPATCHED("x a b");
+    ACCEPTED(CONTROL_PAUSE);
+    return step_find("/b/")->handout.run;
+}
+
+static void test_a_resume_passes_an_accepted_repetition_on_to_the_child(void **state)
+{
+    (void)state;
+    const struct id128 leaf = fail_the_grandchild_of_a_paused_run();
+    assert_int_equal(child_control(leaf, (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
+
+    ACCEPTED(CONTROL_RESUME);
+    DISPATCHED("a");
+}
+
+static void test_a_child_can_skip_the_grandchild_at_which_a_resume_has_stopped(void **state)
+{
+    (void)state;
+    const struct id128 leaf = fail_the_grandchild_of_a_paused_run();
+    ACCEPTED(CONTROL_RETRY);
+    assert_int_equal(child_control(leaf, (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
+    ACCEPTED(CONTROL_RESUME);
+    INCIDENTS("fault");
+
+    const struct id128 kid = step_find("/x/")->handout.run;
+    assert_int_equal(child_control(kid, (struct msg_control){.act = CONTROL_SKIP}), PAWL_OK);
+    ACCEPTED(CONTROL_RETRY);
+    step_complete("/y/");
+    DISPATCHED("y");
+    STATUS("completed");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -261,6 +304,8 @@ int main(void)
         CASE(test_a_resume_does_not_replace_a_child_that_was_cancelled_since_the_retry),
         CASE(test_a_resume_replaces_a_child_whose_repetition_the_retry_has_accepted),
         CASE(test_a_resume_asks_again_about_the_next_child),
+        CASE(test_a_resume_passes_an_accepted_repetition_on_to_the_child),
+        CASE(test_a_child_can_skip_the_grandchild_at_which_a_resume_has_stopped),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -140,8 +140,6 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
         wf_step_become(&token->row.awaited, STEP_HELD);
     if (!token->row.awaited.is_child) /* no worker has had it under the key of this run */
         token->row.awaited.fence = (struct msg_fence){.index = 0};
-    else /* a fork starts the child again */
-        token->row.awaited.may_repeat_child = true;
     return PAWL_OK;
 }
 

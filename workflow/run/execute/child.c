@@ -503,8 +503,8 @@ enum pawl_error wf_child_send(struct decide *decide, struct run *run, const stru
                                     .links = run->row.parent.links,
                                     .priority = run->row.priority};
     errand.type = step->type;
-    errand.repeats = errand.kind == ERRAND_RETRY && decide->command->kind == CMD_CONTROL &&
-                     decide->command->control.repeats;
+    errand.repeats = errand.kind == ERRAND_RETRY &&
+                     (step->may_repeat_child || wf_accepts_repetition(decide->command));
     if (errand.kind == ERRAND_START) {
         errand.child_id = chosen_id(run, token);
         errand.value = step->arguments;

@@ -60,6 +60,13 @@ static bool awaits_child(const struct step_row *step, const struct run_row *chil
     return step->is_child && id128_equal(step->session, child->request) && !has_answered;
 }
 
+/* The step has failed, or its retry is pending or has stopped before it reached the child. */
+static bool is_between_attempts(const struct run_row *row, const struct step_row *step)
+{
+    return step_state_of(step) == STEP_SHELVED ||
+           (run_status_is_open(row->status) && step_state_of(step) == STEP_HELD && !step->is_undo);
+}
+
 /* The run has failed while it waited for that child, and no other run has taken its place. */
 static enum pawl_error is_failed_at(struct decide *decide, struct id128 id,
                                     const struct run_row *row, const struct run_row *child,
@@ -69,8 +76,8 @@ static enum pawl_error is_failed_at(struct decide *decide, struct id128 id,
     struct id128 newest;
     *is_so_out = false;
     for (size_t i = 0; i < row->tokens.count; i++)
-        *is_so_out |= step_state_of(&tokens[i].awaited) == STEP_SHELVED &&
-                      awaits_child(&tokens[i].awaited, child);
+        *is_so_out |=
+            is_between_attempts(row, &tokens[i].awaited) && awaits_child(&tokens[i].awaited, child);
     if (row->status != RUN_FAULTED || !id128_is_none(row->heir))
         return PAWL_OK;
     const enum pawl_error error =
@@ -121,14 +128,14 @@ enum pawl_error wf_child_standing(struct decide *decide, const struct run_row *c
 
 /* ---- work that a new child would repeat ---- */
 
-static bool accepts_repetition(const struct command *command)
+bool wf_accepts_repetition(const struct command *command)
 {
     return command->kind == CMD_CONTROL && command->control.repeats;
 }
 
 static bool forbids_repetition(const struct decide *decide)
 {
-    return decide->context->level >= LEVEL_OUTCOMES && !accepts_repetition(decide->command) &&
+    return decide->context->level >= LEVEL_OUTCOMES && !wf_accepts_repetition(decide->command) &&
            !WF_MUTANT(CHILD_REPEATED);
 }
 
@@ -230,19 +237,23 @@ enum pawl_error wf_repeated_stop(struct decide *decide, struct run *run)
 
 void wf_repeated_postpone(const struct decide *decide, struct step_row *step)
 {
-    step->may_repeat_child |= step->is_child && accepts_repetition(decide->command);
+    step->may_repeat_child |= step->is_child && wf_accepts_repetition(decide->command);
 }
 
 enum pawl_error wf_repeated_check_again(struct decide *decide, struct run *run, struct token *token,
                                         bool *is_stopped_out)
 {
+    const struct command *command = decide->command;
     struct step_row *step = &token->row.awaited;
+
+    /* A fork starts the unfinished children of its original again. */
+    const bool is_forking = run->reliving == NULL && command->kind == CMD_CONTROL &&
+                            command->control.act == CONTROL_FORK;
     *is_stopped_out = false;
-    if (!step->may_repeat_child && decide->context->level >= LEVEL_RESUMED_CHILDREN)
+    if (!step->may_repeat_child && !is_forking && decide->context->level >= LEVEL_RESUMED_CHILDREN)
         TRY(token_stop(decide, run, token, is_stopped_out));
 
-    if (!*is_stopped_out) /* both describe the attempt that is now replaced */
-        step->is_workless = step->may_repeat_child = false;
+    step->is_workless &= *is_stopped_out; /* it describes the attempt that is now replaced */
     return PAWL_OK;
 }
 

@@ -32,6 +32,7 @@ struct repeated {
     char names[REPEATED_NAMED_MAX * 38];
 };
 
+bool wf_accepts_repetition(const struct command *command);
 /* Adds those that another attempt of the run's step would replace, at any depth, unless the
  * operator's command accepts the repetition. */
 MUST_USE enum pawl_error wf_repeated_find(struct decide *decide, struct id128 run,

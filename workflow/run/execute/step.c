@@ -247,6 +247,7 @@ enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct 
     }
     TRY(step->is_child ? wf_child_send(decide, run, token, step)
                        : handout_put(decide, run, number, step));
+    step->may_repeat_child = false;
     struct journal_event event = {.kind = EV_STEP_HANDED_OUT,
                                   .task = step->pointer,
                                   .original_task = step->name.pointer,
