@@ -139,6 +139,32 @@ static enum pawl_error child_control(struct id128 child, struct msg_control cont
     return driver_control("", control);
 }
 
+/* The run fails during a compensation that then wins the race. The retry dispatches the child's
+ * step and abandons it in one decision. At position 1, that step has a new child. */
+static void test_forks_replay_a_child_that_was_abandoned_as_it_was_retried(void **state)
+{
+    driver_deploy(KID(SAGA("a") WORK("b")));
+    steps_start(PLAIN DO(RACE(BLOCK("other", SAGA("x") COMPENSATE) CHILD("k", "kid")) WORK("c")));
+    step_complete("/x/");
+    step_complete("/a/");
+    step_fail("/b/", 400);
+    step_complete("/x/0/undo");
+    STATUS("faulted");
+    if (steps_position(state) == 1) {
+        const struct msg_control cancel = {.act = CONTROL_CANCEL};
+        assert_int_equal(child_control(step_find("/b/")->handout.run, cancel), PAWL_OK);
+        step_complete("/a/0/undo");
+    }
+
+    ACCEPTED(CONTROL_RETRY);
+    const char *compensations = driver_show("w", "[.compensations[].task]");
+    for (int i = 0; i < 2; i++) {
+        step_complete("/c/");
+        ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("c"));
+        SHOWS("[.compensations[].task]", compensations);
+    }
+}
+
 /* The quarantine delays the child's answer, that it has nothing to compensate, until the parent has
  * timed out. The child would not keep the compensations of further work. */
 static void test_a_child_cannot_continue_after_it_has_answered_its_compensation(void **state)
@@ -298,6 +324,8 @@ int main(void)
         CASE(test_a_step_that_a_retry_would_repeat_is_not_compensated),
         CASE(test_a_drain_keeps_the_compensation_that_is_running),
         CASE(test_forks_replay_a_child_that_was_abandoned_as_it_started),
+        AT(test_forks_replay_a_child_that_was_abandoned_as_it_was_retried, 0),
+        AT(test_forks_replay_a_child_that_was_abandoned_as_it_was_retried, 1),
         CASE(test_a_child_cannot_continue_after_it_has_answered_its_compensation),
         AT(test_a_cancel_reaches_a_continued_child_until_the_parent_commits, 0),
         AT(test_a_cancel_reaches_a_continued_child_until_the_parent_commits, 1),

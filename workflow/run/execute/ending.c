@@ -28,18 +28,24 @@
 
 enum { ENDING_FUEL = EXPRESSION_FUEL / 4 }; /* at least, to note how to undo a step */
 
-/* A replay reaches the start of a child only after the decision that has also abandoned it. */
+/* A replay reaches the start or retry of a child only after the decision that has also abandoned
+ * it. A retry may have replaced the child. */
 static enum pawl_error child_recall(struct decide *decide, struct run *run, uint32_t number,
                                     struct step_row *step)
 {
     const struct list *list = &run->reliving->record->events;
     const struct journal_event *events = list->elements;
-    for (size_t i = 0; i < list->count && id128_is_none(step->session); i++)
-        if (events[i].kind == EV_STEP_HANDED_OUT && events[i].step == number) {
+    for (size_t i = 0; i < list->count && !step_was_out(step); i++) {
+        if (events[i].step != number)
+            continue;
+        if (events[i].kind == EV_STEP_ABANDONED) /* a later dispatch is that of the next attempt */
+            break;
+        if (events[i].kind == EV_STEP_HANDED_OUT) {
             step->fence = events[i].fence;
             step->session = events[i].session;
             TRY(wf_journal(decide, run, &events[i])); /* a fork of this fork needs it too */
         }
+    }
     return PAWL_OK;
 }
 
