@@ -298,6 +298,26 @@ static void decision_show(struct play *play, const struct command *command,
     }
 }
 
+/* A parent cancels its child by a timer. Like an operator's cancel, that ends a pause. */
+static void cancels_follow(struct play *play, const struct decision *decision)
+{
+    struct arena arena = {.limit = 0};
+    for (size_t i = 0; i < decision->write_count; i++) {
+        const struct row_write *write = &decision->writes[i];
+        struct journal_record record;
+        if (write->table != TABLE_JOURNAL || write->is_deleted ||
+            journal_record_read(write->value, &arena, &record) != PAWL_OK)
+            continue;
+
+        const struct journal_event *first = record.events.elements;
+        struct controlled *controlled = play_controlled(play, record.run);
+        if (controlled != NULL && record.events.count > 0 && first->kind == EV_CONTROLLED &&
+            bytes_equal(first->type, BYTES_LITERAL("cancel")))
+            controlled->is_paused = false;
+    }
+    arena_done(&arena);
+}
+
 static void records_follow(struct play *play, const struct decision *decision)
 {
     const struct view view = world_view(&play->world);
@@ -361,6 +381,8 @@ const struct decision *play_decide(struct play *play, const struct command *comm
     const struct decision *decision = world_decide(&play->world, command);
     if (play->is_shown)
         decision_show(play, command, decision);
+    if (command->kind == CMD_TIMER_FIRE)
+        cancels_follow(play, decision);
     if (decision->rejection != PAWL_OK && decision->rejection != PAWL_E_STALE &&
         decision->write_count > 0)
         (void)play_fail(play, "a rejection wrote something");
