@@ -354,8 +354,14 @@ void world_past(struct world *world, struct command *command)
     const struct bytes body = codec_encode_in(&world->lasting, &schema_control, &command->control);
     struct pawl_diag diag = {.line = 0};
     struct bytes found = {NULL, 0};
+
+    /* As in a node, each search has its own arena. A few long histories would fill `lasting`. */
+    struct arena arena = {.limit = 0};
     command->past.error =
-        wf_query(world->engine, &view, REQUEST_CONTROL, body, &world->lasting, &found, NULL, &diag);
-    command->past.found = found;
+        wf_query(world->engine, &view, REQUEST_CONTROL, body, &arena, &found, NULL, &diag);
+    command->past.found = arena_copy(&world->lasting, found);
+    assert(command->past.found.size == found.size);
+    arena_done(&arena);
+
     command->past.detail = arena_copy(&world->lasting, bytes_string(diag.text));
 }
