@@ -253,7 +253,7 @@ static void test_a_resume_replaces_a_child_whose_repetition_the_retry_has_accept
     DISPATCHED("a");
 }
 
-/* The acceptance covers one attempt. */
+/* The acceptance covers one attempt, also when a fork replays it. */
 static void test_a_resume_asks_again_about_the_next_child(void **state)
 {
     test_a_resume_replaces_a_child_whose_repetition_the_retry_has_accepted(state);
@@ -267,6 +267,12 @@ static void test_a_resume_asks_again_about_the_next_child(void **state)
     ACCEPTED(CONTROL_RESUME);
     DISPATCHED("b");
     INCIDENTS("fault");
+
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
+    step_complete("/a/");
+    step_complete("/b/");
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("c"), .new_id = BYTES_LITERAL("copy"));
+    DISPATCHED("a b c c");
 }
 
 /* `w` runs `kid`, whose own child fails after its commit. */
