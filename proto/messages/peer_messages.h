@@ -129,7 +129,7 @@ enum {
     LEVEL_WAITING_ROWS = 15,       /* a function's waiting operations have their own rows */
     LEVEL_STEP_IDENTITY = 15,      /* the events of one step share an identity */
     LEVEL_RESUMED_CHILDREN = 15,   /* a resume stops at a child whose work it would repeat */
-    RELEASE_LEVEL = 15,
+    RELEASE_LEVEL = 16,
 };
 
 struct msg_peer_hello {

@@ -75,6 +75,7 @@ class Release:
     has_serve: bool = False  # and starters and workflows as code
     has_files: bool = False  # and functions, blocks, compressed values and the run index
     has_keyed_schedules: bool = False  # and shared logins, late reports, functions in Go and Java
+    has_indexed_archives: bool = False  # and `once`, paged functions and maintenance
 
     def __str__(self):
         return self.commit[:8]
@@ -151,6 +152,9 @@ RELEASES = (
             has_services=True, has_serve=True, has_files=True),
     Release('0.6.0', 'f77c673c40a7af0533624d688dbec5fdf383a473', has_gateway=True,
             has_services=True, has_serve=True, has_files=True, has_keyed_schedules=True),
+    Release('0.7.0', '93cd5a3abf54b4e94e4bffe74ff993edff8b45cb', has_gateway=True,
+            has_services=True, has_serve=True, has_files=True, has_keyed_schedules=True,
+            has_indexed_archives=True),
 )
 LAST = RELEASES[-1]
 WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
@@ -158,6 +162,7 @@ WITH_SERVICES = tuple(release for release in RELEASES if release.has_services)
 WITH_SERVE = tuple(release for release in RELEASES if release.has_serve)
 WITH_FILES = tuple(release for release in RELEASES if release.has_files)
 WITH_KEYED_SCHEDULES = tuple(release for release in RELEASES if release.has_keyed_schedules)
+WITH_INDEXED_ARCHIVES = tuple(release for release in RELEASES if release.has_indexed_archives)
 VERSION_9, VERSION_11, VERSION_12 = RELEASES[1:4]
 WITH_ROLLBACK = RELEASES[2:]  # to which max-cluster-version can return
 # The releases that have an SDK in each language.

@@ -105,7 +105,7 @@ IN_0_6 = (
 )
 
 # By the release that they were made after, oldest first.
-AFTER = {'0.4.0': IN_0_5, '0.5.0': IN_0_6, '0.6.0': ()}
+AFTER = {'0.4.0': IN_0_5, '0.5.0': IN_0_6, '0.6.0': (), '0.7.0': ()}
 
 
 def since(release):
