@@ -1,8 +1,17 @@
 """scripts/cluster, which the demo and the benchmarks use."""
 import os
 import subprocess
+import sys
 
 from cluster import ROOT
+
+# Adopts orphans as a container's first process does, but reaps only its own child.
+WITHOUT_REAPING = """
+import ctypes, subprocess, sys
+PR_SET_CHILD_SUBREAPER = 36
+assert ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0
+sys.exit(subprocess.call(sys.argv[1:]))
+"""
 
 
 def _script(test, *words):
@@ -33,3 +42,21 @@ def case_local_cluster(test):
                    refused.returncode == 1 and stranger.is_running(), refused)
     finally:
         _script(test, 'down')
+
+
+def test_a_killed_node_that_stays_a_zombie_counts_as_gone(test):
+    test.defer(_script, test, 'down')
+    commands = """
+        scripts/cluster up "$0" --nodes 1
+        killed=$(cat "$0/n1.pid")
+        scripts/cluster kill "$0" 1
+        grep State: "/proc/$killed/status"
+        scripts/cluster start "$0" 1
+        scripts/cluster leader "$0"
+        scripts/cluster down "$0"
+    """
+    ended = subprocess.run(
+        [sys.executable, '-c', WITHOUT_REAPING, 'bash', '-ec', commands, test.path('c')],
+        cwd=ROOT, capture_output=True, text=True, env=test.environment, timeout=120, check=True)
+
+    assert ended.stdout.splitlines()[1:] == ['1', 'State:\tZ (zombie)', '1']
