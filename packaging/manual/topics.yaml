@@ -528,11 +528,6 @@ reference/cluster.html:
   timeouts: Frequent leader elections; nodes in several zones with high network latency
   why-no-second-cluster-forms: Split brain
 
-reference/separate-programs.html:
-  create-a-cluster: Bootstrap a cluster manually
-  settings-in-the-environment: Configure the server with environment variables
-  logs: Where the server's logs are; structured JSON logging
-
 reference/containers.html:
   top: Run the server with Docker Compose
   the-image: A Dockerfile or official image; run as a non-root user

@@ -232,7 +232,7 @@ def test_orders_finish_after_a_changeover_machine_by_machine(site: Site) -> None
 
     edit(site, {}, nodes=[{'name': one.name, 'host': f'{one.name}.example'}
                           for one in site.machines])
-    site.execute(*blocks('sh', 'reference/separate-programs.md')[-1].splitlines(), COPY)
+    site.execute(*blocks('sh', 'older/separate-programs.md')[-1].splitlines(), COPY)
     for machine in site.machines:
         shop.orders.append(f'before-{machine.name}')
         first.run('pawl --connection till.pawl wf start order '

@@ -27,7 +27,7 @@ This page lists every declaration of the C library. Start with the [guide](c.md)
 | `pawl.h` | Both |
 
 Answers have the fields of the [HTTP API](http-api.md), but libpawl returns some of them under
-[legacy names](legacy-names.md). The comments in the headers list the exact fields.
+[legacy names](../older/legacy-names.md). The comments in the headers list the exact fields.
 """
 ERRORS = """\
 `enum pawl_error` has the [error codes](errors.md), and `PAWL_OK` is 0. A `struct pawl_diag`
@@ -58,8 +58,8 @@ def inline(text):
 def answer_link(schema):
     if f'# {schema}\n' not in (ROOT / 'docs/reference/http-api.md').read_text():
         sys.exit(f'a header names {schema}, which is no schema of the HTTP API')
-    return (f'Answer: [{schema}](http-api.md#{schema.lower()}), with '
-            '[legacy names](legacy-names.md).')
+    return (f'Answer: [{schema}](http-api.md#{schema.lower()}), with\n'
+            '[legacy names](../older/legacy-names.md).')
 
 
 def prose(comment):

@@ -40,7 +40,9 @@ def broken_links(pages):
 
 def unlisted_pages(source):
     index = source / "docs/README.md"
-    text = index.read_text()
+    # That folder has an index of its own, which keeps its pages out of the site's navigation.
+    older = (source / "docs/older/README.md").read_text()
+    text = index.read_text() + older.replace("](", "](older/")
     names = [str(page.relative_to(index.parent)) for page in index.parent.rglob("*.md")
              if page != index and not has_moved(page)]
     names += [f"../examples/{path.name}" for path in source.glob("examples/[a-z]*/")

@@ -61,13 +61,19 @@ def test_it_knows_other_words_for_a_subject() -> None:
                    'tenancy': ['guides/rate-limits.html#quotas']}) == {}
 
 
-def test_the_frozen_api_and_the_internals_come_last() -> None:
+def test_the_internals_come_last() -> None:
     found = search(['deterministic', 'LMDB', 'workflows with uses'], count=20)
     assert found['LMDB'][-1].startswith('internals/')
 
     for query, hits in found.items():
-        are_last = [hit.startswith(('internals/', 'reference/workflow-uses.')) for hit in hits]
+        are_last = [hit.startswith(('internals/', 'older/')) for hit in hits]
         assert are_last == sorted(are_last) and not are_last[0], (query, hits)
+
+
+def test_of_older_behaviour_it_has_only_the_index() -> None:
+    index = json.loads(Path(ROOT, 'build/manual/search/search_index.json').read_text())
+    pages = {section['location'].partition('#')[0] for section in index['docs']}
+    assert {page for page in pages if page.startswith('older/')} == {'older/index.html'}
 
 
 @pytest.mark.slow

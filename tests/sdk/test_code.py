@@ -258,7 +258,7 @@ def wait_deployed(programs, name):
 
 @each_language
 def test_the_reference_page(test, programs, language):
-    page, python = 'docs/reference/workflow-uses.md', test.path('order.py')
+    page, python = 'docs/older/workflow-uses.md', test.path('order.py')
     test.write('order.py', '\n'.join(blocks(page, 'python')))
     script = blocks(page, 'ts')[0].replace('<number, string>', '').replace(': number', '')
     test.write('order.mjs', script.replace('pawl-sdk', f'{ROOT}/sdk/typescript/dist/index.js'))

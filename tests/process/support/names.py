@@ -16,9 +16,10 @@ TABLE_HEAD = """\
 PAGE_HEAD = """\
 # Legacy names
 
-The names of the [HTTP API](http-api.md) are the standard names. The SDKs, the console, this manual
-and the tables of `pawl` use them. Some fields and values also have a legacy name. For example,
-`pawl -o json` prints the field `finishedAt` as `endedAt`, unless you ask for the standard names:
+The names of the [HTTP API](../reference/http-api.md) are the standard names. The SDKs, the console,
+this manual and the tables of `pawl` use them. Some fields and values also have a legacy name. For
+example, `pawl -o json` prints the field `finishedAt` as `endedAt`, unless you ask for the standard
+names:
 
 | Interface | Default | Standard names |
 |---|---|---|
@@ -38,7 +39,7 @@ These legacy names are accepted, too:
 |---|---|---|
 | `id`, `started`, `ended` | `@workflowId`, `@startedAt`, `@finishedAt` | A query |
 | `failed` | `faulted` | The status in a query or a filter |
-| `undone` | `compensations` | `expect` in a [scenario](authoring.md) |
+| `undone` | `compensations` | `expect` in a [scenario](../reference/authoring.md) |
 | `pawl node compact` | `pawl node defragment` | The command line |
 | `pawl worker drain --over` | `pawl worker resume` | The command line |
 
@@ -138,7 +139,7 @@ def render_page(table: dict[str, list[Name]]) -> str:
 
     def place(schema: str) -> str:
         if schema in published:
-            return f'[{schema}](http-api.md#{schema.lower()})'
+            return f'[{schema}](../reference/http-api.md#{schema.lower()})'
         return f'`{inline[schema][1]}` of {place(inline[schema][0])}'
 
     places: dict[tuple[bool, str, str], list[str]] = {}
@@ -158,7 +159,7 @@ def render_page(table: dict[str, list[Name]]) -> str:
 def generated_files() -> dict[pathlib.Path, str]:
     table = read_table()
     return {ROOT / 'programs/common/vocabulary/names.def': render_table(table),
-            ROOT / 'docs/reference/legacy-names.md': render_page(table)}
+            ROOT / 'docs/older/legacy-names.md': render_page(table)}
 
 
 if __name__ == '__main__':

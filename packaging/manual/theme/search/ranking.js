@@ -13,13 +13,13 @@ const DAMPING = 0.7; // an exponent, so that one rare word does not outweigh the
 // Examples other than the patterns, and long lists that mention everything.
 const BACKGROUND = [
   /^source\/(?!examples\/patterns\/)|^index/,
-  /^reference\/(alerts|functions|http-api|legacy-names|library|older-upgrades|reasons)\./,
+  /^reference\/(alerts|functions|http-api|library|reasons)\./,
   /^concepts\.html#coming-from/,
   /^operating\/(alerts\.|upgrading\.html#from)/,
 ];
 
-// The internals and the frozen API follow every other hit, however well they match.
-const LAST = /^internals\/|^reference\/workflow-uses\./;
+// The internals and the index of older behaviour follow every other hit, however well they match.
+const LAST = /^(internals|older)\//;
 
 const mean = (numbers) => numbers.reduce((a, b) => a + b) / numbers.length;
 const pageOf = (location) => location.split('#')[0];
