@@ -52,8 +52,9 @@ static bool run_cancel(struct scenario *scenario, struct id128 run)
     return repair_control(scenario, (struct msg_control){.run = run, .act = CONTROL_CANCEL});
 }
 
-/* No cancel reaches a child that an operator has continued, if its family has finished or an
- * ancestor has committed its work. */
+/* Returns whether the run is open although a cancel should have reached it. None reaches a child
+ * that an operator has continued, if an ancestor has completed or was terminated, or if a commit, a
+ * skip or a fork has waived the child's compensation. */
 static bool is_stuck(struct scenario *scenario, struct id128 run)
 {
     struct run_row row = inspect_run(&scenario->world, run);

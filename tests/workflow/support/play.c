@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "tests/workflow/support/sizes.h"
+#include "workflow/run/control/control.h"
 
 const char *const play_versions[VERSIONS] = {"1.0.0", "2.0.0", "3.0.0"};
 
@@ -273,6 +274,19 @@ static bool undo_order_check(struct play *play, const struct decision *decision)
 
 /* ---- Deciding. ---- */
 
+/* Reads the decision's next history record from the write `*at` on. Returns false after the last. */
+static bool record_next(const struct decision *decision, size_t *at, struct arena *arena,
+                        struct journal_record *record_out)
+{
+    while (*at < decision->write_count) {
+        const struct row_write *write = &decision->writes[(*at)++];
+        if (write->table == TABLE_JOURNAL && !write->is_deleted &&
+            journal_record_read(write->value, arena, record_out) == PAWL_OK)
+            return true;
+    }
+    return false;
+}
+
 static void decision_show(struct play *play, const struct command *command,
                           const struct decision *decision)
 {
@@ -280,11 +294,8 @@ static void decision_show(struct play *play, const struct command *command,
            (int)command->kind, pawl_error_name(decision->rejection), decision->write_count,
            decision->handout_count);
     struct arena arena = {.limit = 0};
-    for (size_t i = 0; i < decision->write_count; i++) {
-        struct journal_record record;
-        if (decision->writes[i].table != TABLE_JOURNAL ||
-            journal_record_read(decision->writes[i].value, &arena, &record) != PAWL_OK)
-            continue;
+    struct journal_record record;
+    for (size_t at = 0; record_next(decision, &at, &arena, &record);) {
         const struct journal_event *events = record.events.elements;
         for (size_t k = 0; k < record.events.count; k++)
             printf("    %s %.*s step %u\n", event_name(events[k].kind), (int)events[k].task.size,
@@ -302,17 +313,12 @@ static void decision_show(struct play *play, const struct command *command,
 static void cancels_follow(struct play *play, const struct decision *decision)
 {
     struct arena arena = {.limit = 0};
-    for (size_t i = 0; i < decision->write_count; i++) {
-        const struct row_write *write = &decision->writes[i];
-        struct journal_record record;
-        if (write->table != TABLE_JOURNAL || write->is_deleted ||
-            journal_record_read(write->value, &arena, &record) != PAWL_OK)
-            continue;
-
+    struct journal_record record;
+    for (size_t at = 0; record_next(decision, &at, &arena, &record);) {
         const struct journal_event *first = record.events.elements;
         struct controlled *controlled = play_controlled(play, record.run);
         if (controlled != NULL && record.events.count > 0 && first->kind == EV_CONTROLLED &&
-            bytes_equal(first->type, BYTES_LITERAL("cancel")))
+            wf_control_named(first->type) == CONTROL_CANCEL)
             controlled->is_paused = false;
     }
     arena_done(&arena);
@@ -322,14 +328,10 @@ static void records_follow(struct play *play, const struct decision *decision)
 {
     const struct view view = world_view(&play->world);
     struct arena arena = {.limit = 0};
-    for (size_t i = 0; i < decision->write_count; i++) {
-        const struct row_write *write = &decision->writes[i];
-        struct journal_record record;
-        if (write->table == TABLE_JOURNAL && !write->is_deleted &&
-            journal_record_read(write->value, &arena, &record) == PAWL_OK &&
-            !books_follow(&play->books, &view, &record))
+    struct journal_record record;
+    for (size_t at = 0; record_next(decision, &at, &arena, &record);)
+        if (!books_follow(&play->books, &view, &record))
             (void)play_fail(play, play->books.violation);
-    }
     arena_done(&arena);
     books_straggle(&play->books, 8);
 }
