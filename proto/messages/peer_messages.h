@@ -129,6 +129,7 @@ enum {
     LEVEL_WAITING_ROWS = 15,       /* a function's waiting operations have their own rows */
     LEVEL_STEP_IDENTITY = 15,      /* the events of one step share an identity */
     LEVEL_RESUMED_CHILDREN = 15,   /* a resume stops at a child whose work it would repeat */
+    LEVEL_CHILD_LINKS = 16,        /* no batch continues a child that its parent has given up */
     RELEASE_LEVEL = 16,
 };
 

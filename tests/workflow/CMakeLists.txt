@@ -111,6 +111,8 @@ pawl_test(workflow_attempt_timeout_test SOURCES recovery/attempt_timeout_test.c 
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overlap_test SOURCES recovery/overlap_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_link_test SOURCES recovery/link_test.c recovery/steps.c code/function.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 foreach(part turns operations entities cancel width context arguments fresh_state)
   pawl_test(workflow_code_${part}_test SOURCES code/${part}_test.c code/function.c support/driver.c
     ROOMS workflow LIBRARIES support_workflow)

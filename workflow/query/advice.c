@@ -8,6 +8,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/state/link.h"
 #include "workflow/run/state/outcome.h"
 
 /* Each dry run loads the whole run. */
@@ -244,14 +245,41 @@ static enum pawl_error move_confirm(struct adviser *adviser, const struct task *
     return PAWL_OK;
 }
 
+/* The engine may accept a command that continues such a child, but none is recommended. */
+static enum pawl_error given_up_advise(struct adviser *adviser, enum link_state link,
+                                       struct wait *wait)
+{
+    const struct bytes any = {NULL, 0};
+    struct control_probe retry = {.is_rejected = false}, cancel;
+    TRY(command_probe(adviser, CONTROL_CANCEL, any, &cancel));
+
+    /* Any other rejection would name a way to continue. */
+    if (wf_link_verdict(link, LINK_CONTINUE) == LINK_REJECTS)
+        TRY(command_probe(adviser, CONTROL_RETRY, any, &retry));
+
+    wait->help = HELP_GIVEN_UP;
+    wait->accepted = cancel.is_rejected ? 0 : ACCEPTS_CANCEL;
+    wait->obstacle = retry.reason;
+    wait->obstacle_reason = retry.reason_name;
+    return PAWL_OK;
+}
+
 enum pawl_error advice_for_failure(struct adviser *adviser, struct wait *wait,
                                    const struct token_row **failed_out)
 {
     const struct token_row *failed;
     TRY(rescue_find(adviser, wait, &failed));
+    *failed_out = failed;
+    if (wait->help == HELP_NONE || wait->help == HELP_START || wait->help == HELP_TAKEN)
+        return PAWL_OK;
+
+    enum link_state link;
+    TRY(wf_link_find(&adviser->query->rows, &adviser->run->row, &link));
+    if (wf_link_is_given_up(link))
+        return given_up_advise(adviser, link, wait);
+
     TRY(rescue_confirm(adviser, wait));
     turn_skip_omit(adviser, failed, wait);
-    *failed_out = failed;
     if (wait->help != HELP_MOVE && wait->help != HELP_DATA && wait->help != HELP_RAISE)
         return PAWL_OK;
     return move_confirm(adviser, task_at(adviser, failed), wait);

@@ -259,8 +259,45 @@ static bool needs_sentence(const struct repair_plan *plan)
 {
     const enum wait_help help = plan->wait->help;
     if (plan->repair_count == 0)
-        return help != HELP_OTHER && help != HELP_RAISE;
+        return help != HELP_OTHER && help != HELP_RAISE && help != HELP_GIVEN_UP;
     return help == HELP_TRY && plan->repair_count == 1;
+}
+
+/* A late report of success has a result, with which the child would continue. */
+static enum pawl_error given_up_add(struct choices *choices)
+{
+    if (choices->plan->reported.effect == EFFECT_NONE)
+        TRY(reported_add(choices));
+    direct_add(choices);
+    if ((choices->wait->accepted & ACCEPTS_CANCEL) != 0)
+        add(choices, (struct repair){.operation = "cancel"});
+    return PAWL_OK;
+}
+
+static enum pawl_error all_add(struct choices *choices)
+{
+    const struct repair_plan *plan = choices->plan;
+    const struct wait *wait = choices->wait;
+    choices->is_turn = step_is_turn(&plan->adviser->run->row, &plan->token->awaited) ||
+                       bytes_equal(wait->task, BYTES_LITERAL(CODE_STEP_PATH));
+    const bool may_have_effect =
+        !choices->is_turn && (wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE);
+    TRY(accepted_find(choices));
+    TRY(cause_find(choices));
+
+    if (choices->is_turn) {
+        retry_add(choices, "corrected-code", false);
+    } else {
+        TRY(reported_add(choices));
+        direct_add(choices);
+        if (wait->effect == EFFECT_UNKNOWN)
+            TRY(repetition_add(choices));
+        if (!may_have_effect)
+            TRY(corrections_add(choices));
+    }
+    TRY(acceptance_add(choices));
+    exits_add(choices, may_have_effect);
+    return PAWL_OK;
 }
 
 enum pawl_error choices_find(const struct repair_plan *plan)
@@ -271,25 +308,7 @@ enum pawl_error choices_find(const struct repair_plan *plan)
         return PAWL_OK;
 
     struct choices choices = {.plan = plan, .wait = wait};
-    choices.is_turn = step_is_turn(&plan->adviser->run->row, &plan->token->awaited) ||
-                      bytes_equal(wait->task, BYTES_LITERAL(CODE_STEP_PATH));
-    const bool may_have_effect =
-        !choices.is_turn && (wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE);
-    TRY(accepted_find(&choices));
-    TRY(cause_find(&choices));
-
-    if (choices.is_turn) {
-        retry_add(&choices, "corrected-code", false);
-    } else {
-        TRY(reported_add(&choices));
-        direct_add(&choices);
-        if (wait->effect == EFFECT_UNKNOWN)
-            TRY(repetition_add(&choices));
-        if (!may_have_effect)
-            TRY(corrections_add(&choices));
-    }
-    TRY(acceptance_add(&choices));
-    exits_add(&choices, may_have_effect);
+    TRY(wait->help == HELP_GIVEN_UP ? given_up_add(&choices) : all_add(&choices));
     if (choices.count == 0)
         return PAWL_OK;
 

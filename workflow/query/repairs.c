@@ -144,6 +144,26 @@ static enum pawl_error step_plan(struct repair_plan *plan, bool can_retry)
     return PAWL_OK;
 }
 
+/* A statement without a result is the only repair that does not continue the run. */
+static enum pawl_error given_up_plan(struct repair_plan *plan)
+{
+    const struct step_row *step = &plan->token->awaited;
+    struct query *query = plan->adviser->query;
+    if (!wf_step_has_outcome(step) || step_is_turn(&plan->adviser->run->row, step))
+        return PAWL_OK;
+
+    bool needs_consent;
+    TRY(wf_step_needs_consent(&query->rows, plan->adviser->run->id, plan->token, &needs_consent));
+    TRY(wf_idempotency_key(query->arena, plan->adviser->run->id, step,
+                           &plan->keys[plan->key_count++]));
+    plan->wait->effect = (uint8_t)wf_outcome_rule(step->outcome)->effect;
+
+    if (plan->wait->effect == EFFECT_UNKNOWN ||
+        (needs_consent && plan->wait->effect != EFFECT_DONE))
+        question_add(plan, (struct repair){.key = plan->keys[0]}, false);
+    return PAWL_OK;
+}
+
 /* ---- a `try` that has paused ---- */
 
 static bool has_awaited_child(const struct definition *definition, const struct task *task)
@@ -433,6 +453,9 @@ static enum pawl_error plan_make(struct repair_plan *plan)
         question_add(plan, (struct repair){.needs = "key"}, false);
         return PAWL_OK;
     }
+
+    if (wait->help == HELP_GIVEN_UP)
+        return given_up_plan(plan);
 
     const struct branch_state state = branch_state_of(token);
     if (state.tag == BRANCH_STOPPED && state.cause == STOP_COMPENSATING)

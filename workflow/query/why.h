@@ -34,18 +34,19 @@ enum wait_cause {
  * run/control/move.c).
  */
 enum wait_help {
-    HELP_NONE,  /* nothing, as far as is known */
-    HELP_START, /* nothing: what it had done was undone when it failed */
-    HELP_TAKEN, /* cancel at most: another run has its workflow id, or goes on with its work */
-    HELP_SKIP,  /* retry, skip */
-    HELP_MOVE,  /* retry, move */
-    HELP_SET,   /* retry once its data was set */
-    HELP_DATA,  /* the same, or move */
-    HELP_RAISE, /* move; it would fail again with any data */
-    HELP_NAMED, /* it may have run, and must not twice: skip, or retry if it is named */
-    HELP_UNDO,  /* retry or skip a compensation */
-    HELP_OTHER, /* dry runs contradict those: only what `accepted` lists */
-    HELP_TRY,   /* a step of a paused `try` has `effect`; a move would go to `place` */
+    HELP_NONE,     /* nothing, as far as is known */
+    HELP_START,    /* nothing: what it had done was undone when it failed */
+    HELP_TAKEN,    /* cancel at most: another run has its workflow id, or goes on with its work */
+    HELP_SKIP,     /* retry, skip */
+    HELP_MOVE,     /* retry, move */
+    HELP_SET,      /* retry once its data was set */
+    HELP_DATA,     /* the same, or move */
+    HELP_RAISE,    /* move; it would fail again with any data */
+    HELP_NAMED,    /* it may have run, and must not twice: skip, or retry if it is named */
+    HELP_UNDO,     /* retry or skip a compensation */
+    HELP_OTHER,    /* dry runs contradict those: only what `accepted` lists */
+    HELP_TRY,      /* a step of a paused `try` has `effect`; a move would go to `place` */
+    HELP_GIVEN_UP, /* cancel, or settle without a result: its parent has given it up */
 };
 
 enum { ACCEPTS_RETRY = 1, ACCEPTS_SKIP = 2, ACCEPTS_CANCEL = 4, ACCEPTS_MOVE = 8 };

@@ -427,6 +427,21 @@ static void try_tell(struct teller *teller, const struct wait *wait)
         say(teller, "; cancel runs its compensations");
 }
 
+static const char given_up_note[] =
+    "its parent has given it up, so no workflow would use the result of its remaining tasks";
+
+static void given_up_tell(struct teller *teller, const struct wait *wait)
+{
+    say(teller, "; %s", given_up_note);
+    if (wait->effect == EFFECT_UNKNOWN && !teller->why->lacks_settle)
+        say(teller, "; a step may have taken effect: find out, and settle it without a result");
+
+    if (wait->obstacle.size > 0)
+        accepted_tell(teller, wait);
+    else if ((wait->accepted & ACCEPTS_CANCEL) != 0)
+        say(teller, "; cancel runs its compensations");
+}
+
 /* Only what is not refused there. */
 static void rescue_tell(struct teller *teller, const struct wait *wait)
 {
@@ -440,6 +455,9 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
         return;
     case HELP_TRY:
         try_tell(teller, wait);
+        return;
+    case HELP_GIVEN_UP:
+        given_up_tell(teller, wait);
         return;
     case HELP_UNDO:
         say(teller,
@@ -664,12 +682,18 @@ static void parts_pack(struct teller *teller, struct buffer *out, const struct w
     }
 
     const bool is_explained = wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE;
-    if (wait->help == HELP_OTHER && (wait->accepted & ACCEPTS_RETRY) == 0 && !is_explained) {
+    const bool is_retry_rejected =
+        wait->help == HELP_GIVEN_UP
+            ? wait->obstacle.size > 0
+            : wait->help == HELP_OTHER && (wait->accepted & ACCEPTS_RETRY) == 0;
+    if (is_retry_rejected && !is_explained) {
         buffer_reset(teller->says);
         say(teller, "retry is rejected: ");
         say_bytes(teller, wait->obstacle);
         pack_string(out, buffer_bytes(teller->says));
     }
+    if (wait->help == HELP_GIVEN_UP)
+        pack_text(out, given_up_note);
     if (wait->has_response)
         pack_text(out, "the full history has the service's response, as 'data' of the error");
     if (wait->help == HELP_DATA && wait->items.count > 0 && wait->operation == 0)

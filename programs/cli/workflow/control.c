@@ -176,7 +176,7 @@ static void warning_print(struct bytes answer)
     warning_write(stdout, answer);
 }
 
-static void retry_print(struct bytes answer)
+static void continuation_print(struct bytes answer)
 {
     told(answer);
     warning_write(stderr, answer);
@@ -289,8 +289,9 @@ static printer *printer_of(struct session *session, const struct pawl_control *c
         return next_repair_find(session) == NEXT_ASK_WHY ? migrate_unrepeatable_print : told;
     if (control->act == PAWL_ACT_SETTLE)
         return settle_print;
-    if (control->act == PAWL_ACT_RETRY)
-        return retry_print;
+    if (control->act == PAWL_ACT_RETRY || control->act == PAWL_ACT_SKIP ||
+        control->act == PAWL_ACT_MOVE)
+        return continuation_print;
     return control->act == PAWL_ACT_CANCEL ? cancel_print : told;
 }
 

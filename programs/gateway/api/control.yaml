@@ -444,14 +444,14 @@ components:
             they cannot be computed, leave a part of a path empty, or exceed 256 KiB together.
     SetWarning:
       type: object
-      description: New data does not reach the step, or a settlement or a retry leaves a risk.
+      description: New data does not reach the step, or another repair leaves a risk.
       required: [reason, message]
       properties:
         reason:
           type: string
           description: >-
             `unknown-argument`, `arguments-computed`, `step-accepted`, `not-compensated`,
-            `attempt-started`, `fields-not-computed` or `repeats-step`.
+            `attempt-started`, `fields-not-computed`, `repeats-step` or `child-given-up`.
         message: {type: string}
     ChildWorkflow:
       type: object

@@ -15,7 +15,6 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/advance.h"
-#include "workflow/run/execute/family.h"
 #include "workflow/run/state/visit.h"
 
 enum { REASONS_MAX = 10 };              /* that are told apart */
@@ -69,21 +68,6 @@ static enum pawl_error run_signal(struct decide *decide)
     if (run.row.code.count > 0) /* its function may wait for the signal */
         TRY(wf_advance(decide, &run));
     return wf_run_finish(decide, &run);
-}
-
-/* A child that has failed does not go on where its work was given up, or given to another one. */
-static enum pawl_error run_retry(struct decide *decide)
-{
-    struct run_row row;
-    enum child_standing standing = CHILD_WANTED;
-    TRY(find_run(&decide->changes, decide->command->control.run, &row));
-    if (row.status == RUN_FAULTED)
-        TRY(wf_child_standing(decide, &row, &standing));
-    if (standing == CHILD_UNAWAITED) /* a retry by itself rejects an abandoned one too */
-        return wf_reject(decide, PAWL_E_CONFLICT, REASON(CHILD_NOT_AWAITED),
-                         "its parent workflow has continued or finished without it; retry it "
-                         "individually if you still want its work");
-    return wf_control_once(decide);
 }
 
 /* Finds the key of the step or the compensation at which the token is, or no bytes. */
@@ -150,8 +134,7 @@ static enum pawl_error stopped_repair(struct decide *decide)
                              "whether the step happened, and settle it");
 
     control->key = bytes_of(NULL, 0);
-    return wf_decide_instead(decide, &command,
-                             control->act == CONTROL_RETRY ? run_retry : wf_control_once);
+    return wf_decide_instead(decide, &command, wf_control_once);
 }
 
 static enum pawl_error run_control(struct decide *decide)
@@ -159,7 +142,7 @@ static enum pawl_error run_control(struct decide *decide)
     const struct msg_control *control = &decide->command->control;
     const bool has_key = control->key.size > 0;
     if (control->act == CONTROL_RETRY)
-        return has_key ? stopped_repair(decide) : run_retry(decide);
+        return has_key ? stopped_repair(decide) : wf_control_once(decide);
     if (control->act == CONTROL_SKIP && (has_key || control->task.size == 0))
         return stopped_repair(decide);
     return wf_control_once(decide);

@@ -6,6 +6,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/recovery/halt.h"
@@ -125,6 +126,19 @@ static enum pawl_error frame_renew(struct decide *decide, struct run *run,
                : error;
 }
 
+/* The fork starts the unfinished children of its original again, except those that it has adopted
+ * with their compensations. A branch with an incident keeps its child, so a retry still asks. */
+static void child_forget(const struct run *run, struct token *token)
+{
+    struct step_row *step = &token->row.awaited;
+    if (wf_token_state(token).tag != BRANCH_CALLING || !wf_child_is_former(step) ||
+        wf_undo_of_child(run, step->session) != 0)
+        return;
+
+    step->session = (struct id128){{0}};
+    step->fence = (struct msg_fence){.index = 0};
+}
+
 static enum pawl_error token_renew(struct decide *decide, struct run *run, struct token *token)
 {
     for (uint32_t i = 0; i < token->frame_count; i++) {
@@ -140,6 +154,7 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
         wf_step_become(&token->row.awaited, STEP_HELD);
     if (!token->row.awaited.is_child) /* no worker has had it under the key of this run */
         token->row.awaited.fence = (struct msg_fence){.index = 0};
+    child_forget(run, token);
     return PAWL_OK;
 }
 

@@ -314,7 +314,14 @@ bool wf_has_fault(const struct run *run)
 static enum pawl_error failed_mend(struct decide *decide, struct run *run, const struct act *act)
 {
     TRY(wf_run_reopen(decide, run));
+    const struct bytes link_warning = run->warning.message;
     TRY(act->carry_out(decide, run));
+
+    /* An answer has only one warning, and the command's own must not hide that of the link. */
+    if (link_warning.size > 0 && !bytes_equal(run->warning.message, link_warning))
+        run->warning.message =
+            wf_text(decide, "%.*s; %.*s", TEXT_OF(run->warning.message), TEXT_OF(link_warning));
+
     for (const struct token *token = run->tokens; token != NULL && run->row.is_held;
          token = token->next)
         if (token->may_have_run && branch_place(&token->row) == BRANCH_CALLING)

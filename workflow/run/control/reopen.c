@@ -9,6 +9,7 @@
  * 4. One whose place another has taken can only be cancelled, and undoes what is its own. No two
  * that run have one workflow id: if its own is taken, its run id serves as one from then on.
  */
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
@@ -25,6 +26,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/link.h"
 #include "workflow/run/state/value.h"
 
 static enum pawl_error refuse(struct decide *decide, const struct run *run)
@@ -57,21 +59,58 @@ static const char *rest_hint(bool has_own_undos)
     return has_own_undos ? "; cancel undoes what only this one has done" : "";
 }
 
-/* No ancestor would take the result of an abandoned child, or compensate its further work. */
-static enum pawl_error ancestors_check(struct decide *decide, const struct run *run)
+static enum link_verdict verdict_of(const struct decide *decide, const struct run *run,
+                                    enum link_state state)
 {
-    const struct command *command = decide->command;
-    enum child_standing standing;
-    if (command->control.act == CONTROL_CANCEL || command->parent.step != 0 ||
-        WF_MUTANT(ORPHAN_RETRIED))
+    const uint8_t act = decide->command->control.act;
+    if (act == CONTROL_CANCEL)
+        return wf_link_verdict(state, LINK_CANCEL);
+    if (!run->is_in_batch)
+        return wf_link_verdict(state, LINK_CONTINUE);
+    if (decide->context->level >= LEVEL_CHILD_LINKS)
+        return wf_link_verdict(state, LINK_CONTINUE_IN_BATCH);
+
+    /* Earlier batches restricted only retries, but also below an ancestor that still waits. */
+    if (act != CONTROL_RETRY)
+        return wf_link_verdict(state, LINK_CONTINUE);
+    return state == LINK_AWAITED ? LINK_REJECTS : wf_link_verdict(state, LINK_CONTINUE_IN_BATCH);
+}
+
+static const char *rejection_of(enum link_state state)
+{
+    if (state == LINK_REPORTING)
+        return "the workflow that runs it has not received its failure yet; nothing was changed; "
+               "look at that workflow, and then try again";
+    if (state == LINK_RELEASED)
+        return "the workflow that ran it has continued or finished without it, and would not "
+               "compensate its further work; nothing was changed; fork it to do that work in an "
+               "independent workflow";
+    return "its parent workflow has continued or finished without it; repair it individually if "
+           "you still want its work";
+}
+
+static enum pawl_error link_check(struct decide *decide, struct run *run)
+{
+    const bool is_from_parent = decide->command->parent.step != 0; /* which renews the link */
+    if (is_from_parent || WF_MUTANT(ORPHAN_RETRIED))
         return PAWL_OK;
-    TRY(wf_child_standing(decide, &run->row, &standing));
-    if (standing != CHILD_ABANDONED)
-        return PAWL_OK;
-    return wf_reject(decide, PAWL_E_CONFLICT, REASON(CHILD_NOT_AWAITED),
-                     "the workflow that ran it has continued or finished without it, and would "
-                     "not compensate its further work; nothing was changed; fork it to do that "
-                     "work in an independent workflow");
+
+    enum link_state state;
+    TRY(wf_link_find(&decide->changes, &run->row, &state));
+    switch (verdict_of(decide, run, state)) {
+    case LINK_ACCEPTS:
+        break;
+    case LINK_WARNS:
+        run->warning.reason = "child-given-up";
+        run->warning.message =
+            BYTES_LITERAL("its parent workflow has continued or finished without it, but this "
+                          "command runs its remaining tasks; no workflow will use their result");
+        break;
+    case LINK_REJECTS:
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(CHILD_NOT_AWAITED), "%s",
+                         rejection_of(state));
+    }
+    return PAWL_OK;
 }
 
 /* No other run counts on what this one has, when it goes on. */
@@ -191,7 +230,7 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
                          "hand; nothing was changed; start a new workflow");
     TRY(heir_settle(decide, run, (enum control_act)decide->command->control.act));
     TRY(name_take(decide, run));
-    TRY(ancestors_check(decide, run));
+    TRY(link_check(decide, run));
     if (!run_keeps_request(&run->row))
         TRY(wf_request_unexpire(decide, run->row.request, run->row.ended_us));
     run->failed = (struct list){NULL, 0};

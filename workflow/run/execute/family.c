@@ -52,80 +52,6 @@ enum pawl_error wf_children_have_work(struct decide *decide, struct id128 run,
     return PAWL_OK;
 }
 
-/* A child that has answered its compensation keeps none for further work, even if the answer came
- * too late for the parent's step. */
-static bool awaits_child(const struct step_row *step, const struct run_row *child)
-{
-    const bool has_answered = step->is_undo && child->parent.step == 0;
-    return step->is_child && id128_equal(step->session, child->request) && !has_answered;
-}
-
-/* The step has failed, or its retry is pending or has stopped before it reached the child. */
-static bool is_between_attempts(const struct run_row *row, const struct step_row *step)
-{
-    return step_state_of(step) == STEP_SHELVED ||
-           (run_status_is_open(row->status) && step_state_of(step) == STEP_HELD && !step->is_undo);
-}
-
-/* The run has failed while it waited for that child, and no other run has taken its place. */
-static enum pawl_error is_failed_at(struct decide *decide, struct id128 id,
-                                    const struct run_row *row, const struct run_row *child,
-                                    bool *is_so_out)
-{
-    const struct token_row *tokens = row->tokens.elements;
-    struct id128 newest;
-    *is_so_out = false;
-    for (size_t i = 0; i < row->tokens.count; i++)
-        *is_so_out |=
-            is_between_attempts(row, &tokens[i].awaited) && awaits_child(&tokens[i].awaited, child);
-    if (row->status != RUN_FAULTED || !id128_is_none(row->heir))
-        return PAWL_OK;
-    const enum pawl_error error =
-        find_workflow(&decide->changes, row->namespace_name, row->workflow_id, &newest);
-    if (error != PAWL_E_NOT_FOUND)
-        TRY(error);
-    if (error == PAWL_OK && !id128_equal(newest, id))
-        return PAWL_OK;
-    for (size_t i = 0; i < row->tokens.count; i++)
-        *is_so_out |= awaits_child(&tokens[i].awaited, child);
-    return PAWL_OK;
-}
-
-/* The parent would compensate the child if it were cancelled. */
-static bool is_covered(const struct run_row *parent, const struct run_row *child)
-{
-    const struct pending_undo *undos = parent->undos.elements;
-    const struct step_row *step = awaited_step(parent, child->parent.step);
-    char id[37];
-    id128_format(child->request, id);
-    for (size_t i = 0; i < parent->undos.count && child->parent.step != 0; i++)
-        if (bytes_equal(undos[i].visit, bytes_of(id, 36)))
-            return true;
-    return run_status_is_open(child->status) && step != NULL;
-}
-
-enum pawl_error wf_child_standing(struct decide *decide, const struct run_row *child,
-                                  enum child_standing *standing_out)
-{
-    struct run_row parent;
-    *standing_out = CHILD_WANTED;
-    for (struct run_row row = *child; row.parent.depth > 0; row = parent) {
-        bool is_wanted;
-        const enum pawl_error error = find_run(&decide->changes, row.parent.run, &parent);
-        if (error != PAWL_E_NOT_FOUND)
-            TRY(error);
-        if (error == PAWL_E_NOT_FOUND || parent.status == RUN_TERMINATED ||
-            (parent.status == RUN_COMPLETED && parent.parent.depth == 0)) {
-            *standing_out = CHILD_UNAWAITED;
-            return PAWL_OK;
-        }
-        TRY(is_failed_at(decide, row.parent.run, &parent, &row, &is_wanted));
-        if (!is_wanted && *standing_out != CHILD_ABANDONED)
-            *standing_out = is_covered(&parent, &row) ? CHILD_UNAWAITED : CHILD_ABANDONED;
-    }
-    return PAWL_OK;
-}
-
 /* ---- work that a new child would repeat ---- */
 
 bool wf_accepts_repetition(const struct command *command)
@@ -153,17 +79,29 @@ static void repeated_add(struct repeated *found, struct id128 child)
         snprintf(found->names + size, sizeof found->names - size, "%s%s", size > 0 ? ", " : "", id);
 }
 
-/* A child that is not stored was deleted, unless it is known never to have started. */
+/* A child that the run does not find was deleted, has never started, or belongs to the original of
+ * a fork. */
 static enum pawl_error missing_add(struct decide *decide, const struct step_row *step,
                                    struct repeated *found)
 {
     struct request_row request;
-    const enum pawl_error error =
+    enum pawl_error error =
         changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, step->session),
                         &schema_request_row, &request);
+    if (error == PAWL_OK && id128_is_none(request.run))
+        return PAWL_OK;
+
+    /* The history that a fork has replayed does not say whether the child has left work. */
+    bool is_workless = step->is_workless;
+    if (error == PAWL_OK && is_workless && decide->context->level >= LEVEL_CHILD_LINKS) {
+        struct run_row child;
+        error = find_header(&decide->changes, request.run, &child);
+        is_workless = error != PAWL_OK || !leaves_work(&child);
+    }
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
-    if (!step->is_workless && (error != PAWL_OK || !id128_is_none(request.run)))
+
+    if (!is_workless)
         repeated_add(found, step->session);
     return PAWL_OK;
 }
@@ -240,20 +178,23 @@ void wf_repeated_postpone(const struct decide *decide, struct step_row *step)
     step->may_repeat_child |= step->is_child && wf_accepts_repetition(decide->command);
 }
 
+void wf_repeated_expire(const struct decide *decide, struct step_row *step)
+{
+    if (decide->context->level >= LEVEL_CHILD_LINKS)
+        step->may_repeat_child = false;
+}
+
 enum pawl_error wf_repeated_check_again(struct decide *decide, struct run *run, struct token *token,
                                         bool *is_stopped_out)
 {
-    const struct command *command = decide->command;
     struct step_row *step = &token->row.awaited;
-
-    /* A fork starts the unfinished children of its original again. */
-    const bool is_forking = run->reliving == NULL && command->kind == CMD_CONTROL &&
-                            command->control.act == CONTROL_FORK;
     *is_stopped_out = false;
-    if (!step->may_repeat_child && !is_forking && decide->context->level >= LEVEL_RESUMED_CHILDREN)
+    if (!step->may_repeat_child && decide->context->level >= LEVEL_RESUMED_CHILDREN)
         TRY(token_stop(decide, run, token, is_stopped_out));
 
-    step->is_workless &= *is_stopped_out; /* it describes the attempt that is now replaced */
+    /* The flag describes the last attempt, which the dispatch is about to replace. */
+    if (!*is_stopped_out)
+        step->is_workless = false;
     return PAWL_OK;
 }
 

@@ -1,5 +1,5 @@
-/* Looks up and down the chain of a failed run's parents and children. An operator can continue any
- * of them separately, and a later cancel has to reach that work. */
+/* Looks down the chain of a failed run's children. An operator can continue any of them separately
+ * (state/link.h), and a later cancel has to reach that work. */
 #ifndef PAWL_WORKFLOW_RUN_EXECUTE_FAMILY_H
 #define PAWL_WORKFLOW_RUN_EXECUTE_FAMILY_H
 
@@ -14,15 +14,6 @@ MUST_USE enum pawl_error wf_children_load(struct decide *decide, const struct ru
  * work to compensate, at any depth. An operator may have retried it since. */
 MUST_USE enum pawl_error wf_children_have_work(struct decide *decide, struct id128 run,
                                                const struct list *places, bool *have_work_out);
-
-enum child_standing {
-    CHILD_WANTED,    /* it is no child, or each ancestor has failed at it and can continue */
-    CHILD_UNAWAITED, /* an ancestor has moved on, but would compensate it or is beyond that */
-    CHILD_ABANDONED, /* cancelling its ancestors would leave its further work in place */
-};
-/* How the ancestors of a failed run relate to further work of it. */
-MUST_USE enum pawl_error wf_child_standing(struct decide *decide, const struct run_row *child,
-                                           enum child_standing *standing_out);
 
 enum { REPEATED_NAMED_MAX = 7 }; /* so many workflow IDs fit into an error */
 
@@ -42,6 +33,8 @@ struct bytes wf_repeated_describe(struct decide *decide, const struct repeated *
 MUST_USE enum pawl_error wf_repeated_stop(struct decide *decide, struct run *run);
 /* A pause delays the retry of a step. The step remembers if the command accepts a repetition. */
 void wf_repeated_postpone(const struct decide *decide, struct step_row *step);
+/* The step was revoked. An acceptance covers one attempt, even if that was never dispatched. */
+void wf_repeated_expire(const struct decide *decide, struct step_row *step);
 /* The token's step is about to be dispatched again. Opens an incident instead if its child has
  * become such a one meanwhile, and nobody has accepted that. */
 MUST_USE enum pawl_error wf_repeated_check_again(struct decide *decide, struct run *run,

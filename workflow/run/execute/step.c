@@ -492,6 +492,7 @@ enum pawl_error wf_step_reopen(struct decide *decide, struct run *run, struct to
     TRY(wf_step_needs_consent(&decide->changes, run->id, &token->row, &token->may_have_run));
     if (wf_outcome_is_unrepeatable(step)) /* it counts again unless this attempt completes */
         wf_unrepeatable_count(run, token, -1);
+    wf_repeated_expire(decide, step);
     wf_step_become(step, STEP_HELD);
     step->fence = (struct msg_fence){.index = 0};
     step->deadline_us = wf_limit_first_us(token);
