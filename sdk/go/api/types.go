@@ -892,12 +892,12 @@ type SetRequest struct {
 	Visit string `json:"visit,omitempty"`
 }
 
-// SetWarning is a schema of the HTTP API. New data does not reach the step, or a settlement or
-// a retry leaves a risk.
+// SetWarning is a schema of the HTTP API. New data does not reach the step, or another repair
+// leaves a risk.
 type SetWarning struct {
 	Message string `json:"message"`
 	// "unknown-argument", "arguments-computed", "step-accepted", "not-compensated",
-	// "attempt-started", "fields-not-computed" or "repeats-step".
+	// "attempt-started", "fields-not-computed", "repeats-step" or "child-given-up".
 	Reason string `json:"reason"`
 }
 
