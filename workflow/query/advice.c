@@ -7,8 +7,8 @@
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/repair/link.h"
 #include "workflow/run/state/item.h"
-#include "workflow/run/state/link.h"
 #include "workflow/run/state/outcome.h"
 
 /* Each dry run loads the whole run. */

@@ -6,7 +6,7 @@
 #include "tests/workflow/recovery/steps.h"
 #include "workflow/rows/batch.h"
 #include "workflow/rows/find.h"
-#include "workflow/run/state/link.h"
+#include "workflow/run/repair/link.h"
 
 #define DEFINITION(name, tasks) DRIVER_HEAD(name, "1.0.0", "") DO(tasks)
 #define CAUGHT(tasks)           GUARD(tasks, "")

@@ -274,7 +274,7 @@ static bool undo_order_check(struct play *play, const struct decision *decision)
 
 /* ---- Deciding. ---- */
 
-/* Reads the decision's next history record from the write `*at` on. Returns false after the last. */
+/* Reads the next history record, from the write `*at` on. Returns false after the last. */
 static bool record_next(const struct decision *decision, size_t *at, struct arena *arena,
                         struct journal_record *record_out)
 {

@@ -25,8 +25,8 @@
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/repair/link.h"
 #include "workflow/run/state/fault.h"
-#include "workflow/run/state/link.h"
 #include "workflow/run/state/value.h"
 
 static enum pawl_error refuse(struct decide *decide, const struct run *run)

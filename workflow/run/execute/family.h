@@ -1,5 +1,5 @@
 /* Looks down the chain of a failed run's children. An operator can continue any of them separately
- * (state/link.h), and a later cancel has to reach that work. */
+ * (repair/link.h), and a later cancel has to reach that work. */
 #ifndef PAWL_WORKFLOW_RUN_EXECUTE_FAMILY_H
 #define PAWL_WORKFLOW_RUN_EXECUTE_FAMILY_H
 

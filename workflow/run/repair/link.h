@@ -1,7 +1,7 @@
 /* The link between a child and the run that has started it. No row stores its state, which follows
  * from the headers of both runs. The state decides who may continue a failed child. */
-#ifndef PAWL_WORKFLOW_RUN_STATE_LINK_H
-#define PAWL_WORKFLOW_RUN_STATE_LINK_H
+#ifndef PAWL_WORKFLOW_RUN_REPAIR_LINK_H
+#define PAWL_WORKFLOW_RUN_REPAIR_LINK_H
 
 #include "workflow/rows/changes.h"
 #include "workflow/rows/state.h"

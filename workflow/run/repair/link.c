@@ -1,4 +1,4 @@
-#include "workflow/run/state/link.h"
+#include "workflow/run/repair/link.h"
 
 #include <assert.h>
 
