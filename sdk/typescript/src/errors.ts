@@ -1,3 +1,5 @@
+/* eslint-disable @typescript-eslint/no-unsafe-declaration-merging -- see `derive` */
+
 /** An RFC 9457 problem object, such as the error that ended a workflow. */
 export interface Problem {
   type?: string;
@@ -42,6 +44,28 @@ export function brand(base: abstract new (...parameters: never[]) => Error, name
 /** Returns the text of an error without its causes and its stack trace. */
 export function summaryOf({ message, detail, title }: Problem): string {
   return (message as string | undefined) || detail || title || '';
+}
+
+/**
+ * Gives a class members that are computed until something assigns them, as Hapi does with `data`.
+ * Declare their types in an interface, which a subclass can override with a field or an accessor.
+ */
+export function derive<Base extends Error>(
+  base: abstract new (...parameters: never[]) => Base,
+  members: { [Name in keyof Base]?: (error: Base) => Base[Name] },
+): void {
+  for (const [name, read] of Object.entries<(error: Base) => unknown>(members as never)) {
+    Object.defineProperty(base.prototype, name, {
+      configurable: true,
+      get(this: Base) {
+        return this === base.prototype ? undefined : read(this);
+      },
+      set(this: Base, value: unknown) {
+        const plain = { value, writable: true, enumerable: true, configurable: true };
+        Object.defineProperty(this, name, plain);
+      },
+    });
+  }
 }
 
 /** A subclass may have a member `data` of its own, which is not sent. */
@@ -94,17 +118,19 @@ export class WorkflowFailedError extends PawlError {
     super(message, details);
     this.problem = (details.response?.error as Problem | null | undefined) ?? {};
   }
-
-  /** The text of that error, without causes and a stack trace. */
-  get summary(): string {
-    return summaryOf(this.problem) || this.message;
-  }
-
-  /** The JSON data of that error, if it has any. */
-  get data(): unknown {
-    return this.problem.data;
-  }
 }
+
+export interface WorkflowFailedError {
+  /** The text of the error that ended the workflow, without causes and a stack trace. */
+  summary: string;
+  /** The JSON data of that error, if it has any. */
+  data: unknown;
+}
+
+derive(WorkflowFailedError, {
+  summary: ({ problem, message }) => summaryOf(problem) || message,
+  data: ({ problem }) => problem.data,
+});
 
 /** Whether a failed attempt did its work. */
 export type Effect = 'none' | 'unknown' | 'done';
@@ -159,7 +185,6 @@ export class StepError extends Error {
   readonly retryAfterMs: number | undefined;
   readonly effect?: Effect | undefined;
   readonly temporary?: boolean;
-  declare readonly data?: unknown;
   declare readonly '~data'?: unknown;
 
   constructor(detail: string, options: StepErrorOptions = {}) {
@@ -195,14 +220,21 @@ export function statedFacts({ effect, retryable, temporary }: StepError): {
 /** Thrown by a function's handler to refuse an update, and by the client that has sent it. */
 export class RejectedError extends Error {
   override name = 'RejectedError';
-  /** Up to 16 KiB of JSON data for the sender. */
-  declare readonly data?: unknown;
   declare readonly '~data'?: unknown;
 
   constructor(message?: string, options?: { cause?: unknown; data?: unknown }) {
     super(message, options);
     attach(this, options?.data);
   }
+}
+
+export interface RejectedError {
+  /** Up to 16 KiB of JSON data for the sender. */
+  data?: unknown;
+}
+
+export interface StepError {
+  data?: unknown;
 }
 
 brand(RejectedError, 'RejectedError');

@@ -4,8 +4,8 @@ import ts from 'typescript';
 import { expect, test } from 'vitest';
 
 test('steps and handlers have the documented types', { timeout: 120_000 }, () => {
-  const names = ['handlers.types.ts', 'code.types.ts', 'functions.types.ts', 'plain.types.ts'];
-  const paths = names.map((name) => fileURLToPath(new URL(name, import.meta.url)));
+  const names = ['handlers', 'code', 'functions', 'plain', 'members'];
+  const paths = names.map((name) => fileURLToPath(new URL(`${name}.types.ts`, import.meta.url)));
   const program = ts.createProgram(paths, {
     target: ts.ScriptTarget.ES2022,
     module: ts.ModuleKind.NodeNext,

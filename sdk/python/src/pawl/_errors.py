@@ -1,4 +1,7 @@
-"""The exceptions of the package."""
+"""The exceptions of the package.
+
+Programs extend them, so their private names start with `_pawl_`, and each member can be assigned.
+"""
 
 import functools
 import logging
@@ -13,7 +16,7 @@ def message_of(problem: dict[str, Any]) -> str:
 
 def _attach(error: "StepError | Rejected", data: Any) -> None:
     """A subclass may have an attribute `data` of its own, which is neither replaced nor sent."""
-    error._data = data
+    error._pawl_data = data
     if not hasattr(type(error), "data"):
         vars(error).setdefault("data", data)
 
@@ -89,7 +92,7 @@ class Rejected(PawlError):
     """
 
     data: Any
-    _data: Any = None
+    _pawl_data: Any = None
 
     def __init__(
         self,
@@ -152,8 +155,8 @@ class StepError(Exception):
     effect: Effect | None = None
     temporary: bool = False
     data: Any
-    _data: Any = None
-    _message: str | None = None  # if `detail` has a traceback
+    _pawl_data: Any = None
+    _pawl_message: str | None = None  # if `detail` has a traceback
 
     def __init__(
         self,

@@ -42,7 +42,7 @@ class Handler:
 
     def call(self, step: Step[Any]) -> Any:
         if self.input_type is not Any:
-            step._arguments = (step.input,)
+            step._pawl_arguments = (step.input,)
             try:
                 step.input = convert(step.input, self.input_type, "input")
             except ValueError as error:

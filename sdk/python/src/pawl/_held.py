@@ -48,7 +48,7 @@ class Job:
         )
         self.number = self.step._number = step["step"]
         self.step._save = held.save
-        self.step._baggage = step.get("baggage")
+        self.step._pawl_baggage = step.get("baggage")
         self.state = State.QUEUED
         self.report = b""
         self.batch_max = REPORTS_MAX  # the most reports in a request that has this one

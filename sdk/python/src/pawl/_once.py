@@ -63,7 +63,7 @@ def once(
 def _digest(step: Step[Any]) -> str:
     """Stored rows depend on this formula."""
     # A converted input can have generated defaults, or fields of a later release.
-    arguments = step._arguments[0] if step._arguments else step.input
+    arguments = step._pawl_arguments[0] if step._pawl_arguments else step.input
     text = json.dumps([step.type, to_json(arguments, object)], sort_keys=True, ensure_ascii=False,
                       separators=(",", ":"))
     return hashlib.sha256(text.encode()).hexdigest()

@@ -55,7 +55,7 @@ def _detail(error: BaseException) -> str:
 def unexpected(error: BaseException, effect: Effect) -> StepError:
     """Return the step error that describes any other exception."""
     described = StepError(_detail(error), status=500, title=type(error).__name__, effect=effect)
-    described._message = _message(error)
+    described._pawl_message = _message(error)
     return described
 
 
@@ -104,10 +104,10 @@ def problem(error: BaseException) -> dict[str, Any]:
         members["title"] = _printable(error.title)
     if error.detail:
         members["detail"] = _printable(error.detail)
-    if error._message:
-        members["message"] = error._message
+    if error._pawl_message:
+        members["message"] = error._pawl_message
     if error.status is not None:
         members["status"] = error.status
     if error.retry_after is not None:
         members["retryAfterMs"] = max(math.ceil(error.retry_after * 1000), 0)
-    return members | data_members(error._data)
+    return members | data_members(error._pawl_data)

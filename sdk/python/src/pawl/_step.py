@@ -43,6 +43,13 @@ class _Cancellation:
         return self._is_set or self._event.wait(seconds)
 
 
+class _Baggage:
+    """Unlike a property, this lets a subclass assign an attribute of the same name."""
+
+    def __get__(self, step: "Step[Any] | None", _owner: object = None) -> Mapping[str, str]:
+        return read_baggage(step._pawl_baggage if step else None)
+
+
 @dataclass(eq=False, slots=True)
 class Step(Generic[Input]):
     """One attempt of a step. Annotate the parameter as `Step[Order]` to convert the input."""
@@ -68,17 +75,15 @@ class Step(Generic[Input]):
     _save: Callable[["Step[Any]", int, Any], None] | None = field(
         default=None, init=False, repr=False
     )
-    _arguments: tuple[Any] | None = field(default=None, init=False, repr=False)  # unconverted
-    _baggage: str | None = field(default=None, init=False, repr=False)
+    _pawl_arguments: tuple[Any] | None = field(default=None, init=False, repr=False)  # as JSON
+    _pawl_baggage: str | None = field(default=None, init=False, repr=False)
     _number: int = field(default=0, init=False, repr=False)
     _rules: int = field(default=1, init=False, repr=False)  # of the function that has started it
     _cancellation: _Cancellation = field(default_factory=_Cancellation, init=False, repr=False)
     _is_detached: bool = field(default=False, init=False, repr=False)
 
-    @property
-    def baggage(self) -> Mapping[str, str]:
-        """The context that the caller has passed to the start of the run, or of its ancestor."""
-        return read_baggage(self._baggage)
+    baggage = _Baggage()
+    """The context that the caller has passed to the start of the run, or of its ancestor."""
 
     @property
     def detached(self) -> bool:

@@ -334,7 +334,7 @@ class Worker:
         self._start_error: Exception | None = None
         self._is_stop_pending = False
         self._early_signals = 0
-        self._start_timeout = start_timeout
+        self._pawl_start_timeout = start_timeout
         self._cache_size = cache_size
         self._turn_timeout = turn_timeout
         self._connect = lambda: Client(
@@ -449,8 +449,8 @@ class Worker:
 
     def __enter__(self) -> Self:
         run = self._start(None)
-        with run.entering(self._start_timeout):
-            wait([run.started], self._start_timeout)
+        with run.entering(self._pawl_start_timeout):
+            wait([run.started], self._pawl_start_timeout)
         return self
 
     def __exit__(self, *_exception: object) -> None:
@@ -460,9 +460,10 @@ class Worker:
 
     async def __aenter__(self) -> Self:
         run = self._start(asyncio.get_running_loop())
-        with run.entering(self._start_timeout):
+        with run.entering(self._pawl_start_timeout):
             if not run.started.done():
-                await asyncio.wait([asyncio.wrap_future(run.started)], timeout=self._start_timeout)
+                started = asyncio.wrap_future(run.started)
+                await asyncio.wait([started], timeout=self._pawl_start_timeout)
         return self
 
     async def __aexit__(self, *_exception: object) -> None:

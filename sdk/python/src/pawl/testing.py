@@ -86,7 +86,7 @@ def make_step(
         input, type, attempt, idempotency_key or str(uuid.uuid4()), fence, namespace, workflow_id,
         str(uuid.uuid4()), deadline, traceparent, checkpoint,
     )
-    step._baggage = write_baggage(baggage)
+    step._pawl_baggage = write_baggage(baggage)
     if cancelled:
         step._cancellation.set()
     return step

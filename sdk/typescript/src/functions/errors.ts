@@ -1,6 +1,15 @@
 /** The errors that a workflow function can meet. */
+/* eslint-disable @typescript-eslint/no-unsafe-declaration-merging -- see `derive` */
 import { dataMembers } from '../error-data.js';
-import { brand, messageOf, type Problem, RejectedError, StepError, summaryOf } from '../errors.js';
+import {
+  brand,
+  derive,
+  messageOf,
+  type Problem,
+  RejectedError,
+  StepError,
+  summaryOf,
+} from '../errors.js';
 
 const STANDARD_TYPE = /^https:\/\/serverlessworkflow\.io\/spec\/1\.0\.0\/errors\//;
 const OWN_TYPE = /^https:\/\/pawl\.dev\/errors\/(?=(outcome-unknown|breaker-open|quota-exceeded)$)/;
@@ -39,17 +48,19 @@ export class StepFailedError extends Error {
     // The frames are the SDK's. They differ in a replay, and a function may pass them to a step.
     this.stack = `${this.name}: ${this.message}`;
   }
-
-  /** The text of the error, without the causes and the stack trace that `detail` can have. */
-  get summary(): string {
-    return summaryOf(this.problem);
-  }
-
-  /** The JSON data of the error, if it has any. */
-  get data(): unknown {
-    return this.problem.data;
-  }
 }
+
+export interface StepFailedError {
+  /** The text of the error, without the causes and the stack trace that `detail` can have. */
+  summary: string;
+  /** The JSON data of the error, if it has any. */
+  data: unknown;
+}
+
+derive(StepFailedError, {
+  summary: ({ problem }) => summaryOf(problem),
+  data: ({ problem }) => problem.data,
+});
 
 /** A function has a defect, or does not match its history. A worker raises an incident. */
 export class WorkflowCodeError extends Error {
@@ -100,14 +111,14 @@ export function isMistake(error: unknown): boolean {
 function dataOf(error: unknown): Problem {
   if (error instanceof StepError || error instanceof RejectedError) return dataMembers(error);
   if (!(error instanceof StepFailedError)) return {};
-  return { data: error.data, dataOmitted: error.problem.dataOmitted };
+  return { data: error.problem.data, dataOmitted: error.problem.dataOmitted };
 }
 
 /** Returns the members of the command that rejects a message. Its sender gets no stack trace. */
 export function rejectionOf(error: unknown): Problem {
   const message =
     error instanceof StepFailedError
-      ? `${error.step} failed: ${error.summary || error.type}`
+      ? `${error.step} failed: ${summaryOf(error.problem) || error.type}`
       : messageOf(error);
   return { message, ...dataOf(error) };
 }

@@ -61,7 +61,7 @@ class StepFailed(Exception):
 class WorkflowCodeError(Exception):
     """A function has a defect, or does not match its history. A worker raises an incident."""
 
-    _data: Json | None = None  # for the incident's error
+    _pawl_data: Json | None = None  # for the incident's error
 
 
 def given(**members: Any) -> Json:

@@ -80,5 +80,5 @@ class Changes:
                      "arguments")
 
         error = WorkflowCodeError("; ".join(parts))
-        error._data = {"changedArguments": self._entries}
+        error._pawl_data = {"changedArguments": self._entries}
         raise error

@@ -36,8 +36,8 @@ class Context(Combinators):
     """
 
     _program: "Program | None" = None
-    _baggage: str | None = None
-    _parent_id: str | None = None
+    _pawl_baggage: str | None = None
+    _pawl_parent_id: str | None = None
 
     def __init__(self, version: str, workflow_id: str, seed: str) -> None:
         self.version = version
@@ -118,13 +118,13 @@ class Context(Combinators):
     def baggage(self) -> Mapping[str, str]:
         """The context that the caller has passed to the start of this run, or of its ancestor."""
         self._own_program("baggage")
-        return read_baggage(self._baggage)
+        return read_baggage(self._pawl_baggage)
 
     @functools.cached_property
     def parent_id(self) -> str | None:
         """The ID of the workflow that has started this one as its child."""
         self._own_program("parent_id")
-        return self._parent_id
+        return self._pawl_parent_id
 
     @property
     def is_replaying(self) -> bool:

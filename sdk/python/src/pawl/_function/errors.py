@@ -63,14 +63,14 @@ def incident(error: WorkflowCodeError) -> StepError:
         lines += ["\n\nTraceback (most recent call last):\n", *traceback.format_list(frames)]
     return StepError(
         _text("".join(lines).rstrip(), _DETAIL_BYTES_MAX), type=CODE_ERROR_TYPE, status=500,
-        title="Error in workflow code", retryable=False, effect="none", data=error._data,
+        title="Error in workflow code", retryable=False, effect="none", data=error._pawl_data,
     )
 
 
 def problem_of(error: BaseException) -> Json:
     """Return the error with which a run fails."""
     if isinstance(error, StepError | StepFailed):
-        carried = data_members(error._data) if isinstance(error, StepError) else {
+        carried = data_members(error._pawl_data) if isinstance(error, StepError) else {
             key: error.problem.get(key) for key in ("data", "dataOmitted", "message")
         }
         return given(type=error.type, status=error.status, title=error.title or None,

@@ -174,8 +174,8 @@ class Program:
 
     def _start(self, input: Json) -> None:
         self._context._program = self
-        self._context._baggage = input.get("baggage")
-        self._context._parent_id = input.get("parentWorkflowId")
+        self._context._pawl_baggage = input.get("baggage")
+        self._context._pawl_parent_id = input.get("parentWorkflowId")
         self.checks.workflow_id = input["workflowId"]
         self._started_by = input.get("startedBy", "")
         self.loop.seed(int.from_bytes(hashlib.sha256(input["run"].encode()).digest()[:4]))
@@ -264,7 +264,7 @@ class Program:
             self._refuse(input, "the handler was cancelled")
         except Exception as error:
             if isinstance(rejection := leaves(error)[0], Rejected) and len(leaves(error)) == 1:
-                self._refuse(input, rejection.detail, rejection._data)
+                self._refuse(input, rejection.detail, rejection._pawl_data)
             else:
                 self._handler_error = self._handler_error or error
 

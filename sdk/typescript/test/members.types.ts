@@ -1,0 +1,25 @@
+// The compiler checks this file: subclasses can declare `data` as a field or as an accessor.
+import { RejectedError, StepError, StepFailedError } from '../dist/functions.js';
+import { WorkflowFailedError } from '../dist/index.js';
+
+export class Failed extends WorkflowFailedError {
+  data = 1;
+  summary = '';
+}
+
+export class ChargeFailed extends StepFailedError {
+  data = 1;
+  summary = '';
+}
+
+export class Declined extends StepError {
+  get data(): number {
+    return 1;
+  }
+}
+
+export class Refused extends RejectedError {
+  get data(): number {
+    return 1;
+  }
+}
