@@ -10,12 +10,20 @@ from pathlib import Path
 
 from cluster import wait_until
 from code_programs import COMMANDS, DAY_MS, Programs
-from releases import JAVA_DRIVER, JVM_QUICK_START, ROOT, WITH_FUNCTIONS, WITH_SERVE
+from releases import (
+    JAVA_DRIVER,
+    JVM_QUICK_START,
+    ROOT,
+    WITH_FUNCTIONS,
+    WITH_INDEXED_ARCHIVES,
+    WITH_SERVE,
+)
 from scenario import ask
 from stored.sample import NODE_FILES, Kind, each_sample, stored_node
 
 INTERPRETERS = 'tests/sdk/code'  # they import the SDK by a relative path
 TRIPS = {'python': 'trip.py', 'typescript': 'trip.mjs', 'go': 'trip.go', 'java': 'Trip.java'}
+WIDTH = 30  # of wide.py
 GO_MODULE = '''module trip
 go 1.19
 require pawl.example/pawl v0.0.0
@@ -36,9 +44,11 @@ def _launcher(folder: Path, tree: Path, language: str, program: str) -> list[str
 def _worker(programs, tree, language, program, *words):
     """Starts a program in the test's directory, with the SDKs of a source tree."""
     folder = Path(programs.test.directory)
-    (folder / 'sdk').symlink_to(tree / 'sdk')
-    (folder / 'node_modules').mkdir()
-    (folder / 'node_modules/pawl-sdk').symlink_to(tree / 'sdk/typescript')
+    if not (folder / 'sdk').exists():
+        (folder / 'sdk').symlink_to(tree / 'sdk')
+        (folder / 'node_modules').mkdir()
+        (folder / 'node_modules/pawl-sdk').symlink_to(tree / 'sdk/typescript')
+
     launcher = _launcher(folder, tree, language, program)
     return programs.test.spawn('worker', ['env', '-C', folder, *launcher, *words],
                                programs.environment | {'PYTHONPATH': f'{tree}/sdk/python/src'})
@@ -77,7 +87,20 @@ def _record_function(language, test, release):
         'version' in old.get(f'definitions/{name}') for name in ('trip', 'double')))
 
     old.post('workflows', definition='trip', workflowId='trip')
+    if release in WITH_INDEXED_ARCHIVES:
+        # The stored program differs from its history, and replays only with the acceptance.
+        old.wait_event('trip', 'step-completed', '')
+        worker.terminate()
+        worker.wait()
+        source = Path(test.path(TRIPS[language]))
+        source.write_text(source.read_text().replace('room', 'suite'))
+        worker = _worker(old, release.build(), *command)
+
     old.post('workflows/trip/signals', type='go', data='first')
+    if release in WITH_INDEXED_ARCHIVES:
+        assert 'suite' in old.incident('trip')
+        old.post('workflows/trip/retry', acceptArguments=True)
+
     test.pawl_ok('auth', 'create', 'clerk', '--can', 'default/work', '--out', test.path('clerk'))
     inbox = f'--connection {test.path("clerk")} task ls'
     (task,) = wait_until('the human task', lambda: ask(test, inbox, 'default')['tasks'])
@@ -86,12 +109,34 @@ def _record_function(language, test, release):
     return {'command': command, 'task': task['id'], 'seen': dict(_effects(test))['note']}
 
 
+def _leaves(test):
+    runs = ask(test, "wf ls 'definition = leaf' --limit 100", 'default')['instances']
+    return [run['workflowId'] for run in runs if run['status'] == 'waiting']
+
+
+def _record_pages(test, release):
+    shutil.copy(Path(__file__).with_name('programs') / 'wide.py', test.directory)
+    test.cluster(1).form()
+    old, command = Programs(test), ['python', 'wide.py']
+    worker = _worker(old, release.build(), *command)
+    wait_until('the functions', lambda: all(
+        'version' in old.get(f'definitions/{name}') for name in ('wide', 'leaf')))
+
+    old.post('workflows', definition='wide', workflowId='wide')
+    wait_until('the children', lambda: len(_leaves(test)) == WIDTH)
+    old.post('workflows/wide/signals', type='go-0', data=0)  # one page has lost an operation
+    worker.terminate()
+    worker.wait()
+    return {'command': command}
+
+
 USES = [Kind(f'uses-{language}', WITH_SERVE, functools.partial(_record_uses, language),
              (*NODE_FILES, 'tests')) for language in COMMANDS]
 FUNCTIONS = [Kind(f'function-{language}', WITH_FUNCTIONS[language],
                   functools.partial(_record_function, language), (*NODE_FILES, 'clerk', program))
              for language, program in TRIPS.items()]
-KINDS = USES + FUNCTIONS
+PAGES = Kind('pages', WITH_INDEXED_ARCHIVES, _record_pages, (*NODE_FILES, 'wide.py'))
+KINDS = [*USES, *FUNCTIONS, PAGES]
 
 
 def _resume(test, stored):
@@ -127,3 +172,14 @@ def test_function_finishes(test, sample):
 
     assert new.output('trip') == [stored['seen'], 'second', True]
     assert _effects(test) == [['release', 'car'], ['release', 'room']]
+
+
+@each_sample(PAGES)
+def test_paged_operations_finish(test, sample):
+    new = _resume(test, sample.unpack(test))
+    for number in reversed(range(1, WIDTH)):
+        new.post('workflows/wide/signals', type=f'go-{number}', data=number)
+    for child in wait_until('the children', lambda: len(found := _leaves(test)) == WIDTH and found):
+        ask(test, f"wf signal '{child}' go --data true", 'default')
+
+    assert new.output('wide') == [*([number, True] for number in range(WIDTH)), *range(WIDTH)]

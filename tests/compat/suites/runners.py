@@ -21,7 +21,8 @@ class Workspace:
         self.subject = subject
         self.released, self.tree = Path(test.path('released')), Path(test.path('tree'))
         self.log, self.output = Path(test.path('cases')), Path(test.path('output'))
-        release.extract(self.released, 'sdk', 'tests/sdk')
+        release.extract(self.released, 'sdk', 'tests/sdk', 'docs')
+        self.take_released('docs')  # Some cases run the manual's examples.
         self.log.touch()
         self.output.touch()
 

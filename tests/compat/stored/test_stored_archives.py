@@ -1,0 +1,103 @@
+"""An indexed archive with files and audit records, and a machine in maintenance."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+from answers import lost_values
+from cluster import wait_until
+from machines import Machine, Site
+from releases import WITH_INDEXED_ARCHIVES, Release
+from stored.sample import Kind, Sample, each_sample
+
+RUNS = ('first', 'second')
+
+
+def _archiving_machine(test: Any) -> Machine:
+    folder = Path(test.path('archive'))
+    folder.mkdir(exist_ok=True)
+    (machine,) = Site(test, archive={'to': str(folder), 'every': '1s'},
+                      namespaces={'shop': {'archiveAfter': '1s', 'connect': False}}).machines
+    return machine
+
+
+def _archive_run(machine: Machine, name: str) -> None:
+    """Archives a run whose input is a file that contains the run's name."""
+    file = machine.pawl('-n', 'shop', 'file', 'put', machine.test.write('upload', name))
+    machine.pawl('-n', 'shop', 'wf', 'start', 'order', '--id', name, '-i', json.dumps(file),
+                 '--wait')
+    wait_until('the archiving', lambda: not machine.pawl('-n', 'shop', 'wf', 'ls')['instances'])
+
+
+def _read_archived(test: Any, name: str) -> Any:
+    options = '-n', 'shop', '--archive', test.path('archive'), '-o', 'json'
+    return {verb: test.pawl_ok('wf', verb, name, *options).json for verb in ('show', 'history')}
+
+
+def _audit_lines(test: Any) -> list[str]:
+    days = sorted(Path(test.path('archive')).glob('_audit/*.jsonl'))
+    return [line for day in days for line in day.read_text().splitlines()]
+
+
+def _wait_audited(test: Any, definition: str) -> None:
+    wait_until('the audit record', lambda: any(definition in line for line in _audit_lines(test)))
+
+
+def _record_archive(test: Any, _: Release) -> Any:
+    machine = _archiving_machine(test).start().wait_ready()
+    machine.deploy('shop', 'order', {'set': {'done': True}})
+    for name in RUNS:
+        _archive_run(machine, name)
+    _wait_audited(test, 'workflows-archived')
+    machine.stop()
+
+    return {'runs': {name: _read_archived(test, name) for name in RUNS},
+            'audit': _audit_lines(test)}
+
+
+def _serving_machine(test: Any) -> Machine:
+    (machine,) = Site(test, namespaces={'shop': {}}).machines
+    return machine
+
+
+def _record_maintenance(test: Any, _: Release) -> None:
+    machine = _serving_machine(test).start().wait_ready()
+    machine.pawl('node', 'maintain', machine.name)
+    wait_until('the mark', (machine.data / 'maintenance').exists)
+    machine.stop()
+
+
+KINDS = ARCHIVE, MAINTENANCE = (
+    Kind('indexed-archive', WITH_INDEXED_ARCHIVES, _record_archive, ('n1', 'archive')),
+    Kind('maintenance', WITH_INDEXED_ARCHIVES, _record_maintenance, ('n1',)))
+
+
+@each_sample(ARCHIVE)
+def test_an_indexed_archive_is_read_and_continued(test: Any, sample: Sample) -> None:
+    stored = sample.unpack(test)
+    machine = _archiving_machine(test).start().wait_ready()
+    _archive_run(machine, 'third')
+    machine.deploy('shop', 'upgraded', {'set': {}})
+    _wait_audited(test, 'upgraded')
+    machine.stop()
+
+    assert lost_values(stored['runs'], {name: _read_archived(test, name) for name in RUNS}) == []
+    for name in (*RUNS, 'third'):
+        key = _read_archived(test, name)['show']['input']['$file']
+        assert Path(test.path('archive', 'shop', 'files', key)).read_text() == name
+
+    lines = _audit_lines(test)
+    assert lines[:len(stored['audit'])] == stored['audit']
+    assert len(set(lines)) == len(lines)
+
+
+@each_sample(MAINTENANCE)
+def test_a_machine_stays_in_maintenance_until_it_is_resumed(test: Any, sample: Sample) -> None:
+    sample.unpack(test)
+    machine = _serving_machine(test).start()
+    machine.wait_log('gateway is ready')
+    assert machine.request('monitor', '/readyz/gateway')[0] == 503
+    assert 'connect/shop' not in machine.parts()
+
+    machine.pawl('node', 'resume', machine.name, '--wait')
+    assert machine.wait_ready().parts()['connect/shop']['state'] == 'ready'
