@@ -337,6 +337,15 @@ def _added_in_0_6(session, test):
     session.run('schedule rm sleep:acme', code=3)
 
 
+def _added_in_0_7(session, node):
+    session.run_all("""
+        retention suspend
+        retention ls
+        retention resume
+        chaos wait""")
+    session.run('node maintain {}', node.name, code=1)  # only pawl serve supports it
+
+
 def _file_commands(session, test):
     os.mkdir(test.path('files'))
     gateway = Gateway(test, environment={'PAWL_FILES': test.path('files')}).start()
@@ -372,6 +381,8 @@ def _play(test, release, nodes, client):
         _file_commands(session, test)
     if release.has_keyed_schedules:
         _added_in_0_6(session, test)
+    if release.has_indexed_archives:
+        _added_in_0_7(session, cluster.nodes[0])
     _nodes(session, test, cluster)
     nodes.use(test)  # a release cannot read the files of a later one
     _files(session, test, cluster.nodes[0])

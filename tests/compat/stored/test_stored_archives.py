@@ -77,7 +77,7 @@ def test_an_indexed_archive_is_read_and_continued(test: Any, sample: Sample) -> 
     stored = sample.unpack(test)
     machine = _archiving_machine(test).start().wait_ready()
     _archive_run(machine, 'third')
-    machine.deploy('shop', 'upgraded', {'set': {}})
+    machine.deploy('shop', 'upgraded', {'set': {'done': True}})
     _wait_audited(test, 'upgraded')
     machine.stop()
 
@@ -86,9 +86,12 @@ def test_an_indexed_archive_is_read_and_continued(test: Any, sample: Sample) -> 
         key = _read_archived(test, name)['show']['input']['$file']
         assert Path(test.path('archive', 'shop', 'files', key)).read_text() == name
 
+    # The last stored record counts archived runs, and can have grown since it was written.
     lines = _audit_lines(test)
-    assert lines[:len(stored['audit'])] == stored['audit']
-    assert len(set(lines)) == len(lines)
+    records = [json.loads(line) for line in lines]
+    assert lines[:len(stored['audit']) - 1] == stored['audit'][:-1]
+    assert [int(record['id']) for record in records] == list(range(1, len(records) + 1))
+    assert sum(record.get('count', 0) for record in records) == len(RUNS) + 1
 
 
 @each_sample(MAINTENANCE)
@@ -96,7 +99,7 @@ def test_a_machine_stays_in_maintenance_until_it_is_resumed(test: Any, sample: S
     sample.unpack(test)
     machine = _serving_machine(test).start()
     machine.wait_log('gateway is ready')
-    assert machine.request('monitor', '/readyz/gateway')[0] == 503
+    assert machine.request('monitor', '/readyz')[1].startswith('in maintenance')
     assert 'connect/shop' not in machine.parts()
 
     machine.pawl('node', 'resume', machine.name, '--wait')
