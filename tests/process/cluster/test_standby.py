@@ -1,4 +1,4 @@
-"""A standby at a second site. The first case runs the commands of docs/reference/standby.md."""
+"""A standby at a second site. The first case runs the manual's commands for separate nodes."""
 import collections
 import pathlib
 import re
@@ -14,7 +14,7 @@ from cluster import ROOT, wait_until
 from network import CUT, TEST, Link, machines
 from stranger import START, Gone, Stranger
 
-PAGE = pathlib.Path(ROOT, 'docs/reference/standby.md')
+PAGES = ('docs/reference/standby.md', 'docs/older/behaviour.md')
 DISTANT = Link(delay_s=0.08)
 DEFINITION = """
 document: { dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0' }
@@ -84,14 +84,15 @@ def two_sites(test, count, near_count):
 
 
 class Runbook:
-    """Runs the page's blocks in the order in which a case asks for them."""
+    """Runs the pages' blocks in the order in which a case asks for them."""
 
     def __init__(self, test, network, nodes):
         self.test, self.network, self.values = test, network, {}
         self.nodes = {node.name: node for node in nodes}
 
     def run(self, heading, block=0):
-        section = PAGE.read_text().split(f'\n## {heading}\n')[1].split('\n## ')[0]
+        text = ''.join(pathlib.Path(ROOT, page).read_text() for page in PAGES)
+        section = text.split(f'\n## {heading}\n')[1].split('\n## ')[0]
         for line in re.findall(r'```sh\n(.*?)```', section, re.S)[block].splitlines():
             command, names = line.split('# on ')
             for name in names.split(', '):
@@ -168,7 +169,7 @@ def case_the_runbook(test):
     far, runbook = distant[0], Runbook(test, network, cluster.nodes)
     cluster.nodes = near
     cluster.form()
-    runbook.run('Separate nodes')
+    runbook.run('A standby among separate nodes')
     deploy(test)
     test.pawl_ok('wf', 'start', 'charge', '--id', 'open')
     cluster.wait_level([*near, far])
@@ -177,7 +178,7 @@ def case_the_runbook(test):
 
     acknowledged, safe = lose_under_load(test, network, cluster, far)
     lost_at = time.monotonic()
-    runbook.run('Separate nodes', 1)
+    runbook.run('A standby among separate nodes', 1)
     kept = workflows(test, far)
     lost = [name for name in acknowledged if name not in kept]
     times = list(acknowledged.values())
@@ -187,7 +188,7 @@ def case_the_runbook(test):
     assert safe <= kept and lost == list(acknowledged)[len(acknowledged) - len(lost):]
     charge_at(test, far)
     test.pawl_ok('wf', 'result', 'open', at=far)
-    runbook.run('Separate nodes', 2)
+    runbook.run('A standby among separate nodes', 2)
     cluster.nodes = distant
     cluster.wait_voters(3)
 
@@ -199,7 +200,7 @@ def case_the_runbook(test):
     assert 'permanently lost' not in str(status(test, near[0]))
     test.pawl_ok('def', 'deploy', '-', stdin=TICKER, at=far)
     test.pawl_ok('wf', 'start', 'ticker', '--id', 'ticker', at=far)
-    runbook.run('Separate nodes', 3)
+    runbook.run('A standby among separate nodes', 3)
     test.pawl_ok('wf', 'terminate', 'ticker', at=near[0])
     cluster.nodes = near
     cluster.wait_voters(3)
