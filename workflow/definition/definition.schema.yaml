@@ -797,6 +797,15 @@ $defs:
             with:
               description: The search attributes to change; null removes one.
               additionalProperties: { type: [string, number, boolean, 'null'] }
+      - if: { properties: { call: { const: pawl.code } } }
+        then:
+          properties:
+            with:
+              additionalProperties: false
+              properties:
+                calls: { description: The tasks that the function can call by name., type: object }
+                cleanUpMs: { description: The time for the clean-up., type: integer, minimum: 1 }
+                defaults: { description: The function has its SDK's safe defaults., const: safe }
       - if: { properties: { call: { const: pawl.people } } }
         then:
           required: [with]

@@ -239,6 +239,18 @@ static void the_task_needs_its_own_safe_definition(void **state)
     driver_assert_rejected(FUNCTION("4.0.0", ""), "not all nodes support");
 }
 
+static void a_function_can_choose_safe_defaults(void **state)
+{
+    (void)state;
+    driver_assert_rejected(FUNCTION("2.0.0", "defaults: fast"), "can only be 'safe'");
+    driver_assert_rejected(FUNCTION("2.0.0", "defaults: true"), "defaults");
+    driver_deploy(FUNCTION("2.0.0", "defaults: safe"));
+
+    driven.level = LEVEL_SAFE_FUNCTIONS - 1;
+    driver_assert_rejected(FUNCTION("3.0.0", "defaults: safe"), "not all nodes support");
+    driver_deploy(FUNCTION("3.0.0", ""));
+}
+
 /* ---- growth ---- */
 
 static uint64_t written_bytes(void)
@@ -294,6 +306,7 @@ int main(void)
         FUNCTION_TEST(sequential_steps_take_one_entry_each),
         FUNCTION_TEST(a_stale_turn_leaves_its_result_pending),
         FUNCTION_TEST(a_turn_of_another_history_is_stale),
+        FUNCTION_TEST(a_function_can_choose_safe_defaults),
         FUNCTION_TEST(endless_stale_turns_are_an_incident),
         FUNCTION_TEST(a_worker_that_was_ahead_needs_no_turn),
         FUNCTION_TEST(an_invalid_turn_is_an_incident),

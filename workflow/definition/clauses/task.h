@@ -138,6 +138,7 @@ struct definition {
     bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */
     bool is_code;           /* its only task is pawl.code */
+    bool is_safe_function;  /* that task has the argument `defaults: safe` */
     bool has_reply;         /* a task calls pawl.reply */
     bool keeps_record;      /* a finished request keeps $context, which has its fields */
     bool reads_starter;     /* an expression names $workflow.startedBy */

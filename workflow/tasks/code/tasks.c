@@ -194,6 +194,22 @@ static enum pawl_error clean_up_read(struct compile *compile, struct bytes node,
     return PAWL_OK;
 }
 
+/* The document of every function has `defaults: safe`, which selects the engine's rules. This
+ * argument records that the function has also chosen the safe rules of its SDK. */
+static enum pawl_error defaults_read(struct compile *compile, struct bytes node)
+{
+    struct bytes text;
+    TRY(node_want_string(compile, node, "defaults", &text));
+    if (!bytes_equal(text, BYTES_LITERAL("safe")))
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, INVALID_VALUE, named_string("key", "defaults")),
+                            "defaults can only be 'safe'");
+
+    compile_need_level(compile, LEVEL_SAFE_FUNCTIONS);
+    compile->definition->is_safe_function = true;
+    return PAWL_OK;
+}
+
 /* A step type cannot have the '+' of build metadata, so one worker serves all builds. */
 static enum pawl_error type_make(struct compile *compile, struct bytes node, struct code_spec *spec)
 {
@@ -214,7 +230,8 @@ static enum pawl_error type_make(struct compile *compile, struct bytes node, str
 
 enum pawl_error code_read(struct compile *compile, struct bytes node, struct task *task)
 {
-    static const struct key_rule rules[] = {{"calls", NULL}, {"cleanUpMs", NULL}, {NULL, NULL}};
+    static const struct key_rule rules[] = {
+        {"calls", NULL}, {"cleanUpMs", NULL}, {"defaults", NULL}, {NULL, NULL}};
     struct bytes with = value_empty_map, part;
     struct code_spec *spec = ARENA_NEW(compile->arena, struct code_spec);
     if (spec == NULL)
@@ -227,6 +244,8 @@ enum pawl_error code_read(struct compile *compile, struct bytes node, struct tas
     spec->clean_up_us = (uint64_t)CLEAN_UP_MS * 1000;
     if (node_get(with, "cleanUpMs", &part))
         TRY(clean_up_read(compile, part, spec));
+    if (node_get(with, "defaults", &part))
+        TRY(defaults_read(compile, part));
     TRY(type_make(compile, node, spec));
     TRY(all_fixed_read(compile, spec));
     if (node_get(with, "calls", &part))
