@@ -144,6 +144,26 @@ static enum pawl_error reading_read(const struct document *document, struct byte
                                     "'query' must list the names of parameters, such as [ order ]");
 }
 
+/* Rules can pass a listed parameter on, and a challenge is answered without a delivery. */
+static enum pawl_error token_parameter_check(const struct document *document, struct bytes entry,
+                                             const struct endpoint *endpoint)
+{
+    const struct bytes parameter = bytes_string(endpoint->scheme.token_parameter);
+    struct bytes listed, name;
+    if (parameter.size == 0)
+        return PAWL_OK;
+
+    bool is_used = bytes_equal(parameter, bytes_string(endpoint->challenge));
+    EACH_ELEMENT (listed, endpoint->query_names)
+        is_used |= value_string(listed, &name) && bytes_equal(name, parameter);
+    if (!is_used)
+        return PAWL_OK;
+    return document_fail(document, member_of(member_of(entry, "verify"), "query"),
+                         "the parameter '%.*s' has the secret, so the path's 'query' and "
+                         "'challenge' cannot name it",
+                         TEXT_OF(parameter));
+}
+
 /* Anyone who has recorded a signed request can send it again with another query. */
 static enum pawl_error query_use_check(const struct document *document, struct bytes entry,
                                        const struct endpoint *endpoint, const struct in_rule *rule)
@@ -200,6 +220,7 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
         TRY(size_read(document, entry, &endpoint->body_bytes_max));
         TRY(document_member(document, entry, "challenge", &endpoint->challenge));
         TRY(reading_read(document, entry, endpoint));
+        TRY(token_parameter_check(document, entry, endpoint));
     }
     TRY(rule_read(&deliveries, document, entry, &rule));
     TRY(query_use_check(document, entry, endpoint, &rule));

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "programs/hooks/form.h"
+#include "programs/hooks/token.h"
 #include "proto/base/limits.h"
 #include "proto/value/counted.h"
 #include "runtime/clock.h"
@@ -28,6 +29,13 @@ struct reading {
     struct buffer members;     /* of $delivery, apart from its ID */
     struct buffer description; /* $delivery */
 };
+
+/* Whatever rules see can reach a history or a log. */
+static void secrets_mask(const struct reading *reading, struct buffer *value)
+{
+    callback_tokens_mask(value);
+    token_mask(&reading->endpoint->scheme, reading->post, value);
+}
 
 /* ---- the query ---- */
 
@@ -136,7 +144,7 @@ static void members_pack(struct reading *reading)
         pack_text(out, "query");
         pack_value(out, buffer_bytes(&reading->query));
     }
-    callback_tokens_mask(out);
+    secrets_mask(reading, out);
 }
 
 /* The view in `input` lasts until the next call. */
@@ -274,8 +282,8 @@ static enum pawl_error reading_run(struct reading *reading, struct arena *scratc
 {
     TRY(query_read(reading));
     delivery->is_read = true;
-    callback_tokens_mask(&reading->body->data);
-    callback_tokens_mask(&reading->body->rounded);
+    secrets_mask(reading, &reading->body->data);
+    secrets_mask(reading, &reading->body->rounded);
     TRY(id_derive(reading));
 
     const struct bytes data = buffer_bytes(&reading->body->data);

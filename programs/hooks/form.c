@@ -59,6 +59,16 @@ static struct bytes part_take(struct bytes *rest, char separator)
     return part;
 }
 
+struct bytes form_find(struct bytes form, struct bytes name)
+{
+    while (form.size > 0) {
+        struct bytes pair = part_take(&form, '&');
+        if (bytes_equal(part_take(&pair, '='), name))
+            return pair;
+    }
+    return bytes_of(NULL, 0);
+}
+
 static enum pawl_error fields_read(struct bytes body, struct form *form, struct pawl_diag *diag)
 {
     while (body.size > 0) {

@@ -10,6 +10,8 @@
 bool form_is_posted(const struct post *post);
 /* Decodes a name or a value. `data` is NULL if there is no memory. */
 struct bytes form_unescape(struct bytes text, struct arena *arena);
+/* Returns the first value of that name, not decoded, or an empty view. */
+struct bytes form_find(struct bytes form, struct bytes name);
 /* Appends a map of strings, with a list for each repeated name. Text that is not UTF-8 is read in
  * the charset that a field or else `media_type` declares. Returns PAWL_E_INVALID if that fails, and
  * PAWL_E_LIMIT for too many fields. */

@@ -119,16 +119,37 @@ static enum pawl_error hmac_read(const struct document *document, struct bytes n
     return content_check(document, node, scheme);
 }
 
+static enum pawl_error parameter_read(const struct document *document, struct bytes node,
+                                      struct scheme *scheme)
+{
+    const struct bytes given = member_of(node, "query");
+    if (given.size == 0)
+        return PAWL_OK;
+    if (scheme->kind != SCHEME_TOKEN || member_of(node, "header").size > 0)
+        return document_fail(document, node_key(node, "query"),
+                             "only the scheme 'token' has a 'query' in 'verify', and only in place "
+                             "of 'header'");
+
+    TRY(document_text(document, given, "query", &scheme->token_parameter));
+    const char *name = scheme->token_parameter;
+    if (name[strspn(name, NAME_CHARACTERS ".")] != '\0')
+        return document_fail(document, given,
+                             "'query' in 'verify' must be the name of a parameter, such as code");
+    return PAWL_OK;
+}
+
 enum pawl_error scheme_read(const struct document *document, struct bytes node,
                             struct scheme *scheme_out)
 {
     unsigned kind;
-    TRY(document_keys(document, node, "'verify'", NAMES("scheme", "secret", "header", HMAC_KEYS)));
+    TRY(document_keys(document, node, "'verify'",
+                      NAMES("scheme", "secret", "header", "query", HMAC_KEYS)));
     TRY(document_require(document, node, "'verify'", "scheme"));
     TRY(document_choice(document, node, "scheme",
                         NAMES("standard", "github", "stripe", "token", "shopify", "slack", "hmac"),
                         &kind));
     *scheme_out = scheme_presets[kind];
+    TRY(parameter_read(document, node, scheme_out));
     if (kind == SCHEME_HMAC)
         return hmac_read(document, node, scheme_out);
     for (const char *const *key = NAMES(HMAC_KEYS); *key != NULL; key++)

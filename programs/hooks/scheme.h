@@ -25,7 +25,8 @@ struct header_entry {
 
 struct scheme {
     enum scheme_kind kind;
-    struct header_entry signature; /* without a header: a bearer token in Authorization */
+    struct header_entry signature; /* without a header: a token in Authorization or the query */
+    const char *token_parameter;   /* of the query; NULL: a header has the proof */
     struct header_entry timestamp; /* without a header: none */
     const char *content;           /* what is signed, with placeholders; NULL for a token */
     enum algorithm algorithm;

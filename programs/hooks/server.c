@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "programs/hooks/callback.h"
+#include "programs/hooks/token.h"
 #include "programs/hooks/webhook.h"
 #include "proto/text/json.h"
 #include "runtime/clock.h"
@@ -132,6 +133,13 @@ static void reply_note(struct endpoint *endpoint, struct reply reply, const char
                   reason[0] != '\0' ? reason : reply.text);
 }
 
+/* Returns true if the query of a verified request has more than its token. */
+static bool has_parameters(const struct endpoint *endpoint, struct bytes query)
+{
+    return query.size > 0 && (endpoint->scheme.token_parameter == NULL ||
+                              memchr(query.data, '&', query.size) != NULL);
+}
+
 /* A sender may name its subject only in the query, and post equal bodies. */
 static void ignored_query_note(struct endpoint *endpoint)
 {
@@ -176,8 +184,8 @@ static void ignored_header_note(struct endpoint *endpoint, const struct post *po
 }
 
 /* Frees `content`. If it has a value, that is the body: a string as it is, otherwise as JSON. */
-static enum MHD_Result reply_queue(struct MHD_Connection *handle, struct reply reply,
-                                   struct buffer *content)
+static enum MHD_Result reply_queue(struct MHD_Connection *handle, const struct endpoint *endpoint,
+                                   struct reply reply, struct buffer *content)
 {
     struct bytes text = bytes_string(reply.text);
     struct buffer body = {0};
@@ -203,6 +211,10 @@ static enum MHD_Result reply_queue(struct MHD_Connection *handle, struct reply r
         (void)MHD_add_response_header(response, MHD_HTTP_HEADER_RETRY_AFTER, "5");
     if (reply.status == MHD_HTTP_METHOD_NOT_ALLOWED)
         (void)MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, "POST");
+    /* Some senders send the login of their URL only when they are asked for it. */
+    if (reply.status == MHD_HTTP_UNAUTHORIZED && token_can_be_password(&endpoint->scheme))
+        (void)MHD_add_response_header(response, MHD_HTTP_HEADER_WWW_AUTHENTICATE,
+                                      "Basic realm=\"webhooks\", charset=\"UTF-8\"");
     const enum MHD_Result result = MHD_queue_response(handle, reply.status, response);
     MHD_destroy_response(response);
     return result;
@@ -260,7 +272,7 @@ static enum MHD_Result head_take(const struct server *server, struct connection 
         reply_note(connection->endpoint, reply, "");
     }
     connection->is_unread = true;
-    return reply_queue(handle, reply, &content);
+    return reply_queue(handle, connection->endpoint, reply, &content);
 }
 
 /* Makes the connection's share of the budget fit a body of that size, or else frees the body. That
@@ -338,11 +350,11 @@ static enum MHD_Result request_answer(struct server *server, struct connection *
                                      &content, &diag);
     }
     reply_note(connection->endpoint, reply, diag.text);
-    if (reply.verdict == VERDICT_ACCEPTED && post.query.size > 0)
+    if (reply.verdict == VERDICT_ACCEPTED && has_parameters(connection->endpoint, post.query))
         ignored_query_note(connection->endpoint);
     if (reply.verdict == VERDICT_ACCEPTED)
         ignored_header_note(connection->endpoint, &post);
-    return reply_queue(handle, reply, &content);
+    return reply_queue(handle, connection->endpoint, reply, &content);
 }
 
 /* The library calls this with the head, with each part of the body, and after the last one. */

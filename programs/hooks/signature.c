@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "programs/hooks/form.h"
+#include "programs/hooks/token.h"
 
 enum {
     TOLERANCE_S = 300,
@@ -161,22 +162,6 @@ static enum signature_state hmac_verify(const struct signature_check *check,
     return state == SIGNATURE_VALID && has_time && !is_recent(timestamp, check->now_s)
                ? SIGNATURE_EXPIRED
                : state;
-}
-
-/* Compares digests, so that the time does not show the secret's length either. */
-static enum signature_state token_verify(const struct signature_check *check,
-                                         const struct post *post)
-{
-    const char *header = check->scheme->signature.header;
-    const size_t skipped = header != NULL ? 0 : strlen("Bearer ");
-    const struct bytes secret = bytes_string(check->secret);
-    const struct bytes value = post_header(post, skipped > 0 ? "authorization" : header);
-    uint8_t given[crypto_hash_sha256_BYTES], expected[sizeof given];
-    if (value.size <= skipped || strncasecmp((const char *)value.data, "Bearer ", skipped) != 0)
-        return SIGNATURE_MISSING;
-    crypto_hash_sha256(given, value.data + skipped, value.size - skipped);
-    crypto_hash_sha256(expected, secret.data, secret.size);
-    return sodium_memcmp(given, expected, sizeof given) == 0 ? SIGNATURE_VALID : SIGNATURE_WRONG;
 }
 
 enum signature_state signature_verify(const struct signature_check *check, const struct post *post)
