@@ -16,10 +16,38 @@ enum { WHOLE_STRING_BYTES = 256, WHOLE_MAP_MEMBERS = 32, STRING_BYTES_PER_ITEM =
 
 /* ---- the whole body ---- */
 
-static void body_parse(const struct answer *answer, struct buffer *out)
+/* A released `catch` reads XML with its prefixes, even if the step has `localNames`. So a root with
+ * a prefix stays, and its copy with local names stands beside it. */
+static void local_root_add(const struct answer *answer, struct buffer *body)
 {
+    struct buffer local = {0}, both = {0};
+    struct bytes name, root, local_name, local_root;
+    const bool is_xml =
+        content_read_xml(answer->body, answer->type, (struct xml_options){.has_local_names = true},
+                         &local, &(struct pawl_diag){0}) == PAWL_OK;
+    struct value_cursor members = members_of(buffer_bytes(body));
+    struct value_cursor local_members = members_of(is_xml ? buffer_bytes(&local) : value_null);
+
+    if (member_next(&members, &name, &root) &&
+        member_next(&local_members, &local_name, &local_root) && !bytes_equal(name, local_name)) {
+        pack_map(&both, 2);
+        pack_string(&both, local_name);
+        pack_value(&both, local_root);
+        pack_string(&both, name);
+        pack_value(&both, root);
+        buffer_done(body);
+        *body = both;
+    }
+    buffer_done(&local);
+}
+
+static void body_parse(const struct call *call, struct buffer *out)
+{
+    const struct answer *answer = &call->response.answer;
     struct buffer text = {0};
     response_body_pack(answer->body, answer->type, out);
+    if (!out->is_failed && value_map_is_true(call->arguments, KEY("localNames")))
+        local_root_add(answer, out);
 
     if (answer->body.size > 0 && value_kind_of(buffer_bytes(out)) == VALUE_NULL &&
         content_decode(answer->body, answer->type, true, &text)) {
@@ -101,21 +129,27 @@ static void value_shorten(struct bytes value, size_t items_max, unsigned depth, 
     }
 }
 
+/* What the data has besides the status. An empty view is absent. */
+struct parts {
+    struct bytes body, headers, file;
+};
+
 /* Returns false if the data does not fit. With SIZE_MAX as `items_max`, the body stays whole. */
-static bool data_set(struct call *call, struct bytes body, size_t items_max, struct bytes file)
+static bool data_set(struct call *call, struct parts parts, size_t items_max)
 {
     struct buffer out = {.limit = ERROR_DATA_BYTES_MAX};
     const struct counted map = counted_map(&out);
     pack_optional_unsigned(&out, "status", (uint64_t)call->response.answer.status);
     pack_optional_value(&out, "failedItems", call->response.failed_items);
     pack_optional_flag(&out, "truncated", items_max != SIZE_MAX);
-    pack_optional_value(&out, "file", file);
+    pack_optional_value(&out, "file", parts.file);
 
     pack_text(&out, "body");
     if (items_max == SIZE_MAX)
-        pack_value(&out, body);
+        pack_value(&out, parts.body);
     else
-        value_shorten(body, items_max, 1, &out);
+        value_shorten(parts.body, items_max, 1, &out);
+    pack_optional_value(&out, "headers", parts.headers);
     counted_close(map);
 
     const struct bytes data = arena_take(&call->arena, &out);
@@ -134,9 +168,21 @@ static bool shortened_set(struct call *call, struct bytes body)
 
     for (size_t items_max = ERROR_DATA_BYTES_MAX / STRING_BYTES_PER_ITEM; items_max > 0;
          items_max = items_max * 2 / 3)
-        if (data_set(call, body, items_max, file))
+        if (data_set(call, (struct parts){.body = body, .file = file}, items_max))
             return true;
-    return data_set(call, value_null, 0, file);
+    return data_set(call, (struct parts){.body = value_null, .file = file}, 0);
+}
+
+/* The headers get only the space that the whole body leaves. */
+static bool whole_set(struct call *call, struct bytes body)
+{
+    struct buffer packed = {0};
+    if (call->response.answer.status != 0)
+        response_headers_pack(call, &call->response.answer, NULL, &packed);
+    const struct bytes headers = arena_take(&call->arena, &packed);
+
+    return data_set(call, (struct parts){.body = body, .headers = headers}, SIZE_MAX) ||
+           data_set(call, (struct parts){.body = body}, SIZE_MAX);
 }
 
 void response_data_attach(struct call *call)
@@ -150,13 +196,12 @@ void response_data_attach(struct call *call)
     if (response->message.size > 0)
         pack_value(&parsed, response->message);
     else
-        body_parse(&response->answer, &parsed);
+        body_parse(call, &parsed);
     value_mask(&call->masks, buffer_bytes(&parsed), &masked);
 
     const struct bytes body = buffer_bytes(&masked);
-    call->problem.is_data_omitted =
-        parsed.is_failed || masked.is_failed ||
-        !(data_set(call, body, SIZE_MAX, bytes_of(NULL, 0)) || shortened_set(call, body));
+    call->problem.is_data_omitted = parsed.is_failed || masked.is_failed ||
+                                    !(whole_set(call, body) || shortened_set(call, body));
     buffer_done(&parsed);
     buffer_done(&masked);
 }

@@ -81,6 +81,16 @@ static void header_pack(const struct call *call, const struct header *header, co
     }
 }
 
+void response_headers_pack(const struct call *call, const struct answer *answer,
+                           const char *program, struct buffer *out)
+{
+    const struct counted headers = counted_map(out);
+
+    for (size_t i = 0; i < answer->header_count; i++)
+        header_pack(call, &answer->headers[i], program, out);
+    counted_close(headers);
+}
+
 static void response_pack(const struct call *call, const struct request *request,
                           const struct answer *answer, struct buffer *out)
 {
@@ -96,10 +106,7 @@ static void response_pack(const struct call *call, const struct request *request
     pack_pair_unsigned(out, "status", (uint64_t)answer->status);
 
     pack_text(out, "headers");
-    const struct counted headers = counted_map(out);
-    for (size_t i = 0; i < answer->header_count; i++)
-        header_pack(call, &answer->headers[i], service->classify, out);
-    counted_close(headers);
+    response_headers_pack(call, answer, service->classify, out);
 
     masks_write(&service->carried, answer->body, &body);
     pack_text(out, "body");

@@ -15,5 +15,9 @@ bool result_is_parsed_body(const struct call *call);
 
 /* Appends the JSON or XML of a body as a value, or else null. */
 void response_body_pack(struct bytes body, struct bytes type, struct buffer *out);
+/* Appends a map of the headers, with secrets and cookies masked. A header also appears in each
+ * spelling that the jq `program`, which may be NULL, has for it. */
+void response_headers_pack(const struct call *call, const struct answer *answer,
+                           const char *program, struct buffer *out);
 
 #endif

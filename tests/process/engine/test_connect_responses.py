@@ -16,6 +16,8 @@ from stub import raw
 pytestmark = pytest.mark.shared
 
 GUIDE = pathlib.Path(__file__).parents[3] / 'docs/guides/connectors.md'
+LOOPS = GUIDE.parents[1] / 'reference/language/batch-loops.md'
+PAGE = '<html><body>Request blocked<hr></body></html>'
 EACH_ITEM = '.body[] | if .success then null else { effect: "none" } end'
 
 
@@ -25,16 +27,71 @@ def batch(count: int) -> list[dict[str, Any]]:
     return items
 
 
+def without_headers(error: dict[str, Any]) -> dict[str, Any]:
+    return {key: value for key, value in error['data'].items() if key != 'headers'}
+
+
 def case_the_guide_catches_one_decline_code(test: Test) -> None:
-    codes = iter(('card_declined', 'other'))
-    stub = serve(test, {'*': lambda _: (402, {}, {'error': {'code': next(codes)}})})
+    bodies = iter(({'error': {'code': 'card_declined'}}, {'error': {'code': 'other'}}, PAGE))
+    stub = serve(test, {'*': lambda _: (402, {}, next(bodies))})
     shop = connect(test, {'billing': {'url': stub.at('')}})
     [block] = re.findall('# Rejected calls\n.*?```yaml\n(.*?)```', GUIDE.read_text(), re.DOTALL)
 
     assert shop.result(yaml.safe_load(block), {}) == {'paid': False}
     error = shop.error(yaml.safe_load(block), {})
-    assert error['data'] == {'status': 402, 'body': {'error': {'code': 'other'}}}
+    assert without_headers(error) == {'status': 402, 'body': {'error': {'code': 'other'}}}
     assert 'answers 402: {' in error['detail']
+    assert without_headers(shop.error(yaml.safe_load(block), {})) == {'status': 402, 'body': PAGE}
+
+
+def case_a_page_of_html_does_not_stop_the_manuals_batch(test: Test) -> None:
+    answers = {'/ok': (200, {}, {}), '/twin': (422, {}, {'code': 'TWIN'}), '/x': (403, {}, PAGE)}
+    stub = serve(test, {'*': lambda asked: answers[asked.path]})
+    shop = connect(test, {'crm': {'url': stub.at('')}})
+    [taught] = re.findall(r'`([^`]*\$error\.data\.body[^`]*)`', LOOPS.read_text())
+
+    def loop(expression: str) -> list[Any]:
+        each = {'for': {'in': '["/ok", "/x", "/twin"]'}, 'do': call('crm', 'get', '${ $item }')}
+        return [{'each': each | {'metadata': {'pawl': {'tolerate': 9, 'collect': expression}}}}]
+
+    def is_warned() -> bool:
+        return 'unguarded-body' in test.pawl_ok(
+            '-o', 'json', 'def', 'lint', test.path(f'd{shop.count}.json')).out
+
+    assert shop.result(loop(taught)) == [None, None, 'TWIN']
+    assert not is_warned()
+    for unguarded in ('$error.data.body.code', '$error.data.body.code // "none"'):
+        assert 'Cannot index string' in shop.error(loop(unguarded))['detail']
+        assert is_warned()
+
+
+def case_an_error_has_the_headers_that_fit(test: Test) -> None:
+    headers = {'x-request-id': 'r-7', 'X-Echo': f'Bearer {SECRET}', 'Set-Cookie': 'session=1'}
+    stub = serve(test, {'/a': lambda _: (404, headers, {}),
+                        '/b': lambda _: (404, {'X-Long': 'h' * 3000}, 'b' * 15_000)})
+    shop = connect(test, {'crm': {'url': stub.at(''), 'key': {'env': 'SECRET'}}})
+
+    seen = shop.error(call('crm', 'get', '/a'))['data']['headers']
+    assert seen['X-Request-Id'] == 'r-7'
+    assert (seen['X-Echo'], seen['Set-Cookie']) == ('Bearer ***', '***')
+    assert SECRET not in history(shop)
+    assert shop.error(call('crm', 'get', '/b'))['data'] == {'status': 404, 'body': 'b' * 15_000}
+
+
+def case_an_error_has_local_names_beside_the_prefixed_ones(test: Test) -> None:
+    fault = '<s:Envelope xmlns:s="urn:soap"><s:Fault><code>E7</code></s:Fault></s:Envelope>'
+    bodies = {'/fault': fault, '/plain': '<code>E7</code>', '/json': {'s:a': 1}, '/page': PAGE}
+    stub = serve(test, {'*': lambda asked: (400, {}, bodies[asked.path])})
+    shop = connect(test, {'crm': {'url': stub.at('')}})
+
+    def body(path: str, **more: Any) -> Any:
+        return shop.error(call('crm', 'get', path, output='xml', **more))['data']['body']
+
+    assert list(body('/fault')) == ['s:Envelope']
+    assert body('/fault', localNames=True) == body('/fault') | {
+        'Envelope': {'Fault': {'code': 'E7'}}}
+    for path in ('/plain', '/json', '/page'):
+        assert body(path, localNames=True) == body(path)
 
 
 def case_a_loop_collects_responses_only_on_request(test: Test) -> None:
@@ -84,10 +141,11 @@ def case_a_response_is_parsed_and_masked(test: Test) -> None:
     shop = connect(test, {'crm': resource}, '--allow', '127.0.0.1', types=('http',))
 
     for at, (_, parsed) in enumerate(bodies):
-        assert shop.error(call('crm', 'get', f'/{at}'))['data'] == {'status': 400, 'body': parsed}
+        error = shop.error(call('crm', 'get', f'/{at}'))
+        assert without_headers(error) == {'status': 400, 'body': parsed}
 
     accepted = shop.error(only(http('post', stub.at('/broken'))))
-    assert accepted['data'] == {'status': 200, 'body': '{"id": 7'}
+    assert without_headers(accepted) == {'status': 200, 'body': '{"id": 7'}
 
     login = {'uri': stub.at('/0'), 'authentication': {'oauth2': {'authority': stub.at('')}}}
     assert 'data' not in shop.error(only(http('get', login)))
@@ -114,7 +172,7 @@ def case_an_operator_sees_each_item_of_a_batch(test: Test, has_store: bool) -> N
     stub = serve(test, {'*': lambda asked: (200, {}, batch(int(asked.path[1:])))})
     shop = connect(test, {'crm': {'url': stub.at(''), 'classify': EACH_ITEM}})
 
-    data = shop.error(call('crm', 'post', '/200'))['data']
+    data = without_headers(shop.error(call('crm', 'post', '/200')))
     assert data == {'status': 200, 'failedItems': [198], 'body': batch(200)}
     assert "the service's response" in test.pawl_ok('wf', 'why', f'd{shop.count}').out
 

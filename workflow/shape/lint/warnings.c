@@ -7,6 +7,7 @@
 #include "workflow/shape/behaviour/check.h"
 #include "workflow/shape/lint/arguments.h"
 #include "workflow/shape/lint/conditions.h"
+#include "workflow/shape/lint/error_body.h"
 #include "workflow/shape/lint/escaping.h"
 #include "workflow/shape/lint/exports.h"
 #include "workflow/shape/lint/outcomes.h"
@@ -339,6 +340,7 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
     TRY(design_problems_report(compile));
     TRY(routing_check(compile));
     TRY(reminders_check(compile));
+    TRY(error_bodies_check(compile));
     TRY(retries_check(compile, arena)); /* before the inference can fill the arena */
     struct linter linter = {.compile = compile,
                             .flow = data_flow_solve(compile->definition, arena),
