@@ -1,5 +1,6 @@
 #include "programs/common/resources/secret_source.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "programs/common/shell/text_file.h"
@@ -8,14 +9,24 @@
 
 enum { SECRET_BYTES_MAX = 1 << 20 };
 
+/* Returns the size of the text without its final line breaks and blank lines. A space at the end of
+ * the secret's own line can belong to a password. */
+static size_t content_size(struct bytes text)
+{
+    size_t size = text.size;
+
+    for (size_t at = text.size; at > 0 && isspace(text.data[at - 1]); at--)
+        if (text.data[at - 1] == '\n' || text.data[at - 1] == '\r')
+            size = at - 1;
+    return size;
+}
+
 static enum pawl_error file_read(const char *path, struct arena *arena, const char **value_out,
                                  struct pawl_diag *diag)
 {
     struct buffer text = {0};
     const enum pawl_error error = text_read(path, SECRET_BYTES_MAX, &text, diag);
-    size_t size = error == PAWL_OK ? text.size - 1 : 0;
-    while (size > 0 && (text.data[size - 1] == '\n' || text.data[size - 1] == '\r'))
-        size--;
+    const size_t size = error == PAWL_OK ? content_size(bytes_of(text.data, text.size - 1)) : 0;
     *value_out = arena_string(arena, bytes_of(text.data, size));
     buffer_done(&text);
     if (error != PAWL_OK)

@@ -8,6 +8,12 @@ struct secret_source {
     const char *path, *variable; /* one of them is NULL */
 };
 
+/* Returns the path or the variable, for an error message. */
+static inline struct bytes secret_source_name(const struct secret_source *source)
+{
+    return bytes_string(source->path != NULL ? source->path : source->variable);
+}
+
 /* Reads the source that `node` names, and its current value. `what` names the node in errors, which
  * never show a value. */
 MUST_USE enum pawl_error secret_source_parse(const struct document *document, struct bytes node,
@@ -17,8 +23,8 @@ MUST_USE enum pawl_error secret_source_parse(const struct document *document, st
 MUST_USE enum pawl_error secret_source_take(const struct document *document, struct bytes node,
                                             const char *what, struct secret_source *source_out,
                                             const char **value_out);
-/* Reads the current value, without a byte order mark or a file's final line breaks. Returns
- * PAWL_E_INVALID if it is missing or empty. */
+/* Reads the current value, without a byte order mark or a file's final line breaks and blank
+ * lines. Returns PAWL_E_INVALID if it is missing or empty. */
 MUST_USE enum pawl_error secret_source_read(const struct secret_source *source, struct arena *arena,
                                             const char **value_out, struct pawl_diag *diag);
 /* Reads the value of `user`: a string, or a source. */

@@ -512,7 +512,8 @@ static enum pawl_error node_fill(struct filling *filling, struct bytes node)
         pack_text(&filling->out, value);
         if (api->secrets[i].is_public)
             return PAWL_OK;
-        return masks_add(filling->masks, filling->arena, bytes_string(value));
+        return masks_add_named(filling->masks, filling->arena,
+                               secret_source_name(&api->secrets[i].source), bytes_string(value));
     }
 
     if (value_kind_of(node) == VALUE_MAP)

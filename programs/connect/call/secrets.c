@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -146,27 +147,26 @@ enum pawl_error masks_add(struct masks *masks, struct arena *arena, struct bytes
     return PAWL_OK;
 }
 
-static enum pawl_error string_mask(const struct filling *filling, struct bytes secret,
-                                   struct bytes text)
+enum pawl_error masks_add_named(struct masks *masks, struct arena *arena, struct bytes name,
+                                struct bytes text)
 {
-    struct masks *masks = filling->masks;
     size_t at = 0;
     while (at < text.size && (!iscntrl(text.data[at]) || text.data[at] == '\t'))
         at++;
     if (at < text.size) {
-        if (!ARENA_RESERVE(filling->arena, &masks->named, &masks->named_capacity,
+        if (!ARENA_RESERVE(arena, &masks->named, &masks->named_capacity,
                            masks->named_count + 1))
             return PAWL_E_NO_MEMORY;
-        masks->named[masks->named_count++] = (struct named_secret){secret, text};
+        masks->named[masks->named_count++] = (struct named_secret){name, text};
     }
-    return masks_add(masks, filling->arena, text);
+    return masks_add(masks, arena, text);
 }
 
 const char *masks_control_hint(const struct masks *masks, struct arena *arena, struct bytes text)
 {
     for (size_t i = 0; i < masks->named_count; i++) {
         const struct named_secret *secret = &masks->named[i];
-        char hint[NAME_BYTES_MAX + 80];
+        char hint[PATH_MAX + 80];
         if (text.size == 0 ||
             memmem(text.data, text.size, secret->text.data, secret->text.size) == NULL)
             continue;
@@ -190,7 +190,7 @@ static enum pawl_error value_mask(const struct filling *filling, struct bytes se
     while (element_next(&elements, &part) || member_next(&members, &name, &part))
         TRY(value_mask(filling, secret, part));
     if (value_string(value, &part))
-        return string_mask(filling, secret, part);
+        return masks_add_named(filling->masks, filling->arena, secret, part);
     if (value_kind_of(value) != VALUE_INTEGER && value_kind_of(value) != VALUE_UNSIGNED)
         return PAWL_OK;
     value_text_append(value, &buffer);

@@ -35,6 +35,9 @@ MUST_USE enum pawl_error secrets_fill(const char *directory, const char *callbac
 const char *masks_control_hint(const struct masks *masks, struct arena *arena, struct bytes text);
 /* One more text that nothing tells. It must last as long as the arena. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error masks_add(struct masks *masks, struct arena *arena, struct bytes text);
+/* The same for a secret that masks_control_hint can name. */
+MUST_USE enum pawl_error masks_add_named(struct masks *masks, struct arena *arena,
+                                         struct bytes name, struct bytes text);
 /* Returns whether masks_write would replace one of them. */
 bool masks_occur(const struct masks *masks, struct bytes text);
 /* Appends `text` with "***" for each of them, also where it is percent-encoded or escaped as in a

@@ -6,6 +6,7 @@ import pathlib
 
 import pytest
 from connector import Shop, echo, http, only
+from named_services import call, connect, serve
 
 PDF = b'%PDF-1.7\n' + bytes(range(256)) * 8
 
@@ -90,3 +91,19 @@ def case_a_download_is_uploaded_as_the_same_bytes(test):
     assert error['type'].endswith('configuration')
     assert '$base64' in error['detail']
     assert len(shop.stub.of('/archive')) == count
+
+
+@pytest.mark.shared
+def case_a_resources_secret_ends_before_its_blank_lines(test):
+    stub, path = serve(test, {'*': lambda _: (200, {}, {})}), pathlib.Path(test.write('key', 'k'))
+    shop = connect(test, {'crm': {'url': stub.at(''), 'query': {'key': {'file': 'key'}}},
+                          'shop': {'url': stub.at(''), 'key': {'file': 'key'}}})
+
+    for text, key in ((b'k-42\n  \n', 'k-42'), (b'k-42\r\n\t\r\n ', 'k-42'), (b'k 42 \n', 'k 42 ')):
+        path.write_bytes(text)
+        shop.result(call('crm', 'get', '/a'))
+        assert stub.asked[-1].query == {'key': key}
+
+    path.write_text('k-42\n# expires in May\n')
+    detail = shop.error(call('shop', 'get', '/a'))['detail']
+    assert f"the secret '{path}' has a line break" in detail and 'k-42' not in detail
