@@ -21,13 +21,32 @@ static enum pawl_error post(struct call *call, struct provider *provider,
     return PAWL_OK;
 }
 
-/* Returns PAWL_E_INVALID with a reason if the answer does not match the prompt's schema. */
-static enum pawl_error ask(struct call *call, struct provider *provider,
-                           const struct prompt *prompt, struct usage *usage,
-                           struct completion *completion_out, struct pawl_diag *reason)
+/* A provider can reject one schema and take another, so only this step omits the format. */
+static enum pawl_error post_adapting(struct call *call, struct provider *provider,
+                                     struct prompt *prompt, struct bytes *response_out)
 {
-    struct bytes response;
-    TRY(post(call, provider, prompt, provider->has_rejected_max_tokens, &response));
+    const bool has_own_format = prompt->schema.size > 0 && !prompt->is_format_rejected &&
+                                prompt_format_option(prompt, provider).size == 0;
+    const enum pawl_error error =
+        post(call, provider, prompt, provider->has_rejected_max_tokens, response_out);
+    if (error != PAWL_E_EXPRESSION || !has_own_format ||
+        !provider_may_reject_format(call, *response_out) || !call_can_repeat(call))
+        return error;
+
+    call->response = (struct step_response){0};
+    call->problem = (struct pawl_problem){0};
+    prompt->is_format_rejected = true;
+    TRY(prompt_state_schema(call, prompt));
+    return post(call, provider, prompt, provider->has_rejected_max_tokens, response_out);
+}
+
+/* Returns PAWL_E_INVALID with a reason if the answer does not match the prompt's schema. */
+static enum pawl_error ask(struct call *call, struct provider *provider, struct prompt *prompt,
+                           struct usage *usage, struct completion *completion_out,
+                           struct pawl_diag *reason)
+{
+    struct bytes response = {0};
+    TRY(post_adapting(call, provider, prompt, &response));
     const struct usage used = completion_usage(response);
     provider->input_tokens += used.input_tokens;
     provider->output_tokens += used.output_tokens;
@@ -51,6 +70,11 @@ enum pawl_error model_run(struct call *call, struct provider *provider, struct b
         return PAWL_E_NOT_READY;
     TRY(prompt_read(call, &prompt));
     TRY(attachments_add(call, &prompt.messages));
+
+    const struct bytes format = prompt_format_option(&prompt, provider);
+    if (prompt.schema.size > 0 && format.size > 0 && member_of(format, "json_schema").size == 0)
+        TRY(prompt_state_schema(call, &prompt));
+
     enum pawl_error error = ask(call, provider, &prompt, &usage, &completion, &reason);
     if (error == PAWL_E_INVALID) {
         TRY(prompt_correct(call, &prompt, completion.message, reason.text));

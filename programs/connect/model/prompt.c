@@ -209,7 +209,7 @@ struct bytes prompt_body(struct call *call, const struct prompt *prompt,
                          const struct provider *provider, bool is_reasoning)
 {
     /* Some servers reject an empty list of tools, and some reject the two limits together. */
-    const bool has_tools = element_count(prompt->tools) > 0, has_schema = prompt->schema.size > 0;
+    const bool has_tools = element_count(prompt->tools) > 0;
     const bool needs_limit = present(provider->options, "max_completion_tokens").size == 0 &&
                              present(prompt->options, "max_completion_tokens").size == 0;
     struct buffer body = {0};
@@ -219,7 +219,7 @@ struct bytes prompt_body(struct call *call, const struct prompt *prompt,
     pack_value(&body, prompt->messages);
     if (has_tools)
         tools_pack(call, prompt->tools, &body);
-    if (has_schema)
+    if (prompt->schema.size > 0 && !prompt->is_format_rejected)
         format_pack(prompt->schema, &body);
     if (needs_limit && is_reasoning)
         pack_pair_unsigned(&body, "max_completion_tokens", DEFAULT_REASONING_TOKENS);
@@ -235,6 +235,76 @@ struct bytes prompt_body(struct call *call, const struct prompt *prompt,
             merged = limit_rename(&call->arena, merged, layers[i]);
     }
     return merged;
+}
+
+struct bytes prompt_format_option(const struct prompt *prompt, const struct provider *provider)
+{
+    const struct bytes own = member_of(prompt->options, "response_format");
+
+    return own.size > 0 ? own : member_of(provider->options, "response_format");
+}
+
+/* ---- further messages ---- */
+
+/* Returns the message with `text` after its content, which is a string or a list of parts. */
+static struct bytes content_append(struct arena *arena, struct bytes message, struct bytes text)
+{
+    const struct bytes content = member_of(message, "content");
+    const struct value_cursor parts = elements_of(content);
+    struct buffer change = {0};
+    struct bytes start = {0};
+    pack_map(&change, 1);
+    pack_text(&change, "content");
+
+    if (value_string(content, &start)) {
+        pack_string_head(&change, (uint32_t)(start.size + strlen("\n\n") + text.size));
+        buffer_append(&change, start.data, start.size);
+        buffer_append(&change, "\n\n", strlen("\n\n"));
+        buffer_append(&change, text.data, text.size);
+    } else {
+        pack_array(&change, element_count(content) + 1);
+        buffer_append(&change, parts.at, (size_t)(parts.end - parts.at));
+        pack_map(&change, 2);
+        pack_pair_string(&change, "type", KEY("text"));
+        pack_pair_string(&change, "text", text);
+    }
+
+    const struct bytes over = arena_take(arena, &change);
+    return over.data != NULL ? map_overlay(arena, message, over) : over;
+}
+
+/* Some servers reject a second message of the system, or two of the user in a row. */
+enum pawl_error prompt_state_schema(struct call *call, struct prompt *prompt)
+{
+    static const char request[] =
+        "Give your final answer without Markdown, as only JSON that matches this schema: ";
+    struct buffer text = {0}, messages = {0};
+    struct bytes message, last = {0};
+    buffer_append(&text, request, strlen(request));
+    value_text_append(prompt->schema, &text);
+
+    EACH_ELEMENT (message, prompt->messages)
+        if (bytes_equal(value_map_string(message, KEY("role")), KEY("user")))
+            last = message;
+
+    const struct counted list = counted_array(&messages);
+    EACH_ELEMENT (message, prompt->messages) {
+        if (message.data == last.data)
+            message = content_append(&call->arena, message, buffer_bytes(&text));
+        messages.is_failed |= message.data == NULL;
+        pack_value(&messages, message);
+    }
+    if (last.size == 0) {
+        pack_map(&messages, 2);
+        pack_pair_string(&messages, "role", KEY("user"));
+        pack_pair_string(&messages, "content", buffer_bytes(&text));
+    }
+    counted_close(list);
+
+    messages.is_failed |= text.is_failed;
+    buffer_done(&text);
+    prompt->messages = arena_take(&call->arena, &messages);
+    return prompt->messages.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 enum pawl_error prompt_correct(struct call *call, struct prompt *prompt, struct bytes message,

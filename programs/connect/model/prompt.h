@@ -10,6 +10,7 @@ struct prompt {
     struct bytes tools;
     struct bytes schema;
     struct bytes options;
+    bool is_format_rejected; /* the provider does not take the schema as `response_format` */
 };
 
 /* Fails the call with `configuration` if its arguments are invalid. */
@@ -18,6 +19,11 @@ MUST_USE enum pawl_error prompt_read(struct call *call, struct prompt *prompt_ou
  * `is_reasoning`, the limit is sent as max_completion_tokens. */
 struct bytes prompt_body(struct call *call, const struct prompt *prompt,
                          const struct provider *provider, bool is_reasoning);
+/* Returns the `response_format` that the options of the step or the resource set. It is null if
+ * they remove it, and an empty view if they leave it to the connector. */
+struct bytes prompt_format_option(const struct prompt *prompt, const struct provider *provider);
+/* Adds the schema to the last message of the user, for a request that has it nowhere else. */
+MUST_USE enum pawl_error prompt_state_schema(struct call *call, struct prompt *prompt);
 /* Appends the model's `message` and a request to correct it, which quotes `reason`. */
 MUST_USE enum pawl_error prompt_correct(struct call *call, struct prompt *prompt,
                                         struct bytes message, const char *reason);

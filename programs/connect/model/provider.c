@@ -146,7 +146,8 @@ static enum pawl_error secret_read(struct call *call, const struct provider *pro
     if (secret_source_read(source, &call->arena, value_out, &diag) != PAWL_OK)
         return call_fail(call, "configuration", "%s has no key: %s; no request was sent",
                          provider->type, diag.text);
-    return masks_add(&call->masks, &call->arena, bytes_string(*value_out));
+    return masks_add_named(&call->masks, &call->arena, secret_source_name(source),
+                           bytes_string(*value_out));
 }
 
 static enum pawl_error headers_add(struct call *call, const struct provider *provider,
@@ -208,6 +209,17 @@ static bool rejects_max_tokens(struct bytes response)
             error_has(response, "code", "unsupported_parameter")) ||
            (mentions(message, "max_completion_tokens") &&
             (mentions(message, "supported") || mentions(message, "instead")));
+}
+
+/* Few providers name the parameter in a field, and each has its own wording. Without that field,
+ * only a request that omits the format can tell. A rejected request uses no tokens. */
+bool provider_may_reject_format(const struct call *call, struct bytes response)
+{
+    const long status = call->response.answer.status;
+    const struct bytes parameter = value_map_string(member_of(response, "error"), KEY("param"));
+
+    return (status == 400 || status == 422) &&
+           (parameter.size == 0 || bytes_have_prefix(parameter, KEY("response_format")));
 }
 
 static enum pawl_error response_reject(struct call *call, const struct provider *provider,

@@ -38,5 +38,8 @@ void provider_login_init(struct provider *provider, struct login *login);
  * max_completion_tokens instead of max_tokens. */
 MUST_USE enum pawl_error provider_post(struct call *call, const struct provider *provider,
                                        struct bytes body, struct bytes *response_out);
+/* Returns true if provider_post has failed the call with a `response` that may be about the
+ * request's `response_format`. */
+bool provider_may_reject_format(const struct call *call, struct bytes response);
 
 #endif

@@ -140,6 +140,55 @@ def case_a_reasoning_model_on_azure(test: Test) -> None:
 
 
 @pytest.mark.shared
+def case_a_provider_that_rejects_the_schema_gets_it_in_a_message(test):
+    shop, provider = start(test)
+    billing, stated = text('{"queue": "billing"}'), json.dumps(QUEUE, separators=(',', ':'))
+
+    def rejection(parameter, status=400):
+        return status, {}, {'error': {'message': 'Nein.', 'param': parameter}}
+
+    def sent(*replies):
+        requests = provider.requests
+        provider.stub.asked.clear()
+        provider.replies[:] = replies
+        return requests
+
+    for rejected in (rejection(None), rejection('response_format.json_schema', 422)):
+        sent(rejected, text('Billing.'), billing)
+        task = {**ask(schema=QUEUE), 'metadata': {'pawl': {'atMostOnce': True}}}
+        assert shop.result(only(task))['value'] == {'queue': 'billing'}
+        first, second, correction = sent()
+        assert first['messages'] == ASKED and 'response_format' in first
+        assert 'response_format' not in second and 'response_format' not in correction
+        [message] = second['messages']
+        assert message['content'].startswith(ASKED[0]['content'])
+        assert message['content'].endswith(stated)
+
+    own = {'response_format': {'type': 'json_schema', 'json_schema': {'strict': True}}}
+    for arguments, rejected, count in (({'schema': QUEUE}, rejection(None), 2),
+                                       ({'schema': QUEUE}, rejection('messages'), 1),
+                                       ({'schema': QUEUE}, rejection(None, 403), 1),
+                                       ({'schema': QUEUE, 'options': own}, rejection(None), 1),
+                                       ({}, rejection(None), 1)):
+        sent(*[rejected] * 3)
+        assert 'Nein.' in shop.error(only(ask(**arguments)))['detail']
+        assert len(sent()) == count
+
+    system = {'role': 'system', 'content': 'Choose.'}
+    parts = {'role': 'user', 'content': [{'type': 'text', 'text': 'Hi'}]}
+    for messages, chosen in (([system], None), ([system, parts], {'type': 'json_object'})):
+        sent(billing)
+        options = {'response_format': chosen, 'reasoning_effort': 'none'}
+        shop.result(only(ask(messages=messages, schema=QUEUE, options=options)))
+        [request] = sent()
+        assert (request.get('response_format'), request['reasoning_effort']) == (chosen, 'none')
+        unchanged, user = request['messages']
+        assert (unchanged, user['role']) == (system, 'user')
+        assert (user['content'][1]['text'] if chosen else user['content']).endswith(stated)
+    stop(shop)
+
+
+@pytest.mark.shared
 def case_steps_wait_after_a_rejected_key(test: Test) -> None:
     address = test.unused_address()
     shop, provider = start(test, '--listen', address)
@@ -211,7 +260,7 @@ def case_a_failure_is_never_data(test):
             (text('\n '), 'runtime', 'empty', 2),
             (text(''), 'runtime', 'empty', 2), (text('So', 'abort'), 'communication', 'abort', 2),
             (failure(403, f'bad key {KEY}'), 403, 'status 403: bad key ***', 1),
-            ((400, {}, [{'error': {'message': 'too long'}}]), 400, 'status 400: too long', 1),
+            ((400, {}, [{'error': {'message': 'too long'}}]), 400, 'status 400: too long', 2),
             ((404, {}, {'error': 'no such model'}), 404, '404: no such model', 1),
             (failure(429, 'slow down'), 429, 'slow down', 2),
             ((429, {}, {'error': {'message': 'pay', 'code': 'insufficient_quota'}}), 429, 'pay', 1),
@@ -228,7 +277,7 @@ def case_a_failure_is_never_data(test):
             'communication', expected), error
         assert why in error['detail'] and len(provider.requests) == attempts, error
         if why == 'pay':
-            assert error['data'] == {'status': 429, 'body': reply[2]}
+            assert (error['data']['status'], error['data']['body']) == (429, reply[2])
     assert kind(shop.error(only(ask('down')))) == 'communication'
 
     provider.stub.asked.clear()
