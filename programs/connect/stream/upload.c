@@ -2,8 +2,10 @@
 
 #include <sodium.h>
 
+#include "programs/common/results/file_name.h"
 #include "programs/common/results/row_writer.h"
 #include "programs/connect/call/values.h"
+#include "programs/connect/call/warning.h"
 #include "programs/connect/stream/media_type.h"
 #include "proto/base/array.h"
 
@@ -122,6 +124,12 @@ static enum pawl_error content_get(struct call *call, struct bytes value, const 
 
     (void)value_string(value_map_part(value, KEY("name")), &name);
     (void)value_string(value_map_part(value, KEY("type")), &type);
+
+    struct pawl_diag warning = {0};
+    if ((has(value, "rows") && name_contradicts_rows(value, &warning)) ||
+        (has(value, "text") && name_contradicts_text(name, upload->content, &warning)))
+        call_warn(call, "%s", warning.text);
+
     file_reference_label(&upload->file, name, type);
     if (type.size == 0)
         file_reference_label(&upload->file, name, bytes_string(media_type_of(upload->file.name)));

@@ -313,3 +313,30 @@ def case_files_are_read_and_written(test):
             ('read', store.plant(b'<a>'), {'format': 'xml'}, 'validation', 'incomplete')):
         error = shop.error(call(f'pawl.file.{step}', file='${ . }', **arguments), file)
         assert (kind_of(error), text in error['detail']) == (kind, True), error
+
+
+def case_a_name_that_contradicts_the_content_gets_a_warning(test):
+    shop, store = start(test)
+    shop.stub.answers['/in'] = lambda _: (200, {}, {})
+    rows, source = {'rows': [{'a': 1, 'b': 2}]}, {'from': store.plant(b'a,b\n1,2\n', 'a.csv')}
+
+    def warning_of(tasks):
+        shop.result(tasks)
+        history = test.pawl_ok('-o', 'json', 'wf', 'history', f'd{shop.count}').json
+        return ''.join(event.get('warning', '') for event in history['events'])
+
+    for name, content, expected in (
+            ('Report.XLSX', rows, '*.xlsx is written as CSV'),
+            ('report.json', source, '*.json is written as CSV'),
+            ('report.tsv', rows, '*.tsv is written without tabs'),
+            ('report.xlsx', {'text': 'a,b'}, '*.xlsx is written as plain text'),
+            ('report.pdf', {'text': 'JVBERi0='}, '*.pdf is written as plain text'),
+            ('report.tsv', {**rows, 'delimiter': '\t'}, ''), ('report.xlsx.csv', source, ''),
+            ('report.jsonl', rows, ''), ('report.txt', rows, ''), ('report', rows, ''),
+            ('report.json', {'text': '{}'}, ''), ('report.pdf', {'text': '%PDF-1.4'}, ''),
+            ('report.xlsx', {'$base64': 'UEsDBA=='}, '')):
+        warning = warning_of(call('pawl.file.write', name=name, **content))
+        assert expected in warning and bool(warning) == bool(expected), name
+
+    sent = only(http('post', shop.stub.at('/in'), files={'a': {'name': 'a.xlsx', **rows}}))
+    assert '*.xlsx is written as CSV' in warning_of(sent)
