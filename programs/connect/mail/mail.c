@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/call/warning.h"
 #include "programs/connect/http/kept.h"
 #include "programs/connect/http/oauth.h"
 #include "programs/connect/mail/attachment.h"
@@ -14,6 +15,17 @@
 #include "runtime/clock.h"
 
 enum { HEADER_BYTES_MAX = 2000, ID_HASH_BYTES = 16, ID_BYTES = 300 };
+enum { SMTP_MAILBOX_NOT_ALLOWED = 553 };
+
+/* The recipients whose address a credential can have, but SMTP cannot carry. They are rejected like
+ * those that a server does not know, so that one person's address does not stop a group's mail. */
+struct omissions {
+    struct omission {
+        const char *key, *problem;
+        struct bytes address;
+    } at[RECIPIENTS_MAX];
+    size_t count;
+};
 
 /* ---- arguments ---- */
 
@@ -36,22 +48,36 @@ static enum pawl_error keys_check(struct call *call)
     return PAWL_OK;
 }
 
+static enum pawl_error address_refuse(struct call *call, const char *key, struct bytes text,
+                                      const char *problem)
+{
+    return call_refuse(call, "configuration", "\"%s\" in '%s' %s", call_quote(call, text), key,
+                       problem);
+}
+
+/* Without `omitted`, every address must be usable. */
 static enum pawl_error recipient_add(struct call *call, const char *key, struct bytes value,
-                                     struct mailboxes *list)
+                                     struct mailboxes *list, struct omissions *omitted)
 {
     struct bytes text;
+    struct mailbox mailbox;
     if (!value_string(value, &text) || text.size > HEADER_BYTES_MAX)
         return call_refuse(call, "configuration", "'%s' must be an address or a list of addresses",
                            key);
     if (text.size == 0 && strcmp(key, "to") != 0)
         return PAWL_OK;
-    if (list->count == RECIPIENTS_MAX)
+    if (list->count + (omitted != NULL ? omitted->count : 0) == RECIPIENTS_MAX)
         return call_refuse(call, "configuration", "a mail can have at most %d recipients",
                            RECIPIENTS_MAX);
-    const char *problem = mailbox_parse(text, &call->arena, &list->at[list->count++]);
-    return problem == NULL ? PAWL_OK
-                           : call_refuse(call, "configuration", "\"%s\" in '%s' %s",
-                                         call_quote(call, text), key, problem);
+
+    const char *problem = mailbox_parse(text, &call->arena, &mailbox);
+    if (problem == NULL)
+        list->at[list->count++] = mailbox;
+    else if (omitted != NULL && mailbox.unusable.size > 0)
+        omitted->at[omitted->count++] = (struct omission){key, problem, mailbox.unusable};
+    else
+        return address_refuse(call, key, text, problem);
+    return PAWL_OK;
 }
 
 static bool is_absent(struct bytes value)
@@ -59,15 +85,16 @@ static bool is_absent(struct bytes value)
     return value.size == 0 || value_kind_of(value) == VALUE_NULL;
 }
 
-static enum pawl_error recipients_read(struct call *call, const char *key, struct mailboxes *list)
+static enum pawl_error recipients_read(struct call *call, const char *key, struct mailboxes *list,
+                                       struct omissions *omitted)
 {
     struct bytes value = member_of(call->arguments, key);
     if (is_absent(value))
         return PAWL_OK;
     if (value_kind_of(value) != VALUE_ARRAY)
-        return recipient_add(call, key, value, list);
+        return recipient_add(call, key, value, list, omitted);
     for (struct value_cursor elements = elements_of(value); element_next(&elements, &value);)
-        TRY(recipient_add(call, key, value, list));
+        TRY(recipient_add(call, key, value, list, omitted));
     return PAWL_OK;
 }
 
@@ -86,23 +113,29 @@ static struct bytes without_final_breaks(struct bytes text)
     return text;
 }
 
-static enum pawl_error message_read(struct call *call, struct message *message)
+static enum pawl_error message_read(struct call *call, struct message *message,
+                                    struct omissions *omitted)
 {
     TRY(keys_check(call));
-    TRY(recipients_read(call, "to", &message->recipients));
+    TRY(recipients_read(call, "to", &message->recipients, omitted));
     message->to_count = message->recipients.count;
-    TRY(recipients_read(call, "cc", &message->recipients));
+    TRY(recipients_read(call, "cc", &message->recipients, omitted));
     message->cc_count = message->recipients.count - message->to_count;
-    TRY(recipients_read(call, "bcc", &message->recipients));
-    TRY(recipients_read(call, "replyTo", &message->reply_to));
+    TRY(recipients_read(call, "bcc", &message->recipients, omitted));
+    TRY(recipients_read(call, "replyTo", &message->reply_to, NULL));
     TRY(string_read(call, "subject", &message->subject));
     message->subject = without_final_breaks(message->subject); /* a YAML block ends in one */
     TRY(string_read(call, "text", &message->text));
     TRY(string_read(call, "html", &message->html));
     TRY(mail_table_add(call, message));
     /* A `to` that is present but empty comes from missing data. */
-    if (message->to_count == 0 &&
-        (message->recipients.count == 0 || member_of(call->arguments, "to").size > 0))
+    const bool has_no_addressee =
+        message->to_count == 0 &&
+        (message->recipients.count == 0 || member_of(call->arguments, "to").size > 0);
+    if (has_no_addressee && omitted->count > 0)
+        return address_refuse(call, omitted->at[0].key, omitted->at[0].address,
+                              omitted->at[0].problem);
+    if (has_no_addressee)
         return call_refuse(call, "configuration", "a mail needs an address in 'to'");
     if (message->subject.data == NULL)
         return call_refuse(call, "configuration", "a mail needs a 'subject'");
@@ -240,7 +273,16 @@ static void address_add(struct submission *submission, const char *address)
     submission->addresses[submission->address_count++] = address;
 }
 
-static void result_pack(const char *id, const struct submission *submission, struct buffer *out)
+static void rejection_pack(struct bytes address, struct smtp_reply reply, struct buffer *out)
+{
+    pack_map(out, 3);
+    pack_pair_string(out, "address", address);
+    pack_pair_unsigned(out, "status", reply.code);
+    pack_pair_string(out, "reply", bytes_string(reply.text));
+}
+
+static void result_pack(const char *id, const struct submission *submission,
+                        const struct omissions *omitted, struct buffer *out)
 {
     const struct smtp_reply *replies = submission->replies;
     uint32_t accepted = 0;
@@ -254,15 +296,15 @@ static void result_pack(const char *id, const struct submission *submission, str
         if (replies[i].code / 100 == 2)
             pack_text(out, submission->addresses[i]);
     pack_text(out, "rejected");
-    pack_array(out, (uint32_t)submission->address_count - accepted);
-    for (size_t i = 0; i < submission->address_count; i++) {
-        if (replies[i].code / 100 == 2)
-            continue;
-        pack_map(out, 3);
-        pack_pair_string(out, "address", bytes_string(submission->addresses[i]));
-        pack_pair_unsigned(out, "status", replies[i].code);
-        pack_pair_string(out, "reply", bytes_string(replies[i].text));
-    }
+    pack_array(out, (uint32_t)(submission->address_count + omitted->count) - accepted);
+    for (size_t i = 0; i < submission->address_count; i++)
+        if (replies[i].code / 100 != 2)
+            rejection_pack(bytes_string(submission->addresses[i]), replies[i], out);
+    for (size_t i = 0; i < omitted->count; i++)
+        rejection_pack(omitted->at[i].address,
+                       (struct smtp_reply){SMTP_MAILBOX_NOT_ALLOWED,
+                                           "553 The connector cannot send to this address"},
+                       out);
 }
 
 enum pawl_error mail_run(struct call *call, const struct mail_account *account,
@@ -272,12 +314,17 @@ enum pawl_error mail_run(struct call *call, const struct mail_account *account,
     struct message message = {
         .id = id, .date = (time_t)(clock_wall_us() / 1000000), .from = account->from};
     struct submission submission = {.account = account};
-    TRY(message_read(call, &message));
+    struct omissions omitted = {0};
+    TRY(message_read(call, &message, &omitted));
     id_write(call, &account->from, id);
     for (size_t i = 0; i < message.recipients.count; i++)
         address_add(&submission, message.recipients.at[i].address);
     TRY(message_stream(call, &message, &submission.content));
     TRY(submit(call, &submission));
-    result_pack(id, &submission, output);
+
+    for (const struct omission *at = omitted.at; at < omitted.at + omitted.count; at++)
+        call_warn(call, "\"%s\" in '%s' got no mail, because it %s", call_quote(call, at->address),
+                  at->key, at->problem);
+    result_pack(id, &submission, &omitted, output);
     return PAWL_OK;
 }

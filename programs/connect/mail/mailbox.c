@@ -2,6 +2,8 @@
 
 #include <ctype.h>
 
+#include "proto/messages/credential.h"
+
 enum { ADDRESS_BYTES_MAX = 254 }; /* RFC 5321, 4.5.3.1.3 */
 
 static const char malformed[] = "is not one address such as ada@example.com or "
@@ -77,10 +79,15 @@ const char *mailbox_parse(struct bytes text, struct arena *arena, struct mailbox
         return "has a line break or another control character";
     text = trimmed(text.data, text.data + text.size);
     const uint8_t *end = text.data + text.size, *open = memrchr(text.data, '<', text.size);
-    if (open == NULL || end[-1] != '>')
-        return address_parse(text, arena, &mailbox_out->address);
-    const char *problem = name_parse(trimmed(text.data, open), arena, &mailbox_out->name);
-    return problem != NULL
-               ? problem
-               : address_parse(trimmed(open + 1, end - 1), arena, &mailbox_out->address);
+    const bool has_name = open != NULL && end[-1] == '>';
+    const struct bytes address = has_name ? trimmed(open + 1, end - 1) : text;
+    const char *problem =
+        has_name ? name_parse(trimmed(text.data, open), arena, &mailbox_out->name) : NULL;
+    if (problem != NULL)
+        return problem;
+
+    problem = address_parse(address, arena, &mailbox_out->address);
+    if (problem != NULL && problem != no_memory && credential_email_is_valid(address))
+        mailbox_out->unusable = address;
+    return problem;
 }

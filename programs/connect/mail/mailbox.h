@@ -7,6 +7,8 @@
 struct mailbox {
     struct bytes name;   /* without quotes; may be empty */
     const char *address; /* ASCII, and safe in a header and in an SMTP command */
+    /* After a failure: the address, if only it is wrong, and a credential can have it. */
+    struct bytes unusable;
 };
 
 /* Returns NULL, or what is wrong with the text, as the predicate of a sentence. */

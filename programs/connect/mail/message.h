@@ -6,7 +6,8 @@
 
 #include "programs/connect/mail/mailbox.h"
 
-enum { RECIPIENTS_MAX = 100 }; /* what every server must accept */
+/* It admits every list of `pawl.people`. A server must accept 100, and reports its own limit. */
+enum { RECIPIENTS_MAX = 1000 };
 
 struct mailboxes {
     struct mailbox at[RECIPIENTS_MAX];

@@ -132,13 +132,43 @@ def case_a_message_arrives_as_it_was_written(test):
             ({'to': 'a@example.com, B <b@example.com>'}, 'not one address'),
             ({'to': 'a@example.com> NOTIFY=NEVER'}, 'not one address'),
             ({'to': 'a@bücher.example'}, 'not ASCII'), ({'to': []}, 'needs an address'),
+            ({'to': ['a@example.com', 'b@example.com, c@example.com']}, 'not one address'),
+            ({'to': ['a@bücher.example'], 'cc': 'b@example.com'}, 'not ASCII'),
+            ({'replyTo': ['a@example.com', 'a@bücher.example']}, 'not ASCII'),
             ({'to': [None]}, 'must be an address'), ({'text': None}, "needs 'text'"),
-            ({'to': [f'a{i}@example.com' for i in range(101)]}, 'at most 100'),
+            ({'to': [f'a{i}@example.com' for i in range(1001)]}, 'at most 1000'),
             ({'subject': 'y' * 2001}, 'at most 2000'), ({'subject': 7}, 'must be a string'),
             ({'secrets': [['text']]}, "unknown argument 'secrets'")):
         error = shop.error(only(mail(**{'to': 'a@example.com', **arguments})))
         assert kind(error) == 'configuration' and why in error['detail'], error
     assert not server.senders
+    stop(shop)
+
+
+@pytest.mark.shared
+def case_a_group_gets_its_mail_whatever_its_addresses(test):
+    shop, server = start(test)
+    unusable = ['eva@müller.example', 'eva@example.com.', 'a(b)@example.com']
+    group = test.namespace
+    for number, address in enumerate(['ann@example.com', *unusable]):
+        test.pawl_ok('auth', 'create', f'{group}-{number}', '--can', f'{test.namespace}/work',
+                     '--groups', group, '--email', address, '--out', test.path(f'{number}.pawl'))
+
+    find = {'find': {'call': 'pawl.people', 'with': {'groups': [group]}}}
+    for to in ('${ map(.email) }', '${ map("Someone <" + .email + ">") }'):
+        result = shop.result([find, *only(mail(to, 'relay'))])
+        (envelope, message), = server.take()
+        assert envelope.rcpt_tos == result['accepted'] == ['ann@example.com']
+        assert len(message['To'].addresses) == 1
+        assert [(one['address'], one['status']) for one in result['rejected']] == [
+            (address, 553) for address in unusable]
+    history = test.pawl_ok('-o', 'json', 'wf', 'history', f'd{shop.count}').json
+    [warning] = [event['warning'] for event in history['events'] if 'warning' in event]
+    assert all(f'"{address}" in \'to\' got no mail' in warning for address in unusable)
+
+    everyone = [f'a{number}@example.com' for number in range(1000)]
+    assert shop.result(only(mail(everyone, 'relay')))['accepted'] == everyone
+    assert server.take()[0][0].rcpt_tos == everyone
     stop(shop)
 
 
