@@ -4,6 +4,7 @@
 
 #include "programs/connect/call/result.h"
 #include "programs/connect/call/values.h"
+#include "programs/connect/mcp/rejection.h"
 #include "programs/connect/mcp/streamable.h"
 #include "programs/connect/mcp/subprocess.h"
 #include "proto/value/counted.h"
@@ -190,12 +191,14 @@ static bool blames_output(struct bytes error)
     return false;
 }
 
-static enum pawl_effect reply_effect(const struct reply *reply)
+static enum pawl_effect reply_effect(const struct rpc *rpc, const struct reply *reply)
 {
     const struct bytes result = member_of(reply->message, "result");
     const int64_t code = error_code(reply);
 
     if ((is_rejection(code) || code == CODE_PARSE_ERROR) && !blames_output(reply->message))
+        return PAWL_EFFECT_NONE;
+    if (result_is_rejection(value_map_string(rpc->params, KEY("name")), result))
         return PAWL_EFFECT_NONE;
 
     /* Servers turn any exception of a tool into one of these, also after its work. */
@@ -214,7 +217,7 @@ static enum pawl_error request_send(struct session *session, struct rpc rpc,
     TRY(rpc.params.data != NULL ? session->send(session, &rpc, reply_out) : PAWL_E_NO_MEMORY);
 
     if (rpc.is_write && reply_out->status == 0) /* an HTTP error has its own effect */
-        effect_answer(&session->call->effect, reply_effect(reply_out));
+        effect_answer(&session->call->effect, reply_effect(&rpc, reply_out));
     return PAWL_OK;
 }
 
@@ -246,6 +249,20 @@ static enum pawl_error result_take(const struct session *session, struct bytes m
     return PAWL_E_EXPRESSION;
 }
 
+/* Returns true if the server rejects the handshake, and lists the version that has none. */
+static bool offers_stateless(const struct reply *reply)
+{
+    const struct bytes data = member_of(member_of(reply->message, "error"), "data");
+    struct bytes version, text;
+    if (error_code(reply) != CODE_UNSUPPORTED_VERSION)
+        return false;
+
+    EACH_ELEMENT (version, member_of(data, "supported"))
+        if (value_string(version, &text) && bytes_equal(text, KEY(STATELESS_VERSION)))
+            return true;
+    return false;
+}
+
 static enum pawl_error handshake(struct session *session)
 {
     struct call *call = session->call;
@@ -258,6 +275,15 @@ static enum pawl_error handshake(struct session *session)
                             .params = arena_take(&call->arena, &params),
                             .id = ++session->last_id};
     TRY(rpc.params.data != NULL ? session->send(session, &rpc, &reply) : PAWL_E_NO_MEMORY);
+
+    const bool is_pinned =
+        value_kind_of(member_of(call->arguments, "protocolVersion")) != VALUE_NULL;
+    if (!is_pinned && offers_stateless(&reply)) {
+        session->version = STATELESS_VERSION;
+        session->is_stateless = true;
+        return PAWL_OK;
+    }
+
     TRY(result_take(session, rpc.method, &reply, &result));
     const struct bytes offered = value_map_string(result, KEY("protocolVersion"));
     if (handshake_version(offered) == NULL)
@@ -311,7 +337,7 @@ static enum pawl_error tool_failure(struct call *call, struct bytes name, struct
     const char *text = (const char *)arena_take(&call->arena, &texts).data;
     (void)call_fail(call, "runtime", "the tool '%s' failed: %s", call_quote(call, name),
                     text != NULL ? text : "");
-    call->problem.is_final = blames_output(result);
+    call->problem.is_final = blames_output(result) || result_is_rejection(name, result);
     return PAWL_E_EXPRESSION;
 }
 

@@ -204,6 +204,66 @@ def case_scripted_responses_over_http(test):
     stop(shop)
 
 
+def failures(shop, task):
+    """Returns the effect of each failed attempt of a task that may be retried once."""
+    assert kind(shop.error(retried(task))) == 'runtime'
+    history = shop.test.pawl_ok('-o', 'json', 'wf', 'history', f'd{shop.count}').json
+    return [event['effect'] for event in history['events'] if 'effect' in event]
+
+
+@pytest.mark.shared
+def case_a_call_that_the_server_rejects_has_no_effect(test):
+    address = test.unused_address()
+    test.spawn('server', [*SERVER, address])
+    shop = start(test, '--allow', '127.0.0.1')
+    wait_until('the server', lambda: listens(address))
+    at = over_http(f'http://{address}/mcp')
+
+    for name, arguments in (('order_get', {'id': 'seven', 'note': ''}), ('order_get', {}),
+                            ('order_got', {})):
+        assert failures(shop, tool(at, name, arguments)) == ['none']
+    # The server converts this ID, and runs the tool.
+    assert failures(shop, tool(at, 'order_get', {'id': '-1', 'note': ''})) == ['unknown'] * 2
+
+    invalid = 'Input validation error: Invalid arguments for tool '
+    for text, effects in ((f'{invalid}a: id', ['none']),
+                          (f'MCP error -32602: {invalid}a: id', ['none']),
+                          ('MCP error -32602: Tool a not found', ['none']),
+                          (f'MCP error -32602: {invalid}ab: id', ['unknown'] * 2),
+                          (f'Charged, but: {invalid}a: id', ['unknown'] * 2),
+                          ('Unknown tool: ab', ['unknown'] * 2),
+                          ('Error executing tool a: 1 validation error for Order\n',
+                           ['unknown'] * 2)):
+        shop.stub.answers['/mcp'] = reply(result={'isError': True, 'content': [{'text': text}]})
+        task = tool(over_http(shop.stub.at('/mcp')), 'a', version=STATELESS)
+        assert failures(shop, task) == effects, text
+    stop(shop)
+
+
+@pytest.mark.shared
+def case_a_server_without_a_handshake_gets_its_version(test):
+    shop = start(test, '--allow', '127.0.0.1')
+    at, supported = over_http(shop.stub.at('/mcp')), ['2030-01-01', STATELESS]
+
+    def respond(asked):
+        if asked.headers.get('mcp-protocol-version') == STATELESS:
+            return reply(result=json.loads(asked.body)['params']['_meta'])(asked)
+        error = {'code': -32022, 'message': 'No', 'data': {'supported': supported}}
+        return reply(400, error=error)(asked)
+
+    shop.stub.answers['/mcp'] = respond
+    meta = shop.result(only({**tool(at, 'a'), **ONCE}))
+    assert meta['io.modelcontextprotocol/protocolVersion'] == STATELESS
+    assert [json.loads(asked.body)['method'] for asked in shop.stub.asked] == [
+        'initialize', 'tools/call']
+
+    assert '-32022' in shop.error(only(tool(at, 'a', version='2025-06-18')))['detail']
+    supported.remove(STATELESS)
+    assert '2030-01-01' in shop.error(only(tool(at, 'a')))['detail']
+    assert len(shop.stub.asked) == 4
+    stop(shop)
+
+
 SCRIPTED = """
 import json, os, subprocess, sys, time
 print('Starting...', flush=True)
