@@ -132,6 +132,7 @@ enum {
     LEVEL_CHILD_LINKS = 16,        /* no batch continues a child that its parent has given up */
     LEVEL_SAFE_FUNCTIONS = 16,     /* `defaults: safe` as an argument of pawl.code */
     LEVEL_REQUIRED_DEFAULTS = 16,  /* a cluster can require `defaults: safe` */
+    LEVEL_ERROR_REFERENCES = 16,   /* the type of an error can be a URN or a relative URI */
     RELEASE_LEVEL = 16,
 };
 

@@ -321,7 +321,7 @@ $defs:
         description: A URI, or the last word of one of the language's own.
         anyOf:
           - type: string
-            pattern: '^([a-zA-Z0-9+.-]+://|\s*\$\{)'
+            pattern: '^([a-zA-Z0-9+.-]+://|\S*[/:]\S*$|\s*\$\{)'
           - enum:
               - configuration
               - validation

@@ -359,6 +359,27 @@ static void test_files_need_the_current_cluster_version(void **state)
     }
 }
 
+#define RAISING(type) HEAD "do:\n- a: { raise: { error: { type: '" type "', status: 409 } } }"
+
+static void test_the_type_of_an_error_is_any_uri_reference_but_a_word(void **state)
+{
+    (void)state;
+    static const char *const texts[] = {RAISING("/errors/stock"), RAISING("errors/stock"),
+                                        RAISING("urn:shop:stock")};
+    static const struct wrong rows[] = {
+        {RAISING("timeuot"), PAWL_E_INVALID, 3, 32, "must be a URI"},
+        {RAISING("stock: too low"), PAWL_E_INVALID, 3, 32, "must be a URI"}};
+
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        struct definition *definition = NULL;
+        assert_int_equal(definition_read(bytes_string(texts[i]), task_kinds, &definition, NULL),
+                         PAWL_OK);
+        assert_int_equal(definition->level, LEVEL_ERROR_REFERENCES);
+        definition_free(definition);
+    }
+    CHECK_WRONG(rows);
+}
+
 static void test_what_connectors_do_is_refused_with_its_place_if_wrong(void **state)
 {
     (void)state;
@@ -819,6 +840,7 @@ int main(void)
         cmocka_unit_test(test_definition_of_an_earlier_release_runs_on),
         cmocka_unit_test(test_definition_of_an_earlier_release_is_deployed_again_without_change),
         cmocka_unit_test(test_retry_without_limit_is_warned_about),
+        cmocka_unit_test(test_the_type_of_an_error_is_any_uri_reference_but_a_word),
         cmocka_unit_test(test_definition_past_its_limits_is_refused),
         cmocka_unit_test(test_definition_that_compiles_to_too_much_memory_is_refused),
     };

@@ -325,6 +325,20 @@ static enum pawl_error type_spelling_check(struct compile *compile, struct bytes
                         "'%.*s' is not a standard error type%s", TEXT_OF(type), suggestion.text);
 }
 
+/* Returns true for `/errors/stock` or `urn:shop:stock`. A single word is a URI reference too, but
+ * is more likely a misspelt standard type. */
+static bool is_uri_reference(struct bytes text)
+{
+    bool has_separator = false;
+
+    for (size_t i = 0; i < text.size; i++) {
+        if (text.data[i] <= ' ')
+            return false;
+        has_separator |= text.data[i] == '/' || text.data[i] == ':';
+    }
+    return has_separator;
+}
+
 /* A URI, or the last word of one of the language's own. */
 static enum pawl_error error_type_check(struct compile *compile, struct bytes node)
 {
@@ -335,6 +349,10 @@ static enum pawl_error error_type_check(struct compile *compile, struct bytes no
         return PAWL_OK;
     if (uri_has_scheme(text))
         return type_spelling_check(compile, node, text);
+    if (is_uri_reference(text)) {
+        compile_need_level(compile, LEVEL_ERROR_REFERENCES);
+        return PAWL_OK;
+    }
     const struct bytes type = problem_type_canonical(text);
     if (problem_standard(type, &status, &title))
         return compile_warn(compile, node,
