@@ -179,6 +179,44 @@ static void test_a_diff_names_a_reader_with_another_producer(void **state)
             "/do/1/r reads '.', which can now also come from 'n'");
 }
 
+#define CALL(with)  TASK("r", "call: r, with: { " with " }")
+#define CASES(more) TASK("r", "switch: [{ a: { when: .ok, then: end } }, " more "]")
+
+static void test_a_diff_names_a_reader_that_is_also_edited(void **state)
+{
+    (void)state;
+    DIFFERS(SOURCE CALL("id: '${ .id }'"), SOURCE NEW CALL("id: '${ .id }', note: hi"),
+            "/do/2/r" REPLACED);
+    DIFFERS(SOURCE CALL("id: '${ .id }'"), SOURCE NEW CALL("key: 'k-${ $input.id | @uri }'"),
+            "/do/2/r" REPLACED);
+    DIFFERS(SOURCE READER, SOURCE NEW STEP("r", ", if: .ok and $context.x"), "/do/2/r" REPLACED);
+    DIFFERS(SOURCE CASES(""), SOURCE NEW CASES("{ b: { then: exit } }"), "/do/2/r" REPLACED);
+    DIFFERS(TASK("d", "do: [" SOURCE "], export: { as: '{ x: .x }' }"),
+            TASK("d", "do: [" SOURCE NEW "], export: { as: '{ x: .x, y: 1 }' }"),
+            "/do/0/d" REPLACED);
+
+    DIFFERS(SOURCE CALL("id: '${ .id }'"), SOURCE NEW CALL("id: '${ $context.id }'"), "");
+    DIFFERS(SOURCE CALL("id: '${ .id }'"), SOURCE NEW CALL("id: '${ .order.id }'"), "");
+    DIFFERS(SOURCE CALL("id: '${ .id }'"), SOURCE CALL("id: '${ .id }', note: hi"), "");
+}
+
+#define RESULT TASK("a", "set: { paid: true }")
+#define OUTPUT "the workflow returns an output that "
+
+static void test_a_diff_names_a_replaced_output(void **state)
+{
+    (void)state;
+    DIFFERS(RESULT, RESULT NEW, OUTPUT "now comes from 'n' instead of 'a'");
+    DIFFERS(STEP("a", ", output: { as: .id }"), STEP("a", ", output: { as: .id }") NEW PAUSE,
+            OUTPUT "now comes from 'n' instead of 'a'");
+    DIFFERS(RESULT, RESULT STEP("n", ", if: $context.x"), OUTPUT "can now also come from 'n'");
+
+    DIFFERS(RESULT, NEW RESULT PAUSE, "");
+    DIFFERS(RESULT, RESULT STEP("n", ", output: { as: $input }"), "");
+    DIFFERS(RESULT, RESULT NEW TASK("z", "set: { paid: true, sent: true }"), "");
+    DIFFERS(SOURCE, SOURCE NEW, "");
+}
+
 static void test_a_diff_names_a_changed_deadline(void **state)
 {
     (void)state;
@@ -347,6 +385,8 @@ int main(void)
         CASE(test_a_removed_timeout_does_not_fire),
         CASE(test_a_worker_keeps_the_timeout_of_its_attempt),
         CASE(test_a_diff_names_a_reader_with_another_producer),
+        CASE(test_a_diff_names_a_reader_that_is_also_edited),
+        CASE(test_a_diff_names_a_replaced_output),
         CASE(test_a_diff_names_a_changed_deadline),
         CASE(test_a_long_path_stays_whole),
         CASE(test_a_diff_accepts_harmless_edits),

@@ -1,7 +1,7 @@
 /* Each task replaces the data, so inserting or removing one changes what the next one reads. Lint
  * cannot see that without schemas, but a comparison of two versions can.
  *
- * A reader is reported if its expressions are the same in both versions, and one of its producers
+ * A reader is reported if it still reads something that it read before, and one of its producers
  * (producers.h) is new to it. A producer that was evidently made for the reader does not count: it
  * forwards its input, or writes a field that the reader names.
  *
@@ -15,6 +15,7 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/expression/reads.h"
 #include "workflow/run/repair/consequences.h"
+#include "workflow/shape/lint/field_use.h"
 #include "workflow/shape/migration/producers.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
@@ -39,7 +40,7 @@ static bool has_same(const struct task *a, const struct task *b, const char *key
 
 /* ---- readers ---- */
 
-static bool template_reads(const struct template *template)
+static bool uses_input(const struct template *template)
 {
     return template_uses_dot(template) ||
            (template != NULL && (template->slots & (uint64_t)1 << SLOT_INPUT) != 0);
@@ -49,7 +50,7 @@ static bool correlation_reads(const struct task *task)
 {
     for (uint32_t i = 0; i < task->filter_count; i++)
         for (size_t k = 0; k < task->filters[i].key_count; k++)
-            if (template_reads(task->filters[i].keys[k].expected))
+            if (uses_input(task->filters[i].keys[k].expected))
                 return true;
     return false;
 }
@@ -58,21 +59,21 @@ static bool correlation_reads(const struct task *task)
 static bool body_reads(const struct task *task)
 {
     const struct task_kind *kind = task->kind;
-    if (task->compensation != NULL && template_reads(task->compensation->with))
+    if (task->compensation != NULL && uses_input(task->compensation->with))
         return true;
     if (kind == &task_subflow) {
         const struct subflow *spec = task->spec;
-        return spec->input == NULL || template_reads(spec->input);
+        return spec->input == NULL || uses_input(spec->input);
     }
     if (kind == &task_call || kind == &task_unawaited || kind == &task_function)
-        return task->spec == NULL || template_reads(task->spec);
+        return task->spec == NULL || uses_input(task->spec);
     if (kind == &task_set)
-        return template_reads(task->spec);
+        return uses_input(task->spec);
     if (kind == &task_listen)
         return correlation_reads(task);
 
     /* In the other clauses of a task that holds tasks, `.` is an error or a result. */
-    return task->last > task->index ? template_reads(task->items) : task->reads_input;
+    return task->last > task->index ? uses_input(task->items) : task->reads_input;
 }
 
 static bool still_reads_input(const struct task *old, const struct task *task)
@@ -90,8 +91,7 @@ static bool still_reads_input(const struct task *old, const struct task *task)
     for (size_t i = 0; i < sizeof clauses / sizeof clauses[0]; i++)
         if (!has_same(old, task, clauses[i]))
             return false;
-    return body_reads(task) ||
-           (template_reads(task->timeout.text) && has_same(old, task, "timeout"));
+    return body_reads(task) || (uses_input(task->timeout.text) && has_same(old, task, "timeout"));
 }
 
 static bool still_reads_result(const struct task *old, const struct task *task)
@@ -101,6 +101,70 @@ static bool still_reads_result(const struct task *old, const struct task *task)
     if (task->output_as != NULL)
         return template_uses_dot(task->output_as);
     return template_uses_dot(task->export_as) && has_same(old, task, "export");
+}
+
+/* ---- edited readers ---- */
+
+static void fields_add(struct field_set *fields, const struct template *template, uint32_t root)
+{
+    if (template == NULL)
+        return;
+
+    const struct field_use use = template_reads(template, root);
+    field_set_add(fields, &use.read);
+}
+
+static void condition_fields_add(struct field_set *fields, const struct expression *condition)
+{
+    if (condition != NULL)
+        fields_add(fields, &(struct template){.kind = TEMPLATE_EXPRESSION, .expression = condition},
+                   ROOT_DOT);
+}
+
+/* Returns the template that a task evaluates on its input, or NULL. */
+static const struct template *arguments_of(const struct task *task)
+{
+    const struct task_kind *kind = task->kind;
+
+    if (kind == &task_subflow)
+        return ((const struct subflow *)task->spec)->input;
+    if (kind == &task_emit)
+        return ((const struct emit_spec *)task->spec)->with;
+    if (kind == &task_call || kind == &task_unawaited || kind == &task_function ||
+        kind == &task_set || kind == &task_reply)
+        return task->spec;
+    return task->items;
+}
+
+static struct field_set input_fields(const struct task *task)
+{
+    struct field_set fields = {0};
+    condition_fields_add(&fields, task->condition);
+    fields_add(&fields, task->input_from, ROOT_DOT);
+    if (task->input_from != NULL)
+        return fields;
+
+    fields_add(&fields, arguments_of(task), ROOT_DOT);
+    fields_add(&fields, arguments_of(task), SLOT_INPUT);
+    const struct switch_spec *spec = task->kind == &task_switch ? task->spec : NULL;
+    for (size_t i = 0; spec != NULL && i < spec->count; i++)
+        condition_fields_add(&fields, spec->cases[i].when);
+    return fields;
+}
+
+static struct field_set result_fields(const struct task *task)
+{
+    struct field_set fields = {0};
+
+    fields_add(&fields, task->output_as != NULL ? task->output_as : task->export_as, ROOT_DOT);
+    return fields;
+}
+
+/* An edit that adapts a reader to its new producer replaces the fields. Any other keeps some. */
+static bool share_field(struct field_set old, struct field_set fresh)
+{
+    old.has_unknown = fresh.has_unknown = false;
+    return field_sets_overlap(&old, &fresh);
 }
 
 /* ---- producers ---- */
@@ -175,7 +239,9 @@ static enum pawl_error change_add(struct comparison *comparison, const struct ta
     producer_describe(producer, now, sizeof now);
     if (replaced != NULL)
         producer_describe(replaced, before, sizeof before);
-    snprintf(text, sizeof text, "reads '.', which %s from %s%s%s",
+    const bool is_output = reader->index == 0 && reader->output_as == NULL;
+    snprintf(text, sizeof text, "%s %s from %s%s%s",
+             is_output ? "returns an output that" : "reads '.', which",
              replaced != NULL ? "now comes" : "can now also come", now,
              replaced != NULL ? " instead of " : "", before);
 
@@ -204,6 +270,43 @@ static enum pawl_error reader_check(struct comparison *comparison, const struct 
         if (!writes_for(to->tasks[i], reader))
             return change_add(comparison, reader, to->tasks[i],
                               replaced_find(comparison, *old, fresh));
+    }
+    return PAWL_OK;
+}
+
+/* ---- the workflow's output ---- */
+
+static bool shapes_output(const struct task *task)
+{
+    return task->index != 0 &&
+           (task->kind == &task_set || task->output_as != NULL || task->output_schema.size > 0);
+}
+
+/* Most edits append a task, and many workflows return whatever their last step does. So this
+ * reports only an output that was evidently meant for the caller, and gives way to one that is not.
+ */
+static enum pawl_error output_check(struct comparison *comparison)
+{
+    const struct definition *from = comparison->tasks->from, *to = comparison->tasks->to;
+    const struct producer_set *old = &comparison->old[0].result;
+    const struct producer_set *fresh = &comparison->fresh[0].result;
+    if (from->tasks[0]->output_as != NULL || to->tasks[0]->output_as != NULL)
+        return PAWL_OK;
+
+    bool was_shaped = true;
+    for (uint32_t i = 0; i < from->task_count; i++)
+        was_shaped &= !producer_set_has(old, i) || shapes_output(from->tasks[i]);
+    const struct task *replaced = replaced_find(comparison, *old, fresh);
+    if (replaced != NULL)
+        was_shaped = shapes_output(replaced);
+    if (!was_shaped && from->tasks[0]->output_schema.size == 0)
+        return PAWL_OK;
+
+    for (uint32_t i = to->task_count; i-- > 0;) {
+        const struct task *former = comparison->former[i];
+        const bool is_new = former == NULL || !producer_set_has(old, former->index);
+        if (producer_set_has(fresh, i) && is_new && !shapes_output(to->tasks[i]))
+            return change_add(comparison, to->tasks[0], to->tasks[i], replaced);
     }
     return PAWL_OK;
 }
@@ -278,10 +381,12 @@ enum pawl_error changed_inputs_find(const struct counterparts *tasks, struct are
 
         const struct producers *old = &comparison.old[former->index], *fresh = &comparison.fresh[i];
         struct changed_input **added = comparison.link;
-        if (still_reads_input(former, task))
+        if (still_reads_input(former, task) ||
+            share_field(input_fields(former), input_fields(task)))
             TRY(reader_check(&comparison, task, &old->input, &fresh->input));
-        if (*added == NULL && still_reads_result(former, task))
+        if (*added == NULL && (still_reads_result(former, task) ||
+                               share_field(result_fields(former), result_fields(task))))
             TRY(reader_check(&comparison, task, &old->result, &fresh->result));
     }
-    return PAWL_OK;
+    return output_check(&comparison);
 }

@@ -1,4 +1,5 @@
-/* Finds the unchanged tasks that read `.`, and get it from another task in the new version. */
+/* Finds the tasks that read `.` as before, and get it from another task in the new version. The
+ * workflow counts as such a reader if it returns `.`. */
 #ifndef PAWL_WORKFLOW_SHAPE_MIGRATION_CHANGED_INPUTS_H
 #define PAWL_WORKFLOW_SHAPE_MIGRATION_CHANGED_INPUTS_H
 
