@@ -2,7 +2,6 @@
 namespaces:
   default:
     definitions: [workflows]
-    pedantic: true # rejects a file with a lint warning, as `pawl def deploy --pedantic` does
 
 # `pawl dev` runs these commands, and restarts them whenever you save this file.
 dev:

@@ -104,7 +104,7 @@ static void template_expand(const struct starter *starter, const char *text, str
         {"@WORKER@", starter->language->worker},
         {"@TEST@", starter->language->test},
         {"@SCENARIOS@",
-         starter->is_code ? "" : "pawl def lint --pedantic workflows\npawl def test workflows\n"},
+         starter->is_code ? "" : "pawl def lint --strict workflows\npawl def test workflows\n"},
         {NULL, NULL},
     };
     while (*text != '\0') {
