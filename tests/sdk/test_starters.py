@@ -79,8 +79,18 @@ def test_the_starters_choose_the_options_that_a_new_program_should_have():
 
     for folder in ('tutorial', *(f'starter/{language}-code' for language in TWO_PASSED)):
         assert re.search('(?i)attempt_?timeout', sources(folder)), folder
-    for folder in ('starter/java', 'starter/java-code'):
-        assert 'JacksonCodec.exact()' in sources(folder), folder
+    assert 'JacksonCodec.exact()' in sources('starter/java-code')
+
+    # An expression would compare an exact amount, which is a string, as text.
+    assert not re.search('(?i)exact', sources('starter/java'))
+
+
+def test_a_new_lint_warning_stops_no_new_project(test):
+    project = pathlib.Path(test.path('orders'))
+    test.pawl_ok('init', project)
+    readme = (project / 'README.md').read_text()
+    assert 'pedantic' not in readme + (project / 'pawl.yaml').read_text()
+    assert 'pawl def lint --strict workflows' in readme
 
 
 def test_init_replaces_no_file(test):

@@ -1,7 +1,5 @@
 package app;
 
-import example.pawl.Connection;
-import example.pawl.JacksonCodec;
 import example.pawl.Step;
 import example.pawl.StepException;
 import example.pawl.StepType;
@@ -59,8 +57,7 @@ public final class Orders {
   public static void main(String[] args) {
     System.out.println("serving; press Ctrl-C to stop");
 
-    // The connection reads PAWL_URL and PAWL_TOKEN. Its codec keeps amounts and dates unchanged.
-    Connection connection = Connection.builder().codec(JacksonCodec.exact()).build();
-    register(Worker.builder().connection(connection).build()).run();
+    // The worker reads PAWL_URL and PAWL_TOKEN.
+    register(Worker.builder().build()).run();
   }
 }

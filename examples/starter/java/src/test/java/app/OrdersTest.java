@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import example.pawl.Definition;
 import example.pawl.StepException;
 import example.pawl.Worker;
-import example.pawl.test.ExactValues;
 import example.pawl.test.PawlTest;
 import example.pawl.test.TestNamespace;
 import example.pawl.test.TestStep;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 @PawlTest
-@ExactValues
 class OrdersTest {
   record Order(String item, int amount, String address) {}
 

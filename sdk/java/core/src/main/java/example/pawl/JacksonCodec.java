@@ -32,7 +32,8 @@ public final class JacksonCodec implements JsonCodec {
    * Returns a codec that keeps offsets, time zones, private fields, type IDs and the order of sets,
    * and writes a BigDecimal as a string to keep its scale. It uses a copy of the mapper. It applies
    * to clients and handlers; a function needs {@link
-   * example.pawl.function.FunctionOptions#exactValues}.
+   * example.pawl.function.FunctionOptions#exactValues}. Do not use it for handlers that YAML calls,
+   * because an expression compares such a string as text.
    */
   public static JsonCodec exact(ObjectMapper mapper) {
     return MappedCodec.inMode(new JacksonCodec(mapper), MappedCodec.Mode.EXACT);

@@ -211,6 +211,7 @@ class ValuesTest {
             "slots loses the order")) {
       assertThat(lines).filteredOn(line -> line.contains(loss)).as(loss).hasSize(1);
     }
+    assertThat(lines).anyMatch(line -> line.contains("set FunctionOptions.exactValues"));
 
     Connection exact = connect("pawl.exact-values=true");
     var next = billing("2.0.0", new FunctionOptions().exactValues().also("1.0.0"));
@@ -239,6 +240,14 @@ class ValuesTest {
 
     codec.write(PAYMENTS);
     assertThat(lines).hasSize(2).allMatch(line -> line.contains("loses its type ID"));
+  }
+
+  @Test
+  void aValueThatYamlMayReadGetsAnotherRemedyThanTheExactCodec() throws IOException {
+    connect().codec().write(INVOICE);
+    assertThat(lines)
+        .anyMatch(line -> line.contains("let its reader set the scale"))
+        .noneMatch(line -> line.contains("JacksonCodec.exact") || line.contains("exact-values"));
   }
 
   record Page<T>(T first, @JsonFormat(shape = JsonFormat.Shape.NUMBER) BigDecimal sum) {}

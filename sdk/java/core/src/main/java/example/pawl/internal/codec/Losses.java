@@ -34,6 +34,27 @@ final class Losses {
     READ
   }
 
+  /** A kind of loss, with a remedy that needs no other codec. */
+  private enum Loss {
+    SCALE(
+        "loses the scale of its BigDecimal, as when 100.00 arrives as 100",
+        "the amount is the same, so let its reader set the scale"),
+    ORDER("loses the order of its Set, whose enums hash differently in each JVM", "use a List"),
+    ZONE("loses its offset or time zone, which can change its date", "declare it as a String"),
+    TYPE_ID(
+        "loses its type ID in a collection or a generic class",
+        "put it into a record that declares its type"),
+    FIELD("is not sent, because the field has no getter", "add a getter");
+
+    private final String text;
+    private final String remedy;
+
+    Loss(String text, String remedy) {
+      this.text = text;
+      this.remedy = remedy;
+    }
+  }
+
   // A check costs as much as the conversion. It covers the first values of a class, then a sample.
   private static final int CHECKED_FIRST = 200;
   private static final int SAMPLE_INTERVAL = 101;
@@ -75,18 +96,6 @@ final class Losses {
         || value instanceof Number && !(value instanceof BigDecimal);
   }
 
-  private void warn(String place, String loss) {
-    if (warned.add(place + " " + loss)) {
-      Failures.LOG.log(
-          Level.WARNING,
-          place
-              + " "
-              + loss
-              + "; to keep it, connect with JacksonCodec.exact() or pawl.exact-values=true, and"
-              + " set FunctionOptions.exactValues in a new version of each function");
-    }
-  }
-
   private final class Walk {
     private final MappedCodec codec;
     private final Direction direction;
@@ -94,6 +103,22 @@ final class Losses {
     Walk(MappedCodec codec, Direction direction) {
       this.codec = codec;
       this.direction = direction;
+    }
+
+    private void warn(String place, Loss loss) {
+      if (!warned.add(place + " " + loss)) {
+        return;
+      }
+
+      // Only the data of functions is converted tolerantly. A definition can read any other value,
+      // and its expressions would compare the exact codec's BigDecimal as text.
+      String remedy =
+          codec.mode() == MappedCodec.Mode.TOLERANT
+              ? "to keep it, set FunctionOptions.exactValues in a new version of each function, and"
+                  + " connect with JacksonCodec.exact() or pawl.exact-values=true unless YAML calls"
+                  + " a handler of the same worker"
+              : loss.remedy + "; exact values suit only data that no YAML definition reads";
+      Failures.LOG.log(Level.WARNING, place + " " + loss.text + "; " + remedy);
     }
 
     void visit(String place, @Nullable Object value, JsonNode json) throws IOException {
@@ -104,7 +129,7 @@ final class Losses {
       if (value instanceof BigDecimal number) {
         boolean hasZeros = number.scale() > Math.max(0, number.stripTrailingZeros().scale());
         if (direction == Direction.WRITTEN && json.isNumber() && hasZeros) {
-          warn(place, "loses the scale of its BigDecimal, as when 100.00 arrives as 100");
+          warn(place, Loss.SCALE);
         }
       } else if (value instanceof OffsetDateTime time) {
         checkTime(place, time.toZonedDateTime(), json);
@@ -132,7 +157,7 @@ final class Losses {
           && value.getClass() == HashSet.class
           && items.size() > 1
           && hasEnum(items.get(0))) {
-        warn(place, "loses the order of its Set, whose enums hash differently in each JVM");
+        warn(place, Loss.ORDER);
       }
     }
 
@@ -175,7 +200,7 @@ final class Losses {
       }
 
       if (sent.isEqual(time) && !sent.getZone().normalized().equals(time.getZone().normalized())) {
-        warn(place, "loses its offset or time zone, which can change its date");
+        warn(place, Loss.ZONE);
       }
     }
 
@@ -187,7 +212,7 @@ final class Losses {
           && !isAlwaysExact(item)
           && codec.describe(item.getClass()).filter(Mapper.Bean::hasTypeId).isPresent()
           && !Json.MAPPER.readTree(codec.mapper.write(item)).equals(json)) {
-        warn(item.getClass().getName(), "loses its type ID in a collection or a generic class");
+        warn(item.getClass().getName(), Loss.TYPE_ID);
       }
     }
 
@@ -195,7 +220,7 @@ final class Losses {
     private void checkFields(Object value, Members written) {
       for (Mapper.Property field : propertiesOf(codec.variant(MappedCodec.Mode.EXACT), value)) {
         if (!written.declares(field.name()) && !arrives(value, field)) {
-          warn(nameOf(value, field.name()), "is not sent, because the field has no getter");
+          warn(nameOf(value, field.name()), Loss.FIELD);
         }
       }
     }
