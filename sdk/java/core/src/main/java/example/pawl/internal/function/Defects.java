@@ -16,6 +16,7 @@ public final class Defects {
   public static final String ERROR_TYPE = "https://pawl.dev/errors/function-code";
   private static final int FRAMES_MAX = 20;
   private static final int MESSAGE_BYTES_MAX = 1500;
+  private static final long CHAIN_MULTIPLIER = 0x100000001b3L;
   private static final StackWalker WALKER = StackWalker.getInstance(Set.of(), 12);
   private static final List<String> LIBRARIES =
       List.of(
@@ -38,6 +39,19 @@ public final class Defects {
         .walk(frames -> frames.filter(frame -> isApplication(frame.getClassName())).findFirst())
         .map(frame -> lineOf(frame.toStackTraceElement()))
         .orElse("");
+  }
+
+  /** Returns a hash of the application's instructions that have led to this call of the SDK. */
+  static long callChain() {
+    return WALKER.walk(
+        frames ->
+            frames
+                .filter(frame -> isApplication(frame.getClassName()))
+                .mapToLong(
+                    frame ->
+                        (long) (frame.getClassName() + frame.getMethodName()).hashCode() << 16
+                            | frame.getByteCodeIndex() & 0xffff)
+                .reduce(0, (hash, frame) -> hash * CHAIN_MULTIPLIER + frame));
   }
 
   private static String lineOf(StackTraceElement frame) {

@@ -60,8 +60,9 @@ final class Ending {
     boolean isOrderly =
         error == null
             || continues
-            || error instanceof CancelledException && program.waits().isCancelled();
-    Throwable failure = isOrderly ? program.waits().skipped : error;
+            || error instanceof CancelledException && program.waits().isCancelled()
+            || program.waits().lasting.isLoopExit(error);
+    Throwable failure = isOrderly ? program.waits().lasting.skippedCleanUp() : error;
     JsonNode problem = failure == null ? null : problemOf(failure);
 
     if (error == null || continues) {

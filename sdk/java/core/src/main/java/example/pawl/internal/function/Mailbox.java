@@ -2,6 +2,7 @@ package example.pawl.internal.function;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import example.pawl.internal.Failures;
 import java.io.IOException;
 import java.time.Instant;
@@ -51,7 +52,7 @@ public final class Mailbox {
   }
 
   public Operation next(String type, boolean isUpdate, Operation.Decoder decoder) {
-    program.waits().admit(false, type);
+    program.waits().admit(false, type, TextNode.valueOf(type));
     pollsOf(type).supersede().forEach(Wait::checkWithheld);
 
     Wait wait = new Wait(type, isUpdate, decoder);

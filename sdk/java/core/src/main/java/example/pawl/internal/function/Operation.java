@@ -87,6 +87,9 @@ public abstract class Operation {
 
   public @Nullable Object read() {
     take();
+    if (isAbandoned()) {
+      program.waits().lasting.noteError();
+    }
     return switch (state) {
       case COMPLETED -> value;
       case CANCELLED -> throw new CancelledException(name + " was cancelled");

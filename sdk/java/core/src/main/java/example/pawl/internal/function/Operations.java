@@ -61,7 +61,7 @@ public final class Operations {
     if ("compensate".equals(command.path("command").asText())) {
       program.waits().throwPendingCancel(); // A cancelled run compensates in any case.
     } else {
-      program.waits().admit(policy.isWork(), command.path("name").asText());
+      program.waits().admit(policy.isWork(), command.path("name").asText(), command);
     }
     Started started = new Started(command, policy, decoder);
     started.issue(command, passed);
@@ -105,8 +105,9 @@ public final class Operations {
   }
 
   public void commit() {
-    program.waits().admit(true, "ctx.commit");
-    send(Values.command("commit"), null);
+    ObjectNode command = Values.command("commit");
+    program.waits().admit(true, "ctx.commit", command);
+    send(command, null);
     committedLosers.addAll(losers);
     losers.clear();
   }
@@ -207,6 +208,7 @@ public final class Operations {
         return super.read();
       }
       dismiss();
+      program.waits().lasting.noteError();
       StepFailedException error = error();
       if (id >= compensatedId || program.isDelivering(id)) {
         uncompensated.put(error, id);

@@ -1,6 +1,6 @@
 package example.pawl.internal.function;
 
-import example.pawl.StepException;
+import com.fasterxml.jackson.databind.JsonNode;
 import example.pawl.function.CancelledException;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,9 +22,6 @@ public final class Waits {
     THROWN
   }
 
-  /** A function that catches a lasting cancel this often is in an endless loop. */
-  private static final int REPEATED_CANCELS_MAX = 100_000;
-
   /** A line that starts work. */
   private record Start(String source, String name) {}
 
@@ -36,10 +33,8 @@ public final class Waits {
   /** The lines that have started work after the cancel, outside of a shield. */
   private final Set<Start> lateStarts = new LinkedHashSet<>();
 
-  /** Describes the first work that a lasting cancel has prevented, which may be a clean-up. */
-  @Nullable StepException skipped;
+  final LastingCancel lasting;
 
-  private int repeatedCancels;
   private Cancel cancel = Cancel.NONE;
   private long shieldCount;
 
@@ -48,6 +43,7 @@ public final class Waits {
 
   Waits(Program program) {
     this.program = program;
+    this.lasting = new LastingCancel(program);
   }
 
   /** Returns the operation that has ended first. */
@@ -167,14 +163,17 @@ public final class Waits {
   }
 
   /** Throws the run's cancel if it prevents an operation from starting. */
-  void admit(boolean isWork, String name) {
+  void admit(boolean isWork, String name, JsonNode command) {
     throwPendingCancel();
+    if (isWork && !isCancelled() && program.has(Behaviour.LASTING_CANCEL)) {
+      lasting.noteWork();
+    }
     if (!isCancelled() || shield != 0) {
       return;
     }
 
     if (program.has(Behaviour.LASTING_CANCEL)) {
-      repeatCancel(isWork, name);
+      lasting.reject(isWork, name, command);
     } else if (isWork) {
       Start start = new Start(Defects.caller(), name);
 
@@ -183,27 +182,6 @@ public final class Waits {
         warnOfSwallowedCancel(start);
       }
     }
-  }
-
-  private void repeatCancel(boolean isWork, String name) {
-    if (++repeatedCancels > REPEATED_CANCELS_MAX) {
-      throw program.misuse(
-          "the function catches its cancel in an endless loop; rethrow CancelledException, or leave"
-              + " the loop if ctx.isCancelled()");
-    }
-    if (isWork && skipped == null) {
-      String source = Defects.caller();
-      String text =
-          name
-              + " was skipped, because the run is cancelled; rethrow CancelledException, and clean"
-              + " up inside ctx.shield";
-      program.warn(source, text);
-      skipped =
-          new StepException("runtime", source + ": " + text)
-              .status(500)
-              .title("Incomplete clean-up");
-    }
-    throw new CancelledException("the run was cancelled");
   }
 
   void noteStart(Operation operation) {
