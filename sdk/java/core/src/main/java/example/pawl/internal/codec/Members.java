@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,11 @@ public final class Members {
     return kind;
   }
 
+  /** Returns the names that the mapper has listed, which are none for another kind. */
+  public Set<String> propertyNames() {
+    return kind == Kind.DECLARED && !isWrapper ? values.keySet() : Set.of();
+  }
+
   public boolean declares(String name) {
     return kind != Kind.UNTYPED && values.containsKey(keyOf(name));
   }
@@ -119,6 +125,6 @@ public final class Members {
   }
 
   public static @Nullable Object contentOf(@Nullable Object value) {
-    return value instanceof Optional<?> optional ? optional.orElse(null) : value;
+    return value instanceof Optional<?> optional ? contentOf(optional.orElse(null)) : value;
   }
 }
