@@ -1,6 +1,7 @@
 package workflow
 
 import (
+	"encoding/json"
 	"fmt"
 
 	"pawl.example/pawl/internal/function"
@@ -46,9 +47,12 @@ func (v Event[Data]) Next(ctx *Context, correlation Correlation) *Future[Data] {
 	future.convert = func(f *function.Future) (Data, error) {
 		event, err := function.Decode[envelope[Data]](f.Value)
 		if err != nil {
-			err = fmt.Errorf("workflow: the event %s does not match its type: %w", v.Type, err)
+			return event.Data, fmt.Errorf("workflow: the event %s does not match its type: %w", v.Type, err)
 		}
-		return event.Data, err
+
+		raw, _ := function.Decode[envelope[json.RawMessage]](f.Value)
+		ctx.execution.CheckReceived("the event "+v.Type, &event.Data, raw.Data)
+		return event.Data, nil
 	}
 	return future
 }

@@ -66,7 +66,7 @@ func (f Function[Input, Output]) Handle(
 		return err
 	}
 	body := func(e *function.Execution, data json.RawMessage) (any, error) {
-		input, err := function.Decode[Input](data)
+		input, err := function.Receive[Input](e, "the input", data)
 		if err != nil {
 			e.Abort("the input is invalid: %v; correct the function's type and retry, or cancel the run", err)
 		}

@@ -57,12 +57,19 @@ func (f *Future[Value]) value() (Value, error) {
 	}
 
 	// The work has succeeded, so an error would send the function down the wrong path.
-	value, err := function.Decode[Value](f.future.Value)
+	value, err := function.Receive[Value](f.execution, subjectOf(f.future), f.future.Value)
 	if err != nil {
 		f.execution.Abort("the result of %s does not match its type: %v; correct the type, and retry",
 			f.future.Name, err)
 	}
 	return value, nil
+}
+
+func subjectOf(f *function.Future) string {
+	if f.Message != nil {
+		return "the message " + f.Name
+	}
+	return "the result of " + f.Name
 }
 
 // Wait is [Future.Get] without the value.

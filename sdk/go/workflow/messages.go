@@ -89,7 +89,7 @@ func (u Update[Data, Reply]) Next(ctx *Context) *Future[*Request[Data, Reply]] {
 		return e.Next(u.Type, &function.Receiver{IsUpdate: true, Check: checkData[Data]})
 	})
 	future.convert = func(f *function.Future) (*Request[Data, Reply], error) {
-		data, err := function.Decode[Data](f.Value)
+		data, err := function.Receive[Data](ctx.execution, subjectOf(f), f.Value)
 		return &Request[Data, Reply]{Data: data, execution: ctx.execution, message: f.Message}, err
 	}
 	return future

@@ -19,7 +19,8 @@ type Origin struct {
 // OriginOf returns the origin of a value that encoding/json has encoded, which rules out a cycle.
 func OriginOf(value any) Origin { return originOfValue(reflect.ValueOf(value)) }
 
-func originOfType(kind reflect.Type) Origin {
+// OriginOfType returns the origin of a value whose interfaces hold only untyped data.
+func OriginOfType(kind reflect.Type) Origin {
 	kind, _ = indirect(kind)
 	if (kind.Kind() != reflect.Struct && !hasElements(kind)) || layoutOf(kind).encodesItself {
 		return Origin{}
@@ -37,7 +38,7 @@ func originOfValue(value reflect.Value) Origin {
 		return originOfValue(value.MapIndex(reflect.ValueOf(true).Convert(value.Type().Key())))
 	}
 
-	o := originOfType(value.Type())
+	o := OriginOfType(value.Type())
 	if o.kind == nil || !TraitsOf(o.kind).hasInterface {
 		return o
 	}
@@ -87,8 +88,19 @@ func keyText(key reflect.Value) string {
 	}
 }
 
+// IsUntyped reports whether no part of the text was written from a struct or a typed collection.
+func (o Origin) IsUntyped() bool { return o.kind == nil }
+
 // IsStruct reports whether the text was written field by field from a struct.
 func (o Origin) IsStruct() bool { return o.kind != nil && o.kind.Kind() == reflect.Struct }
+
+// FieldNames returns the names in JSON of a struct's fields.
+func (o Origin) FieldNames() (names []string) {
+	for _, f := range layoutOf(o.kind).fields {
+		names = append(names, f.name)
+	}
+	return names
+}
 
 // Field returns the type of the field with this name in JSON, or nil.
 func (o Origin) Field(name string) reflect.Type {
@@ -107,10 +119,10 @@ func (o Origin) Part(name string) Origin {
 		return part
 	}
 	if hasElements(o.kind) {
-		return originOfType(o.kind.Elem())
+		return OriginOfType(o.kind.Elem())
 	}
 	if kind := o.Field(name); kind != nil {
-		return originOfType(kind)
+		return OriginOfType(kind)
 	}
 	return Origin{}
 }

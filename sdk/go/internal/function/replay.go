@@ -74,6 +74,8 @@ func (j *journal) replayCommand(recorded *Event) error {
 	if !isSameOperation(now, recorded) || (j.execution.options.IsStrict && !isExact(now, recorded)) {
 		return j.mismatch(now, recorded)
 	}
+	renames := renamesInArguments(now.Arguments, recorded.Arguments, now.Origin)
+	j.execution.noteRenames(renames, now.Source, "the arguments of "+firstOf(now.Name, now.Type))
 	if err := j.checkArguments(now, recorded); err != nil {
 		return err
 	}

@@ -13,13 +13,14 @@ import (
 
 // ReplayOpenRuns replays every open run of the worker's functions, and returns their number. It only
 // reads from the cluster, and runs no step. The error names the first run whose history differs, or
-// whose version the worker does not serve.
+// whose version the worker does not serve. A probable rename is a warning in the worker's Logf.
 func ReplayOpenRuns(ctx context.Context, client *pawl.Client, worker *pawl.Worker) (int, error) {
 	registry := function.RegistryOf(worker)
 	if len(registry.Definitions) == 0 {
 		return 0, errors.New("the worker has no function; call Handle first")
 	}
 
+	host := function.NewHost(registry, registry.Options) // It logs each warning once.
 	var err error
 	count, seen := 0, map[string]bool{}
 	for _, each := range registry.Definitions {
@@ -34,7 +35,7 @@ func ReplayOpenRuns(ctx context.Context, client *pawl.Client, worker *pawl.Worke
 			if err = failure; err != nil {
 				return false
 			}
-			if err = replay(ctx, client, registry, run); err != nil {
+			if err = replay(ctx, client, registry, host, run); err != nil {
 				err = fmt.Errorf("workflow %s: %w", run.WorkflowID, err)
 				return false
 			}
@@ -46,7 +47,8 @@ func ReplayOpenRuns(ctx context.Context, client *pawl.Client, worker *pawl.Worke
 }
 
 func replay(
-	ctx context.Context, client *pawl.Client, registry *function.Registry, run api.WorkflowSummary,
+	ctx context.Context, client *pawl.Client, registry *function.Registry, host *function.Host,
+	run api.WorkflowSummary,
 ) error {
 	stepType := function.TypeOf(run.Definition, run.Version)
 	if !registry.Serves(stepType) {
@@ -76,6 +78,5 @@ func replay(
 			}
 		}
 	}
-	host := function.NewHost(registry, registry.Options)
 	return host.Replay(stepType, turns, shown.AcceptedArguments...)
 }

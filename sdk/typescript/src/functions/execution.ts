@@ -9,10 +9,11 @@ import { Conclusion, FOREIGN } from './conclusion.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
 import { CancelledError, rejectionOf, StepFailedError, WorkflowCodeError } from './errors.js';
-import type { Fields } from './fields.js';
+import { type Fields, fieldsOfValidator } from './fields.js';
 import { runAlone, whenDrained } from './idle.js';
 import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
+import { describeRename, type Rename, renames } from './renames.js';
 import { Scope } from './scope.js';
 import { framesOf, type Site, sourcesOf } from './source.js';
 import { checked, parsed } from './values.js';
@@ -91,6 +92,7 @@ export class Execution {
   logger: Logger = console;
   watch: Watch | undefined;
   runId = '';
+  #workflowId = '';
   effects: Effects | undefined;
   readonly #root = new Scope(this, 'function');
   #conditions: Map<Wait, () => unknown> | undefined;
@@ -338,6 +340,21 @@ export class Execution {
     if (message && !this.isReplaying) this.warnings.addAlways(`run ${this.runId}`, message);
   }
 
+  /**
+   * A correct release can look like a rename, so the replay continues. The same rename usually shows
+   * in many runs and operations, and only the first is named.
+   */
+  noteRenames(found: Rename[], subject: string, source = this.workflow['~function'].source): void {
+    for (const rename of found) {
+      const { lost, gained } = rename;
+      this.warnings.add(
+        `${this.workflow.name} has probably renamed ${lost.join(', ')} to ${gained.join(', ')}`,
+        `${source}: ${subject} in workflow ${this.#workflowId}: ${describeRename(rename)}; the run ` +
+          'continues without that value; keep the old field until its runs have finished',
+      );
+    }
+  }
+
   /** Returns an error whose message is a traceback with only the user's frames. */
   describe(error: unknown, remark?: string): WorkflowCodeError {
     const source = sourcesOf(error)[0] ?? this.workflow['~function'].source;
@@ -439,6 +456,7 @@ export class Execution {
 
   #start(input: unknown, workflowId: string, run: string): void {
     this.runId = run;
+    this.#workflowId = workflowId;
     const context = new Context(this, workflowId, run);
     this.#root
       .run(() => this.workflow['~function'].body(context, input as never))
@@ -452,7 +470,13 @@ export class Execution {
     const receiver = this.mailbox.receiverOf(type);
     if (!receiver.schema) this.conclusion.unchecked = type;
     const result = parsed(receiver.schema, data);
-    if ('value' in result) return receiver.take(result.value, signal);
+    if ('value' in result) {
+      const fields = this.isReplaying ? fieldsOfValidator(receiver.schema) : undefined;
+      if (fields) {
+        this.noteRenames(renames(result.value, data, fields, 'received'), `the message ${type}`);
+      }
+      return receiver.take(result.value, signal);
+    }
 
     this.issue({ command: 'reject', signal, message: result.problem });
     this.warnOnce(

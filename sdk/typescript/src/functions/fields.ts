@@ -28,7 +28,7 @@ export interface Difference {
 const converted = new WeakMap<object, unknown>();
 
 /** Throws if the schema's library cannot describe it. */
-function jsonSchemaOf(fields: Fields): unknown {
+export function jsonSchemaOf(fields: Fields): unknown {
   const standard = (fields as Standard)['~standard'];
   if (!standard) return fields;
 
@@ -76,12 +76,12 @@ export function fieldsOfCheck({ shape, records }: Check): Fields {
   return { ...schemaOf(shape), $defs: Object.fromEntries(definitions) };
 }
 
-function memberOf(value: unknown, key: string): unknown {
+export function memberOf(value: unknown, key: string): unknown {
   return isRecord(value) && Object.hasOwn(value, key) ? value[key] : undefined;
 }
 
 /** Returns the schemas with those that they refer to or combine. */
-function choicesOf(schemas: unknown[], root: unknown): Json[] {
+export function choicesOf(schemas: unknown[], root: unknown): Json[] {
   const found = new Set(schemas.filter(isRecord));
   for (const { $ref, anyOf, oneOf, allOf } of found) {
     const isLocal = typeof $ref === 'string' && /^#(\/|$)/.test($ref);

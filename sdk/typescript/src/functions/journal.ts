@@ -15,6 +15,7 @@ import {
   type Turn,
   type TurnPage,
 } from './protocol.js';
+import { renames } from './renames.js';
 
 const COMMANDS_MAX = 512;
 const SIGNAL_TYPES_MAX = 64;
@@ -314,6 +315,15 @@ export class Journal {
     if (!now || !isSameCommand(now, recorded)) throw this.#mismatch(now, recorded);
 
     const fields = this.execution.operations.get(now.id ?? 0)?.options.fields;
+    if (fields) {
+      const renamed = renames(now.arguments, recorded.arguments, fields, 'passed');
+      this.execution.noteRenames(
+        renamed,
+        `the arguments of ${now.name ?? now.command}`,
+        now.source,
+      );
+    }
+
     const found = changesOf(now, recorded, fields);
     if (!found[0]) return;
 

@@ -2,13 +2,14 @@
 
 import json
 import os
-from collections.abc import Container
+from collections.abc import Container, Iterator
 from dataclasses import dataclass
 from typing import Any
 
 from pawl._declared.operations import Json, Operation, given
 from pawl._function.rules import Rules
 from pawl._values.differences import Difference, Origin, differences
+from pawl._values.renames import Rename, renames
 
 # Options, durations, messages and source lines can change while a run is open.
 _IDENTIFYING = ("command", "id", "name", "type", "call", "workflow", "workflowId", "signal",
@@ -41,6 +42,10 @@ class Command:
         origin = Origin(self.passed, self.target)
         return [each for key in data
                 for each in differences(now.get(key), recorded.get(key), origin)]
+
+    def renames(self, recorded: Json) -> Iterator[Rename]:
+        origin = Origin(self.passed, self.target)
+        return renames(self.members.get("arguments"), recorded.get("arguments"), origin)
 
 
 def _data(command: Json) -> str:

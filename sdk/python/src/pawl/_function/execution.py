@@ -2,7 +2,7 @@
 
 import threading
 import time
-from collections.abc import Callable, Container, Sequence
+from collections.abc import Callable, Container, Iterable, Sequence
 from typing import Any, NamedTuple
 
 from pawl._declared.delivery import Warnings
@@ -15,6 +15,7 @@ from pawl._function.inline import Inline
 from pawl._function.program import Program
 from pawl._function.rules import LATEST, Rules
 from pawl._values import encode, to_json
+from pawl._values.renames import Rename
 
 _COMMANDS_MAX = 512
 _TURN_BYTES_MAX = 900_000
@@ -43,7 +44,9 @@ class Execution:
         self.is_usable = True
         self.activity: Activity | None = None
         self._workflow_id = ""
+        self._name = function.name
         self._source = function._source
+        self._warnings = warnings
         self._program = Program(function, version, warnings, check_served)
         self._operations = self._program.operations
         self._recorded: Json = {}  # `signals` and `state`, as it has sent them
@@ -219,15 +222,43 @@ class Execution:
         if not self._program.accepts(input):
             subject = input.get("type") or f"operation {input.get('id')}"
             raise self._mismatch(None, f"no longer waits for {subject}")
+
+        place = self._place_of(input)
         try:
             self._deliver(input, self.number)
         except Uncaught as uncaught:
             message = f"no longer catches the error of operation {uncaught.id}"
             raise self._mismatch(None, message) from None
 
+        self._note_renames(self._program.renames, place)
+        self._program.renames.clear()
+
+    def _place_of(self, input: Json) -> str:
+        entry = self._operations.open.get(input.get("id", 0))
+        if entry and entry.operation:
+            return f"{entry.operation.source}: the result of {entry.operation.name}"
+        subject = f"the message {input['type']}" if input["input"] == "signal" else "the input"
+        return f"{self._source}: {subject}"
+
+    def _note_renames(self, found: Iterable[Rename], place: str) -> None:
+        """A correct release can look like a rename, so the replay continues.
+
+        The same rename usually shows in many runs and operations, and only the first is named.
+        """
+        for rename in found:
+            lost, gained = ", ".join(rename.lost), ", ".join(rename.gained)
+            self._warnings.add(
+                f"{self._name} has probably renamed {lost} to {gained}",
+                f"{place} in workflow {self._workflow_id!r}: {rename}; the run continues without "
+                "that value; keep the old field until its runs have finished",
+            )
+
     def _repeat_command(self, recorded: Json, changes: Changes) -> None:
         issued = self._operations.outbox.popleft() if self._operations.outbox else None
         found = issued.compare(recorded, self._program.rules) if issued else None
+        if issued and found is not None and "arguments" in issued.members:
+            place = f"{issued.members['source']}: the arguments of {issued.members['name']}"
+            self._note_renames(issued.renames(recorded), place)
         if found == []:
             return
 

@@ -45,6 +45,8 @@ from pawl._function.tasks import Task, count_wait, current_lineage, outlast_canc
 from pawl._problems import data_members
 from pawl._values import convert, to_json
 from pawl._values.defaults import Defaults
+from pawl._values.differences import Origin
+from pawl._values.renames import Rename, renames
 from pawl._values.sets import has_sets, with_sorted_sets
 
 _CONVERSION_ERRORS = (ValueError, TypeError, LookupError, AttributeError, ArithmeticError)
@@ -82,6 +84,7 @@ class Program:
         self.checks = Checks(function.name, warnings, check_served)
         self.operations = Operations()
         self.defaults = Defaults()
+        self.renames: list[Rename] = []  # in the values of the input that is being replayed
         self.exposed: Callable[[], object] | None = None
         self.is_replaying = False
         self.is_finished = False
@@ -658,6 +661,8 @@ class Program:
             return value
         read = functools.partial(convert, target=target, path="value")
         result = self.defaults.read(value, read, self._place)
+        if self.is_replaying:
+            self.renames += renames(None, value, Origin(result, target))
         is_sorted = self.rules >= Rules.SECOND and has_sets(target)
         return with_sorted_sets(result) if is_sorted else result
 

@@ -8,6 +8,7 @@ from typing import Any
 from pawl._client import Client
 from pawl._code.testing import replay as replay_with_uses
 from pawl._code.workflow import WorkflowFunction
+from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Json, WorkflowCodeError
 from pawl._function.declaration import Function
 from pawl._function.execution import Execution
@@ -23,13 +24,17 @@ def turns_of(history: Iterable[Mapping[str, Any]]) -> list[Json]:
 
 
 def replay_turns(
-    function: Function[Any, Any], version: str, turns: Sequence[Json], accepted: Sequence[str] = ()
+    function: Function[Any, Any], version: str, turns: Sequence[Json], accepted: Sequence[str] = (),
+    warnings: Warnings | None = None,
 ) -> None:
-    with contextlib.closing(Execution(function, version, runtime_warnings())) as execution:
+    execution = Execution(function, version, warnings or runtime_warnings())
+    with contextlib.closing(execution):
         execution.replay(turns, accepted)
 
 
-def _replay_run(client: Client, function: _AnyFunction, found: Mapping[str, Any]) -> None:
+def _replay_run(
+    client: Client, function: _AnyFunction, found: Mapping[str, Any], warnings: Warnings
+) -> None:
     handle = client.workflow(found["workflowId"], run=found["run"])
     history = handle.history()
     if not isinstance(function, Function):
@@ -42,7 +47,8 @@ def _replay_run(client: Client, function: _AnyFunction, found: Mapping[str, Any]
 
     turns = turns_of(history)
     shown: Mapping[str, Any] = handle.show() if turns else {}
-    return replay_turns(function, found["version"], turns, shown.get("acceptedArguments", ()))
+    accepted = shown.get("acceptedArguments", ())
+    return replay_turns(function, found["version"], turns, accepted, warnings)
 
 
 def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
@@ -55,7 +61,7 @@ def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
     served = {(each.name, version.partition("+")[0]): each
               for each in functions for version in each._versions}
 
-    count, problems = 0, []
+    count, problems, warnings = 0, [], runtime_warnings()
     for name in dict.fromkeys(each.name for each in functions):
         for found in client.search(_OPEN_RUNS.format(json.dumps(name))):
             count += 1
@@ -64,7 +70,7 @@ def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
                 if not (function := served.get((name, version.partition("+")[0]))):
                     raise WorkflowCodeError(f"no function serves {name} {version}; list that "
                                             "version in also=, or keep its function")
-                _replay_run(client, function, found)
+                _replay_run(client, function, found, warnings)
             except WorkflowCodeError as error:
                 problems.append(f"workflow {found['workflowId']!r}: {error}")
 

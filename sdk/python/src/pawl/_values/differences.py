@@ -35,16 +35,16 @@ class Origin(NamedTuple):
     target: Any = Any
 
 
-def _bare(target: Any) -> Any:
+def bare(target: Any) -> Any:
     """Return a type without its aliases, its metadata and `| None`."""
     kind = typing.get_origin(target)
     choices = [each for each in typing.get_args(target) if each is not types.NoneType]
     if choices and (kind is typing.Annotated or (kind in UNIONS and len(choices) == 1)):
-        return _bare(choices[0])
-    return _bare(inner) if (inner := aliased(target)) else target
+        return bare(choices[0])
+    return bare(inner) if (inner := aliased(target)) else target
 
 
-def _annotations(kind: Any) -> dict[str, Any]:
+def annotations_of(kind: Any) -> dict[str, Any]:
     with contextlib.suppress(Exception):  # An annotation may work only in a type checker.
         return hints(kind)
     return dict.fromkeys(kind.__annotations__, Any)
@@ -54,7 +54,7 @@ def _declared(origin: Origin) -> dict[str, Origin] | None:
     """Return the members that the object's type can write, or None if it is untyped."""
     value, kind = origin.value, type(origin.value)
     if is_record(kind):
-        annotations, infos = _annotations(kind), getattr(kind, "model_fields", {})
+        annotations, infos = annotations_of(kind), getattr(kind, "model_fields", {})
         names = {field.written_key: field.name for field in fields(kind)
                  if not (field.name in infos and infos[field.name].exclude)}
         names |= {info.alias or name: name
@@ -64,7 +64,7 @@ def _declared(origin: Origin) -> dict[str, Origin] | None:
 
     if isinstance(value, Mapping) and typing.is_typeddict(origin.target):
         return {key: Origin(value.get(key), hint)
-                for key, hint in _annotations(origin.target).items()}
+                for key, hint in annotations_of(origin.target).items()}
     return None
 
 
@@ -141,7 +141,7 @@ def differences(now: Any, recorded: Any, origin: Origin, path: str = "") -> Iter
     if now == recorded:
         return
 
-    origin = Origin(unwrapped(origin.value), _bare(origin.target))
+    origin = Origin(unwrapped(origin.value), bare(origin.target))
     if isinstance(now, dict) and isinstance(recorded, dict):
         yield from _of_objects(now, recorded, origin, path)
     elif isinstance(now, list) and isinstance(recorded, list) and len(now) == len(recorded):

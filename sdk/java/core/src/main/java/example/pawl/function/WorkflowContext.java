@@ -64,7 +64,7 @@ public final class WorkflowContext {
               + " with these arguments, options and compensation; list the step in"
               + " FunctionOptions.calls of a new version");
     }
-    return call(command, input, options.policy(), decoder(StepType.outputTypeOf(step)));
+    return call(command, input, options.policy(), decoder(command, StepType.outputTypeOf(step)));
   }
 
   public <I extends @Nullable Object, O extends @Nullable Object> WorkflowFuture<O> child(
@@ -76,11 +76,12 @@ public final class WorkflowContext {
   public <I extends @Nullable Object, O extends @Nullable Object> WorkflowFuture<O> child(
       Definition<I, O> workflow, I input, ChildOptions options) {
     program.enter();
+    ObjectNode command = childCommand(workflow, options);
     return call(
-        childCommand(workflow, options),
+        command,
         input,
         Operation.Policy.CHILD,
-        decoder(Definition.outputTypeOf(workflow)));
+        decoder(command, Definition.outputTypeOf(workflow)));
   }
 
   public <I extends @Nullable Object> WorkflowFuture<String> detach(
@@ -133,8 +134,9 @@ public final class WorkflowContext {
     return new WorkflowFuture<>(program, operation);
   }
 
-  private Operation.Decoder decoder(Type type) {
-    return value -> Values.decode(program.codec(), value, type);
+  private Operation.Decoder decoder(JsonNode command, Type type) {
+    String subject = "the result of " + command.path("name").asText();
+    return value -> program.receive(subject, program.codec(), value, type);
   }
 
   /** Takes the oldest signal of this type, or else the next one that arrives. */
@@ -201,7 +203,9 @@ public final class WorkflowContext {
   /** A sender who omits the data must not cause a NullPointerException, which pauses the run. */
   private @Nullable Object data(JsonNode input, @Nullable JsonNode json, Type type)
       throws IOException {
-    Object data = Values.decode(program.codecOf(input), json, type);
+    String subject =
+        input.has("signal") ? "the message " + input.path("type").asText() : "an event";
+    Object data = program.receive(subject, program.codecOf(input), json, type);
     if (data == null && type != Void.class && type != Object.class) {
       throw new IOException("it has no data");
     }
@@ -223,7 +227,11 @@ public final class WorkflowContext {
     Operation.Decoder decoder =
         json ->
             new Decision<>(
-                Values.decode(program.codec(), json.get("value"), task.valueType),
+                program.receive(
+                    "the result of " + task.name(),
+                    program.codec(),
+                    json.get("value"),
+                    task.valueType),
                 json.path("by").textValue(),
                 Values.decode(Json.CODEC, json.get("at"), Instant.class));
     return future(program.operations().start(command, passed, Operation.Policy.WAIT, decoder));

@@ -2,6 +2,7 @@ package example.pawl.internal.function;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import example.pawl.JsonCodec;
 import example.pawl.internal.Failures;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,6 +33,11 @@ record Command(ObjectNode members, @Nullable Object passed) {
       found.addAll(comparison.differences(dataOf(members, key), dataOf(recorded, key), passed));
     }
     return found;
+  }
+
+  List<Renames.Rename> renames(JsonNode recorded, JsonCodec codec) {
+    return Renames.inArguments(
+        codec, dataOf(members, "arguments"), dataOf(recorded, "arguments"), passed);
   }
 
   /** Returns a clause that names the field, or nothing if the whole value differs. */

@@ -303,6 +303,11 @@ public final class Execution implements AutoCloseable {
       throw mismatch(now, contrast(now, recorded));
     }
 
+    program.noteRenames(
+        issued.renames(recorded, program.codec()),
+        now.path("source").asText(),
+        "the arguments of " + now.path("name").asText());
+
     List<Comparison.Difference> differences = issued.differences(recorded, comparison);
     if (!differences.isEmpty()) {
       String difference = contrast(now, recorded) + Command.shown(differences.get(0));

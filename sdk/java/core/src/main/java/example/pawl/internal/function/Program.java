@@ -12,8 +12,10 @@ import example.pawl.internal.Json;
 import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -267,12 +269,47 @@ public final class Program {
 
   public <T extends @Nullable Object> T input() {
     try {
-      return Values.decode(codec, start.get("value"), code().inputType());
+      return receive("the input", codec, start.get("value"), code().inputType());
     } catch (IOException e) {
       throw misuse(
           "the input is invalid: "
               + e.getMessage()
               + "; correct the function's type and retry, or cancel the run");
+    }
+  }
+
+  /** Decodes the input, a result or a message for the function. The subject names it. */
+  public <T extends @Nullable Object> T receive(
+      String subject, JsonCodec reader, @Nullable JsonNode json, Type type) throws IOException {
+    T value = Values.decode(reader, json, type);
+    if (isReplaying && json != null && type != Object.class) {
+      List<Renames.Rename> found = Renames.inReceived(reader, Values.parsed(json), value);
+      if (!found.isEmpty()) {
+        String caller = Defects.caller();
+        noteRenames(found, caller.isEmpty() ? code().source() : caller, subject);
+      }
+    }
+    return value;
+  }
+
+  /**
+   * Lets the replay continue, because a correct release can look like a rename. The same rename
+   * usually shows in many runs and operations, and only the first is named.
+   */
+  void noteRenames(List<Renames.Rename> found, String source, String subject) {
+    for (Renames.Rename rename : found) {
+      String title =
+          "%s has probably renamed %s to %s"
+              .formatted(
+                  code().name(),
+                  String.join(", ", rename.lost()),
+                  String.join(", ", rename.gained()));
+      if (served.isNewWarning("rename", title)) {
+        Failures.LOG.log(
+            Level.WARNING,
+            "%s: %s: %s in workflow %s: %s; the run continues without that value; keep the old field until its runs have finished"
+                .formatted(title, source, subject, start.path("workflowId"), rename.describe()));
+      }
     }
   }
 

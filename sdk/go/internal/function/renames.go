@@ -1,0 +1,218 @@
+package function
+
+// A replay accepts a removed field and an added one. One object with both looks like a rename if the
+// removed field had a value, and the added one is empty:
+//
+//	recorded {"amount":4900}, now {"amount_cents":0}
+//
+// That alone counts only if the function has written both objects. A sender may always have had an
+// extra member, and an omitted field may always have been declared, so the names must then be similar.
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"sort"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"pawl.example/pawl/internal/exact"
+)
+
+const (
+	similarBytesMin = 3
+
+	// Types with their own encoding write these for their zero values.
+	zeroDecimal = "0"
+	zeroTime    = "0001-01-01T00:00:00Z"
+)
+
+// rename is a probable rename, after which a run has lost a recorded value.
+type rename struct {
+	prefix       string // the path of the object, such as "items[].", without an index or a key
+	lost, gained []string
+}
+
+func (r rename) String() string {
+	paths := func(names []string) string { return r.prefix + strings.Join(names, ", "+r.prefix) }
+	return fmt.Sprintf("the history has a value in %s, but the type now has the empty %s",
+		paths(r.lost), paths(r.gained))
+}
+
+// renameSearch walks a value beside the recorded one.
+type renameSearch struct {
+	isArgument bool
+	found      []rename
+}
+
+// renamesInArguments compares the arguments of a command with the recorded ones.
+func renamesInArguments(now, recorded json.RawMessage, origin exact.Origin) []rename {
+	if bytes.Equal(now, recorded) {
+		return nil
+	}
+	one, _ := Decode[any](now)
+	other, _ := Decode[any](recorded)
+
+	search := renameSearch{isArgument: true}
+	search.visit(one, other, origin, "")
+	return search.found
+}
+
+// renamesInReceived compares a value with the data from which it was decoded.
+func renamesInReceived(value any, recorded json.RawMessage) []rename {
+	origin := exact.OriginOfType(reflect.TypeOf(value))
+	if origin.IsUntyped() {
+		return nil
+	}
+	other, _ := Decode[any](recorded)
+
+	var suspected, confirmed renameSearch
+	if suspected.visit(nil, other, origin, ""); suspected.found == nil {
+		return nil
+	}
+
+	// The new field can have the value after all, through UnmarshalJSON or a name in another case.
+	text, err := json.Marshal(value)
+	if err != nil {
+		return nil
+	}
+	one, _ := Decode[any](text)
+	confirmed.visit(one, other, origin, "")
+	return confirmed.found
+}
+
+func (s *renameSearch) visit(now, recorded any, origin exact.Origin, path string) {
+	switch other := recorded.(type) {
+	case []any:
+		items, _ := now.([]any)
+		for i := range other {
+			var item any
+			if len(items) == len(other) {
+				item = items[i]
+			} else if now != nil {
+				return
+			}
+			s.visit(item, other[i], origin.Part(strconv.Itoa(i)), path+"[]")
+		}
+	case map[string]any:
+		members, _ := now.(map[string]any)
+		prefix := strings.TrimPrefix(path+".", ".")
+		if origin.IsStruct() {
+			s.visitStruct(members, other, origin, prefix)
+		}
+		for _, name := range sortedNames(other) {
+			inner := path + "[]"
+			if origin.IsStruct() {
+				inner = prefix + name
+			}
+			if part := origin.Part(name); !part.IsUntyped() {
+				s.visit(members[name], other[name], part, inner)
+			}
+		}
+	}
+}
+
+func (s *renameSearch) visitStruct(now, recorded map[string]any, origin exact.Origin, prefix string) {
+	var removed []string
+	for name, value := range recorded {
+		if origin.Field(name) == nil && !isEmpty(value) {
+			removed = append(removed, name)
+		}
+	}
+	if removed == nil {
+		return
+	}
+
+	lost, gained := map[string]any{}, map[string]any{}
+	for _, name := range origin.FieldNames() {
+		if _, isRecorded := recorded[name]; isRecorded || !isEmpty(now[name]) {
+			continue
+		}
+
+		_, isWritten := now[name]
+		for _, old := range removed {
+			if (s.isArgument && isWritten) || areSimilar(old, name) {
+				lost[old], gained[name] = nil, nil
+			}
+		}
+	}
+	if len(lost) > 0 {
+		s.found = append(s.found, rename{prefix, sortedNames(lost), sortedNames(gained)})
+	}
+}
+
+func sortedNames(members map[string]any) []string {
+	names := make([]string, 0, len(members))
+	for name := range members {
+		names = append(names, name)
+	}
+	sort.Strings(names)
+	return names
+}
+
+func isEmpty(value any) bool {
+	switch typed := value.(type) {
+	case json.Number:
+		number, _ := typed.Float64()
+		return number == 0
+	case []any:
+		return len(typed) == 0
+	case map[string]any:
+		for _, member := range typed {
+			if !isEmpty(member) {
+				return false
+			}
+		}
+		return true
+	case string:
+		return typed == "" || typed == zeroDecimal || typed == zeroTime
+	default:
+		return value == nil || value == false
+	}
+}
+
+func areSimilar(one, other string) bool {
+	letters := func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}
+
+	short, long := strings.Map(letters, one), strings.Map(letters, other)
+	if len(short) > len(long) {
+		short, long = long, short
+	}
+	return short == long || (len(short) >= similarBytesMin && strings.Contains(long, short))
+}
+
+// Receive decodes the input, a result or a message for the function. The subject names it.
+func Receive[Value any](e *Execution, subject string, data json.RawMessage) (Value, error) {
+	value, err := Decode[Value](data)
+	if err == nil {
+		e.CheckReceived(subject, &value, data)
+	}
+	return value, err
+}
+
+// CheckReceived looks for renames in a value that a replay has decoded.
+func (e *Execution) CheckReceived(subject string, value any, data json.RawMessage) {
+	if e.isReplaying.Load() {
+		e.noteRenames(renamesInReceived(value, data), e.source, subject)
+	}
+}
+
+// noteRenames lets the replay continue, because a correct release can look like a rename. The same
+// rename usually shows in many runs and operations, and only the first is named.
+func (e *Execution) noteRenames(found []rename, source, subject string) {
+	for _, each := range found {
+		title := fmt.Sprintf("%s has probably renamed %s to %s", e.definition.Name,
+			strings.Join(each.lost, ", "), strings.Join(each.gained, ", "))
+		if _, isKnown := e.options.warnings.LoadOrStore(title, true); !isKnown {
+			e.options.Logf("pawl: %s: %s: %s in workflow %q: %v; the run continues without that value; "+
+				"keep the old field until its runs have finished", title, source, subject, e.WorkflowID, each)
+		}
+	}
+}

@@ -1,0 +1,179 @@
+package example.pawl.internal.function;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import example.pawl.JsonCodec;
+import example.pawl.internal.codec.Members;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the fields that a release has probably renamed, whose recorded values are then lost.
+ *
+ * <p>A replay accepts a removed field and an added one. One object with both looks like a rename if
+ * the removed field had a value, and the added one is empty, as when {"amount": 4900} has become
+ * {"amountCents": 0}.
+ *
+ * <p>That alone counts only if the function has written both objects. A sender may always have had
+ * an extra member, and an omitted field may always have been declared, so the names must then be
+ * similar.
+ */
+final class Renames {
+  private static final int SIMILAR_CHARACTERS_MIN = 3;
+  private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}]");
+
+  /** The prefix is the path of the object, such as "items[].", without an index or a key. */
+  record Rename(String prefix, Set<String> lost, Set<String> gained) {
+    String describe() {
+      return "the history has a value in %s, but the type now has the empty %s"
+          .formatted(paths(lost), paths(gained));
+    }
+
+    private String paths(Set<String> names) {
+      return names.stream().map(name -> prefix + name).collect(Collectors.joining(", "));
+    }
+  }
+
+  private final JsonCodec codec;
+  private final List<Rename> found = new ArrayList<>();
+
+  private Renames(JsonCodec codec) {
+    this.codec = codec;
+  }
+
+  /** Compares arguments, which were written from {@code source}, with the recorded ones. */
+  static List<Rename> inArguments(
+      JsonCodec codec, JsonNode written, JsonNode recorded, @Nullable Object source) {
+    Renames search = new Renames(codec);
+    search.visit("", written, recorded, Members.contentOf(source));
+    return search.found;
+  }
+
+  /** Compares a value with the data from which it was read. */
+  static List<Rename> inReceived(JsonCodec codec, JsonNode recorded, @Nullable Object value) {
+    return inArguments(codec, MissingNode.getInstance(), recorded, value);
+  }
+
+  private void visit(String path, JsonNode written, JsonNode recorded, @Nullable Object source) {
+    if (source == null || written.equals(recorded)) {
+      return;
+    }
+
+    if (recorded.isArray()) {
+      visitItems(path + "[]", written, recorded, source);
+    } else if (recorded.isObject()) {
+      visitMembers(path, written, recorded, source);
+    }
+  }
+
+  private void visitItems(String path, JsonNode written, JsonNode recorded, Object source) {
+    if (written.isArray() && written.size() != recorded.size()) {
+      return;
+    }
+    List<@Nullable Object> items = Members.itemsOf(source, recorded);
+    boolean isSet = source instanceof Set;
+    if (isSet && items.stream().map(Renames::classOf).distinct().count() > 1) {
+      return;
+    }
+
+    for (int i = 0; i < items.size(); i++) {
+      if (!isSet) {
+        visit(path, written.path(i), recorded.get(i), items.get(i));
+      } else if (recorded.get(i).isObject()) {
+        // A set can have any order, so only the items' own fields are known to correspond.
+        Members members = membersOf(items.get(i), written.path(i), recorded.get(i));
+        checkObject(path + ".", written.path(i), recorded.get(i), members);
+      }
+    }
+  }
+
+  private static Class<?> classOf(@Nullable Object value) {
+    return value == null ? Void.class : value.getClass();
+  }
+
+  private Members membersOf(@Nullable Object source, JsonNode written, JsonNode recorded) {
+    return new Members(codec, source, written.isObject() ? written : recorded);
+  }
+
+  private void visitMembers(String path, JsonNode written, JsonNode recorded, Object source) {
+    Members members = membersOf(source, written, recorded);
+    String prefix = path.isEmpty() ? "" : path + ".";
+    checkObject(prefix, written, recorded, members);
+
+    for (Map.Entry<String, JsonNode> member : recorded.properties()) {
+      if (member.getValue().isContainerNode()) {
+        String name = member.getKey();
+        String inner = members.kind() == Members.Kind.UNTYPED ? path + "[]" : prefix + name;
+        visit(inner, written.path(name), member.getValue(), members.get(name));
+      }
+    }
+  }
+
+  private void checkObject(String prefix, JsonNode written, JsonNode recorded, Members members) {
+    List<String> removed =
+        recorded.properties().stream()
+            .filter(each -> members.excludes(each.getKey()) && !isEmpty(each.getValue()))
+            .map(Map.Entry::getKey)
+            .filter(name -> !written.has(name))
+            .toList();
+    if (removed.isEmpty()) {
+      return;
+    }
+
+    Set<String> added = new TreeSet<>(members.propertyNames());
+    written.fieldNames().forEachRemaining(added::add);
+    added.removeIf(name -> recorded.has(name) || !members.declares(name));
+
+    Rename rename = new Rename(prefix, new TreeSet<>(), new TreeSet<>());
+    for (String old : removed) {
+      for (String name : added) {
+        boolean isLoss =
+            written.has(name) && isEmpty(written.get(name))
+                || (written.has(name) || areSimilar(old, name)) && isUnset(members.get(name));
+        if (isLoss) {
+          rename.lost().add(old);
+          rename.gained().add(name);
+        }
+      }
+    }
+    if (!rename.lost().isEmpty()) {
+      found.add(rename);
+    }
+  }
+
+  private static boolean isEmpty(JsonNode value) {
+    if (value.isObject()) {
+      return value.properties().stream().allMatch(each -> isEmpty(each.getValue()));
+    } else if (value.isArray()) {
+      return value.isEmpty();
+    } else if (value.isNumber()) {
+      return value.doubleValue() == 0;
+    }
+    return value.isTextual() ? value.textValue().isEmpty() : !value.booleanValue();
+  }
+
+  private static boolean isUnset(@Nullable Object value) {
+    return value == null
+        || Boolean.FALSE.equals(value)
+        || "".equals(value)
+        || value instanceof Number number && number.doubleValue() == 0
+        || value instanceof Collection<?> items && items.isEmpty()
+        || value instanceof Map<?, ?> map && map.isEmpty();
+  }
+
+  private static boolean areSimilar(String first, String second) {
+    String one = PUNCTUATION.matcher(first.toLowerCase(Locale.ROOT)).replaceAll("");
+    String other = PUNCTUATION.matcher(second.toLowerCase(Locale.ROOT)).replaceAll("");
+    return one.equals(other)
+        || Math.min(one.length(), other.length()) >= SIMILAR_CHARACTERS_MIN
+            && (one.contains(other) || other.contains(one));
+  }
+}

@@ -1,0 +1,99 @@
+package example.pawl.internal.function;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.JacksonCodec;
+import example.pawl.JsonCodec;
+import example.pawl.internal.Json;
+import example.pawl.internal.codec.Jackson2Mapper;
+import example.pawl.internal.function.ComparisonTest.Item;
+import example.pawl.internal.function.ComparisonTest.Order;
+import example.pawl.internal.function.ComparisonTest.Sparse;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Checks which changes of a class look like a rename. */
+class RenamesTest {
+  record Aliased(@JsonAlias("amount") int amountCents) {}
+
+  record Price(BigDecimal total) {}
+
+  private static String named(List<Renames.Rename> found) {
+    return found.stream()
+        .map(each -> paths(each, each.lost()) + " > " + paths(each, each.gained()))
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String paths(Renames.Rename rename, Set<String> names) {
+    return rename.prefix() + String.join(", " + rename.prefix(), names);
+  }
+
+  private static String passed(JsonCodec codec, Object value, Object recorded) {
+    return named(
+        Renames.inArguments(codec, Values.encode(codec, value), Values.tree(recorded), value));
+  }
+
+  @Test
+  void theSharedCasesHold() throws IOException {
+    Map<String, Type> types =
+        Map.of(
+            "Item",
+            Item.class,
+            "Sparse",
+            Sparse.class,
+            "Order",
+            Order.class,
+            "untyped",
+            Object.class);
+    JsonNode cases = Json.MAPPER.readTree(new File("../../../tests/sdk/functions/renames.json"));
+    assertFalse(cases.isEmpty());
+
+    for (JsonNode each : cases) {
+      for (JsonCodec codec : List.of(Json.CODEC, JacksonCodec.exact())) {
+        Object value =
+            Values.decode(codec, each.get("value"), types.get(each.get("type").asText()));
+        JsonNode recorded = each.get("recorded");
+        assertEquals(
+            List.of(each.get("passed").asText(""), each.get("received").asText("")),
+            List.of(
+                passed(codec, value, recorded), named(Renames.inReceived(codec, recorded, value))),
+            each.get("name").asText());
+      }
+    }
+  }
+
+  @Test
+  void anAliasThatReadsTheOldNameLosesNothing() throws IOException {
+    JsonNode recorded = Values.tree(Map.of("amount", 4900));
+    Object value = Values.decode(Json.CODEC, recorded, Aliased.class);
+    assertEquals("", named(Renames.inReceived(Json.CODEC, recorded, value)));
+  }
+
+  @Test
+  void aRenameIsFoundUnderEachCodec() {
+    JsonCodec own = new Jackson2Mapper(Json.MAPPER, false);
+    for (JsonCodec codec : List.of(Json.CODEC, JacksonCodec.exact(), own)) {
+      assertEquals("sum > total", passed(codec, new Price(BigDecimal.ZERO), Map.of("sum", 49)));
+    }
+  }
+
+  @Test
+  void theItemsOfASetAreNotMistakenForEachOther() {
+    List<Object> items = List.of(new Price(null), new Aliased(1));
+    assertEquals(
+        "", passed(Json.CODEC, new LinkedHashSet<>(items), List.of(items.get(1), items.get(0))));
+    assertEquals(
+        "[].sum > [].total", passed(Json.CODEC, Set.of(items.get(0)), List.of(Map.of("sum", 49))));
+  }
+}

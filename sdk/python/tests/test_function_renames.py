@@ -1,0 +1,137 @@
+"""A replay names a field that a release has probably renamed."""
+import json
+import warnings
+from dataclasses import dataclass, field, make_dataclass
+from decimal import Decimal
+
+import pydantic
+import pytest
+from test_function_fields import CASES, TYPES, Item, ItemDict, OrderDict
+
+import pawl
+from pawl._values import convert, to_json
+from pawl._values.differences import Origin
+from pawl._values.renames import renames
+from pawl.testing import replay_open_runs
+
+ask = pawl.update("ask")
+Before = make_dataclass("Before", [("amount", int, 0)])
+After = make_dataclass("After", [("amount_cents", int, 0)])
+Unrelated = make_dataclass("Unrelated", [("cents", int, 0)])
+OLD = {"amount": 4900}
+
+
+def named(written, recorded, value, target=object):
+    found = [" > ".join(", ".join(each.prefix + name for name in names) for names in each[1:])
+             for each in renames(written, recorded, Origin(value, target))]
+    return "; ".join(found) or None
+
+
+@pytest.mark.parametrize("case", json.loads(CASES.with_name("renames.json").read_text()),
+                         ids=lambda case: case["name"])
+def test_the_shared_cases(case):
+    for target in TYPES[case["type"]]:
+        value, recorded = convert(case["value"], target, "value"), case["recorded"]
+        assert named(to_json(value, target), recorded, value, target) == case["passed"], target
+        assert named(None, recorded, value, target) == case["received"], target
+
+
+def test_a_typed_dict_is_missing_its_new_field():
+    recorded = {"main": {"count_total": 2}, "items": [], "byName": {}}
+    assert named(None, recorded, recorded, OrderDict) == "main.count_total > main.count"
+    assert named(None, {"size": 2}, {"size": 2}, ItemDict) is None
+
+
+@pytest.mark.parametrize("empty", [Decimal(0), Item(), (), frozenset()])
+def test_any_empty_default_counts(empty):
+    kind = make_dataclass("Sale", [("amount_due", object, empty)])
+    assert named(None, OLD, kind()) == "amount > amount_due"
+
+
+def test_an_alias_that_reads_the_old_name_loses_nothing():
+    class Sale(pydantic.BaseModel):
+        amount_cents: int = pydantic.Field(
+            0, validation_alias=pydantic.AliasChoices("amount_cents", "amount"))
+
+        @pydantic.computed_field
+        def share(self) -> float:
+            raise AssertionError("a replay must not run the application's code")
+
+    assert named(None, OLD, convert(OLD, Sale, "value")) is None
+
+
+def test_the_items_of_a_set_are_not_mistaken_for_each_other():
+    @dataclass(frozen=True)
+    class Card:
+        pin: int = 0
+
+    @dataclass(frozen=True)
+    class Cash:
+        coins: int = field(default=2)
+
+    items = {Card(), Cash()}
+    written = [to_json(each) for each in items]
+    assert named(written, written[::-1], items) is None
+    assert named([{"pin": 0}], [{"code": 7}], {Card()}) == "[].code > [].pin"
+
+
+def release(kind, place):
+    """The type has only one use, and a received value reaches no operation as a whole."""
+    def typed(name):
+        return kind if place == name else dict
+
+    paid = pawl.signal("paid", typed("the message paid"))
+
+    async def order(ctx, input):
+        await ctx.step("load", lambda: OLD, returns=typed("the result of load"))
+        await paid()
+        passed = convert(OLD, typed("the arguments of reserve"), "value")
+        await ctx.step("reserve", lambda _step: None, input=passed)
+        ctx.on(ask, lambda: None)
+        await pawl.signal("end")()
+
+    order.__annotations__["input"] = typed("the input")
+    return pawl.function("order", "1.0.0")(order)
+
+
+@pytest.mark.parametrize(("place", "kind", "name"), [
+    ("the input", After, "amount_cents"),
+    ("the result of load", After, "amount_cents"),
+    ("the message paid", After, "amount_cents"),
+    ("the arguments of reserve", Unrelated, "cents"),
+])
+def test_the_worker_and_the_replay_of_open_runs_warn_once(client, caplog, place, kind, name):
+    old, new = release(Before, place), release(kind, place)
+    with pawl.Worker(workflows=[old], cache_size=0):
+        runs = [client.start(old, OLD) for _ in range(2)]
+        for run in runs:
+            run.signal("paid", OLD)
+            run.update(ask, None)
+    assert "renamed" not in caplog.text
+
+    with warnings.catch_warnings(record=True, action="always") as caught:
+        assert (replay_open_runs(client, old), replay_open_runs(client, new)) == (2, 2)
+    with pawl.Worker(workflows=[new], cache_size=0):
+        for run in runs * 2:
+            run.update(ask, None)
+
+    for lines in ([str(each.message) for each in caught], caplog.messages):
+        [line] = [each for each in lines if "renamed" in each]
+        assert f"order has probably renamed amount to {name}: test_function_renames.py:" in line
+        assert f"{place} in workflow" in line and "4900" not in line
+
+
+@pytest.mark.filterwarnings("error::RuntimeWarning")
+@pytest.mark.parametrize("place", ["the input", "the arguments of reserve"])
+def test_a_field_that_is_only_added_or_only_removed_gets_no_warning(client, place):
+    def version(*members):
+        return release(make_dataclass("Sale", [("note", str | None, None), *members]), place)
+
+    old = version(("amount", int, 0))
+    with pawl.Worker(workflows=[old]):
+        run = client.start(old, OLD)
+        run.signal("paid", OLD)
+        run.update(ask, None)
+
+    assert replay_open_runs(client, version()) == 1
+    assert replay_open_runs(client, version(("amount", int, 0), ("amount_cents", int, 0))) == 1

@@ -1,0 +1,105 @@
+// A replay names a field that a release has probably renamed.
+import { readFileSync } from 'node:fs';
+import { format } from 'node:util';
+
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { z } from 'zod';
+
+import { signal, update, Worker, workflow } from '../dist/functions.js';
+import { renames } from '../dist/functions/renames.js';
+import { replayOpenRuns, testNamespace } from '../dist/testing.js';
+
+const CASES = new URL('../../../tests/sdk/functions/renames.json', import.meta.url);
+const Item = z.object({ sku: z.string(), count: z.number(), gift: z.boolean() }).partial();
+const SCHEMAS = {
+  Item,
+  Sparse: z.object({ id: z.string(), note: z.string().optional() }),
+  Order: z.object({
+    main: Item.nullish(),
+    items: z.array(Item),
+    byName: z.record(z.string(), Item),
+    extra: z.unknown(),
+  }),
+};
+
+function named(...given: Parameters<typeof renames>): string | null {
+  const found = renames(...given).map(({ prefix, lost, gained }) =>
+    [lost, gained].map((names) => names.map((name) => prefix + name).join(', ')).join(' > '),
+  );
+  return found.join('; ') || null;
+}
+
+test('the shared cases', () => {
+  for (const each of JSON.parse(readFileSync(CASES, 'utf8'))) {
+    for (const direction of ['passed', 'received'] as const) {
+      const found = named(each.value, each.recorded, SCHEMAS[each.type as 'Item'], direction);
+      expect(found, `${each.name}, ${direction}`).toBe(each[direction]);
+    }
+  }
+});
+
+test('a value that the function only passes on still has its old member', () => {
+  const old = { count_total: 2 };
+  expect(named(old, old, Item, 'passed')).toBe('count_total > count');
+  expect(named({ size: 4, gift: false }, { size: 4 }, Item, 'passed')).toBeNull();
+});
+
+const ask = update('ask');
+const OLD = { amount: 4900 };
+
+function release(name: string, place: string) {
+  const schemaAt = (each: string) =>
+    z.object({ [each === place ? name : 'amount']: z.number().default(0) });
+  const paid = signal('paid', { schema: schemaAt('the message paid') });
+  const fields = schemaAt('the arguments of reserve');
+
+  return workflow('order', '1.0.0', async (ctx) => {
+    await paid();
+    await ctx.step('reserve', () => null, { input: fields.parse(OLD), fields });
+    ctx.on(ask, () => null);
+    await signal('end')();
+  });
+}
+
+test.each([
+  ['the message paid', 'amountCents'],
+  ['the arguments of reserve', 'cents'],
+])('the worker and the replay of open runs warn once of %s', async (place, name) => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  const takeWarnings = () =>
+    warn.mock.calls
+      .splice(0)
+      .map((call) => format(...call))
+      .filter((line) => line.includes('renamed'));
+  const expected = [
+    expect.stringMatching(`renamed amount to ${name}: .*renames.test.ts:.* ${place} in workflow`),
+  ];
+
+  const space = await testNamespace();
+  const [old, next] = [release('amount', place), release(name, place)];
+  const serve = async (flow: typeof old) => {
+    const worker = new Worker({ ...space, workflows: [flow], cacheSize: 0, logger: console });
+    onTestFinished(() => worker.stop());
+    const serving = vi.waitFor(() => expect(worker.state).toBe('serving'), { timeout: 100_000 });
+    await Promise.race([worker.run(), serving]);
+    return worker;
+  };
+
+  const first = await serve(old);
+  const runs = [await space.client.start(old, {}), await space.client.start(old, {})];
+  for (const run of runs) {
+    await run.signal('paid', OLD);
+    await run.update(ask);
+  }
+  await first.stop();
+  expect(await replayOpenRuns(space.client, old)).toBe(2);
+  expect(takeWarnings()).toEqual([]);
+
+  expect(await replayOpenRuns(space.client, next)).toBe(2);
+  expect(takeWarnings()).toEqual(expected);
+
+  await serve(next);
+  for (const run of [...runs, ...runs]) await run.update(ask);
+  expect(takeWarnings()).toEqual(expected);
+});
