@@ -2,4 +2,8 @@
 
 from suites.results import Change
 
-CHANGES: tuple[Change, ...] = ()
+CHANGES: tuple[Change, ...] = (
+    Change('A loop that caught a lasting cancel needed an operator for its skipped iterations.', {
+        'FunctionWarningTest::aLastingCancelStartsOnlyShieldedWork': 'passed',
+    }),
+)
