@@ -215,6 +215,15 @@ def test_functions(test):
     check_the_note_on_a_signal_names_the_function(test, carts)
 
 
+def test_why_explains_a_function_that_waits_for_nothing(test):
+    carts = Carts(test)
+    carts.start('idle')
+    assert carts.turn(carts.take(), START) == 'accepted'
+
+    assert test.pawl_ok('wf', 'why', 'idle', '-n', 'shop').out.startswith(
+        'idle waits for no step, timer or message, so only a cancel can resume it;')
+
+
 def test_simulate(test):
     requests = [{'request': 'deploy', 'definition': DEFINITION},
                 {'request': 'start', 'definition': 'cart', 'workflowId': 'a'},

@@ -219,7 +219,11 @@ static void why_print(struct bytes answer)
                             bytes_equal(value_map_string(wait, BYTES_LITERAL("because")),
                                         BYTES_LITERAL("unknown-outcomes")))) {
         text_print(stdout, value_map_string(answer, BYTES_LITERAL("workflowId")));
-        printf(" is not waiting: it is %.*s\n", (int)status.size, (const char *)status.data);
+        if (bytes_equal(status, BYTES_LITERAL("waiting")))
+            puts(" waits for no step, timer or message, so only a cancel can resume it; if its "
+                 "function awaits unrecorded work, the worker's log names the line");
+        else
+            printf(" is not waiting: it is %.*s\n", (int)status.size, (const char *)status.data);
     }
 
     struct buffer shown_keys = {0};
