@@ -14,10 +14,12 @@
 #include "workflow/query/why.h"
 #include "workflow/run/control/control.h"
 #include "workflow/trial/stage.h"
+#include "workflow/trial/system_date.h"
 
 struct simulation {
     struct stage stage;
     struct bytes namespace_name; /* in stage.names */
+    struct system_date system_date;
 
     /* Of the current request: */
     struct arena arena;
@@ -42,6 +44,12 @@ void simulation_free(struct simulation *simulation)
     stage_done(&simulation->stage);
     arena_done(&simulation->arena);
     free(simulation);
+}
+
+void simulation_set_system_time(struct simulation *simulation, int64_t seconds, int32_t zone_s)
+{
+    simulation->system_date.seconds = seconds;
+    simulation->system_date.zone_s = zone_s;
 }
 
 /* ---- members ---- */
@@ -376,7 +384,7 @@ void simulation_ask(struct simulation *simulation, struct bytes text, struct buf
     const enum pawl_error settled = stage_settle(stage);
     error = error != PAWL_OK ? error : settled;
 
-    pack_map(response, 5);
+    pack_map(response, 6);
     pack_text(response, error == PAWL_OK ? "answer" : "error");
     if (error == PAWL_OK)
         pack_value(response, simulation->answer.size > 0 ? simulation->answer : value_null);
@@ -387,5 +395,8 @@ void simulation_ask(struct simulation *simulation, struct bytes text, struct buf
     news_pack("steps", &stage->steps, response);
     news_pack("revoked", &stage->revoked, response);
     news_pack("tasks", &stage->tasks, response);
+    pack_text(response, "warnings");
+    system_date_check(&simulation->system_date, simulation->request,
+                      (int64_t)(stage->now_us / 1000000), response);
     buffer_done(&request);
 }

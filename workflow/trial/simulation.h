@@ -12,6 +12,10 @@ struct simulation;
 struct simulation *simulation_new(const struct zones *zones);
 void simulation_free(struct simulation *simulation);
 
+/* Gives the system's time in seconds since 1970, and the offset of its zone from UTC. A response
+ * then warns if an operation has that date (system_date.h). */
+void simulation_set_system_time(struct simulation *simulation, int64_t seconds, int32_t zone_s);
+
 /* Carries out a request, which is JSON text, and appends the response as a value. A request that is
  * malformed or rejected has a response too. */
 void simulation_ask(struct simulation *simulation, struct bytes text, struct buffer *response);

@@ -1,16 +1,27 @@
 /* pawl def simulate: the engine in virtual time, driven by JSON lines. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
 #include "programs/cli/definition/commands.h"
 #include "programs/common/shell/print.h"
 #include "proto/text/json.h"
+#include "runtime/clock.h"
 #include "runtime/zones.h"
 #include "workflow/trial/simulation.h"
+
+static void system_time_give(struct simulation *simulation)
+{
+    const time_t now = (time_t)(clock_wall_ms() / 1000);
+    struct tm local;
+    const long zone_s = localtime_r(&now, &local) != NULL ? local.tm_gmtoff : 0;
+    simulation_set_system_time(simulation, now, (int32_t)zone_s);
+}
 
 static enum pawl_error line_answer(struct simulation *simulation, struct bytes line)
 {
     struct buffer response = {0}, text = {0};
+    system_time_give(simulation);
     simulation_ask(simulation, line, &response);
     if (!response.is_failed)
         json_write(buffer_bytes(&response), JSON_COMPACT, &text);

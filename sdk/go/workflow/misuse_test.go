@@ -31,6 +31,32 @@ func TestAnotherGoroutineCannotUseTheContext(t *testing.T) {
 	awaitFunctions(t, 0)
 }
 
+func TestAGoroutineThatUsesTheContextBetweenTurnsIsLoggedImmediately(t *testing.T) {
+	leaked := make(chan *workflow.Context, 1)
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		select {
+		case leaked <- ctx:
+		default:
+		}
+		return left.Next(ctx).Get()
+	})
+
+	_ = work.Start(<-leaked, "a")
+	equal(t, "1", strings.Count(run.log.String(), "outside its function's goroutine"))
+}
+
+func TestTheSandboxWarnsOnceOfTheSystemsDate(t *testing.T) {
+	today := time.Now()
+	line := below(3)
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		_ = work.Start(ctx, ctx.Now().Format("Jan 2, 2006")).Wait()
+		return work.Start(ctx, today.Format("Jan 2, 2006")).Get()
+	})
+
+	log := run.log.String()
+	equal(t, "1 true", strings.Count(log, "the system's date"), strings.Contains(log, line))
+}
+
 func TestAnotherRunCannotUseTheContext(t *testing.T) {
 	var shared *workflow.Context
 	run := begin(t, func(ctx *workflow.Context) (any, error) {

@@ -2,7 +2,7 @@
 import asyncio
 import gc
 import random
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 
@@ -565,3 +565,18 @@ def test_nondeterminism_and_a_missing_mock_fail_the_test():
             box.start("flow", True)
         with pytest.raises(LookupError, match="'unknown' has no mock"):
             box.start("flow", False)
+
+
+def test_the_systems_date_in_an_argument_is_reported_once_with_its_line():
+    async def flow(ctx, _):
+        await note(f"since {ctx.now:%d %B %Y}")
+        await note(f"since {today:%d %B %Y}")
+
+    today = date.today()
+    with sandbox(flow, mocks={note: len}) as box, pytest.warns(RuntimeWarning) as warned:
+        box.start("flow").result()
+        box.start("flow").result()
+
+    line = flow.__code__.co_firstlineno + 2
+    [message] = [str(each.message) for each in warned]
+    assert f"sandbox.py:{line}: an operation has the system's date" in message

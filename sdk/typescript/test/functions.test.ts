@@ -602,6 +602,20 @@ describe('mistakes', () => {
     await expect((await start(body)).run.result()).rejects.toMatchObject(incident(text));
   });
 
+  test("the sandbox warns once of the system's date in an argument", async () => {
+    const today = new Date().toDateString();
+    const { run, box } = await start(
+      async (ctx) => {
+        await undo(ctx.now.toDateString());
+        await undo(today);
+      },
+      { steps: [undo] },
+    );
+    await run.result();
+    await (await box.start('flow')).result();
+    expect(warnings).toEqual([expect.stringMatching(/functions.test.ts:\d+: .* system's date/)]);
+  });
+
   test('a branch can fail before it is awaited', async () => {
     const { run } = await start(async (ctx) => {
       const branch = (async () => await refuse())();

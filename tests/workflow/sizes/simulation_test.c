@@ -175,6 +175,90 @@ static void the_timeout_of_an_assignment_ends_at_zero(void **state)
     }
 }
 
+/* 2027-03-04T23:30:00Z, which is 5 March in the zone of these cases. */
+#define SYSTEM_S 1804203000LL
+
+/* Returns the number of warnings for a turn that has a step with these arguments. The check does
+ * not depend on whether the turn is accepted. */
+static uint32_t warnings_for(const char *arguments)
+{
+    return count_at(try_ask(text("'report', 'report': {'turn': {'events': [{'input': 'start'}, "
+                                 "{'command': 'step', 'arguments': %s}]}}",
+                                 arguments)),
+                    "warnings");
+}
+
+static void the_systems_date_is_found_in_its_usual_forms(void **state)
+{
+    static const char *const today[] = {"'2027-03-04'",
+                                        "'2027-03-05T01:30:00+02:00'",
+                                        "{'a': ['began on Thu Mar 04 2027.']}",
+                                        "'March 4th, 2027'",
+                                        "'4 MARCH 2027'",
+                                        "'04.03.2027'",
+                                        "'3/4/2027'",
+                                        "'report-20270304.csv'",
+                                        "{'2027/03/04': 1}",
+                                        "[2027, 3, 4]",
+                                        "1804202999.5",
+                                        "1804203000123"};
+    static const char *const others[] = {"'2026-01-01'",
+                                         "'2027-03-03'",
+                                         "'2027-03-06'",
+                                         "'2026-03-04'",
+                                         "'March 2027'",
+                                         "'order 2027 has 3 of 4'",
+                                         "'market 4, 2027'",
+                                         "'12027-03-04'",
+                                         "'20270304000000000000000'",
+                                         "1804200000",
+                                         "[-9223372036854775808, 1e300, 9223372036854775807]",
+                                         "''"};
+    (void)state;
+
+    assert_int_equal(warnings_for(today[0]), 0);
+    simulation_set_system_time(simulation, SYSTEM_S, 7200);
+    for (uint32_t i = 0; i < COUNT_OF(today); i++)
+        assert_string_equal(warnings_for(today[i]) == 1 ? today[i] : "none", today[i]);
+    for (uint32_t i = 0; i < COUNT_OF(others); i++)
+        assert_string_equal(warnings_for(others[i]) == 0 ? others[i] : "warned", others[i]);
+}
+
+static void a_date_that_the_test_may_have_supplied_is_no_mistake(void **state)
+{
+    static const struct {
+        const char *request;
+        uint32_t warnings;
+    } cases[] = {{"'start', 'input': {'at': '2027-03-04'}", 0},
+                 {"'signal', 'event': {'data': 'invoice of Feb 2, 2027'}", 0},
+                 {"'report', 'report': {'output': 1804100000000}", 0},
+                 {"'report', 'report': {'error': {'detail': 'closed on 4.3.2027'}}", 0},
+                 {"'advance', 'until': 1804000000000", 0},
+                 {"'start', 'input': {'born': '1990-03-04'}", 1},
+                 {"'advance', 'until': 1770000000000", 1}};
+    (void)state;
+
+    for (uint32_t i = 0; i < COUNT_OF(cases); i++) {
+        simulation_free(simulation);
+        simulation = simulation_new(NULL);
+        simulation_set_system_time(simulation, SYSTEM_S, 0);
+
+        (void)try_ask(cases[i].request);
+        assert_int_equal(warnings_for("'2027-03-04'"), cases[i].warnings);
+    }
+}
+
+static void a_virtual_clock_near_the_systems_ends_the_check(void **state)
+{
+    (void)state;
+    simulation_set_system_time(simulation, SYSTEM_S, 0);
+    (void)start("{ a: { wait: P400D } }");
+    assert_int_equal(warnings_for("'2027-03-04'"), 1);
+
+    (void)ask("'advance'");
+    assert_int_equal(warnings_for("'2027-03-04'"), 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -186,6 +270,9 @@ int main(void)
         TEST(a_report_keeps_its_outcome_and_the_options_of_its_error),
         TEST(an_oversized_output_is_a_failure_after_the_effect),
         TEST(the_timeout_of_an_assignment_ends_at_zero),
+        TEST(the_systems_date_is_found_in_its_usual_forms),
+        TEST(a_date_that_the_test_may_have_supplied_is_no_mistake),
+        TEST(a_virtual_clock_near_the_systems_ends_the_check),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

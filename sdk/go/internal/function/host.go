@@ -64,6 +64,13 @@ func NewHost(registry *Registry, options Options) *Host {
 	}
 }
 
+// WarnOnce logs a warning about the code, unless the host has logged it.
+func (h *Host) WarnOnce(text string) {
+	if _, isKnown := h.options.warnings.LoadOrStore(text, true); !isKnown {
+		h.options.Logf("pawl: %s", text)
+	}
+}
+
 func (en *entry) discard() {
 	if en.journal != nil {
 		en.journal.execution.discard()

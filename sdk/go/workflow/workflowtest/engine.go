@@ -21,12 +21,13 @@ type engine struct {
 }
 
 type response struct {
-	Answer  json.RawMessage
-	Error   json.RawMessage
-	Now     int64
-	Steps   []*assignment
-	Revoked []string
-	Tasks   []struct {
+	Answer   json.RawMessage
+	Error    json.RawMessage
+	Now      int64
+	Steps    []*assignment
+	Revoked  []string
+	Warnings []struct{ Source, Message string }
+	Tasks    []struct {
 		ID        string
 		Arguments struct {
 			Title         string

@@ -159,6 +159,9 @@ func (box *Sandbox) ask(request object, answer any) error {
 	for _, fence := range news.Revoked {
 		box.revoke(fence)
 	}
+	for _, warning := range news.Warnings {
+		box.host.WarnOnce(warning.Source + ": " + warning.Message)
+	}
 	for _, opened := range news.Tasks {
 		a := opened.Arguments
 		box.Tasks = append(box.Tasks, OpenedTask{id: opened.ID, Task: workflow.Task{

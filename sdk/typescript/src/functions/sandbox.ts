@@ -3,6 +3,7 @@ import { type BaggageOption, readBaggage, writeBaggage } from '../baggage.js';
 import { invalid, PawlError, type Problem, RejectedError, WorkflowFailedError } from '../errors.js';
 import { parse, stringify } from '../json.js';
 import type { DataOf, Definition, Fixed, Message } from '../typed.js';
+import { Warnings } from '../values.js';
 import { makeStep } from '../worker/made-step.js';
 import {
   completed,
@@ -70,6 +71,7 @@ export class Sandbox {
   readonly tasks: OpenedTask[] = [];
   readonly #simulator: Simulator;
   readonly #host: FunctionHost;
+  readonly #warnings = new Warnings(console);
   readonly #mocks: ReadonlyMap<string, Mock>;
   readonly #handlers = new Map<string, WorkerHandler>();
   readonly #running = new Map<string, AbortController>();
@@ -306,7 +308,8 @@ export class Sandbox {
     }
   }
 
-  #receive({ now, steps, revoked, tasks }: News): void {
+  #receive({ now, steps, revoked, tasks, warnings = [] }: News): void {
+    for (const { source, message } of warnings) this.#warnings.add(source, message);
     this.#now = now;
     this.#startedAt ??= now;
     this.tasks.push(...tasks);

@@ -19,6 +19,7 @@ export interface News {
   steps: Schemas['AssignedStep'][];
   revoked: string[];
   tasks: OpenedTask[];
+  warnings?: { source: string; message: string }[];
 }
 
 interface Response extends News {

@@ -21,6 +21,8 @@ import example.pawl.test.PawlTest;
 import example.pawl.test.Sandbox;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +59,33 @@ class FunctionWarningTest {
       var own = lines.stream().filter(line -> line.startsWith("workflowId=\"" + id));
       assertEquals(count, own.filter(line -> line.contains(text)).count(), lines::toString);
     }
+  }
+
+  @Test
+  void theSandboxWarnsOnceOfTheSystemsDate(Sandbox box) {
+    StepType<String, String> mail = new StepType<>("mail") {};
+    LocalDate today = LocalDate.now();
+    var main =
+        function(
+            (ctx, input) -> {
+              ctx.start(mail, "since " + LocalDate.ofInstant(ctx.now(), ZoneOffset.UTC)).get();
+              return ctx.start(mail, "since " + today).get();
+            });
+    box.register(main).handle(mail, (input, step) -> "sent");
+
+    IDS.forEach(id -> box.start(main, 0, id).result());
+    assertEquals(1, lines.size(), lines::toString);
+    assertTrue(lines.get(0).matches("FunctionWarningTest.java:\\d+: .* the system's date.*"));
+  }
+
+  @Test
+  void aThreadThatUsesTheContextBetweenTurnsIsLoggedImmediately(Sandbox box) {
+    List<WorkflowContext> leaked = new CopyOnWriteArrayList<>();
+    var main = function((ctx, input) -> leaked.add(ctx) ? ctx.next(A).get() : null);
+    box.register(main).start(main, 0);
+
+    assertThrows(WorkflowCodeException.class, () -> leaked.get(0).sleep(HOUR));
+    assertTrue(lines.toString().contains("only the function's own thread"), lines::toString);
   }
 
   @Test

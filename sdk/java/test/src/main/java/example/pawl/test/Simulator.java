@@ -7,17 +7,21 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.Api;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
+import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
 import example.pawl.internal.function.Values;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** A process of "pawl def simulate", with the work that its engine has dispatched. */
 final class Simulator implements AutoCloseable {
@@ -29,6 +33,7 @@ final class Simulator implements AutoCloseable {
   static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
   private final Process process;
+  private final Set<String> warned = new HashSet<>();
   private long nowMs = START.toEpochMilli();
 
   Simulator() {
@@ -89,6 +94,13 @@ final class Simulator implements AutoCloseable {
       running.stream()
           .filter(each -> fence.equals(each.assignment.get("fence")))
           .forEach(SandboxAttempt::revoke);
+    }
+
+    for (JsonNode warning : response.path("warnings")) {
+      String text = warning.path("source").asText() + ": " + warning.path("message").asText();
+      if (warned.add(text)) {
+        Failures.LOG.log(Level.WARNING, text);
+      }
     }
 
     if (response.has("error")) {
