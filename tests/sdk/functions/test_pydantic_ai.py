@@ -16,6 +16,19 @@ with Sandbox(assistant, mocks={forecast: lambda city: "sunny"}) as box:
 
 assert "sunny" in answer, answer
 assert [name for name, _ in box.calls].count("weather.forecast") == 1, box.calls
+
+@pawl.function("threaded", "1.0.0")
+async def threaded(ctx: pawl.Context, question: str) -> str:
+    def weather(city: str) -> str:
+        return "sunny"
+
+    return (await Agent(RecordedModel(ctx, "test"), tools=[weather]).run(question)).output
+
+with Sandbox(threaded) as box:
+    try:
+        raise AssertionError(box.start(threaded, "Will it rain?").status)
+    except pawl.WorkflowCodeError as error:
+        assert str(error).startswith("assistant.") and "threads" in str(error), error
 """
 
 

@@ -12,13 +12,12 @@ import type { Execution } from './execution.js';
 import type { Command, Input } from './protocol.js';
 import type { Scope } from './scope.js';
 import { listOf, sourcesOf } from './source.js';
+import { recorded } from './unrecorded.js';
 import { checked } from './values.js';
 import { Future, ignore, isUnread } from './wait.js';
 
-export const FOREIGN =
-  'the function awaits something that is not recorded; use ctx.sleep, and do I/O in a step';
 /** The commands that do work. The others only wait. */
-const WORK = new Set(['step', 'child', 'signal', 'compensate']);
+export const WORK = new Set(['step', 'child', 'signal', 'compensate']);
 
 type Ending =
   { kind: 'return' | 'continue'; value: () => unknown } | { kind: 'throw'; error: unknown };
@@ -94,7 +93,7 @@ export class Conclusion {
       !this.#execution.checkActive() ||
       !this.#execution.supports('unwind')
     ) {
-      return new Promise(ignore);
+      return recorded(() => new Promise(ignore));
     }
 
     // A `throw` would also enter the `catch` block around `return ctx.continueWith()`.
@@ -218,9 +217,7 @@ export class Conclusion {
       if (!this.#ending && !this.isCancelled) return undefined;
       throw new WorkflowCodeError(`${source}: a clean-up waits for a condition that cannot change`);
     }
-    if (!this.isCancelled || this.obligations > 0) {
-      throw new WorkflowCodeError(`${source}: ${FOREIGN}`);
-    }
+    if (!this.isCancelled || this.obligations > 0) throw this.#execution.blame();
 
     this.#execution.warn(
       'the function awaits a promise that the cancellation does not reach, so any finally block ' +

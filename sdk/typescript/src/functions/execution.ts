@@ -5,7 +5,7 @@ import type { Logger } from '../caller.js';
 import { messageOf, nameOf, type Problem, RejectedError } from '../errors.js';
 import type { Warnings } from '../values.js';
 import type { Schema, WorkerHandler } from '../worker/step.js';
-import { Conclusion, FOREIGN } from './conclusion.js';
+import { Conclusion, WORK } from './conclusion.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
 import { CancelledError, rejectionOf, StepFailedError, WorkflowCodeError } from './errors.js';
@@ -16,10 +16,13 @@ import type { Command, Input } from './protocol.js';
 import { describeRename, type Rename, renames } from './renames.js';
 import { Scope } from './scope.js';
 import { framesOf, type Site, sourcesOf } from './source.js';
+import { Unrecorded } from './unrecorded.js';
 import { checked, parsed } from './values.js';
 import { Wait } from './wait.js';
 import type { AnyFunction } from './workflow.js';
 
+const FOREIGN =
+  'the function awaits something that is not recorded; use ctx.sleep, and do I/O in a step';
 /** The operations that the cancel of a run can end without listing them. */
 const UNLISTED = new Set(['sleep', 'child', 'listen', 'human']);
 
@@ -76,6 +79,7 @@ export class Execution {
   readonly warnings: Warnings;
   readonly mailbox = new Mailbox();
   readonly conclusion = new Conclusion(this);
+  readonly unrecorded = new Unrecorded();
   readonly operations = new Map<number, Operation>();
   /** Set before the first input. Under rules 1, all commands are those that 0.5.0 would issue. */
   rules = 1;
@@ -104,6 +108,8 @@ export class Execution {
   #inputs = 0;
   #hasAsyncHandler = false;
   #isActive = false;
+  /** A turn is under way, and will report a defect. */
+  #isInTurn = false;
   #defect: WorkflowCodeError | undefined;
 
   constructor(workflow: AnyFunction, version: string, warnings: Warnings) {
@@ -152,6 +158,28 @@ export class Execution {
     const last = this.conclusion.lastCommand(error, input);
     this.isFinished = last !== undefined;
     return last ? [...commands, last] : commands;
+  }
+
+  /**
+   * Rejects with a `WorkflowCodeError` if the idle function waits for unrecorded work. Finding that
+   * out can take seconds; unless `canWait`, it then rejects with another error.
+   */
+  async checkWaits(canWait: boolean): Promise<void> {
+    const { unrecorded } = this;
+    if (this.isFinished || unrecorded.isEmpty) return;
+    for (const { kind } of this.operations.values()) {
+      // Its result brings another turn, which can report a defect.
+      if (WORK.has(kind)) return unrecorded.postpone();
+    }
+
+    if (unrecorded.needsHold) {
+      if (!canWait) throw new Error('only a turn step can wait');
+      this.#isInTurn = true;
+      await unrecorded.hold(() => this.#hasFailedWhileIdle());
+      this.#isInTurn = false;
+    }
+    if (this.#defect) throw this.#defect;
+    unrecorded.clear();
   }
 
   /** Returns what `ctx.expose` currently gives, or undefined. */
@@ -324,8 +352,18 @@ export class Execution {
 
   /** Code that a native timer or I/O has resumed would run at another point in a replay. */
   checkActive(): boolean {
-    if (!this.#isActive) this.noteDefect(new WorkflowCodeError(FOREIGN));
+    if (!this.#isActive) {
+      this.unrecorded.noteResumed();
+      this.noteDefect(this.unrecorded.locate(new WorkflowCodeError(FOREIGN)));
+    }
     return this.#isActive;
+  }
+
+  /** Returns the defect of an idle function that only unrecorded work can resume. */
+  blame(): WorkflowCodeError {
+    const error = new WorkflowCodeError(FOREIGN);
+    error.stack = ''; // These frames are the worker's.
+    return (this.#defect ??= this.describe(this.unrecorded.locate(error)));
   }
 
   canResume(): boolean {
@@ -367,9 +405,11 @@ export class Execution {
     return Boolean(this.#conditions?.size);
   }
 
-  /** Fails the current turn, or else the next one. */
+  /** Fails the current turn. Between turns, it logs the defect, and fails the next one. */
   noteDefect(error: unknown, remark?: string): void {
-    this.#defect ??= this.describe(error, remark);
+    if (this.#defect) return;
+    this.#defect = this.describe(error, remark);
+    if (!this.#isInTurn) this.warn(`the function cannot continue: ${this.#defect.message}`);
   }
 
   /** Warns if the run's rules do not have the feature. */
@@ -411,7 +451,8 @@ export class Execution {
   async #run(action: () => void): Promise<void> {
     await runAlone(async () => {
       this.watch?.enter();
-      this.#isActive = true;
+      this.#isActive = this.#isInTurn = true;
+      this.unrecorded.startWatching();
       try {
         action();
         do await whenDrained();
@@ -422,7 +463,20 @@ export class Execution {
       this.#isActive = false;
       this.watch?.leave();
     });
+    this.unrecorded.stopWatching();
+    this.#isInTurn = false;
     if (this.#defect) throw this.#defect;
+  }
+
+  /** Unrecorded work need not call the SDK. It can also make a condition true. */
+  #hasFailedWhileIdle(): boolean {
+    const predicates = this.unrecorded.hasSettled ? [...(this.#conditions?.values() ?? [])] : [];
+    try {
+      if (predicates.some((predicate) => predicate())) this.blame();
+    } catch (error) {
+      this.noteDefect(error);
+    }
+    return this.#defect !== undefined;
   }
 
   /** Wakes one at a time, because the code after a condition can make the others false again. */

@@ -2,6 +2,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import timers from 'node:timers';
 
+import type { Unrecorded } from './unrecorded.js';
+
 const KEY = Symbol.for('pawl.activity');
 
 /** Read now, before a test can install fake timers. */
@@ -10,6 +12,7 @@ const nextTick = process.nextTick.bind(process);
 
 /** The part of a function that the running code belongs to. */
 export interface Observer {
+  readonly unrecorded?: Unrecorded;
   /** `isLost` tells whether the promise still has no handler. */
   noteUnhandled(error: unknown, isLost: () => boolean): void;
 }

@@ -2,6 +2,7 @@
 import type { CancelledError } from './errors.js';
 import type { Execution } from './execution.js';
 import { type Observer, storage } from './idle.js';
+import type { Unrecorded } from './unrecorded.js';
 import type { Wait } from './wait.js';
 
 /** The whole function, one call of a handler, or what `ctx.scope` or `ctx.shield` has started. */
@@ -44,6 +45,10 @@ export class Scope implements Observer {
             "import workflow from 'pawl-sdk/functions'"
         : `${name} can be called only by a workflow function, and not inside a step`,
     );
+  }
+
+  get unrecorded(): Unrecorded {
+    return this.execution.unrecorded;
   }
 
   get isHandler(): boolean {

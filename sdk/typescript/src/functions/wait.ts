@@ -1,6 +1,7 @@
 /** The promises that the SDK gives to a function. */
 import type { CancelledError } from './errors.js';
 import type { Scope } from './scope.js';
+import { recorded } from './unrecorded.js';
 
 export const ignore = (): void => undefined;
 
@@ -51,10 +52,13 @@ export class Wait {
   constructor(scope?: Scope) {
     const Type = scope?.execution.rules === 1 ? Promise : Future;
     this.scope = scope;
-    this.promise = new Type<unknown>((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
+    this.promise = recorded(
+      () =>
+        new Type<unknown>((resolve, reject) => {
+          this.#resolve = resolve;
+          this.#reject = reject;
+        }),
+    );
     scope?.waits.add(this);
   }
 

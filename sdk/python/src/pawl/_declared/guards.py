@@ -27,6 +27,11 @@ def is_library(path: str) -> bool:
     return path.startswith(_PACKAGE) or (path.startswith(_STDLIB) and "-packages" not in path)
 
 
+def is_application(path: str) -> bool:
+    """Return whether a file is outside pawl, the standard library and the installed packages."""
+    return not (is_library(path) or "-packages" in path)
+
+
 def caller() -> str:
     """Return the innermost line of the stack that is outside pawl and the standard library."""
     return own_line(sys._getframe(1))

@@ -1,15 +1,17 @@
 """Everything that depends on how asyncio is implemented.
 
-asyncio has no interface for these three needs. Each has a test that uses the real asyncio.
+asyncio has no interface for these four needs. Each has a test that uses the real asyncio.
 
 - It does not tell a loop that a task is shielded, so a cancel would end shielded work.
 - The loop never sees the future of `gather`. Its tasks would miss a shield around it, and its hash
   would give the sets of `wait` another order in each replay.
 - `as_completed` starts coroutines in the order of their addresses. Unless the call is rejected, the
   run has effects, and then fails its first replay.
+- It does not tell a loop what will complete a future, so a wait for a thread would go unnoticed.
 """
 
 import asyncio
+import enum
 import functools
 from collections.abc import Callable
 from types import FrameType
@@ -80,6 +82,41 @@ def is_in_as_completed(frame: FrameType | None) -> bool:
     """
     while frame and frame.f_globals is vars(asyncio.tasks):
         if frame.f_code.co_name == "as_completed":
+            return True
+        frame = frame.f_back
+    return False
+
+
+class Completer(enum.Enum):
+    """What completes a future."""
+
+    TASK = enum.auto()
+    """The function itself, or one of its inputs."""
+    THREAD = enum.auto()
+    UNKNOWN = enum.auto()
+
+
+def _package_of(frame: FrameType | None) -> str:
+    return str(frame.f_globals.get("__name__")).partition(".")[0] if frame else ""
+
+
+def completer_of(creator: FrameType) -> Completer:
+    """Return what completes a future, by the frame that creates it."""
+    match _package_of(creator), creator.f_code.co_qualname:
+        case "asyncio", "wrap_future":
+            return Completer.THREAD
+        case "asyncio", "Event.wait" | "Queue.get":
+            return Completer.UNKNOWN
+        case "asyncio" | "pawl", _:
+            return Completer.TASK
+        case "anyio", _:
+            return Completer.THREAD if _is_in_anyio_thread_call(creator) else Completer.TASK
+    return Completer.UNKNOWN
+
+
+def _is_in_anyio_thread_call(frame: FrameType | None) -> bool:
+    while frame and _package_of(frame) == "anyio":
+        if frame.f_globals["__name__"] == "anyio.to_thread":
             return True
         frame = frame.f_back
     return False

@@ -2,7 +2,7 @@
 
 import traceback
 
-from pawl._declared.guards import is_library, source_line
+from pawl._declared.guards import is_application, is_library, source_line
 from pawl._declared.operations import Json, StepFailed, WorkflowCodeError, given
 from pawl._errors import StepError
 from pawl._problems import data_members
@@ -38,9 +38,15 @@ def _text(value: object, size: int) -> str:
     return str(value).encode(errors="backslashreplace")[:size].decode(errors="ignore")
 
 
-def defect(error: BaseException, source: str, remedy: str = "") -> WorkflowCodeError:
-    """Return the error for an incident. `source` applies if the traceback has no user's line."""
-    for frame in _own_frames(error)[-1:]:
+def defect(
+    error: BaseException, source: str, remedy: str = "", group: BaseException | None = None
+) -> WorkflowCodeError:
+    """Return the error for an incident. `source` applies if the traceback has no user's line.
+
+    The traceback of the error's `group` leads to the task group in which the error was raised.
+    """
+    frames = _own_frames(group or error) + _own_frames(error)
+    for frame in ([each for each in frames if is_application(each.filename)] or frames)[-1:]:
         source = source_line(frame.filename, frame.lineno or 0)
     message = f"{type(error).__name__}: {error}"[:_MESSAGE_CHARACTERS_MAX].removesuffix(": ")
     described = WorkflowCodeError(f"{source}: {message}{remedy}")

@@ -113,6 +113,8 @@ class Execution:
 
         if not (turn.events or members):
             return None
+        if self.is_usable:
+            self._program.check_waits()
         return self._close_turn(turn, members, fence)
 
     def _discards_commands(self, input: Json) -> bool:

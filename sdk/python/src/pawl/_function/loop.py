@@ -8,14 +8,15 @@ from collections.abc import Callable
 from types import AsyncGeneratorType
 from typing import Any, NoReturn
 
-from pawl._declared.guards import CoroutineWatch, Guarded, caller
+from pawl._declared.guards import CoroutineWatch, Guarded
 from pawl._function.asyncio_support import (
     NumberingLoop,
     is_in_as_completed,
     number_gathers,
     shield_callbacks,
 )
-from pawl._function.tasks import Task
+from pawl._function.tasks import Task, application_line
+from pawl._function.unrecorded import NO_IO, Unrecorded
 from pawl._logs import log
 
 _CALLBACKS_MAX = 1_000_000
@@ -59,6 +60,7 @@ class Loop(Guarded, NumberingLoop):
         shield_callbacks()  # If this fails, no function may start.
         self.defects = []
         self.unread_errors: dict[int, BaseException] = {}  # by the number of their task
+        self.unrecorded = Unrecorded()
         self.now_ms = 0
         self.is_evicted = False
         self._start_timer = start_timer
@@ -155,6 +157,8 @@ class Loop(Guarded, NumberingLoop):
     ) -> asyncio.Handle:
         handle = asyncio.Handle(callback, args, self, context)
         self._ready.append(handle)
+        if self._is_called_from_outside() and not self.is_evicted:
+            self.unrecorded.note_outside_call(sys._getframe(1))
         return handle
 
     def call_later(  # type: ignore[override]
@@ -179,6 +183,16 @@ class Loop(Guarded, NumberingLoop):
         if timer.stop:
             timer.stop()
             timer.stop = None
+
+    def create_future(self) -> asyncio.Future[Any]:
+        future = super().create_future()
+        self.unrecorded.note_future(sys._getframe(1), future)
+        return future
+
+    def get_debug(self) -> bool:
+        # This call is all that a loop sees of `asyncio.Future()`.
+        self.unrecorded.note_future(sys._getframe(1), None)
+        return False
 
     def create_task(self, coro: Any, **options: Any) -> Task:
         if is_in_as_completed(sys._getframe(1)):
@@ -220,11 +234,19 @@ class Loop(Guarded, NumberingLoop):
 
     def reject(self, message: str) -> NoReturn:
         """Raise an error, and report the defect even if the function catches that."""
-        self.defects.append(f"{caller()}: {message}")
+        frame = sys._getframe(1)
+        if self._is_called_from_outside():
+            line = self.unrecorded.note_outside_call(frame)
+        else:
+            line = application_line(frame)
+        self.defects.append(f"{line}: {message}")
         raise RuntimeError(message)
 
+    def _is_called_from_outside(self) -> bool:
+        return asyncio._get_running_loop() is not self
+
     def _reject_io(self, *_arguments: Any, **_options: Any) -> NoReturn:
-        self.reject("a function cannot do I/O or use threads; move this into ctx.step")
+        self.reject(NO_IO)
 
 
 for _name in vars(asyncio.AbstractEventLoop):

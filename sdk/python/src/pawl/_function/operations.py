@@ -44,6 +44,12 @@ class Operations:
         """Whether a result or a timer is still to come."""
         return bool(self._timers) or any(entry.operation for entry in self.open.values())
 
+    @property
+    def has_open_work(self) -> bool:
+        """Whether an operation is open that does work, instead of only waiting."""
+        uses = (entry.operation.use or {} for entry in self.open.values() if entry.operation)
+        return any(use.get("kind") not in ("event", "human") for use in uses)
+
     def send(self, members: Json, passed: Any = None, target: Any = Any) -> None:
         self.outbox.append(Command(members, passed, target))
 

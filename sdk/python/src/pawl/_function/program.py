@@ -149,6 +149,7 @@ class Program:
         self._place = str(input.get("id") or input.get("signal") or "")
         self._delivered_error = None
         self._late_work.begin_input()
+        self.loop.unrecorded.begin_input()
         if input["input"] == "start":
             self._context = Context(self._version, input["workflowId"], input["run"])
         self._context._time = self.loop.time()
@@ -158,6 +159,11 @@ class Program:
             raise WorkflowCodeError(self.loop.defects[0])
         if not self.is_finished:
             self.operations.arm_timers()
+
+    def check_waits(self) -> None:
+        """Raise WorkflowCodeError if the function waits for unrecorded work. This can block."""
+        if not self.is_finished:
+            self.loop.unrecorded.check(expects_input=self.operations.has_open_work)
 
     def _apply(self, input: Json) -> None:
         match input["input"]:
@@ -179,7 +185,7 @@ class Program:
         self._context._program = self
         self._context._pawl_baggage = input.get("baggage")
         self._context._pawl_parent_id = input.get("parentWorkflowId")
-        self.checks.workflow_id = input["workflowId"]
+        self.checks.workflow_id = self.loop.unrecorded.workflow_id = input["workflowId"]
         self._started_by = input.get("startedBy", "")
         self.loop.seed(int.from_bytes(hashlib.sha256(input["run"].encode()).digest()[:4]))
         target = self._function._input_type
@@ -410,7 +416,7 @@ class Program:
             if isinstance(error, (StepError, *self._function._fail_on)):
                 continue
             if not isinstance(error, StepFailed):
-                raise defect(error, self._function._source)
+                raise defect(error, self._function._source, group=group)
             if self._delivered_error and self._delivered_error[0] is error:
                 raise Uncaught(self._delivered_error[1])
             if error in self._uncompensated:

@@ -2,15 +2,20 @@
 
 import asyncio
 import contextvars
+import sys
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
+from types import FrameType
 from typing import TYPE_CHECKING, Any
 
+from pawl._declared.guards import is_application, own_line, source_line
 from pawl._declared.operations import Operation
 from pawl._function.asyncio_support import Numbered, Shieldable
 
 if TYPE_CHECKING:
     from pawl._function.loop import Loop
+
+_RUN_CALLBACK = asyncio.Handle._run.__code__  # The frames outside it belong to the worker.
 
 
 @dataclass(eq=False, slots=True)
@@ -50,6 +55,21 @@ def current_lineage() -> list[Branch]:
     return task.branch.lineage() if isinstance(task, Task) else []
 
 
+def _line_in_task(frame: FrameType | None) -> str | None:
+    while frame and frame.f_code is not _RUN_CALLBACK:
+        if is_application(frame.f_code.co_filename):
+            return source_line(frame.f_code.co_filename, frame.f_lineno)
+        frame = frame.f_back
+
+    task = asyncio.current_task() if frame else None
+    return task.origin if isinstance(task, Task) else None
+
+
+def application_line(frame: FrameType) -> str:
+    """Return the line that has called a library, also if the library has started a task since."""
+    return _line_in_task(frame) or own_line(frame)
+
+
 def count_wait() -> Callable[[], None]:
     """Count a wait of the current task, until the first call of the returned function."""
     branches = current_lineage()
@@ -77,6 +97,9 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
     ) -> None:
         self.number = loop.last_number  # The constructor already adds the task to a set.
         self.variables = variables
+        self.origin: str | None = None
+        if asyncio.current_task(loop):
+            self.origin = _line_in_task(sys._getframe(1))
         self.branch = Branch(next(iter(current_lineage()), None))
         self._is_unawaited_operation = isinstance(coroutine, Operation)
         self._own_loop = loop
