@@ -16,6 +16,7 @@ static void forget_slots(struct raft *raft, raft_slots slots)
     raft->refused &= ~slots;
     raft->promised &= ~slots;
     raft->told &= ~slots;
+    raft->answered &= ~slots;
     for (uint32_t slot = 0; raft->role == RAFT_LEADER && slot < raft->members.count; slot++) {
         if ((slots & raft_slots_of(slot)) != 0)
             raft_peer_reset(&raft->peers[slot], raft->log.last_index + 1, raft->now_ms);
@@ -67,6 +68,7 @@ void raft_settle_configuration(struct raft *raft)
 bool raft_may_campaign(const struct raft *raft)
 {
     return (raft_voters(raft) & raft_slots_of(raft->self)) != 0 && !raft->is_vote_withheld &&
+           raft_covers_told_log(raft, raft->log.last_index, raft_log_last_term(&raft->log)) &&
            (!raft->has_resigned || RAFT_MUTANT(RESIGNED_CAMPAIGNS)) &&
            (!raft_is_removed(raft) || RAFT_MUTANT(REMOVED_CAMPAIGNS));
 }

@@ -100,7 +100,8 @@ uint64_t raft_digest(const struct raft *raft)
                              (uint64_t)raft->is_readmission_asked << 1 | raft->was_late);
     digest = mix(mix(digest, raft->readmit_index), raft->told_term);
     digest = mix(digest, raft->is_vote_withheld ? raft->ask_due_ms - raft->now_ms : 0);
-    digest = mix(digest, raft->told);
+    digest = mix(mix(digest, raft->told), raft->answered);
+    digest = mix(mix(mix(digest, raft->told_log.node), raft->told_log.index), raft->told_log.term);
     digest = mix_term(mix_log(digest, &raft->log), raft);
     return raft->role == RAFT_LEADER ? mix_leader(digest, raft) : mix_waiting(digest, raft);
 }

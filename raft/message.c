@@ -76,12 +76,15 @@ bool raft_message_is_sound(const struct raft *raft, const struct raft_message *m
         return false;
     /* A node that has never taken part has term 0, and says so in one kind of message only. */
     if (message->term == 0)
-        return message->kind == RAFT_MSG_PRE_VOTE_REPLY && message->is_rejected;
+        return message->kind == RAFT_MSG_PRE_VOTE_REPLY && message->is_rejected &&
+               message->previous_index == 0 && message->previous_term == 0;
     switch ((enum raft_message_kind)message->kind) {
     case RAFT_MSG_PRE_VOTE:
     case RAFT_MSG_VOTE:
         return is_campaign_sound(message);
     case RAFT_MSG_PRE_VOTE_REPLY:
+        return is_position_sound(message->previous_index, message->previous_term) &&
+               message->previous_term <= message->term;
     case RAFT_MSG_VOTE_REPLY:
         return true;
     case RAFT_MSG_APPEND:

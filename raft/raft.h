@@ -113,7 +113,7 @@ struct raft_message {
     raft_node from, to;
     raft_term term; /* the sender's; in a pre-vote the term it would campaign in */
     /* votes: the candidate's last entry. append: the entry before the first one sent. transfer:
-     * the leader's last entry. */
+     * the leader's last entry. pre-vote reply: the sender's last durable entry, or 0. */
     raft_index previous_index;
     raft_term previous_term;
     /* append */
@@ -136,6 +136,10 @@ struct raft_message {
     bool is_transfer; /* vote: the leader itself asked for it */
 };
 
+/* A node whose vote is withheld asks the voters for their terms and logs at least this often. A host
+ * must let it reach them for longer than that before it vouches. */
+enum { RAFT_ASK_MS_MAX = 1000 };
+
 enum raft_input_kind {
     RAFT_IN_TICK,      /* time has passed; send one at raft_deadline() */
     RAFT_IN_MESSAGE,   /* message: from a peer, already decoded */
@@ -152,8 +156,9 @@ enum raft_input_kind {
                         Messages from before the loss must not be delivered, neither from this node
                         nor to it. A node that knows of no other voter (raft_configuration) is back
                         at once: say it there only if none can have joined in what was lost */
-    RAFT_IN_VOUCH,  /* the log had lost nothing: the vote was withheld because another process might
-                       have it, and the host knows now that none has. It is back at once */
+    RAFT_IN_VOUCH,   /* the vote was withheld because another process might have it, and the host
+                        knows now that none has. It is back at once, but only for a log as recent
+                        as those of the voters that have answered, this node's own included */
     RAFT_IN_CHANGE, /* configuration: who shall vote and learn from now on; leaders only. One change
                        at a time. Where it changes who votes, the entry is joint, and a second one
                        follows by itself when it is committed. A voter is made of a learner that has

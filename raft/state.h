@@ -100,6 +100,13 @@ struct raft {
     raft_term told_term; /* while withheld: the highest that another node has told as its own */
     raft_slots told;     /* ... and the nodes that have told theirs */
     uint64_t ask_due_ms; /* ... and when the others are asked again */
+    raft_slots answered; /* ... and the nodes that have told their logs */
+    /* The most recent of those logs. After a vouch, it limits whom this node elects. */
+    struct raft_told_log {
+        raft_node node;
+        raft_index index;
+        raft_term term;
+    } told_log;
 };
 
 /* Who votes by the configuration in force, or by the one that may come back. */
@@ -167,6 +174,11 @@ void raft_read_confirm(struct raft *raft);
 void raft_note_told_term(struct raft *raft, const struct raft_message *message);
 /* Withheld: the voters that have not told their term since the start. */
 raft_slots raft_untold(const struct raft *raft);
+/* Withheld: those, and the voters that have not told their logs. */
+raft_slots raft_to_ask(const struct raft *raft);
+void raft_note_told_log(struct raft *raft, const struct raft_message *reply);
+/* Returns whether a log with this last entry is at least as recent as `told_log`. */
+bool raft_covers_told_log(const struct raft *raft, raft_index index, raft_term term);
 /* Withheld: enters `told_term` if only the leader's lower term prevents the readmission. */
 void raft_enter_told_term(struct raft *raft, raft_term leader_term);
 void raft_take_readmit(struct raft *raft, raft_index index);

@@ -39,7 +39,7 @@ uint64_t raft_deadline(const struct raft *raft)
         uint64_t due_ms = earlier(quorum_due_ms(raft), raft->heartbeat_due_ms);
         return raft->transferee != 0 ? earlier(due_ms, raft->transfer_due_ms) : due_ms;
     }
-    if (raft->is_vote_withheld && raft_untold(raft) != 0)
+    if (raft->is_vote_withheld && raft_to_ask(raft) != 0)
         return earlier(raft->election_due_ms, raft->ask_due_ms);
     return raft->election_due_ms;
 }
@@ -75,8 +75,8 @@ static void lose_leader(struct raft *raft)
 /* Followers do not hear each other, so the terms must be asked for. */
 static void tick_withheld(struct raft *raft)
 {
-    if (raft_untold(raft) != 0 && raft->now_ms >= raft->ask_due_ms) {
-        raft->ask_due_ms = raft->now_ms + raft->options.start_retry_ms;
+    if (raft_to_ask(raft) != 0 && raft->now_ms >= raft->ask_due_ms) {
+        raft->ask_due_ms = raft->now_ms + earlier(raft->options.start_retry_ms, RAFT_ASK_MS_MAX);
         raft_ask_terms(raft);
     }
     if (raft->now_ms >= raft->election_due_ms) {

@@ -5,7 +5,8 @@
  * 2. A pre-vote promises nothing and changes nothing; its refusal carries the term of who
  *    refuses, so a candidate that has fallen behind catches up.
  * 3. While a leader is live its followers are deaf to campaigns of later terms.
- * 4. A node whose vote is withheld grants neither, and asks for pre-votes only to be told terms.
+ * 4. A node whose vote is withheld grants neither, and asks for pre-votes only to be told terms
+ *    and logs.
  * 5. Of two that campaign at once one gives way before both have voted for themselves.
  * 6. Votes count for the term in which they were given, also when the candidate has lost patience
  *    and asks for pre-votes again: until they win it the next term, the present one can be won.
@@ -68,7 +69,7 @@ void raft_campaign(struct raft *raft)
 /* A refused pre-vote names the refuser's term, and a granted one says that it is no higher. */
 void raft_ask_terms(struct raft *raft)
 {
-    inquire(raft, raft_untold(raft));
+    inquire(raft, raft_to_ask(raft));
 }
 
 /* Who has never heard of a term has not been forgotten. */
@@ -104,7 +105,8 @@ void raft_ask_votes_if_durable(struct raft *raft)
 static bool is_log_good_enough(const struct raft *raft, const struct raft_message *message)
 {
     return RAFT_MUTANT(VOTE_OLDER_LOG) ||
-           raft_log_is_covered(&raft->log, message->previous_index, message->previous_term);
+           (raft_log_is_covered(&raft->log, message->previous_index, message->previous_term) &&
+            raft_covers_told_log(raft, message->previous_index, message->previous_term));
 }
 
 static struct raft_message *reply(struct raft *raft, enum raft_message_kind kind, raft_node to,
@@ -174,6 +176,8 @@ enum raft_error raft_take_pre_vote(struct raft *raft, const struct raft_message 
         give_way(raft);
     struct raft_message *answer = reply(raft, RAFT_MSG_PRE_VOTE_REPLY, message->from, is_granted);
     answer->is_removed = is_removed(raft, message);
+    answer->previous_index = raft->stable_index;
+    answer->previous_term = raft_log_term(&raft->log, raft->stable_index);
     if (is_granted)
         answer->term = message->term;
     else if (must_learner_campaign(raft, message))
@@ -183,6 +187,7 @@ enum raft_error raft_take_pre_vote(struct raft *raft, const struct raft_message 
 
 enum raft_error raft_take_pre_vote_reply(struct raft *raft, const struct raft_message *message)
 {
+    raft_note_told_log(raft, message);
     if (message->is_rejected) {
         heed_removal(raft, message);
         if (message->term > raft->hard.term)

@@ -4,6 +4,9 @@
  * 2. Its vote comes back when every other voter has told its term, a leader of a term no lower has
  *    filled its log, durably, up to a commit of that term, and its vote of that term is durably
  *    spent.
+ * 3. The host can instead vouch for a node that has moved. Such a node may be an older copy, which
+ *    has forgotten entries that it acknowledged. Another voter has each of those that were
+ *    committed, so the node elects no log that is older than one of which a voter has told it.
  */
 #include "raft/state.h"
 
@@ -25,6 +28,34 @@ void raft_note_told_term(struct raft *raft, const struct raft_message *message)
 raft_slots raft_untold(const struct raft *raft)
 {
     return raft_voters(raft) & ~raft->told & ~raft_slots_of(raft->self);
+}
+
+raft_slots raft_to_ask(const struct raft *raft)
+{
+    return raft_voters(raft) & ~(raft->told & raft->answered) & ~raft_slots_of(raft->self);
+}
+
+bool raft_covers_told_log(const struct raft *raft, raft_index index, raft_term term)
+{
+    const struct raft_told_log *told = &raft->told_log;
+    return term > told->term || (term == told->term && index >= told->index);
+}
+
+void raft_note_told_log(struct raft *raft, const struct raft_message *reply)
+{
+    const struct raft_told_log log = {reply->from, reply->previous_index, reply->previous_term};
+    const raft_slots sender =
+        raft_slots_of((uint32_t)raft_members_slot(&raft->members, reply->from));
+
+    if (!raft_covers_told_log(raft, log.index, log.term)) {
+        /* If that voter has lost entries since, no candidate might ever have them. */
+        if (log.node == raft->told_log.node)
+            raft->told_log = log;
+    } else if (raft->is_vote_withheld && (raft_voters(raft) & sender) != 0) {
+        raft->told_log = log;
+    }
+    if (raft->is_vote_withheld)
+        raft->answered |= sender;
 }
 
 void raft_take_readmit(struct raft *raft, raft_index index)
@@ -88,6 +119,7 @@ void raft_readmit_if_filled(struct raft *raft)
         raft->hard.vote = raft->options.self;
     if (raft->durable.term != raft->hard.term || raft->durable.vote != raft->hard.vote)
         return;
+    raft->told_log = (struct raft_told_log){0}; /* its own log has all that was committed */
     give_back(raft);
 }
 
@@ -95,6 +127,10 @@ void raft_take_vouch(struct raft *raft)
 {
     if (!raft->is_vote_withheld)
         return;
+
+    /* An older copy may also have forgotten its vote of this term. */
+    if (raft->hard.vote == 0 && raft->hard.term > 0)
+        raft->hard.vote = raft->options.self;
     give_back(raft);
     raft_arm_election(raft);
 }

@@ -638,6 +638,137 @@ static void test_withheld_vote_of_a_whole_log_is_back_when_it_is_vouched_for(voi
     raft_free(raft);
 }
 
+static struct raft_message log_report(raft_node from, raft_index index, raft_term term)
+{
+    return (struct raft_message){.kind = RAFT_MSG_PRE_VOTE_REPLY,
+                                 .from = from,
+                                 .term = 2,
+                                 .is_rejected = true,
+                                 .previous_index = index,
+                                 .previous_term = term};
+}
+
+/* An empty copy of node 1. Node 2 alone has the entries up to 9, which the original had too. */
+static struct raft *new_vouched_copy(bool is_newest_first)
+{
+    const struct raft_options options = options_of(3);
+    struct raft *raft = raft_new(&options, &(struct raft_restored){.is_vote_withheld = true}, 0);
+    assert_non_null(raft);
+    (void)take(raft, is_newest_first ? log_report(2, 9, 2) : log_report(3, 12, 1));
+    (void)take(raft, is_newest_first ? log_report(3, 12, 1) : log_report(2, 9, 2));
+    (void)step(raft, (struct raft_input){.kind = RAFT_IN_VOUCH});
+    return raft;
+}
+
+/* Returns whether node 3 gets the vote, and checks that the pre-vote agrees. */
+static bool elects(struct raft *raft, raft_term term, raft_index last_index, raft_term last_term)
+{
+    struct raft_message request = {.kind = RAFT_MSG_PRE_VOTE,
+                                   .from = 3,
+                                   .term = term,
+                                   .previous_index = last_index,
+                                   .previous_term = last_term};
+    struct raft_outputs outputs = take(raft, request);
+    const bool is_promised = !find(&outputs, RAFT_OUT_SEND)->message.is_rejected;
+
+    request.kind = RAFT_MSG_VOTE;
+    outputs = take(raft, request);
+    const struct raft_output *written = find(&outputs, RAFT_OUT_PERSIST);
+    assert_int_equal(written != NULL && written->persist.vote == 3, is_promised);
+    return is_promised;
+}
+
+static void test_vouched_copy_elects_only_the_most_recent_log_of_the_voters(void **state)
+{
+    (void)state;
+    static const struct {
+        raft_term term;
+        raft_index last_index;
+        raft_term last_term;
+        bool is_elected;
+    } rows[] = {
+        {4, 12, 1, false}, {4, 8, 2, false}, {4, 9, 2, true}, {4, 10, 2, true}, {4, 1, 3, true}};
+
+    for (size_t i = 0; i < 2 * sizeof rows / sizeof *rows; i++) {
+        struct raft *raft = new_vouched_copy(i % 2 == 0);
+        assert_int_equal(
+            elects(raft, rows[i / 2].term, rows[i / 2].last_index, rows[i / 2].last_term),
+            rows[i / 2].is_elected);
+        raft_free(raft);
+    }
+}
+
+static void test_vouched_copy_does_not_elect_itself_or_vote_twice(void **state)
+{
+    (void)state;
+    struct raft *raft = new_vouched_copy(true);
+    (void)tick(raft);
+    assert_int_equal(raft_role(raft), RAFT_FOLLOWER);
+    raft_free(raft);
+
+    const struct raft_options options = options_of(3);
+    raft = raft_new(&options, &(struct raft_restored){.is_vote_withheld = true}, 0);
+    (void)take(raft, log_report(2, 0, 0));
+    (void)step(raft, (struct raft_input){.kind = RAFT_IN_VOUCH});
+    assert_false(elects(raft, 2, 0, 0));
+    assert_true(elects(raft, 3, 0, 0));
+    raft_free(raft);
+}
+
+static void test_vouched_copy_waits_for_no_entry_that_it_cannot_have_acknowledged(void **state)
+{
+    (void)state;
+    struct raft *raft = new_vouched_copy(true);
+    (void)take(raft, log_report(2, 20, 2));
+    assert_true(elects(raft, 3, 9, 2));
+
+    /* Only the voter that had the entries can report that they are lost. */
+    (void)take(raft, log_report(3, 5, 2));
+    assert_false(elects(raft, 4, 5, 2));
+    (void)take(raft, log_report(2, 5, 2));
+    assert_true(elects(raft, 5, 5, 2));
+    raft_free(raft);
+}
+
+static void test_pre_vote_reply_has_the_last_durable_entry(void **state)
+{
+    (void)state;
+    struct raft *raft = new_core(3);
+    const struct raft_entry entry = {.term = 1, .kind = RAFT_ENTRY_NOOP};
+    const struct raft_message inquiry = {.kind = RAFT_MSG_PRE_VOTE, .from = 3, .term = 1};
+    struct raft_outputs outputs = take(
+        raft,
+        (struct raft_message){
+            .kind = RAFT_MSG_APPEND, .from = 2, .term = 1, .entries = &entry, .entry_count = 1});
+    assert_non_null(find(&outputs, RAFT_OUT_PERSIST));
+    const struct raft_synced written = {.term = 1, .index = 1, .index_term = 1};
+
+    outputs = take(raft, inquiry);
+    assert_int_equal(find(&outputs, RAFT_OUT_SEND)->message.previous_index, 0);
+
+    (void)step(raft, (struct raft_input){.kind = RAFT_IN_SYNCED, .synced = written});
+    outputs = take(raft, inquiry);
+    assert_int_equal(find(&outputs, RAFT_OUT_SEND)->message.previous_index, 1);
+    assert_int_equal(find(&outputs, RAFT_OUT_SEND)->message.previous_term, 1);
+    raft_free(raft);
+}
+
+/* A request tells a term, but an inquiry has no log. */
+static void test_withheld_node_asks_until_each_voter_has_reported_its_log(void **state)
+{
+    (void)state;
+    const struct raft_options options = options_of(3);
+    struct raft *raft = raft_new(&options, &(struct raft_restored){.is_vote_withheld = true}, 0);
+    assert_non_null(raft);
+    (void)take(raft, (struct raft_message){.kind = RAFT_MSG_PRE_VOTE, .from = 2, .term = 3});
+    (void)take(raft, log_report(3, 0, 0));
+
+    const struct raft_outputs outputs = tick(raft);
+    assert_int_equal(count_appends_to(&outputs, 2), 1);
+    assert_int_equal(count_appends_to(&outputs, 3), 0);
+    raft_free(raft);
+}
+
 static void test_cut_forgets_entries_and_keeps_answers(void **state)
 {
     (void)state;
@@ -765,6 +896,11 @@ int main(void)
         cmocka_unit_test(test_late_vote_counts_for_nobody_once_the_term_has_a_leader),
         cmocka_unit_test(test_withheld_vote_is_not_back_while_nobody_is_known),
         cmocka_unit_test(test_withheld_vote_of_a_whole_log_is_back_when_it_is_vouched_for),
+        cmocka_unit_test(test_vouched_copy_elects_only_the_most_recent_log_of_the_voters),
+        cmocka_unit_test(test_vouched_copy_does_not_elect_itself_or_vote_twice),
+        cmocka_unit_test(test_vouched_copy_waits_for_no_entry_that_it_cannot_have_acknowledged),
+        cmocka_unit_test(test_withheld_node_asks_until_each_voter_has_reported_its_log),
+        cmocka_unit_test(test_pre_vote_reply_has_the_last_durable_entry),
         cmocka_unit_test(test_cut_forgets_entries_and_keeps_answers),
         cmocka_unit_test(test_cut_before_a_follower_is_survived),
         cmocka_unit_test(test_progress_tells_of_members_to_a_leader_only),
