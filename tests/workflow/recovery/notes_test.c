@@ -246,6 +246,20 @@ static void test_late_reports(void **state)
     }
 }
 
+#define IN_FUNCTION(tasks)                                                                         \
+    PLAIN "use: { functions: { f: { do: [ " tasks " ] } } }\n" DO(TASK("f", "call: f, " UNDO))
+
+/* The compensation of the call also covers `b`, which has happened. */
+static void test_a_late_rejection_does_not_clear_its_reusable_task(void **state)
+{
+    (void)state;
+    steps_start(IN_FUNCTION(WORK("b") WORK("a")));
+    step_complete("/b/");
+    ACCEPTED(CONTROL_TERMINATE);
+    assert_int_equal(step_report("/a/", failure(EFFECT_NONE)), PAWL_E_STALE);
+    verdict_check("unsettled");
+}
+
 static void test_a_late_success_counts_while_its_compensation_is_queued(void **state)
 {
     (void)state;
@@ -486,6 +500,7 @@ int main(void)
         CASE(test_a_stated_effect_overrules_a_read_but_no_declaration),
         CASE(test_contradictory_declarations_are_rejected),
         CASE(test_late_reports),
+        CASE(test_a_late_rejection_does_not_clear_its_reusable_task),
         CASE(test_a_late_success_counts_while_its_compensation_is_queued),
         CASE(test_the_notes_of_a_child_survive_its_parents_failure),
         CASE(test_a_loss_is_shown_among_more_notes_than_the_list_holds),
