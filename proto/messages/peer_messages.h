@@ -133,6 +133,7 @@ enum {
     LEVEL_SAFE_FUNCTIONS = 16,     /* `defaults: safe` as an argument of pawl.code */
     LEVEL_REQUIRED_DEFAULTS = 16,  /* a cluster can require `defaults: safe` */
     LEVEL_ERROR_REFERENCES = 16,   /* the type of an error can be a URN or a relative URI */
+    LEVEL_HELD_STEPS = 16,         /* a step's own task records its wait behind limits */
     RELEASE_LEVEL = 16,
 };
 

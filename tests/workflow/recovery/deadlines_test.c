@@ -8,7 +8,7 @@
 
 #define AFTER(time)  ", timeout: { after: " time " }"
 #define LISTEN(more) TASK("a", "listen: { to: { one: { with: { type: x } } } }" more)
-#define ASK(more)    TASK("a", "call: pawl.human, with: { title: t, groups: [g] }" more)
+#define ASK(more)    TASK("a", "call: pawl.human, with: { title: t, users: [ada] }" more)
 #define WAIT(time)   TASK("a", "wait: " time)
 #define STEP(more)   TASK("a", "call: work" more)
 #define KID(more)                                                                                  \
@@ -17,9 +17,9 @@
 #define PAUSING                                                                                    \
     TASK("p", "try: [ " WORK("x") " ], catch: { errors: { with: { status: 1 } } }, "               \
                                   "metadata: { pawl: { onFault: pause } }")
-#define SUBSCRIPTION(more)                                                                         \
+#define SUBSCRIPTION                                                                               \
     TASK("a", "call: asyncapi, with: { document: { endpoint: 'https://example.com/a' }, "          \
-              "operation: inbox, subscription: { consume: { amount: 2, for: PT2H } } }" more)
+              "operation: inbox, subscription: { consume: { amount: 2, for: PT2H } } }")
 
 #define HOURS_2    AFTER("PT2H")
 #define MINUTES_20 AFTER("PT20M")
@@ -61,45 +61,34 @@ static void step_detach(void)
     assert_int_equal(step_report("/a/", (struct msg_report){.outcome = REPORT_DETACHED}), PAWL_OK);
 }
 
-static void limit_control(enum limit_act act, const char *document)
+static void limit_control(enum limit_act act)
 {
     const struct msg_limit limit = {.namespace_name = BYTES_LITERAL("test"),
                                     .type = BYTES_LITERAL("work"),
-                                    .act = (uint8_t)act,
-                                    .document =
-                                        document != NULL ? json(document) : bytes_of(NULL, 0)};
+                                    .act = (uint8_t)act};
     assert_int_equal(driver_decide((struct command){.kind = CMD_LIMIT, .limit = limit}), PAWL_OK);
-}
-
-static void steps_dispatch(void)
-{
-    const struct command dispatch = {.kind = CMD_DISPATCH,
-                                     .type = world_type(&driven.lasting, "test", "work")};
-    assert_int_equal(driver_decide(dispatch), PAWL_OK);
 }
 
 static void limit_pause(void)
 {
-    limit_control(LIMIT_PAUSE, NULL);
-}
-
-static void limit_set(void)
-{
-    limit_control(LIMIT_SET, "{'running': 5}");
-}
-
-static void limited_detach(void)
-{
-    steps_dispatch();
-    step_detach();
+    limit_control(LIMIT_PAUSE);
 }
 
 /* The step has then waited for three minutes, which the timeout around it does not count. */
 static void limit_resume(void)
 {
     driver_advance_ms(3 * MINUTE_MS);
-    limit_control(LIMIT_RESUME, NULL);
-    steps_dispatch();
+    limit_control(LIMIT_RESUME);
+
+    const struct command dispatch = {.kind = CMD_DISPATCH,
+                                     .type = world_type(&driven.lasting, "test", "work")};
+    assert_int_equal(driver_decide(dispatch), PAWL_OK);
+}
+
+static void limit_resume_and_detach(void)
+{
+    limit_resume();
+    step_detach();
 }
 
 /* ---- the table ---- */
@@ -141,13 +130,15 @@ static const struct situation {
     {"around a worker", AROUND(STEP("")), HOURS_2, MINUTES_20, .outcome = {"kept+", "renewed", 15}},
     {"detached", STEP("%s"), HOURS_2, MINUTES_20, .outcome = {"kept+", "renewed", 15},
      .act = step_detach},
-    {"detached behind a limit", STEP("%s"), HOURS_2, MINUTES_20, .outcome = {"kept", "kept", 115},
-     .prepare = limit_set, .act = limited_detach},
+    {"detached after a limit", STEP("%s"), HOURS_2, MINUTES_20, .outcome = {"kept+", "renewed", 15},
+     .prepare = limit_pause, .act = limit_resume_and_detach},
     {"held by a limit", AROUND(STEP("")), HOURS_2, MINUTES_20, .outcome = {"kept+", "renewed", 15},
      .prepare = limit_pause, .act = limit_resume},
     {"child", KID("%s"), HOURS_2, MINUTES_20, .outcome = {"kept+", "renewed", 15}},
     {"human task", ASK("%s"), HOURS_2, MINUTES_20, .outcome = {"kept+", "renewed", 15}},
-    {"lifetime of a subscription", SUBSCRIPTION("") TASK("z", "wait: PT1S%s"), HOURS_2, MINUTES_20,
+    {"overdue behind a limit", AROUND(STEP("")), AFTER("PT1M"), MINUTES_20,
+     .outcome = {"", "", NO_TIMER}, .prepare = limit_pause},
+    {"lifetime of a subscription", SUBSCRIPTION TASK("z", "wait: PT1S%s"), HOURS_2, MINUTES_20,
      .outcome = {"", "", 115}},
 
     /* An expression needs the data that it reads. */
@@ -306,21 +297,55 @@ static void test_a_renewed_wait_is_in_the_history(void **state)
         "['00:13','22:33']");
 }
 
-static void test_a_step_takes_the_new_deadline_unless_a_worker_has_it(void **state)
+static uint64_t step_deadline_ms(void)
 {
-    const bool is_out = steps_position(state) == 1;
-    struct situation row = *row_named("around a worker");
-    row.tasks = is_out ? row.tasks : AROUND(TASK("a", "call: unserved"));
-    row_start(state, &row);
-    assert_string_equal(migrate("2.0.0", true), "renewed");
-
     const struct view view = world_view(&driven);
     const struct changes stored = {.view = &view, .arena = &driven.lasting};
     struct run_row run;
     assert_int_equal(find_run(&stored, world_run(&driven, "test", "w"), &run), PAWL_OK);
+
     const struct token_row *token = run.tokens.elements;
-    assert_int_equal((token->awaited.deadline_us - run.started_us) / 1000 / MINUTE_MS,
-                     is_out ? 120 : 20);
+    return token->awaited.deadline_us != 0 ? (token->awaited.deadline_us - run.started_us) / 1000
+                                           : 0;
+}
+
+/* An assignment stays as it was sent, and a compensation has no deadline of a task. */
+static void test_only_a_queued_step_takes_the_new_deadline(void **state)
+{
+    static const struct situation steps[] = {
+        {"queued", AROUND(TASK("a", "call: unserved")), HOURS_2, .new = MINUTES_20},
+        {"assigned", AROUND(STEP("")), HOURS_2, .new = MINUTES_20},
+        {"compensation",
+         AROUND(TASK("x", "call: work, metadata: { pawl: { compensate: { call: unserved } } }")
+                    COMPENSATE),
+         HOURS_2, MINUTES_20, .act = x_complete}};
+    row_start(state, &steps[steps_position(state)]);
+    const uint64_t before_ms = step_deadline_ms();
+
+    assert_string_equal(migrate("2.0.0", true), "renewed");
+    assert_int_equal(step_deadline_ms(), steps_position(state) == 0 ? 20 * MINUTE_MS : before_ms);
+}
+
+static void test_an_inbox_shows_the_new_deadline(void **state)
+{
+    const struct msg_tasks asked = {.namespace_name = BYTES_LITERAL("test"),
+                                    .viewer = {.name = BYTES_LITERAL("ada")}};
+    row_start(state, row_named("human task"));
+    assert_string_equal(migrate("2.0.0", true), "renewed");
+    assert_json(driver_ask(REQUEST_TASKS, &schema_tasks, &asked, "[.tasks[].dueAt[11:16]]"),
+                "['22:33']");
+}
+
+/* The expression has another value by now, but the new version has not changed it. */
+static void test_a_first_migration_renews_only_what_it_changes(void **state)
+{
+    static const struct situation row = {
+        "unchanged expression",
+        AROUND(TASK("s", "set: { limit: PT20M }, export: { as: . }") LISTEN("")),
+        AFTER("'${ $context.limit // \"PT2H\" }'"),
+        .new = AFTER("'${ $context.limit // \"PT2H\" }'")};
+    row_start(state, &row);
+    expect(&row, migrate("2.0.0", true), "", 115);
 }
 
 static void test_an_older_cluster_reports_kept_deadlines_only_in_a_dry_run(void **state)
@@ -339,8 +364,9 @@ int main(void)
         AT(test_a_plain_migration_leaves_the_deadline_for_a_later_renewal, 0),
         AT(test_a_plain_migration_leaves_the_deadline_for_a_later_renewal, 1),
         CASE(test_a_renewed_wait_is_in_the_history),
-        AT(test_a_step_takes_the_new_deadline_unless_a_worker_has_it, 0),
-        AT(test_a_step_takes_the_new_deadline_unless_a_worker_has_it, 1),
+        AT_EACH_POSITION(test_only_a_queued_step_takes_the_new_deadline),
+        CASE(test_an_inbox_shows_the_new_deadline),
+        CASE(test_a_first_migration_renews_only_what_it_changes),
         CASE(test_an_older_cluster_reports_kept_deadlines_only_in_a_dry_run),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -152,7 +152,8 @@ enum pawl_error wf_limit_extend(struct decide *decide, struct run *run, struct t
         TRY(limit_move(decide, run, TIMER_ATTEMPT, by_us, &frame->attempt_us,
                        &frame->attempt_timer));
         const uint64_t held_ms = frame->held_ms + by_us / 1000;
-        if (i + 1 < token->frame_count)
+        if (i + 1 < token->frame_count ||
+            (decide->context->level >= LEVEL_HELD_STEPS && !token->row.undoing.is_on))
             frame->held_ms = held_ms < UINT32_MAX ? (uint32_t)held_ms : UINT32_MAX;
         wf_limit_share(run, token, i);
     }

@@ -69,11 +69,10 @@ static bool is_counting(const struct run *run, const struct deadline *deadline)
 
 static bool is_renewable(const struct deadline *deadline)
 {
-    /* The timeout of a worker's step belongs to its attempt. Once that is detached, its start still
-     * counts, unless it has waited behind a limit for a time that the run does not store. */
+    /* The timeout of a worker's step belongs to its attempt, until that is detached. */
     const struct step_row *step = &deadline->token->row.awaited;
     if (is_innermost(deadline) && step_state_of(step) != STEP_NONE && !step->is_child &&
-        !step->is_human && (step_state_of(step) != STEP_DETACHED || step->queued.size > 0))
+        !step->is_human && step_state_of(step) != STEP_DETACHED)
         return false;
 
     const uint64_t input_slots = (uint64_t)1 << SLOT_INPUT | (uint64_t)1 << SLOT_TASK;
