@@ -12,6 +12,16 @@ do:
   - first: { run: { workflow: { namespace: shop, name: child, version: latest } } }
   - rest: { wait: PT1H }
 """
+FAILING = CHILD + """  - check: { set: '${ error("no") }' }
+  - confirm: { wait: PT1H }
+"""
+CATCHING = """
+document: { dsl: '1.0.3', namespace: shop, name: parent, version: '1.0.0' }
+do:
+  - guard:
+      try: [ { first: { run: { workflow: { namespace: shop, name: child, version: latest } } } } ]
+      catch: {}
+"""
 NIGHTLY = """
 document:
   dsl: '1.0.3'
@@ -33,11 +43,11 @@ def _text(test, *words):
     return test.pawl_ok(*words, namespace='shop').out
 
 
-def _start_parent(test):
+def _start_parent(test, child=CHILD, parent=PARENT):
     """Start the parent and return the workflow id of its child."""
     test.cluster(1).form()
-    _ok(test, 'def', 'deploy', test.write('child.yaml', CHILD))
-    _ok(test, 'def', 'deploy', test.write('parent.yaml', PARENT))
+    _ok(test, 'def', 'deploy', test.write('child.yaml', child))
+    _ok(test, 'def', 'deploy', test.write('parent.yaml', parent))
     _ok(test, 'wf', 'start', 'parent', '--id', 'p')
 
     def children():
@@ -66,6 +76,18 @@ def case_a_compensated_child_stays_readable(test):
     assert 'ticket' in _text(test, 'events', '-o', 'json')
     test.pawl_ok('backup', 'create', test.path('backup'))
     test.pawl_ok('backup', 'verify', test.path('backup'))
+
+
+def case_continuing_a_child_that_is_given_up_warns(test):
+    child = _start_parent(test, FAILING, CATCHING)
+    test.spawn('work', test.words('run', '--type', 'work', '--', 'echo', '{}', namespace='shop'))
+    wait_until('the parent', lambda: _ok(test, 'wf', 'show', 'p')['status'] == 'completed')
+    advice = _text(test, 'wf', 'why', child)
+    assert 'has given it up' in advice and 'wf cancel' in advice and 'wf move' not in advice
+
+    move = ('wf', 'move', child, '--to', 'confirm', '--input', '{}')
+    assert 'warning: its parent' in _text(test, *move, '--dry-run')
+    assert 'warning: its parent' in test.pawl_ok(*move, namespace='shop').err
 
 
 def case_a_trigger_reports_or_respects_an_overlap(test):
