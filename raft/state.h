@@ -121,6 +121,13 @@ static inline bool raft_is_settling(const struct raft *raft)
     return raft->latest.index <= raft->commit_index && raft->settled.index != raft->latest.index;
 }
 
+/* Returns whether a log with this last entry is at least as recent as `told_log`. */
+static inline bool raft_covers_told_log(const struct raft *raft, raft_index index, raft_term term)
+{
+    const struct raft_told_log *told = &raft->told_log;
+    return term > told->term || (term == told->term && index >= told->index);
+}
+
 static inline bool raft_is_peer(const struct raft *raft, uint32_t slot)
 {
     return slot != raft->self && raft->members.nodes[slot] != 0;
@@ -177,8 +184,6 @@ raft_slots raft_untold(const struct raft *raft);
 /* Withheld: those, and the voters that have not told their logs. */
 raft_slots raft_to_ask(const struct raft *raft);
 void raft_note_told_log(struct raft *raft, const struct raft_message *reply);
-/* Returns whether a log with this last entry is at least as recent as `told_log`. */
-bool raft_covers_told_log(const struct raft *raft, raft_index index, raft_term term);
 /* Withheld: enters `told_term` if only the leader's lower term prevents the readmission. */
 void raft_enter_told_term(struct raft *raft, raft_term leader_term);
 void raft_take_readmit(struct raft *raft, raft_index index);

@@ -35,12 +35,6 @@ raft_slots raft_to_ask(const struct raft *raft)
     return raft_voters(raft) & ~(raft->told & raft->answered) & ~raft_slots_of(raft->self);
 }
 
-bool raft_covers_told_log(const struct raft *raft, raft_index index, raft_term term)
-{
-    const struct raft_told_log *told = &raft->told_log;
-    return term > told->term || (term == told->term && index >= told->index);
-}
-
 void raft_note_told_log(struct raft *raft, const struct raft_message *reply)
 {
     const struct raft_told_log log = {reply->from, reply->previous_index, reply->previous_term};

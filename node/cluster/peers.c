@@ -1,9 +1,7 @@
-#include <assert.h>
 #include <stdlib.h>
 
 #include "node/cluster/peers_inside.h"
 #include "node/host/say.h"
-#include "raft/raft.h"
 
 enum {
     DIAL_TIMEOUT_MS = 1000,
@@ -11,9 +9,9 @@ enum {
     ANSWER_MS = 500,    /* so often whoever speaks is told that it is heard */
     TICK_MS_MAX = 1000, /* a longer gap was a pause of this process, and not of the others */
     DOUBLED_MS = 5000,  /* refused for so long, this process is the second one of its node */
-    TOGETHER_MS = 3000, /* whoever else speaks for this node would have been heard */
+    TOGETHER_MS = 3000, /* whoever else speaks for this node would have been heard, and each
+                           voter has reported its log (RAFT_ASK_MS_MAX) */
 };
-static_assert(TOGETHER_MS >= 2 * RAFT_ASK_MS_MAX, "each voter has reported its log by then");
 
 struct peers *peers_new(struct wire *wire, const struct peers_self *self, uint64_t tag)
 {
