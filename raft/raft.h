@@ -136,8 +136,8 @@ struct raft_message {
     bool is_transfer; /* vote: the leader itself asked for it */
 };
 
-/* A node whose vote is withheld asks the voters for their terms and logs at least this often. A host
- * must let it reach them for longer than that before it vouches. */
+/* A node whose vote is withheld asks the voters for their terms and logs at least this often. A
+ * host must let it reach them for longer than that before it vouches. */
 enum { RAFT_ASK_MS_MAX = 1000 };
 
 enum raft_input_kind {

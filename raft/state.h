@@ -179,9 +179,7 @@ void raft_read_confirm(struct raft *raft);
 
 /* withheld.c */
 void raft_note_told_term(struct raft *raft, const struct raft_message *message);
-/* Withheld: the voters that have not told their term since the start. */
-raft_slots raft_untold(const struct raft *raft);
-/* Withheld: those, and the voters that have not told their logs. */
+/* Withheld: the voters that have yet to tell their term or their log. */
 raft_slots raft_to_ask(const struct raft *raft);
 void raft_note_told_log(struct raft *raft, const struct raft_message *reply);
 /* Withheld: enters `told_term` if only the leader's lower term prevents the readmission. */

@@ -25,7 +25,8 @@ void raft_note_told_term(struct raft *raft, const struct raft_message *message)
         raft->told |= raft_slots_of((uint32_t)slot);
 }
 
-raft_slots raft_untold(const struct raft *raft)
+/* The voters that have not told their term since the start. */
+static raft_slots untold(const struct raft *raft)
 {
     return raft_voters(raft) & ~raft->told & ~raft_slots_of(raft->self);
 }
@@ -74,7 +75,7 @@ static bool is_only_voter(const struct raft *raft)
 static bool is_filled(const struct raft *raft)
 {
     raft_index needed = raft->leader_commit_index;
-    if (raft_untold(raft) != 0 || raft->durable.term != raft->hard.term ||
+    if (untold(raft) != 0 || raft->durable.term != raft->hard.term ||
         raft_log_term(&raft->log, needed) != raft->hard.term)
         return false;
     if (needed < raft->readmit_index)
