@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "programs/cli/chaos/cancels.h"
+#include "programs/cli/chaos/rollbacks.h"
 #include "programs/cli/chaos/runs.h"
 #include "programs/cli/chaos/verdict.h"
 #include "programs/cli/chaos/waiters.h"
@@ -335,7 +336,7 @@ static uint32_t workers_load(struct dev *dev)
 {
     struct dev_workers *workers = &dev->workers;
     pthread_mutex_lock(&dev->mutex);
-    workers->environment = dev_environment_make(&dev->gateway, &workers->arena);
+    workers->environment = dev_environment_make(&dev->command, &dev->gateway, &workers->arena);
     if (getenv("PYTHONUNBUFFERED") == NULL) /* Python holds back what it prints to a pipe */
         TEXTS_ADD(&workers->arena, &workers->environment, "PYTHONUNBUFFERED=1");
 
@@ -467,7 +468,7 @@ static enum pawl_error chaos_start(struct dev *dev)
     TRY(waiters_open(&dev->waiters, command->wait_socket, &dev->diag));
     TRY(cancels_start(&dev->cancels, &dev->diag));
     TRY(condition_await(dev, nodes_check));
-    injector_start(&dev->injector, command->faults);
+    injector_start(&dev->injector, command->faults, command->rollbacks);
     return PAWL_OK;
 }
 
@@ -561,6 +562,9 @@ static enum pawl_error chaos_prepare(struct dev *dev)
               "notifications with which --chaos could restrict them\n",
               stderr);
 
+    if (command->faults.has[CHAOS_ROLLBACK])
+        snprintf(command->rollbacks, sizeof command->rollbacks, "%s/rollbacks",
+                 dev->place.directory);
     snprintf(profile->chaos_socket, sizeof profile->chaos_socket, "%s/chaos.sock",
              dev->place.directory);
     return injector_open(&dev->injector, profile->chaos_socket, command->seed, &dev->workers,
@@ -620,6 +624,7 @@ static enum pawl_error run(struct dev *dev, uint32_t node_count, int *code_out)
     variables_remove("PAWLD");
     (void)unsetenv(CHAOS_SOCKET_VARIABLE);
     (void)unsetenv(CHAOS_WAIT_VARIABLE);
+    (void)unsetenv(CHAOS_ROLLBACKS_VARIABLE);
     variables_remove("PAWL_CONNECT");
     if (callback_url != NULL && setenv("PAWL_CONNECT_CALLBACK_URL", callback_url, 1) != 0)
         return PAWL_E_NO_MEMORY;

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "programs/cli/chaos/rollbacks.h"
 #include "programs/cli/chaos/waiters.h"
 #include "programs/cli/process/warden.h"
 #include "runtime/clock.h"
@@ -105,12 +106,15 @@ static bool is_connection_setting(const char *pair)
            fnmatch("PAWL_@(?(TEST_)@(URL|TOKEN)|TOKEN_FILE|FILES)=*", pair, FNM_EXTMATCH) == 0;
 }
 
-struct texts dev_environment_make(const struct dev_gateway *gateway, struct arena *arena)
+struct texts dev_environment_make(const struct dev_command *command,
+                                  const struct dev_gateway *gateway, struct arena *arena)
 {
     struct texts environment = {0};
     for (char **pair = environ; *pair != NULL; pair++)
         if (!is_connection_setting(*pair))
             texts_append(arena, &environment, *pair);
+    if (command->rollbacks[0] != '\0')
+        TEXTS_ADD(arena, &environment, CHAOS_ROLLBACKS_VARIABLE "=%s", command->rollbacks);
 
     for (const char *const *prefix = NAMES("PAWL", "PAWL_TEST"); *prefix != NULL; prefix++) {
         TEXTS_ADD(arena, &environment, "%s_CONNECTION=%s", *prefix, gateway->place->connection);
@@ -132,7 +136,7 @@ enum pawl_error dev_command_start(struct dev_command *command, const struct dev_
     if (command->has_chaos)
         fprintf(stderr, "injecting faults with --seed %u\n", command->seed);
 
-    struct texts environment = dev_environment_make(gateway, &arena);
+    struct texts environment = dev_environment_make(command, gateway, &arena);
     if (command->has_chaos)
         TEXTS_ADD(&arena, &environment, CHAOS_WAIT_VARIABLE "=%s", command->wait_socket);
 

@@ -21,6 +21,7 @@ struct dev_command {
     uint32_t seed;
     struct fault_set faults;
     char wait_socket[DEV_PATH_BYTES + 16]; /* for pawl chaos wait; "": there is none */
+    char rollbacks[DEV_PATH_BYTES + 16];   /* see chaos/rollbacks.h; "": that fault is off */
     struct egress egress;
 };
 
@@ -29,7 +30,8 @@ MUST_USE enum pawl_error dev_command_read(struct dev_command *command,
                                           const struct arguments *arguments, uint32_t *node_count,
                                           struct pawl_diag *diag);
 /* Returns the environment of this process, with the variables that name only this cluster. */
-struct texts dev_environment_make(const struct dev_gateway *gateway, struct arena *arena);
+struct texts dev_environment_make(const struct dev_command *command,
+                                  const struct dev_gateway *gateway, struct arena *arena);
 MUST_USE enum pawl_error dev_command_start(struct dev_command *command,
                                            const struct dev_gateway *gateway, bool is_json,
                                            struct pawl_diag *diag);

@@ -24,13 +24,14 @@ const char *const fault_names[FAULT_KINDS] = {
     [CHAOS_WORKER_KILL] = "worker-kill",
     [CHAOS_WORKER_FREEZE] = "worker-freeze",
     [CHAOS_CANCEL] = "cancel",
+    [CHAOS_ROLLBACK] = "rollback",
 };
 
 static bool is_in_default(enum fault_kind kind, bool has_workers)
 {
     if (kind == CHAOS_OVERLAP || kind == CHAOS_WORKER_KILL || kind == CHAOS_WORKER_FREEZE)
         return has_workers;
-    return kind != CHAOS_LOST_REPORT && kind != CHAOS_CANCEL;
+    return kind != CHAOS_LOST_REPORT && kind != CHAOS_CANCEL && kind != CHAOS_ROLLBACK;
 }
 
 static bool name_add(struct fault_set *set, struct bytes name, bool has_workers)
@@ -56,7 +57,7 @@ enum pawl_error fault_set_read(const char *text, bool has_workers, struct fault_
             return diag_fail(diag, PAWL_E_INVALID,
                              "unknown fault \"%.*s\"; --faults takes default, kill, freeze, "
                              "partition, gateway, repeat, replay, overlap, worker-kill, "
-                             "worker-freeze, lost-report and cancel",
+                             "worker-freeze, lost-report, cancel and rollback",
                              (int)size, at);
         at += size;
         if (*at == '\0')

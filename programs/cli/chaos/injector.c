@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "programs/cli/chaos/rollbacks.h"
 #include "programs/cli/process/texts.h"
 #include "programs/cli/process/thread.h"
 #include "programs/common/shell/print.h"
@@ -54,6 +55,7 @@ static bool strike(struct injector *injector, struct node_link *leader,
     case CHAOS_WORKER_KILL:
     case CHAOS_WORKER_FREEZE:
     case CHAOS_CANCEL:
+    case CHAOS_ROLLBACK:
         break;
     }
     return false;
@@ -99,6 +101,22 @@ static bool must_defer(const struct injector *injector, const struct ledger_step
                             worker_faults_await_kill(&injector->worker_faults, step, now_ms));
 }
 
+/* Returns whether the note is the report of an attempt that the fault `rollback` has struck. */
+static bool rollback_consider(struct injector *injector, const struct chaos_note *note)
+{
+    if (!injector->ledger.faults.has[CHAOS_ROLLBACK] || note->kind == NOTE_RUN_DELETED)
+        return false;
+
+    rollbacks_offer(injector->rollbacks, note->run); /* a dying leader may not note the start */
+    if (note->kind != NOTE_STEP_SUCCEEDED && note->kind != NOTE_STEP_FAILED)
+        return false;
+
+    const uint64_t delivery = rollbacks_find(injector->rollbacks, note);
+    if (delivery != 0)
+        ledger_record_rollback(&injector->ledger, note, delivery);
+    return delivery == note->delivery;
+}
+
 static struct chaos_order order_choose(struct injector *injector, struct node_link *leader,
                                        const struct chaos_note *note)
 {
@@ -110,6 +128,10 @@ static struct chaos_order order_choose(struct injector *injector, struct node_li
         return (struct chaos_order){.fate = FATE_ACCEPTED};
 
     const uint64_t now_ms = clock_monotonic_ms();
+    if (rollback_consider(injector, note)) {
+        injector->last_work_ms = now_ms;
+        return (struct chaos_order){.fate = FATE_LOST};
+    }
     if (note->kind == NOTE_STEP_HELD)
         return (struct chaos_order){
             .fate = worker_faults_choose(&injector->worker_faults, note, now_ms)};
@@ -226,12 +248,13 @@ void injector_set_gateway(struct injector *injector, pid_t gateway)
     pthread_mutex_unlock(&injector->mutex);
 }
 
-void injector_start(struct injector *injector, struct fault_set faults)
+void injector_start(struct injector *injector, struct fault_set faults, const char *rollbacks)
 {
     pthread_mutex_lock(&injector->mutex);
     assert(injector->state == INJECTOR_WAITING);
     injector->state = INJECTOR_STRIKING;
     injector->ledger.faults = faults;
+    injector->rollbacks = rollbacks;
     injector->schedule = fault_schedule_of(injector->seed, faults);
     pthread_mutex_unlock(&injector->mutex);
 }

@@ -26,6 +26,7 @@ struct injector {
     size_t struck_count, struck_capacity;
     uint32_t warning_count;
     uint64_t last_work_ms;
+    const char *rollbacks;
     struct worker_faults worker_faults;
     struct {
         uint64_t random;
@@ -47,7 +48,8 @@ MUST_USE enum pawl_error injector_open(struct injector *injector, const char *pa
                                        struct dev_workers *workers, struct pawl_diag *diag);
 /* `gateway` is 0 while that process is not running. */
 void injector_set_gateway(struct injector *injector, pid_t gateway);
-void injector_start(struct injector *injector, struct fault_set faults);
+/* `rollbacks` is the directory of rollbacks.h, and must outlive the injector. */
+void injector_start(struct injector *injector, struct fault_set faults, const char *rollbacks);
 /* Afterwards the ledger records only deletions, and reports are deferred until injector_stop. */
 void injector_begin_audit(struct injector *injector);
 void injector_stop(struct injector *injector);

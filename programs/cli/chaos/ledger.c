@@ -277,6 +277,18 @@ struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note
     return (struct ledger_entry){.fate = FATE_ACCEPTED};
 }
 
+void ledger_record_rollback(struct ledger *ledger, const struct chaos_note *note, uint64_t delivery)
+{
+    struct ledger_step *step = ledger_ensure_step(ledger, note);
+    if (delivery <= step->rolled_back_delivery)
+        return;
+
+    step->rolled_back_delivery = delivery;
+    ledger->fault_counts[CHAOS_ROLLBACK]++;
+    if (delivery > step->revoked_delivery)
+        step->revoked_delivery = delivery;
+}
+
 bool ledger_step_owes_report(const struct ledger_step *step)
 {
     return step->fate == FATE_LOST || step->revoked_delivery > step->delivery;

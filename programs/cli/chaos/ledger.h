@@ -79,6 +79,8 @@ struct ledger_step {
     const char *excused_error;  /* valid while that is FATE_EXCUSED */
     uint64_t deferred_until_ms; /* a loss takes effect only then */
 
+    uint64_t rolled_back_delivery; /* the latest that the fault `rollback` has struck */
+
     uint64_t first_sum;
     const char *first, *second; /* results; `second` is NULL unless they differ */
     bool is_second_error;
@@ -111,6 +113,9 @@ struct ledger_entry {
 
 struct ledger_entry ledger_record(struct ledger *ledger, const struct chaos_note *note,
                                   uint64_t now_ms);
+/* Counts a delivery of the note's step as interrupted, because `once` has rolled it back. */
+void ledger_record_rollback(struct ledger *ledger, const struct chaos_note *note,
+                            uint64_t delivery);
 /* Returns NULL for a run that was never noted. */
 struct ledger_run *ledger_find_run(const struct ledger *ledger, struct id128 id);
 struct ledger_step *ledger_ensure_step(struct ledger *ledger, const struct chaos_note *note);

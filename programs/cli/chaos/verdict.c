@@ -276,7 +276,8 @@ static void faults_print(const struct ledger *ledger)
                                                    [CHAOS_OVERLAP] = "overlap",
                                                    [CHAOS_WORKER_KILL] = "worker kill",
                                                    [CHAOS_WORKER_FREEZE] = "worker freeze",
-                                                   [CHAOS_CANCEL] = "cancel"};
+                                                   [CHAOS_CANCEL] = "cancel",
+                                                   [CHAOS_ROLLBACK] = "rollback"};
     bool has_any = false;
 
     fputs("\nFaults:      ", stdout);
