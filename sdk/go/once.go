@@ -4,58 +4,151 @@ import (
 	"context"
 	"crypto/sha256"
 	"database/sql"
+	"errors"
 	"fmt"
+	"math"
+	"os"
 )
 
 // An attempt first inserts its key. The database makes an overlapping attempt wait for that row, so
 // only one of them does the work. A savepoint removes the key and the writes together, even if the
-// caller ignores the error and commits.
+// caller ignores the error and commits. tests/sdk/transactions/README.md explains the statements.
 const (
-	claimSQL = "insert into pawl_results (step_key, digest, attempt) values ($1, $2, $3) " +
+	readSQL        = "select digest, attempt, result from pawl_results where step_key = $1"
+	sqliteClaimSQL = "insert into pawl_results (step_key, digest, attempt) values ($1, $2, $3) " +
 		"on conflict (step_key) do nothing"
-	readSQL  = "select digest, attempt, result from pawl_results where step_key = $1"
-	storeSQL = "update pawl_results set result = $1 where step_key = $2"
+	sqliteStoreSQL = "update pawl_results set result = $1 where step_key = $2"
+
+	claimSQL = `
+with previous as (
+  select current_setting('lock_timeout') as wait,
+    current_setting('idle_in_transaction_session_timeout') as idle,
+    nullif($4, '')::int * interval '1 ms' as timeout
+), bounded as (
+  select set_config('lock_timeout', ceil(1000 * extract(epoch from
+      least(coalesce(nullif(wait::interval, '0'), '5 s'), timeout * 0.75)))::text, true),
+    set_config('idle_in_transaction_session_timeout', ceil(1000 * extract(epoch from
+      coalesce(least(nullif(idle::interval, '0'), timeout), '0')))::text, true)
+  from previous
+)
+insert into pawl_results (step_key, digest, attempt)
+select $1, $2, $3 from bounded
+on conflict (step_key) do nothing
+returning set_config('lock_timeout', (select wait from previous), true),
+  pg_try_advisory_xact_lock_shared(hashtextextended(step_key, 0))`
+	storeSQL = `
+insert into pawl_results (step_key, digest, attempt, result)
+select $1, $2, $3, $4 where txid_current_if_assigned() is not null
+on conflict (step_key) do update set result = excluded.result`
+	blockerSQL = `
+select coalesce(min(concat_ws(', ', 'the PostgreSQL session ' || pid, host(client_addr),
+  nullif(application_name, ''), state)), 'another transaction') as blocker
+from pg_locks join pg_stat_activity using (pid)
+where locktype = 'advisory' and datname = current_database()
+  and (classid::bigint << 32 | objid::bigint) = hashtextextended($1, 0)`
+
+	sqlStateLockTimeout = "55P03"
 )
 
 // Once calls work unless an attempt of this step has committed, and returns the stored result. That
 // passes through JSON in every attempt. The error is a [*StepError] if the step's key was used with
-// other arguments.
+// other arguments, or another attempt holds it for too long.
 //
 // tx belongs to PostgreSQL or SQLite, and work must write through it. The caller commits it, with a
 // row of the table pawl_results. Calls to other services are not covered.
 func Once[Input, Output any](
 	ctx context.Context, tx *sql.Tx, step Step[Input], work func() (Output, error),
 ) (output Output, err error) {
+	// A transaction does not reveal its driver. SQLite truncates this number, and PostgreSQL rounds.
+	var number int
+	if err := tx.QueryRowContext(ctx, "select cast(1.5 as integer)").Scan(&number); err != nil {
+		return output, err
+	}
+	return onceIn(ctx, sqlTransaction{tx}, number == 1, step, work)
+}
+
+// OncePgx is [Once] for a pgx.Tx. Before Go 1.21, call it as OncePgx[pgx.Rows].
+func OncePgx[Rows PgxRows, Input, Output any](
+	ctx context.Context, tx PgxTx[Rows], step Step[Input], work func() (Output, error),
+) (Output, error) {
+	return onceIn[Input, Output](ctx, pgxTransaction[Rows]{tx}, false, step, work)
+}
+
+func onceIn[Input, Output any](
+	ctx context.Context, tx transaction, isSQLite bool, step Step[Input],
+	work func() (Output, error),
+) (output Output, err error) {
 	own, err := claimOf(step)
 	if err != nil {
 		return output, err
 	}
-	if _, err := tx.ExecContext(ctx, "savepoint pawl_once"); err != nil {
-		return output, err
+	call := onceCall{claim: own, step: step.StepInfo, tx: tx, isSQLite: isSQLite}
+	decodeResult := func(text []byte) error {
+		if err := decodePayload(text, &output); err != nil {
+			return fmt.Errorf("pawl: the stored result does not match its type: %w", err)
+		}
+		return nil
+	}
+
+	err = inSavepoint(ctx, tx, func() error {
+		if err := call.insertKey(ctx); err != nil {
+			return err
+		}
+		result, err := work()
+		if err != nil {
+			return err
+		}
+		text, err := call.store(ctx, &result)
+		if err != nil {
+			return err
+		}
+		return decodeResult(text)
+	})
+
+	switch err {
+	case errKeyLocked:
+		err = call.lockedError(ctx)
+	case errKeyCommitted:
+		var text []byte
+		if text, err = call.storedResult(ctx); err == nil {
+			err = decodeResult(text)
+		}
+	}
+	return output, err
+}
+
+// These errors leave the savepoint. Its rollback restores the connection's settings, and PostgreSQL
+// answers no query after a lock timeout until then.
+var (
+	errKeyCommitted = errors.New("pawl: the key is committed")
+	errKeyLocked    = errors.New("pawl: the key is locked")
+)
+
+// inSavepoint rolls back after an error, a panic or runtime.Goexit.
+func inSavepoint(ctx context.Context, tx transaction, f func() error) error {
+	if _, err := tx.exec(ctx, "savepoint pawl_once"); err != nil {
+		return err
 	}
 
 	isReleased := false
 	defer func() {
-		if !isReleased { // The whole transaction is lost if this fails.
-			_, _ = tx.Exec("rollback to savepoint pawl_once")
-			_, _ = tx.Exec("release savepoint pawl_once")
+		if isReleased {
+			return
 		}
+		ctx := context.Background() // The caller's may be cancelled.
+		if _, err := tx.exec(ctx, "rollback to savepoint pawl_once"); err != nil {
+			tx.abort(ctx) // Rows that the work has left open would only delay its commit.
+			return
+		}
+		_, _ = tx.exec(ctx, "release savepoint pawl_once")
 	}()
 
-	text, err := own.run(ctx, tx, func() (any, error) {
-		result, err := work()
-		return &result, err
-	})
-	if err != nil {
-		return output, err
+	if err := f(); err != nil {
+		return err
 	}
-	if err := decodePayload(text, &output); err != nil {
-		return output, fmt.Errorf("pawl: the stored result does not match its type: %w", err)
-	}
-
-	_, err = tx.ExecContext(ctx, "release savepoint pawl_once")
+	_, err := tx.exec(ctx, "release savepoint pawl_once")
 	isReleased = err == nil
-	return output, err
+	return err
 }
 
 // claim is a row of pawl_results, without its result.
@@ -82,36 +175,98 @@ func claimOf[Input any](step Step[Input]) (claim, error) {
 	return claim{step.IdempotencyKey, digest, fmt.Sprintf("%d %s", step.Attempt, step.Fence)}, err
 }
 
-// run returns the JSON of the new or the stored result.
-func (c claim) run(ctx context.Context, tx *sql.Tx, work func() (any, error)) ([]byte, error) {
-	inserted, err := tx.ExecContext(ctx, claimSQL, c.key, c.digest, c.attempt)
-	if err != nil {
-		return nil, err
-	}
-	count, err := inserted.RowsAffected()
-	if err != nil {
-		return nil, err
-	}
-	if count == 0 {
-		return c.storedResult(ctx, tx)
+// onceCall runs the statements of one call of Once.
+type onceCall struct {
+	claim
+	step     StepInfo
+	tx       transaction
+	isSQLite bool
+}
+
+func (c onceCall) insertKey(ctx context.Context) (err error) {
+	var count int64
+	if c.isSQLite {
+		count, err = c.tx.exec(ctx, sqliteClaimSQL, c.key, c.digest, c.attempt)
+	} else {
+		count, err = c.tx.exec(ctx, claimSQL, c.key, c.digest, c.attempt, c.timeout())
 	}
 
-	result, err := work()
-	if err != nil {
-		return nil, err
+	var coded interface{ SQLState() string }
+	if errors.As(err, &coded) && coded.SQLState() == sqlStateLockTimeout {
+		return errKeyLocked
 	}
+	if err == nil && count == 0 {
+		return errKeyCommitted
+	}
+	return err
+}
+
+func (c onceCall) timeout() string {
+	switch assigned := c.step.assigned; {
+	case assigned == nil || assigned.TimeoutMs == nil || *assigned.TimeoutMs > math.MaxInt32:
+		return ""
+	case *assigned.TimeoutMs < 1:
+		return "1"
+	default:
+		return fmt.Sprint(*assigned.TimeoutMs)
+	}
+}
+
+// store returns the JSON of the result.
+func (c onceCall) store(ctx context.Context, result any) ([]byte, error) {
 	text, err := encode(result)
 	if err != nil {
 		return nil, fmt.Errorf("pawl: the result cannot be serialised: %w", err)
 	}
+	if err := c.injectRollback(); err != nil {
+		return nil, err
+	}
 
-	_, err = tx.ExecContext(ctx, storeSQL, string(text), c.key)
+	if c.isSQLite {
+		_, err = c.tx.exec(ctx, sqliteStoreSQL, string(text), c.key)
+	} else {
+		_, err = c.tx.exec(ctx, storeSQL, c.key, c.digest, c.attempt, string(text))
+	}
 	return text, err
 }
 
-func (c claim) storedResult(ctx context.Context, tx *sql.Tx) (result []byte, err error) {
+// injectRollback is the fault rollback of pawl dev --chaos; see programs/cli/chaos/rollbacks.h.
+func (c onceCall) injectRollback() error {
+	directory, assigned := os.Getenv("PAWL_CHAOS_ROLLBACKS"), c.step.assigned
+	if directory == "" || assigned == nil || assigned.AtMostOnce {
+		return nil
+	}
+
+	path := fmt.Sprintf("%s/%s/%d", directory, c.step.Run, assigned.Number)
+	marker, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return nil
+	}
+	defer marker.Close()
+	if _, err := marker.WriteString(c.step.Fence); err != nil {
+		return nil
+	}
+	return &StepError{
+		Status: 503, Effect: EffectUnknown,
+		Detail: "a chaos test has rolled back the work on purpose",
+	}
+}
+
+func (c onceCall) lockedError(ctx context.Context) error {
+	var blocker string
+	if err := c.tx.scan(ctx, blockerSQL, c.key, &blocker); err != nil {
+		return err
+	}
+	return &StepError{
+		Title: "Key locked", Status: 503, Effect: EffectUnknown,
+		Detail: "the idempotency key " + c.key + " is locked by " + blocker + "; this call wrote " +
+			"nothing; if that worker is frozen, end its session with pg_terminate_backend",
+	}
+}
+
+func (c onceCall) storedResult(ctx context.Context) (result []byte, err error) {
 	var digest, attempt, problem string
-	switch err := tx.QueryRowContext(ctx, readSQL, c.key).Scan(&digest, &attempt, &result); {
+	switch err := c.tx.scan(ctx, readSQL, c.key, &digest, &attempt, &result); {
 	case err != nil:
 		return nil, err
 	case digest != c.digest:

@@ -86,6 +86,8 @@ func (a *assignment) scanMember(s *scanner, name []byte) {
 		a.Rules = int(s.integer())
 	case "now":
 		a.Now = s.integer()
+	case "atMostOnce":
+		a.AtMostOnce = string(s.raw()) == "true"
 	case "timeoutMs":
 		timeout := s.integer()
 		a.TimeoutMs = &timeout

@@ -33,6 +33,8 @@ type StepInfo struct {
 	reporter *reporter
 	// arguments is the input before decoding, which does not change when its type gains a field.
 	arguments *json.RawMessage
+	// assigned is nil in a step that a test has constructed.
+	assigned *assignment
 }
 
 // Detach leaves the step open when the handler returns without an error, and ignores the handler's
@@ -53,10 +55,11 @@ type Step[Input any] struct {
 // assignment is a step as a poll delivers it.
 type assignment struct {
 	StepInfo
-	Number    int             `json:"step"`
-	Input     json.RawMessage `json:"input"`
-	TimeoutMs *int64          `json:"timeoutMs"`
-	Saved     json.RawMessage `json:"checkpoint"`
+	Number     int             `json:"step"`
+	Input      json.RawMessage `json:"input"`
+	TimeoutMs  *int64          `json:"timeoutMs"`
+	Saved      json.RawMessage `json:"checkpoint"`
+	AtMostOnce bool            `json:"atMostOnce"`
 	// Only the steps of functions have these.
 	Operation int   `json:"operation"`
 	Rules     int   `json:"rules"`

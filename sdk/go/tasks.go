@@ -266,7 +266,7 @@ func (ts *tasks) execute() {
 		turn, err = ts.session.takeTurn(ctx, t)
 		return
 	}
-	t.detached, t.arguments = &t.isDetached, &t.Input
+	t.detached, t.arguments, t.assigned = &t.isDetached, &t.Input, t.assignment
 	value, err = ts.handlers[t.Type](ctx, Step[json.RawMessage]{t.Input, t.StepInfo})
 	if err == nil {
 		turn = ts.carry(t, value)

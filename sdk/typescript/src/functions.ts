@@ -32,7 +32,12 @@ export type {
 export { workflow } from './functions/workflow.js';
 export type { Schedule, WorkflowFunction, WorkflowOptions } from './functions/workflow.js';
 export { Client, type ClientOptions } from './node/client.js';
-export { once, type PostgresConnection, type SqliteConnection } from './worker/once.js';
+export { once, type SqliteConnection } from './worker/once.js';
+export type {
+  DrizzleTransaction,
+  PostgresConnection,
+  PrismaTransaction,
+} from './worker/once-connections.js';
 export type { Schema, Step, WorkerHandler, WorkerStep } from './worker/step.js';
 export { plain } from './worker/step.js';
 export { Worker, type WorkerOptions } from './worker/worker.js';

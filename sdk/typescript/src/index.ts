@@ -19,7 +19,12 @@ export { type Effect, StepError, type StepErrorOptions } from './errors.js';
 export { Client, type ClientOptions } from './node/client.js';
 export type { ConnectionOptions, HttpAgent, TlsOptions } from './node/options.js';
 export { type LogFields, logFields } from './worker/context.js';
-export { once, type PostgresConnection, type SqliteConnection } from './worker/once.js';
+export { once, type SqliteConnection } from './worker/once.js';
+export type {
+  DrizzleTransaction,
+  PostgresConnection,
+  PrismaTransaction,
+} from './worker/once-connections.js';
 export type {
   Handler,
   Middleware,

@@ -49,6 +49,8 @@ class Job:
         self.number = self.step._number = step["step"]
         self.step._save = held.save
         self.step._pawl_baggage = step.get("baggage")
+        self.step._pawl_timeout_ms = step.get("timeoutMs")
+        self.step._pawl_is_repeatable = not step.get("atMostOnce")
         self.state = State.QUEUED
         self.report = b""
         self.batch_max = REPORTS_MAX  # the most reports in a request that has this one

@@ -2,32 +2,58 @@
 
 An attempt first inserts the key. The database makes an overlapping attempt wait for that row, so
 only one of them does the work. A savepoint removes the key and the writes together, even if the
-caller catches the error and commits.
+caller catches the error and commits. tests/sdk/transactions/README.md explains the statements.
 """
 
-import contextlib
 import hashlib
 import inspect
 import json
-from collections.abc import Callable, Iterator, Mapping
+import os
+from collections.abc import Callable, Mapping
 from typing import Any, TypeVar, cast
 
 from pawl._errors import StepError
 from pawl._function.inline import annotated_result
+from pawl._once_connections import Transaction, misuse, sqlstate_of, transaction_of
 from pawl._step import Step
 from pawl._values import convert, encode, to_json
 
 Result = TypeVar("Result")
 
-_CLAIM = ("insert into pawl_results (step_key, digest, attempt) values (?, ?, ?) "
-          "on conflict (step_key) do nothing")
-_READ = "select digest, attempt, result from pawl_results where step_key = ?"
-_STORE = "update pawl_results set result = ? where step_key = ?"
-_NO_TRANSACTION = "needs an open transaction; begin one, and commit it before the handler returns"
-_SQLSTATE_NO_TRANSACTION = "25P01"
-
-# The cursor that is using each connection, by the connection's identity.
-_users: dict[int, object] = {}
+_READ = "select digest, attempt, result from pawl_results where step_key = :key"
+_SQLITE_CLAIM = """
+insert into pawl_results (step_key, digest, attempt) values (:key, :digest, :attempt)
+on conflict (step_key) do nothing"""
+_SQLITE_STORE = "update pawl_results set result = :result where step_key = :key"
+_CLAIM = """
+with previous as (
+  select current_setting('lock_timeout') as wait,
+    current_setting('idle_in_transaction_session_timeout') as idle,
+    nullif(:timeout, '')::int * interval '1 ms' as timeout
+), bounded as (
+  select set_config('lock_timeout', ceil(1000 * extract(epoch from
+      least(coalesce(nullif(wait::interval, '0'), '5 s'), timeout * 0.75)))::text, true),
+    set_config('idle_in_transaction_session_timeout', ceil(1000 * extract(epoch from
+      coalesce(least(nullif(idle::interval, '0'), timeout), '0')))::text, true)
+  from previous
+)
+insert into pawl_results (step_key, digest, attempt)
+select :key, :digest, :attempt from bounded
+on conflict (step_key) do nothing
+returning set_config('lock_timeout', (select wait from previous), true),
+  pg_try_advisory_xact_lock_shared(hashtextextended(step_key, 0))"""
+_STORE = """
+insert into pawl_results (step_key, digest, attempt, result)
+select :key, :digest, :attempt, :result where txid_current_if_assigned() is not null
+on conflict (step_key) do update set result = excluded.result"""
+_BLOCKER = """
+select coalesce(min(concat_ws(', ', 'the PostgreSQL session ' || pid, host(client_addr),
+  nullif(application_name, ''), state)), 'another transaction') as blocker
+from pg_locks join pg_stat_activity using (pid)
+where locktype = 'advisory' and datname = current_database()
+  and (classid::bigint << 32 | objid::bigint) = hashtextextended(:key, 0)"""
+_SQLSTATE_LOCK_TIMEOUT = "55P03"
+_TIMEOUT_MS_MAX = 2**31 - 1  # of PostgreSQL
 
 
 def once(
@@ -35,29 +61,88 @@ def once(
 ) -> Result:
     """Call `work` unless an attempt of this step has committed, and return the stored result.
 
-    `connection` belongs to Django, psycopg or sqlite3, and `work` must write through it. The caller
-    commits its transaction, which includes a row of the table `pawl_results`. Calls to other
-    services are not covered.
+    `connection` is a session or a connection of SQLAlchemy, or belongs to Django, psycopg or
+    sqlite3, and `work` must write through it. The caller commits its transaction, which includes a
+    row of the table `pawl_results`. Calls to other services are not covered.
 
     The result passes through JSON in every attempt. It is converted to `returns`, or else to the
-    return annotation of `work`. Raises StepError if the key was used with other arguments.
+    return annotation of `work`. Raises StepError if the key was used with other arguments, or
+    another attempt holds it for too long.
     """
     if inspect.iscoroutinefunction(work) or hasattr(connection, "__aenter__"):
-        raise _misuse("cannot await; use a `def` handler and a synchronous connection")
+        raise misuse("cannot await; use a `def` handler and a synchronous connection")
     target = annotated_result(work) if returns is Any else returns
-    key, digest, attempt = step.idempotency_key, _digest(step), f"{step.attempt} {step.fence}"
+    claim = {"key": step.idempotency_key, "digest": _digest(step),
+             "attempt": f"{step.attempt} {step.fence}", "timeout": _timeout(step)}
 
-    with contextlib.closing(connection.cursor()) as cursor, _exclusive(cursor), _savepoint(cursor):
-        mark = "?" if _is_sqlite(connection) else "%s"  # Django has %s for all databases.
-        cursor.execute(_CLAIM.replace("?", mark), (key, digest, attempt))
-        if cursor.rowcount == 1:
-            text = encode(to_json(work(), target)).decode()
-            cursor.execute(_STORE.replace("?", mark), (text, key))
-        else:
-            cursor.execute(_READ.replace("?", mark), (key,))
-            text = _stored_result(cursor.fetchall()[0], key, digest, attempt)
-
+    def result_of(text: str) -> Result:
         return cast(Result, convert(json.loads(text), target, "result"))
+
+    with transaction_of(connection) as transaction:
+        try:
+            with transaction.savepoint():
+                _claim(transaction, claim)
+                text = encode(to_json(work(), target)).decode()
+                _inject_rollback(step)
+                store = _SQLITE_STORE if transaction.is_sqlite else _STORE
+                transaction.update(store, claim | {"result": text})
+                return result_of(text)
+        except _KeyCommittedError:
+            return result_of(_stored_result(transaction.query(_READ, claim)[0], claim))
+        except _KeyLockedError as error:
+            raise _locked(transaction, claim) from error.__cause__
+
+
+class _KeyCommittedError(Exception):
+    """Leaves the savepoint, whose rollback restores the connection's settings."""
+
+
+class _KeyLockedError(Exception):
+    """Leaves the savepoint, because PostgreSQL answers no query until it is rolled back."""
+
+
+def _claim(transaction: Transaction, claim: Mapping[str, str]) -> None:
+    try:
+        if transaction.is_sqlite:
+            count = transaction.update(_SQLITE_CLAIM, claim)
+        else:
+            count = len(transaction.query(_CLAIM, claim))
+    except Exception as error:
+        if sqlstate_of(error) == _SQLSTATE_LOCK_TIMEOUT:
+            raise _KeyLockedError from error
+        raise
+
+    if count == 0:
+        raise _KeyCommittedError
+
+
+def _timeout(step: Step[Any]) -> str:
+    timeout_ms = step._pawl_timeout_ms
+    return "" if timeout_ms is None or timeout_ms > _TIMEOUT_MS_MAX else str(max(timeout_ms, 1))
+
+
+def _locked(transaction: Transaction, claim: Mapping[str, str]) -> StepError:
+    (blocker,), = transaction.query(_BLOCKER, claim)
+    return StepError(
+        f"the idempotency key {claim['key']} is locked by {blocker}; this call wrote nothing; if "
+        "that worker is frozen, end its session with pg_terminate_backend",
+        title="Key locked", status=503, effect="unknown",
+    )
+
+
+def _inject_rollback(step: Step[Any]) -> None:
+    """The fault `rollback` of `pawl dev --chaos`; see programs/cli/chaos/rollbacks.h."""
+    directory = os.environ.get("PAWL_CHAOS_ROLLBACKS")
+    if not directory or not step._pawl_is_repeatable:
+        return
+
+    try:
+        with open(f"{directory}/{step.run}/{step._number}", "x", encoding="ascii") as marker:
+            marker.write(step.fence)
+    except OSError:
+        return
+    raise StepError("a chaos test has rolled back the work on purpose", status=503,
+                    effect="unknown")
 
 
 def _digest(step: Step[Any]) -> str:
@@ -69,11 +154,12 @@ def _digest(step: Step[Any]) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _stored_result(row: Any, key: str, digest: str, attempt: str) -> str:
-    stored_digest, stored_attempt, result = row.values() if isinstance(row, Mapping) else row
-    if stored_digest != digest:
+def _stored_result(row: tuple[Any, ...], claim: Mapping[str, str]) -> str:
+    key = claim["key"]
+    digest, attempt, result = row
+    if digest != claim["digest"]:
         problem = "an earlier attempt committed with other values"
-    elif stored_attempt == attempt:
+    elif attempt == claim["attempt"]:
         problem = "this attempt has already done other work"
     elif result is None:
         problem = "an earlier attempt committed in the middle of its work"
@@ -85,50 +171,3 @@ def _stored_result(row: Any, key: str, digest: str, attempt: str) -> str:
         "and skip the task if its work is done",
         title="Key already used", retryable=False, effect="unknown",
     )
-
-
-def _misuse(message: str) -> StepError:
-    return StepError(f"pawl.once {message}", type="configuration", retryable=False,
-                     effect="unknown")
-
-
-def _is_sqlite(connection: Any) -> bool:
-    return hasattr(connection, "in_transaction")
-
-
-@contextlib.contextmanager
-def _exclusive(cursor: Any) -> Iterator[None]:
-    """On a shared connection, one step would commit or roll back half of another."""
-    identity = id(cursor.connection)
-    if _users.setdefault(identity, cursor) is not cursor:
-        raise _misuse("is already using this connection; give each step its own")
-    try:
-        yield
-    finally:
-        del _users[identity]
-
-
-@contextlib.contextmanager
-def _savepoint(cursor: Any) -> Iterator[None]:
-    connection = cursor.connection
-    if _is_sqlite(connection) and not connection.in_transaction:
-        if connection.isolation_level is None or getattr(connection, "autocommit", None) is True:
-            raise _misuse(_NO_TRANSACTION)
-        cursor.execute("begin immediate")  # sqlite3 does this before a write, but not a savepoint.
-
-    try:
-        cursor.execute("savepoint pawl_once")
-    except Exception as error:
-        diagnostics = getattr(error.__cause__ or error, "diag", None)  # Django wraps the error.
-        if diagnostics and diagnostics.sqlstate == _SQLSTATE_NO_TRANSACTION:
-            raise _misuse(_NO_TRANSACTION) from error
-        raise
-
-    try:
-        yield
-    except BaseException:
-        with contextlib.suppress(Exception):  # The whole transaction is lost if this fails.
-            cursor.execute("rollback to savepoint pawl_once")
-            cursor.execute("release savepoint pawl_once")
-        raise
-    cursor.execute("release savepoint pawl_once")

@@ -3,20 +3,18 @@
  *
  * An attempt first inserts the key. The database makes an overlapping attempt wait for that row, so
  * only one of them does the work. A savepoint removes the key and the writes together, even if the
- * caller catches the error and commits.
+ * caller catches the error and commits. tests/sdk/transactions/README.md explains the statements.
  */
 import { createHash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { env } from 'node:process';
 import { types } from 'node:util';
 
 import { StepError } from '../errors.js';
 import { checked } from '../functions/values.js';
 import { parse, stringify } from '../json.js';
-import { argumentsOf, type Step } from './step.js';
-
-/** A client of node-postgres. A pool has no transaction, and is rejected. */
-export interface PostgresConnection {
-  query(text: string, values?: unknown[]): Promise<{ rows: unknown[]; rowCount: number | null }>;
-}
+import { type AnyPostgres, type Query, queryOf, sqlstateOf } from './once-connections.js';
+import { argumentsOf, ASSIGNED, type Assigned, type Step } from './step.js';
 
 /** A database with the interface of better-sqlite3 or `node:sqlite`. */
 export interface SqliteConnection {
@@ -31,77 +29,132 @@ export interface SqliteConnection {
 
 type Claim = [key: string, digest: string, attempt: string];
 
-const CLAIM =
+const READ = 'select digest, attempt, result from pawl_results where step_key = $1';
+const SQLITE_CLAIM =
   'insert into pawl_results (step_key, digest, attempt) values ($1, $2, $3) ' +
   'on conflict (step_key) do nothing';
-const READ = 'select digest, attempt, result from pawl_results where step_key = $1';
-const STORE = 'update pawl_results set result = $1 where step_key = $2';
-const ROLL_BACK = 'rollback to savepoint pawl_once; release savepoint pawl_once';
+const SQLITE_STORE = 'update pawl_results set result = $1 where step_key = $2';
+const CLAIM = `
+with previous as (
+  select current_setting('lock_timeout') as wait,
+    current_setting('idle_in_transaction_session_timeout') as idle,
+    nullif($4, '')::int * interval '1 ms' as timeout
+), bounded as (
+  select set_config('lock_timeout', ceil(1000 * extract(epoch from
+      least(coalesce(nullif(wait::interval, '0'), '5 s'), timeout * 0.75)))::text, true),
+    set_config('idle_in_transaction_session_timeout', ceil(1000 * extract(epoch from
+      coalesce(least(nullif(idle::interval, '0'), timeout), '0')))::text, true)
+  from previous
+)
+insert into pawl_results (step_key, digest, attempt)
+select $1, $2, $3 from bounded
+on conflict (step_key) do nothing
+returning set_config('lock_timeout', (select wait from previous), true),
+  pg_try_advisory_xact_lock_shared(hashtextextended(step_key, 0))`;
+const STORE = `
+insert into pawl_results (step_key, digest, attempt, result)
+select $1, $2, $3, $4 where txid_current_if_assigned() is not null
+on conflict (step_key) do update set result = excluded.result`;
+const BLOCKER = `
+select coalesce(min(concat_ws(', ', 'the PostgreSQL session ' || pid, host(client_addr),
+  nullif(application_name, ''), state)), 'another transaction') as blocker
+from pg_locks join pg_stat_activity using (pid)
+where locktype = 'advisory' and datname = current_database()
+  and (classid::bigint << 32 | objid::bigint) = hashtextextended($1, 0)`;
+const ROLL_BACK = 'rollback to savepoint pawl_once';
+const RELEASE = 'release savepoint pawl_once';
 const NO_TRANSACTION =
   'needs an open transaction; begin one, and commit it before the handler returns';
 const SQLSTATE_NO_TRANSACTION = '25P01';
+const SQLSTATE_LOCK_TIMEOUT = '55P03';
+const TIMEOUT_MS_MAX = 2 ** 31 - 1; // of PostgreSQL
 
 /** On a shared connection, one step would commit or roll back half of another. */
-const busy = new WeakSet<PostgresConnection>();
+const busy = new WeakSet<AnyPostgres>();
 
 /**
  * Calls `work` unless an attempt of this step has committed, and returns the stored result, which
- * must be JSON data. Throws a `StepError` if the key was used with other arguments.
+ * must be JSON data. Throws a `StepError` if the key was used with other arguments, or another
+ * attempt holds it for too long.
  *
  * `work` must write through the connection. The caller begins and commits its transaction, which
  * includes a row of the table `pawl_results`. Calls to other services are not covered.
  */
 export function once<Result>(
-  connection: PostgresConnection,
+  connection: AnyPostgres,
   step: Step,
   work: () => Result | Promise<Result>,
 ): Promise<Result>;
 /** With SQLite, all steps share the connection, so `work` and this function are synchronous. */
 export function once<Result>(connection: SqliteConnection, step: Step, work: () => Result): Result;
 export function once(
-  connection: PostgresConnection | SqliteConnection,
+  connection: AnyPostgres | SqliteConnection,
   step: Step,
   work: () => unknown,
 ): unknown {
   const claim: Claim = [step.idempotencyKey, digestOf(step), `${step.attempt} ${step.fence}`];
-  return 'prepare' in connection
-    ? inSqlite(connection, claim, work)
-    : inPostgres(connection, claim, work);
+  return 'prepare' in connection && typeof connection.prepare === 'function'
+    ? inSqlite(connection, claim, work, step)
+    : inPostgres(connection as AnyPostgres, claim, work, step);
 }
 
 async function inPostgres(
-  client: PostgresConnection,
+  connection: AnyPostgres,
   claim: Claim,
   work: () => unknown,
+  step: Step,
 ): Promise<unknown> {
-  if (busy.has(client)) throw misuse('is already using this connection; give each step its own');
-  // A pool would pass the check below while one of its idle clients has an open transaction.
-  if ('idleCount' in client) throw misuse(`${NO_TRANSACTION}; take a client from the pool`);
+  if (busy.has(connection))
+    throw misuse('is already using this connection; give each step its own');
+  const query = queryOf(connection);
+  if (typeof query === 'string') throw misuse(`${NO_TRANSACTION}; ${query}`);
 
-  busy.add(client);
+  busy.add(connection);
   try {
-    await client.query('savepoint pawl_once');
-    let text;
-    if ((await client.query(CLAIM, claim)).rowCount === 1) {
-      text = textOf(await work());
-      await client.query(STORE, [text, claim[0]]);
-    } else {
-      text = storedResult((await client.query(READ, [claim[0]])).rows[0], claim);
-    }
-
-    await client.query('release savepoint pawl_once');
-    return parse(text);
-  } catch (error) {
-    // The whole transaction is lost if this fails.
-    await client.query(ROLL_BACK).catch(() => undefined);
-    const code = (error as { code?: unknown } | undefined)?.code;
-    throw code === SQLSTATE_NO_TRANSACTION ? misuse(NO_TRANSACTION) : error;
+    await query('savepoint pawl_once').catch((error: unknown) => {
+      throw sqlstateOf(error) === SQLSTATE_NO_TRANSACTION ? misuse(NO_TRANSACTION) : error;
+    });
+    return parse(await inSavepoint(query, claim, work, step));
   } finally {
-    busy.delete(client);
+    busy.delete(connection);
   }
 }
 
-function inSqlite(database: SqliteConnection, claim: Claim, work: () => unknown): unknown {
+/** Returns the JSON of the new or the stored result, and ends the savepoint. */
+async function inSavepoint(
+  query: Query,
+  claim: Claim,
+  work: () => unknown,
+  step: Step,
+): Promise<string> {
+  const rollBack = () => query(ROLL_BACK).then(() => query(RELEASE));
+  let isClaimed = false;
+  try {
+    const { rows, rowCount } = await query(CLAIM, [...claim, timeoutOf(step)]);
+    isClaimed = rows.length === 1 || rowCount === 1; // A caller's adapter may have only one of them.
+    if (isClaimed) {
+      const text = textOf(await work());
+      injectRollback(step);
+      await query(STORE, [...claim, text]);
+      await query(RELEASE);
+      return text;
+    }
+  } catch (error) {
+    await rollBack().catch(() => undefined); // The whole transaction is lost if this fails.
+    if (isClaimed || sqlstateOf(error) !== SQLSTATE_LOCK_TIMEOUT) throw error;
+    throw locked((await query(BLOCKER, [claim[0]])).rows[0], claim);
+  }
+
+  await rollBack(); // restores the connection's settings
+  return storedResult((await query(READ, [claim[0]])).rows[0], claim);
+}
+
+function inSqlite(
+  database: SqliteConnection,
+  claim: Claim,
+  work: () => unknown,
+  step: Step,
+): unknown {
   const prepare = (text: string) => database.prepare(text.replace(/\$\d/g, '?'));
   const isInTransaction = () => database.inTransaction ?? database.isTransaction;
   if (!isInTransaction()) throw misuse(NO_TRANSACTION);
@@ -110,19 +163,55 @@ function inSqlite(database: SqliteConnection, claim: Claim, work: () => unknown)
   database.exec('savepoint pawl_once');
   try {
     let text;
-    if (prepare(CLAIM).run(...claim).changes) {
+    if (prepare(SQLITE_CLAIM).run(...claim).changes) {
       text = textOf(work());
-      prepare(STORE).run(text, claim[0]);
+      injectRollback(step);
+      prepare(SQLITE_STORE).run(text, claim[0]);
     } else {
       text = storedResult(prepare(READ).get(claim[0]), claim);
     }
 
-    database.exec('release savepoint pawl_once');
+    database.exec(RELEASE);
     return parse(text);
   } catch (error) {
-    if (isInTransaction()) database.exec(ROLL_BACK);
+    if (isInTransaction()) database.exec(`${ROLL_BACK}; ${RELEASE}`);
     throw error;
   }
+}
+
+function assignedOf(step: Step): Assigned | undefined {
+  return (step as { [ASSIGNED]?: Assigned })[ASSIGNED];
+}
+
+function timeoutOf(step: Step): string {
+  const timeoutMs = assignedOf(step)?.timeoutMs ?? Infinity;
+  return timeoutMs > TIMEOUT_MS_MAX ? '' : String(Math.max(timeoutMs, 1));
+}
+
+/** The fault `rollback` of `pawl dev --chaos`; see programs/cli/chaos/rollbacks.h. */
+function injectRollback(step: Step): void {
+  const directory = env['PAWL_CHAOS_ROLLBACKS'];
+  const assigned = assignedOf(step);
+  if (!directory || !assigned || assigned.atMostOnce) return;
+
+  try {
+    writeFileSync(`${directory}/${step.run}/${assigned.step}`, step.fence, { flag: 'wx' });
+  } catch {
+    return;
+  }
+  throw new StepError('a chaos test has rolled back the work on purpose', {
+    status: 503,
+    effect: 'unknown',
+  });
+}
+
+function locked(row: unknown, [key]: Claim): StepError {
+  const { blocker } = row as { blocker: string };
+  return new StepError(
+    `the idempotency key ${key} is locked by ${blocker}; this call wrote nothing; if that worker ` +
+      'is frozen, end its session with pg_terminate_backend',
+    { title: 'Key locked', status: 503, effect: 'unknown' },
+  );
 }
 
 function textOf(result: unknown): string {

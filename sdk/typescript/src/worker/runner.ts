@@ -22,6 +22,8 @@ import {
 import { now } from './session.js';
 import { serveOnThread } from './shared-thread.js';
 import {
+  type Assigned,
+  ASSIGNED,
   completed,
   type Ending,
   failed,
@@ -78,7 +80,7 @@ type Reporting = Pick<WorkerStep, 'progress' | 'log' | 'save'>;
 
 function stepOf(assigned: AssignedStep, running: Running, reporting: Reporting): WorkerStep {
   const { input, type, namespace, workflowId, run, attempt, idempotencyKey, fence } = assigned;
-  const step: Omit<WorkerStep, 'signal'> = {
+  const step: Omit<WorkerStep, 'signal'> & { [ASSIGNED]?: Assigned } = {
     input,
     type,
     namespace,
@@ -97,6 +99,11 @@ function stepOf(assigned: AssignedStep, running: Running, reporting: Reporting):
     progress: reporting.progress,
     log: reporting.log,
     save: reporting.save,
+    [ASSIGNED]: {
+      step: assigned.step,
+      timeoutMs: assigned.timeoutMs,
+      atMostOnce: assigned.atMostOnce,
+    },
   };
   Object.defineProperty(step, RUNNING, { value: running });
   return Object.defineProperty(step, 'signal', SIGNAL) as WorkerStep;

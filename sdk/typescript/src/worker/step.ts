@@ -11,6 +11,15 @@ const CAUSE_BYTES_MAX = 256;
 const CAUSES_MAX = 8;
 const FRAMES_MAX = 20;
 const ARGUMENTS = Symbol.for('pawl.arguments');
+/** The key of `Assigned` in a step. A step that a test has made lacks it. */
+export const ASSIGNED = Symbol.for('pawl.assigned');
+
+/** The members of a poll's step that only `once` needs. */
+export interface Assigned {
+  step: number;
+  timeoutMs: number | null;
+  atMostOnce: boolean;
+}
 
 /** One attempt at a step of a workflow. */
 export interface Step<Input = unknown> {

@@ -25,6 +25,10 @@ final class Assignment {
   /** When the step times out, by {@link Pacer#now}. */
   long expires = Long.MAX_VALUE;
 
+  /** The time that was left until then when the step arrived. */
+  long timeoutMs = Long.MAX_VALUE;
+
+  boolean isAtMostOnce;
   byte[] input = Json.NULL;
   byte @Nullable [] checkpoint;
 
@@ -87,8 +91,11 @@ final class Assignment {
         case "deadline" -> step.deadline = parser.getText();
         case "attempt" -> step.attempt = parser.getIntValue();
         case "step" -> step.number = parser.getLongValue();
-        case "timeoutMs" ->
-            step.expires = Pacer.now() + Math.min(parser.getLongValue(), Request.NO_LIMIT);
+        case "timeoutMs" -> {
+          step.timeoutMs = parser.getLongValue();
+          step.expires = Pacer.now() + Math.min(step.timeoutMs, Request.NO_LIMIT);
+        }
+        case "atMostOnce" -> step.isAtMostOnce = parser.getBooleanValue();
         case "operation" -> step.operation = parser.getLongValue();
         case "rules" -> step.rules = parser.getIntValue();
         case "now" -> step.clockOffset = parser.getLongValue() - Pacer.now();

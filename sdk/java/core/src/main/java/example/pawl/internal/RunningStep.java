@@ -41,6 +41,19 @@ public final class RunningStep implements Step {
     return CURRENT.get() instanceof RunningStep step ? step.session.gateways.codec : Json.CODEC;
   }
 
+  /** Returns the time that the step had when it arrived, or {@code Long.MAX_VALUE}. */
+  public long timeoutMs() {
+    return task.step.timeoutMs;
+  }
+
+  public long number() {
+    return task.step.number;
+  }
+
+  public boolean isAtMostOnce() {
+    return task.step.isAtMostOnce;
+  }
+
   @Override
   public String type() {
     return task.step.type;
