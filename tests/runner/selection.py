@@ -15,6 +15,7 @@ INTEGRATION = {
     'tests/process/security/': 'long-cases',
     'tests/process/sql/': 'long-cases',
     'tests/process/tools/': 'packages',
+    'tests/sdk/transactions/': 'orm',
     'tests/sdk/': 'ingress',
     'tests/': 'process-peers',
 }

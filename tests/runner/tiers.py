@@ -135,6 +135,8 @@ JOBS = {job.name: job for job in (
     _pytest('long-cases', 'sim', 'tests/process/security', 'tests/process/sql', needs=_TOOLS),
     _ctest('long-seeds', 'search', '-C long -L long', 'nice '),
     _pytest('ingress', 'sim', 'tests/sdk', needs=('build-sdks', *_SDKS)),
+    Job('build-orm', Lane.SERIAL, 'tests/sdk/transactions/orm/build', ('sdk-libraries',)),
+    _pytest('orm', 'sim', 'tests/sdk/transactions', needs=('build-orm',), workers=3),
     _pytest('kafka', 'sim', 'tests/process/kafka', needs=_TOOLS),
     *(_pytest(f'debian-{kind}', None, 'tests/debian', needs=_TOOLS, workers=0)
       for kind in ('12', '13', 'quick')),
@@ -170,8 +172,8 @@ _THOROUGH = {
 _ARTIFACTS = ('packages', 'containers', 'kubernetes', 'every-artifact', 'gateway-peers',
               'process-peers')
 _DEBIAN = ('debian-12', 'debian-13', 'debian-quick')
-_INTEGRATION = (*_ARTIFACTS, 'long-cases', 'long-seeds', 'ingress', 'kafka', *_DEBIAN, 'archive',
-                'arm64')
+_INTEGRATION = (*_ARTIFACTS, 'long-cases', 'long-seeds', 'ingress', 'orm', 'kafka', *_DEBIAN,
+                'archive', 'arm64')
 PARTS = _THOROUGH | _alone(*_INTEGRATION)
 
 TIERS = {

@@ -46,6 +46,7 @@
                     <directory>${top}/sdk/java</directory>
                     <directory>${top}/tests/sdk/drivers/java</directory>
                     <directory>${top}/tests/sdk/transactions/java</directory>
+                    <directory>${top}/tests/sdk/transactions/orm</directory>
                     <directory>${top}/tests/bench/sdk/java</directory>
                     <directory>${top}/examples/shop/notification/src</directory>
                     <directory>${top}/examples/starter/java</directory>

@@ -1,4 +1,4 @@
-"""Mistakes that only the faults of workers expose, each in a test with a single order."""
+"""Mistakes that only the faults in workers expose, each in a test with a single order."""
 
 import shlex
 import subprocess
@@ -14,7 +14,7 @@ from cluster import ROOT
 pytestmark = pytest.mark.slow
 
 WAREHOUSE = [f'{ROOT}/build/tools/venv/bin/python', str(Path(__file__).with_name('warehouse.py'))]
-EXIT_CODES = {'check-then-act': 3, 'memory': 4, 'set': 4}
+EXIT_CODES = {'check-then-act': 3, 'memory': 4, 'set': 4, 'beside-once': 3}
 
 
 def judge(test: Any, mistake: str, *options: str) -> int:
@@ -35,8 +35,12 @@ def judge(test: Any, mistake: str, *options: str) -> int:
 
 
 def judge_seeds(test: Any, mistake: str) -> list[int]:
+    def judge_seed(seed: int) -> int:
+        faults = 'default,rollback' if mistake in ('beside-once', 'none') else 'default'
+        return judge(test, mistake, f'--seed={seed}', '--faults', faults)
+
     with ThreadPoolExecutor(5) as pool:  # a chaos test mostly waits
-        return list(pool.map(lambda seed: judge(test, mistake, f'--seed={seed}'), range(1, 21)))
+        return list(pool.map(judge_seed, range(1, 21)))
 
 
 @pytest.mark.parametrize('mistake', EXIT_CODES)

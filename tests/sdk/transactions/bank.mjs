@@ -1,24 +1,17 @@
 // The service of test_transactions.py, with node-postgres or libSQL. The latter has the interface
 // of better-sqlite3, and needs no compiler.
 import { randomUUID } from 'node:crypto';
-import { existsSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { env } from 'node:process';
 
 import { once, Worker } from '../../../sdk/typescript/dist/index.js';
+import { aroundHandler, interrupt, reach } from './gates.mjs';
 
 const require = createRequire(import.meta.url); // Unlike an import, it follows NODE_PATH.
 const isSqlite = env.DATABASE.startsWith('/');
 const db = isSqlite && new (require('libsql'))(env.DATABASE, { timeout: 600_000 });
 const pool = !isSqlite && new (require('pg').Pool)({ connectionString: env.DATABASE });
 const execute = (client, text) => (isSqlite ? client.exec(text) : client.query(text));
-
-function reach(point) {
-  writeSync(1, `reached ${point}\n`);
-  while (existsSync(`${env.GATES}/${point}`)) {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
-  }
-}
 
 function book(client, amount) {
   const entry = randomUUID();
@@ -71,16 +64,28 @@ async function careless(step) {
   }
 }
 
+async function fallible(step) {
+  const client = db || (await pool.connect());
+  const fail = () => (step.input === 'database' ? book(client, 1001) : interrupt(step.input));
+  const work = isSqlite ? () => book(client, 2) && fail() : () => book(client, 2).then(fail);
+
+  await execute(client, 'begin');
+  await book(client, 1);
+  try {
+    await once(client, step, work);
+  } catch {
+    await book(client, 3);
+  }
+  await execute(client, 'commit');
+  client.release?.();
+}
+
 // This schema adds a value that differs in each attempt.
 const validate = (input) => ({ value: { ...input, trace: randomUUID() } });
 
 const worker = new Worker();
-worker.use(async (_, next) => {
-  reach('begun');
-  const output = await next();
-  reach('committed');
-  return output;
-});
+worker.use(aroundHandler);
 worker.step('deposit', { '~standard': { validate } }, isSqlite ? depositInSqlite : deposit);
 worker.step('careless', careless);
+worker.step('fallible', fallible);
 await worker.run();

@@ -8,7 +8,7 @@ from typing import Any
 
 import pawl
 import psycopg2.extras
-from gates import around_handler, reach
+from gates import around_handler, interrupt, reach
 
 DATABASE = os.environ["DATABASE"]
 worker = pawl.Worker()
@@ -53,6 +53,21 @@ def careless(step: pawl.Step[Any]) -> None:
                 pawl.once(db, step, lambda amount=amount: book(db, amount))
         if mistake != "no commit":
             db.commit()
+
+
+@worker.step("fallible")
+def fallible(step: pawl.Step[str]) -> None:
+    def work() -> None:
+        book(db, 2)
+        if step.input == "database":
+            book(db, 1001)
+        interrupt(step.input)
+
+    with closing(connect()) as db, db:
+        book(db, 1)
+        with suppress(BaseException):
+            pawl.once(db, step, work)
+        book(db, 3)
 
 
 worker.run()

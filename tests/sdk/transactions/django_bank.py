@@ -9,7 +9,7 @@ import django
 import pawl
 from django.conf import settings
 from django.db import close_old_connections, connection, models, transaction
-from gates import around_handler, reach
+from gates import around_handler, interrupt, reach
 
 url = urlsplit(os.environ["DATABASE"])
 settings.configure(DATABASES={"default": {
@@ -64,6 +64,22 @@ def careless(step: pawl.Step[Any]) -> None:
             for amount in step.input["amounts"]:
                 pawl.once(connection, step, lambda amount=amount: book(amount))
         transaction.set_rollback(mistake == "no commit")
+
+
+@worker.step("fallible")
+@transaction.atomic
+def fallible(step: pawl.Step[str]) -> None:
+    def work() -> None:
+        book(2)
+        transaction.on_commit(lambda: book(4))
+        if step.input == "database":
+            Entry.objects.create(entry="large", amount=1001)
+        interrupt(step.input)
+
+    book(1)
+    with suppress(BaseException):
+        pawl.once(connection, step, work)
+    book(3)
 
 
 worker.run()

@@ -1,16 +1,19 @@
 """`once` writes exactly once, judged by the rows that a real database has in the end.
 
-Each service has two step types. `deposit` is the guide's handler. `careless` books each of its
-`amounts`, ignores the error that follows the write of a negative one, and makes its `mistake`. A
-handler prints each point that it reaches, and waits there while a file with that name exists.
+Each service has three step types. `deposit` is the guide's handler. `careless` books each of its
+`amounts`, ignores the error that follows the write of a negative one, and makes its `mistake`.
+`fallible` books 1 and 3 around work that books 2 and then fails as its input says. A handler prints
+each point that it reaches, and waits there while a file with that name exists.
 """
 import contextlib
 import hashlib
 import itertools
 import json
 import re
+import shlex
 import signal
 import sqlite3
+import subprocess
 import sys
 from pathlib import Path
 
@@ -25,36 +28,71 @@ TOOLS = f'{ROOT}/build/tools/transactions'
 GUIDE = Path(ROOT, 'docs/guides/transactions.md').read_text()
 BLOCKS = re.findall(r'^```(\w+)\n(.*?)^```$', GUIDE, re.S | re.M)
 TABLE, REMOVAL = (code for language, code in BLOCKS if language == 'sql')
-SERVICES = {
+ORM = f'{ROOT}/build/orm'
+JAVA = ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData']
+COMMANDS = {
     'python': [sys.executable, HERE / 'bank.py'],
     'django': [f'{TOOLS}/bin/python', HERE / 'django_bank.py'],
+    'sqlalchemy': [f'{TOOLS}/bin/python', HERE / 'sqlalchemy_bank.py'],
     'typescript': ['node', HERE / 'bank.mjs'],
+    'prisma': ['node', HERE / 'orm/bank.mjs', 'prisma'],
+    'drizzle': ['node', HERE / 'orm/bank.mjs', 'drizzle'],
     'go': [f'{ROOT}/build/sdk/go-bank'],
-    'spring': ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData', '-jar',
-               HERE / 'java/target/bank.jar'],
+    'pgx': [f'{ROOT}/build/sdk/go-bank', 'pgx'],
+    'spring': [*JAVA, '-jar', HERE / 'java/target/bank.jar'],
+    'jpa': [*JAVA, '-cp', f'{ORM}/classes:{ORM}/jars/*', 'bank.JpaBank'],
 }
-DIALECTS = ['postgresql', pytest.param('sqlite', marks=pytest.mark.slow)]
+LARGE = ('prisma', 'drizzle', 'jpa')  # need orm/build
+SERVICES = [pytest.param(name, marks=[pytest.mark.integration] * (name in LARGE))
+            for name in COMMANDS]
+WITH_SQLITE = ('python', 'django', 'sqlalchemy', 'typescript', 'go', 'spring')
+DATABASES = [*(pytest.param(*each.values, 'postgresql', marks=each.marks) for each in SERVICES),
+             *(pytest.param(name, 'sqlite', marks=pytest.mark.slow) for name in WITH_SQLITE)]
+
+ONE_PER_SDK = ('python', 'typescript', 'go', 'spring')
+PERSISTENTLY = {'retry': {'delay': 'PT0.1S'}}
+
+# The ways in which the work of `fallible` can fail, apart from an error of the database.
+IN_PYTHON = ('error', 'cancel', 'task', 'exit', 'keyboard')
+IN_NODE = ('error', 'abort', 'string', 'undefined')
+IN_GO = ('error', 'panic', 'goexit', 'cancel')
+FAILURES = {
+    'python': IN_PYTHON, 'django': IN_PYTHON,
+    'sqlalchemy': (*IN_PYTHON, 'flushed', 'connection', 'driver', 'core'),
+    'typescript': IN_NODE, 'prisma': IN_NODE, 'drizzle': IN_NODE, 'go': IN_GO, 'pgx': IN_GO,
+    'spring': ('error', 'fatal', 'interrupt'), 'jpa': ('read', 'jdbc'),
+}
+# A savepoint does not suffice for these, so the whole step fails with this text.
+FATAL_FAILURES = {
+    'pgx': {'open rows': 'tx is closed'},
+    'jpa': dict.fromkeys(('pending', 'persisted', 'removed', 'flushed', 'queried', 'fatal'),
+                         'catch the error outside the @Transactional method'),
+}
 
 
 class Bank:
-    def __init__(self, test: Test, service: str, dialect: str) -> None:
+    def __init__(self, test: Test, service: str, dialect: str, has_node: bool = True) -> None:
         self.test, self.service, self.numbers = test, service, itertools.count()
         self.server = server_start(test, dialect) if dialect == 'postgresql' else None
         self.address = self.server.url() if self.server else test.path('bank.db')
         self.query(TABLE)
-        self.query('create table entries (entry text, amount int)')
+        self.query('create table entries (entry text, amount int check (amount <= 1000))')
 
-        test.use_node(worker_lease='5s')
-        gateway = use_gateway(test)
         place = f'//127.0.0.1:{self.server.port}/shop' if self.server else self.address
         self.environment = dict(
-            test.environment, PAWL_URL=gateway.url, PAWL_TOKEN=gateway.token,
-            PAWL_NAMESPACE=test.namespace, DATABASE=self.address, GATES=test.directory,
-            PYTHONPATH=f'{ROOT}/sdk/python/src', NODE_PATH=f'{TOOLS}/node_modules',
+            test.environment, DATABASE=self.address, GATES=test.directory,
+            PYTHONPATH=f'{ROOT}/sdk/python/src',
+            NODE_PATH=f'{ORM}:{ORM}/node_modules' if service in LARGE else f'{TOOLS}/node_modules',
             JAVA_TOOL_OPTIONS=f'-Djava.io.tmpdir={test.directory}',  # for SQLite's native library
             SPRING_DATASOURCE_URL=f'jdbc:{dialect}:{place}?busy_timeout=600000',
             SPRING_DATASOURCE_USERNAME='shop', SPRING_DATASOURCE_PASSWORD=PASSWORD,
             SPRING_DATASOURCE_HIKARI_MAXIMUMPOOLSIZE='2')
+
+        if has_node:
+            test.use_node(worker_lease='5s')
+            gateway = use_gateway(test)
+            self.environment.update(PAWL_URL=gateway.url, PAWL_TOKEN=gateway.token,
+                                    PAWL_NAMESPACE=test.namespace)
 
     def query(self, sql: str) -> list[tuple[Json, ...]]:
         if self.server:
@@ -63,7 +101,7 @@ class Bank:
             return db.execute(sql).fetchall()
 
     def serve(self) -> Program:
-        return self.test.spawn(f'{self.service}-{next(self.numbers)}', SERVICES[self.service],
+        return self.test.spawn(f'{self.service}-{next(self.numbers)}', COMMANDS[self.service],
                                self.environment)
 
     def hold_at(self, point: str | None) -> None:
@@ -96,6 +134,14 @@ def deposit(arguments: Json = None) -> Json:
     return {'call': 'deposit', 'with': arguments or {'amount': 5}}
 
 
+def limited(task: Json, seconds: int) -> Json:
+    return task | {'metadata': {'pawl': {'attemptTimeout': f'PT{seconds}S'}}}
+
+
+def persistent(task: Json) -> Json:
+    return {'try': [{'again': task}], 'catch': PERSISTENTLY}
+
+
 def retried(*tasks: Json) -> Json:
     return {'try': [{f't{i}': task} for i, task in enumerate(tasks)],
             'catch': {'retry': {'limit': {'attempt': {'count': 1}}}}}
@@ -104,7 +150,7 @@ def retried(*tasks: Json) -> Json:
 def repeated(first: Json, second: Json) -> Json:
     """Returns a task that deposits twice under one key."""
     return retried(
-        {'set': f'${{ {json.dumps([first, second])}[$context.n // 0] }}',
+        {'set': f'${{ {json.dumps([first, second])}[[$context.n // 0, 1] | min] }}',
          'export': {'as': '{ n: ($context.n + 1) }'}},
         {'call': 'deposit'},
         {'if': '$context.n == 1', 'raise': {'error': {'type': 'runtime', 'status': 500}}})
@@ -120,8 +166,38 @@ def check_mistakes(bank: Bank) -> None:
     assert careless('commit after an error', -1) is None
     assert careless('no commit', 1) is None
     assert 'this attempt has already done other work' in careless('two calls', 1, 2)['detail']
-    if bank.service != 'go':  # Its helper takes a transaction.
+    if bank.service not in ('go', 'pgx'):  # Their helpers take a transaction.
         assert 'needs an open transaction' in careless('no transaction', 1)['detail']
+
+
+def check_failed_work(bank: Bank) -> None:
+    def fallible(failure: str) -> tuple[Json, list[int]]:
+        task = {'call': 'fallible', 'input': {'from': f'${{ "{failure}" }}'}}
+        outcome = bank.outcome(bank.start(task))
+        assert bank.query('select * from pawl_results') == [], failure
+        return outcome, sorted(row[0] for row in bank.query('delete from entries returning amount'))
+
+    for failure in ('database', *FAILURES[bank.service]):
+        assert fallible(failure) == (None, [1, 3]), failure
+    for failure, text in FATAL_FAILURES.get(bank.service, {}).items():
+        error, amounts = fallible(failure)
+        assert amounts == [] and text in error['detail'], failure
+
+
+def check_settings(bank: Bank) -> None:
+    """The work has its own lock timeout, and the idle limit does not outlast the transaction."""
+    def settings(task: Json) -> tuple[str, float]:
+        assert 'entry' in bank.outcome(bank.start(task))
+        (wait, idle), = bank.query('delete from entries returning wait, idle')
+        return wait, idle.total_seconds()
+
+    bank.query('delete from entries')
+    bank.query("""alter table entries add wait text default current_setting('lock_timeout'),
+        add idle interval
+        default current_setting('idle_in_transaction_session_timeout')::interval""")
+    wait, idle = settings(limited(deposit(), 3600))
+    assert wait == '0' and 3000 < idle <= 3600
+    assert settings(deposit()) == settings(limited(deposit(), 30 * 86400)) == ('0', 0)
 
 
 def check_repetitions(bank: Bank, worker: Program) -> None:
@@ -152,19 +228,20 @@ def check_repetitions(bank: Bank, worker: Program) -> None:
 
 
 @pytest.mark.shared
-@pytest.mark.parametrize('dialect', DIALECTS)
-@pytest.mark.parametrize('service', SERVICES)
+@pytest.mark.parametrize('service, dialect', DATABASES)
 def test_repetitions_and_mistakes(test, service, dialect):
     bank = Bank(test, service, dialect)
     worker = bank.serve()
     check_mistakes(bank)
+    check_failed_work(bank)
     check_repetitions(bank, worker)
+    if bank.server:
+        check_settings(bank)
 
 
 @pytest.mark.slow
 @pytest.mark.shared
-@pytest.mark.parametrize('dialect', DIALECTS)
-@pytest.mark.parametrize('service', SERVICES)
+@pytest.mark.parametrize('service, dialect', DATABASES)
 def test_kills_and_an_overlap(test, service, dialect):
     bank = Bank(test, service, dialect)
     workflow = bank.start(deposit())
@@ -180,6 +257,8 @@ def test_kills_and_an_overlap(test, service, dialect):
     assert [bank.outcome(workflow)] == bank.take_entries()
 
     # One attempt loses its lease in the middle of its transaction, and commits during the next.
+    if bank.server:  # replaces the helper's limit for the wait of the next worker
+        bank.query("alter role shop in database shop set lock_timeout = '1h'")
     workflow = bank.start(deposit())
     wait_at(slow, 'written')
     slow.pause()
@@ -192,6 +271,122 @@ def test_kills_and_an_overlap(test, service, dialect):
     wait_at(slow, 'committed', 2)
     assert [bank.outcome(workflow)] == bank.take_entries()
     assert 'reached written' not in other.log()
+
+
+def freeze_in_the_work(bank: Bank, task: Json) -> tuple[Program, str]:
+    bank.hold_at('written')
+    frozen = bank.serve()
+    workflow = bank.start(task)
+    wait_at(frozen, 'written')
+    frozen.pause()
+    bank.hold_at(None)
+    return frozen, workflow
+
+
+@pytest.mark.shared
+@pytest.mark.parametrize('service', SERVICES)
+def test_an_attempt_timeout_ends_the_transaction_of_a_frozen_worker(test, service):
+    bank = Bank(test, service, 'postgresql')
+    frozen, workflow = freeze_in_the_work(bank, persistent(limited(deposit(), 3)))
+    other = bank.serve()
+    assert [bank.outcome(workflow)] == bank.take_entries()
+
+    # The thawed worker survives the loss of its connection, and commits nothing.
+    other.kill()
+    frozen.resume()
+    assert [bank.outcome(bank.start(persistent(deposit())))] == bank.take_entries()
+    assert frozen.is_running()
+
+
+@pytest.mark.slow
+@pytest.mark.shared
+@pytest.mark.parametrize('service', SERVICES)
+def test_later_attempts_give_up_and_name_a_frozen_worker(test, service):
+    bank = Bank(test, service, 'postgresql')
+    frozen, workflow = freeze_in_the_work(bank, deposit())
+    (pid,), = bank.query("select pid from pg_stat_activity where state = 'idle in transaction'")
+
+    with contextlib.closing(bank.server.connect()) as bystander:
+        bystander.cursor().execute("""begin; select pg_advisory_xact_lock(1);
+            insert into pawl_results values ('other', '', '')""")
+        bank.serve()
+        error = bank.outcome(workflow)
+    assert (error['title'], error['status']) == ('Key locked', 503)
+    assert f'locked by the PostgreSQL session {pid}, 127.0.0.1, ' in error['detail']
+    assert bank.query("select pid from pg_stat_activity where wait_event_type = 'Lock'") == []
+
+    # Without a timeout, the transaction may last as long as it needs.
+    frozen.resume()
+    wait_until('the commit', bank.take_entries)
+
+
+@pytest.mark.shared
+@pytest.mark.parametrize('service', ONE_PER_SDK)
+def test_beside_a_worker_that_sets_no_limits(test, service):
+    """The test learns a key from a first attempt, and then claims it as release 0.7.0 does."""
+    bank = Bank(test, service, 'postgresql')
+    bank.query("alter role shop in database shop set lock_timeout = '50ms'")
+    bank.hold_at('committed')
+    worker = bank.serve()
+    workflow = bank.start(repeated({'amount': 5}, {'amount': 5}) | {'catch': PERSISTENTLY})
+    wait_at(worker, 'committed')
+    (key, digest), = bank.query('delete from pawl_results returning step_key, digest')
+
+    with contextlib.closing(bank.server.connect()) as old, old.cursor() as cursor:
+        cursor.execute("begin; insert into pawl_results (step_key, digest, attempt) "
+                       "values (%s, %s, '1 old') on conflict (step_key) do nothing", (key, digest))
+        bank.hold_at(None)
+        wait_until('an attempt to give up', lambda: 'locked by another transaction' in worker.log())
+        cursor.execute("""update pawl_results set result = '{"entry": "old"}'; commit""")
+    assert bank.outcome(workflow) == {'entry': 'old'}
+
+
+@pytest.mark.shared
+@pytest.mark.parametrize('service', ONE_PER_SDK)
+def test_serializable_steps_do_not_conflict_over_the_table(test, service):
+    bank = Bank(test, service, 'postgresql')
+    bank.query("alter role shop in database shop set default_transaction_isolation = serializable")
+    bank.query("insert into pawl_results values ('first', '', ''); analyze pawl_results")
+    bank.hold_at('written')
+    workflow = bank.start(deposit())
+    wait_at(bank.serve(), 'written')
+
+    # PostgreSQL keeps the read locks of a committed transaction while an overlapping one is open.
+    with contextlib.closing(bank.server.connect()) as other:
+        other.cursor().execute('begin; select 1')
+        bank.hold_at(None)
+        assert [bank.outcome(workflow)] == bank.take_entries()
+        assert bank.query("select locktype from pg_locks where mode = 'SIReadLock'") == []
+
+
+@pytest.mark.shared
+def test_a_rollback_leaves_a_doubt_unless_the_handler_states_its_effect(test):
+    bank = Bank(test, 'sqlalchemy', 'postgresql')
+    bank.serve()
+    for step_type, effect in (('withdraw.plain', 'unknown'), ('withdraw', None)):
+        error = bank.outcome(bank.start(retried({'call': step_type})))
+        assert (error['detail'], error.get('effect')) == ('low balance', effect)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize('service', SERVICES)
+def test_a_correct_handler_passes_the_fault_rollback(test, service):
+    """The steps have no retries. The second runs at most once, so its work must not be repeated."""
+    bank = Bank(test, service, 'postgresql', has_node=False)
+    head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'pay', 'version': '1.0.0'}
+    tasks = [{'first': deposit()},
+             {'second': deposit() | {'metadata': {'pawl': {'atMostOnce': True}}}}]
+    definition = test.write('pay.json', json.dumps({'document': head, 'do': tasks}))
+    ended = subprocess.run(
+        [test.pawl_path, '-o', 'json', 'dev', '--chaos', '--strict', '--faults', 'rollback',
+         '--listen', '127.0.0.1:0', '--worker', shlex.join(map(str, COMMANDS[service])), '--',
+         'sh', '-ec', f'pawl def deploy {definition}; pawl wf start pay --wait'],
+        env=bank.environment | {'TMPDIR': test.directory}, capture_output=True, text=True,
+        check=False)
+
+    assert ended.returncode == 0, ended.stderr + ended.stdout
+    assert json.loads(ended.stdout)['faults']['rollback'] == 1
+    assert (ended.stderr.count('reached written'), len(bank.take_entries())) == (3, 2)
 
 
 @pytest.mark.shared
@@ -226,8 +421,9 @@ def test_spring_starts_and_stops_while_pawl_is_down(test):
 
 
 def test_the_guide_shows_these_handlers():
-    files = 'bank.py django_bank.py bank.mjs go/main.go java/src/main/java/bank/Bank.java'.split()
-    sources = ' '.join(word for name in files for word in (HERE / name).read_text().split())
+    files = [*HERE.glob('*bank.*'), *HERE.glob('go/*.go'), HERE / 'orm/bank.mjs',
+             HERE / 'java/src/main/java/bank/Bank.java']
+    sources = ' '.join(word for file in files for word in file.read_text().split())
     examples = [' '.join(code.split()) for language, code in BLOCKS if language != 'sql']
-    assert len(examples) == len(files)
+    assert len(examples) == 10
     assert [code for code in examples if code not in sources] == []

@@ -1,4 +1,4 @@
-// The service of test_transactions.py, with database/sql.
+// The service of test_transactions.py, with database/sql, or with pgx as `go-bank pgx`.
 package main
 
 import (
@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"runtime"
 	"strings"
 	"time"
 
@@ -97,6 +98,54 @@ func careless(ctx context.Context, step pawl.Step[Plan]) (any, error) {
 	return nil, tx.Commit()
 }
 
+// interrupt ends the work of Once in the named way.
+func interrupt(failure string, cancel func()) error {
+	switch failure {
+	case "panic":
+		panic("declined")
+	case "goexit":
+		runtime.Goexit()
+	case "cancel":
+		cancel()
+		return nil
+	}
+	return errNegative
+}
+
+// survive returns however f ends.
+func survive(f func(ctx context.Context, cancel func())) {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer func() { _ = recover() }()
+		f(ctx, cancel)
+	}()
+	<-done
+}
+
+func fallible(_ context.Context, step pawl.Step[string]) (any, error) {
+	tx, err := db.Begin()
+	if err != nil {
+		return nil, err
+	}
+	defer tx.Rollback()
+
+	_, _ = book(tx, 1)
+	survive(func(ctx context.Context, cancel func()) {
+		_, _ = pawl.Once(ctx, tx, step, func() (Receipt, error) {
+			if _, _ = book(tx, 2); step.Input == "database" {
+				return book(tx, 1001)
+			}
+			return Receipt{}, interrupt(step.Input, cancel)
+		})
+	})
+	_, _ = book(tx, 3)
+	return nil, tx.Commit()
+}
+
 func main() {
 	var err error
 	if address := os.Getenv("DATABASE"); strings.HasPrefix(address, "/") {
@@ -110,7 +159,12 @@ func main() {
 
 	worker := pawl.NewWorker(pawl.WorkerOptions{})
 	worker.Use(aroundHandler)
-	pawl.Handle(worker, "deposit", deposit)
-	pawl.Handle(worker, "careless", careless)
+	if len(os.Args) > 1 {
+		handleWithPgx(worker)
+	} else {
+		pawl.Handle(worker, "deposit", deposit)
+		pawl.Handle(worker, "careless", careless)
+		pawl.Handle(worker, "fallible", fallible)
+	}
 	log.Fatal(worker.Run(context.Background()))
 }

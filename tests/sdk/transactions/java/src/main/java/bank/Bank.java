@@ -81,6 +81,29 @@ public class Bank {
     return Once.run(connection, step, Receipt.class, () -> book(dataSource, deposit.amount()));
   }
 
+  @PawlStep("fallible")
+  @Transactional
+  public void fallible(String failure, Step step) {
+    book(dataSource, 1);
+    try {
+      Once.run(DataSourceUtils.getConnection(dataSource), step, Receipt.class, () -> fail(failure));
+    } catch (RuntimeException | AssertionError e) {
+      System.out.println("ignored: " + e + ", interrupted: " + Thread.interrupted());
+    }
+    book(dataSource, 3);
+  }
+
+  private Receipt fail(String failure) {
+    book(dataSource, 2);
+    switch (failure) {
+      case "database" -> book(dataSource, 1001);
+      case "fatal" -> throw new AssertionError("declined");
+      case "interrupt" -> Thread.currentThread().interrupt();
+      default -> {}
+    }
+    throw new ArithmeticException("declined");
+  }
+
   @PawlStep("careless")
   public void careless(Plan plan, Step step) throws SQLException {
     try (var connection = dataSource.getConnection()) {
