@@ -34,6 +34,11 @@ enum empty_segment assignment_empty_segment(const struct pawl_task *task)
     return (enum empty_segment)task->handout.empty_segment;
 }
 
+struct bytes assignment_argument_notes(const struct pawl_task *task)
+{
+    return task->handout.argument_notes;
+}
+
 void assignment_warn(struct pawl_task *task, const char *text)
 {
     struct buffer *all = &task->warning, line = {0};

@@ -15,6 +15,8 @@ bool assignment_is_in_doubt(const struct pawl_task *task);
 /* Returns true if an earlier attempt of a `try` has completed the step as keyless. */
 bool assignment_has_completed_before(const struct pawl_task *task);
 enum empty_segment assignment_empty_segment(const struct pawl_task *task);
+/* See proto/reasons/argument_notes.h. Empty if there are none. */
+struct bytes assignment_argument_notes(const struct pawl_task *task);
 /* These add to the task's report. Call them on the thread that reports it. A warning is omitted
  * if the report has it already, and is truncated to what is left of WARNING_BYTES_MAX. */
 void assignment_warn(struct pawl_task *task, const char *text);

@@ -31,6 +31,7 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
     const char *callback_token = text_copy(&at, handout->callback_token);
     const char *output_filter = text_copy(&at, handout->output_filter);
     const char *baggage = text_copy(&at, handout->baggage);
+    const char *argument_notes = text_copy(&at, handout->argument_notes);
     if (handout->input.size > 0)
         memcpy(at, handout->input.data, handout->input.size);
     task->handout = *handout;
@@ -38,6 +39,7 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
     task->handout.callback_token = bytes_of(callback_token, handout->callback_token.size);
     task->handout.output_filter = bytes_of(output_filter, handout->output_filter.size);
     task->handout.baggage = bytes_of(baggage, handout->baggage.size);
+    task->handout.argument_notes = bytes_of(argument_notes, handout->argument_notes.size);
     task->handout.input = bytes_of(at, handout->input.size);
     task->handout.type = bytes_string(task->type);
     task->handout.namespace_name = bytes_string(task->namespace_name);
@@ -48,12 +50,12 @@ static void texts_copy(struct pawl_task *task, const struct msg_handout *handout
 struct pawl_task *task_new(struct pawl_worker *worker, const struct handler *handler,
                            const struct msg_handout *handout)
 {
-    enum { STRINGS = 7 };
+    enum { STRINGS = 8 };
     const struct msg_fence *fence = &handout->fence;
     size_t bytes = handout->type.size + handout->namespace_name.size + handout->workflow_id.size +
                    handout->idempotency_key.size + handout->callback_token.size +
-                   handout->output_filter.size + handout->baggage.size + STRINGS +
-                   handout->input.size;
+                   handout->output_filter.size + handout->baggage.size +
+                   handout->argument_notes.size + STRINGS + handout->input.size;
     struct pawl_task *task = calloc(1, sizeof *task + bytes);
     if (task == NULL)
         return NULL;

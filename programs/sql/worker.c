@@ -11,6 +11,7 @@
 #include "programs/sql/copy/copy.h"
 #include "programs/sql/service.h"
 #include "programs/sql/steps/statements.h"
+#include "proto/reasons/argument_notes.h"
 
 static const struct {
     const char *type, *title; /* the title is for failures without a SQLSTATE */
@@ -98,6 +99,15 @@ static struct pool *pool_find(void *service, const char *type)
     return database != NULL ? &database->pool : NULL;
 }
 
+static bool business_key_check(const struct pawl_task *task, struct transaction *transaction)
+{
+    struct pawl_diag lost;
+
+    return argument_notes_check_key(assignment_argument_notes(task), BUSINESS_KEY, &lost) ==
+               PAWL_OK ||
+           failure_set(&transaction->failure, FAILURE_INVALID, "%s", lost.text);
+}
+
 static bool arguments_read(struct service *service, struct bytes arguments, struct arena *arena,
                            struct transaction *transaction)
 {
@@ -133,8 +143,10 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
         failure_report(task, &transaction);
         return PAWL_TASK_DONE;
     }
+    step_log_engine_warning(task);
     const enum step_outcome outcome =
-        arguments_read(service, bytes_of(input, size), &arena, &transaction)
+        arguments_read(service, bytes_of(input, size), &arena, &transaction) &&
+                business_key_check(task, &transaction)
             ? transaction_run(&transaction, &result)
             : OUTCOME_FAILED;
     running_end(&service->running, &running);

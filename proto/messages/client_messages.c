@@ -599,6 +599,8 @@ static const struct field handout_fields[] = {
                      "5 in its query; 6 accepted"),
     FIELD(struct msg_handout, baggage, 30, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
           .meaning = "of the run"),
+    FIELD(struct msg_handout, argument_notes, 31, FIELD_VALUE,
+          .meaning = "the engine's warning about its arguments, and their lost idempotency keys"),
 };
 SCHEMA_LOOPS(handout)
 const struct schema schema_handout = SCHEMA_LOOPED("handout", struct msg_handout, handout);

@@ -571,7 +571,7 @@ enum empty_segment {
     EMPTY_SEGMENT_POSSIBLE = 3, /* the final slash comes from data, so an ID may be missing */
     EMPTY_SEGMENT_NULL = 4,     /* a value in the path is null */
     EMPTY_SEGMENT_QUERY = 5,    /* a value in the query is null or empty */
-    EMPTY_SEGMENT_ACCEPTED = 6, /* the task accepts the warnings about all of these */
+    EMPTY_SEGMENT_ACCEPTED = 6, /* these are accepted, or the engine reports them */
 };
 
 struct msg_handout {
@@ -596,8 +596,9 @@ struct msg_handout {
     bool has_callback;       /* not sent: the node then sets callback_token */
     struct bytes checkpoint; /* value that an earlier attempt saved; empty: none */
     struct bytes callback_token;
-    struct bytes output_filter; /* see workflow/run/eval/output_filter.h; empty: none */
-    struct bytes baggage;       /* of the run; empty: none */
+    struct bytes output_filter;  /* see workflow/run/eval/output_filter.h; empty: none */
+    struct bytes baggage;        /* of the run; empty: none */
+    struct bytes argument_notes; /* see argument_notes.h; empty: none */
 };
 
 struct msg_handouts {

@@ -26,7 +26,7 @@ pawl_test(workflow_attempts_test SOURCES recovery/attempts_test.c recovery/steps
 pawl_test(workflow_unbegun_test SOURCES recovery/unbegun_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_variants_transcript_test SOURCES variants/variants_test.c
-  variants/values.c variants/definitions.c recovery/steps.c support/driver.c
+  variants/values.c variants/definitions.c variants/requests.c recovery/steps.c support/driver.c
   ../transcripts/script.c ../transcripts/transcript.c ROOMS shape workflow
   LIBRARIES support_workflow ARGS tests/transcripts/variants)
 pawl_test(workflow_cron_test SOURCES definition/cron_test.c ROOMS workflow)

@@ -30,10 +30,19 @@ static bool get_path(struct work *work, const struct node *node, struct datum in
     return path_get(work, input, operands[0], output_out);
 }
 
+/* A literal, as in "0" * 3, is meant to be repeated. */
+static bool repeats_number(const struct node *node, const struct datum *operands)
+{
+    return is_numeric_string_with_number(&operands[0], &operands[1]) &&
+           node->child[operands[1].kind == DATUM_STRING]->kind != NODE_CONSTANT;
+}
+
 static bool operate_sides(struct work *work, const struct node *node, struct datum input,
                           const struct datum *operands, struct datum *output_out)
 {
     (void)input;
+    if (node->operation == OPERATE_MULTIPLY && repeats_number(node, operands))
+        work->numeric_string = NUMERIC_STRING_MULTIPLIED;
     return operate(work, (enum operation)node->operation, operands[1], operands[0], output_out);
 }
 

@@ -67,6 +67,8 @@ static inline enum pawl_error run(struct machine *machine, const struct expressi
         error = report(machine->work, context, error_out, diag);
     context->arena->limit = limit;
     *context->fuel = machine->work->fuel;
+    if (machine->work->numeric_string != NUMERIC_STRING_UNUSED && context->numeric_string != NULL)
+        *context->numeric_string = machine->work->numeric_string;
     return error;
 }
 
@@ -119,12 +121,18 @@ void expression_series_use_memos(struct expression_series *series, struct memos 
     series->extents.memos = memos;
 }
 
+struct work *series_work(struct expression_series *series)
+{
+    return &series->work;
+}
+
 static struct work *series_begin(struct expression_series *series, uint64_t fuel)
 {
     struct work *work = &series->work;
     work->fuel = fuel;
     work->failure = PAWL_OK;
     work->limit = NULL;
+    work->numeric_string = NUMERIC_STRING_UNUSED;
     work->deferred = &series->deferred;
     return work;
 }

@@ -12,6 +12,7 @@
 
 #include "proto/base/arena.h"
 #include "proto/value/value.h"
+#include "workflow/expression/data/numeric_string.h"
 
 struct expression;
 struct zone_uses;
@@ -55,6 +56,9 @@ bool expression_reads_input(const struct expression *expression);
  * member elsewhere. A computed name is not recognised. */
 bool expression_reads_member(const struct expression *expression, uint32_t slot, struct bytes name);
 
+/* Returns true if it orders or multiplies values, which a numeric string can mislead. */
+bool expression_needs_numbers(const struct expression *expression);
+
 /* Returns true if it names a time zone. */
 bool expression_uses_zones(const struct expression *expression);
 /* Finds a time zone that it names with a literal, and that is not UTC, an offset or one that
@@ -77,6 +81,7 @@ struct expression_context {
     struct arena *arena;     /* results and work; results are views into it or into the inputs */
     size_t arena_bytes_max;  /* by which it may grow; 0: EXPRESSION_ARENA_MAX */
     struct zone_uses *zones; /* NULL: it can name only UTC and offsets */
+    enum numeric_string_use *numeric_string; /* is set if there is such a use; may be NULL */
 };
 
 /* The first output; value_null's bytes when there is none. PAWL_E_EXPRESSION: the expression

@@ -185,6 +185,9 @@ const struct environment *machine_lookup(struct machine *machine,
 bool machine_extend(struct machine *machine, const struct path *parent, struct datum key,
                     const struct path **path_out);
 
+/* The work that the evaluations of a series share (expression.c). */
+struct work *series_work(struct expression_series *series);
+
 /* The one output of a plain node (plain.c). */
 bool plain_evaluate(struct machine *machine, const struct node *node,
                     const struct environment *environment, struct datum input,

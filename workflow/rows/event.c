@@ -85,7 +85,7 @@ static enum pawl_error events_unfold(struct arena *arena, struct list *list)
         events[count - 1].fence = (struct msg_fence){.index = 0};
         events[count - 1].session = (struct id128){.byte = {0}};
         event.kind = EV_STEP_HANDED_OUT;
-        event.detail = event.value = bytes_of(NULL, 0);
+        event.detail = event.value = event.warning = bytes_of(NULL, 0);
         event.value_number = 0;
         events[count++] = event;
     }

@@ -107,6 +107,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, attempt_due_us, 101, FIELD_U64),
     FIELD(struct step_row, attempt_timer, 102, FIELD_U32),
     FIELD(struct step_row, may_repeat_child, 103, FIELD_BOOL),
+    FIELD(struct step_row, argument_notes, 124, FIELD_BINARY),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);
@@ -400,6 +401,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
     FIELD(struct run_row, baggage, 110, FIELD_STRING),
     FIELD(struct run_row, parent_workflow_id, 111, FIELD_STRING),
+    FIELD(struct run_row, warned, 124, FIELD_BINARY),
 };
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);
@@ -469,6 +471,13 @@ enum pawl_error run_row_read(struct bytes value, struct arena *arena, struct run
     return PAWL_OK;
 }
 
+static const struct field flaw_fields[] = {
+    FIELD(struct flaw, kind, 1, FIELD_U8),       FIELD(struct flaw, site, 2, FIELD_U8),
+    FIELD(struct flaw, is_whole, 3, FIELD_BOOL), FIELD(struct flaw, has_other_value, 4, FIELD_BOOL),
+    FIELD(struct flaw, name, 5, FIELD_STRING),   FIELD(struct flaw, expression, 6, FIELD_STRING),
+};
+static const struct schema schema_flaw = SCHEMA("flaw", struct flaw, flaw_fields);
+
 static const struct field undo_row_fields[] = {
     FIELD(struct undo_row, task, 1, FIELD_U32),
     FIELD(struct undo_row, pointer, 2, FIELD_STRING),
@@ -484,6 +493,8 @@ static const struct field undo_row_fields[] = {
     FIELD(struct undo_row, lacks_result, 60, FIELD_BOOL),
     FIELD(struct undo_row, variables, 61, FIELD_BINARY, .is_list = true),
     FIELD(struct undo_row, supplied_output, 62, FIELD_BINARY),
+    FIELD(struct undo_row, flaws.list, 63, FIELD_MESSAGE, .is_list = true, .schema = &schema_flaw),
+    FIELD(struct undo_row, flaws.is_observed, 64, FIELD_BOOL),
 };
 const struct schema schema_undo_row = SCHEMA("undo-row", struct undo_row, undo_row_fields);
 

@@ -180,16 +180,17 @@ struct step_row {
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
     bool has_compensation;    /* its task had one, or `commit`, when scheduled; LEVEL_EFFECTS */
     bool is_shelved;          /* its attempt has ended and has a row; this describes the next one */
-    bool has_completed_before; /* like the next: see run/recovery/http_step.h */
-    uint8_t empty_segment;
-    uint8_t nature;        /* enum step_nature */
-    bool is_workless;      /* its child has failed without leaving any work */
-    bool may_repeat_child; /* its next dispatch may repeat the work of its child */
-    struct task_name name; /* of its task */
-    struct bytes human;    /* struct human_task, encoded, while it has rows in the inbox */
-    struct bytes items;    /* as in struct journal_event; gone once the step has ended */
-    struct bytes queued;   /* struct queued, encoded: of a type that has limits; empty: of none */
-    struct bytes output_filter; /* for its assignments; gone once the step has ended */
+    bool has_completed_before; /* see run/recovery/http_step.h */
+    uint8_t empty_segment;     /* see run/arguments/argument_check.h */
+    uint8_t nature;            /* enum step_nature */
+    bool is_workless;          /* its child has failed without leaving any work */
+    bool may_repeat_child;     /* its next dispatch may repeat the work of its child */
+    struct task_name name;     /* of its task */
+    struct bytes human;        /* struct human_task, encoded, while it has rows in the inbox */
+    struct bytes items;        /* as in struct journal_event; gone once the step has ended */
+    struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
+    struct bytes output_filter;  /* for its assignments; gone once the step has ended */
+    struct bytes argument_notes; /* likewise; see proto/reasons/argument_notes.h */
 
     /* See run/recovery/lost_attempt.h: */
     uint64_t lost_index;       /* of that attempt's fence; 0: nothing is counted */
@@ -200,6 +201,13 @@ struct step_row {
     uint64_t attempt_due_us;
     uint64_t attempt_timeout_us; /* counts from each dispatch; 0: none */
 };
+
+/* For a step that gets other arguments than its task has computed. */
+static inline void step_forget_argument_check(struct step_row *step)
+{
+    step->empty_segment = EMPTY_SEGMENT_NONE;
+    step->argument_notes = bytes_of(NULL, 0);
+}
 
 static inline bool step_was_out(const struct step_row *step)
 {
@@ -439,6 +447,7 @@ struct run_row {
     struct list checkpoints;    /* struct checkpoint, oldest first */
     uint64_t stored_bytes;      /* of its journal, values, replies and turns, without their keys */
     uint64_t since_index; /* the first log entry whose events `since: run` considers; 0: all */
+    struct bytes warned;  /* see run/warnings/warning.h */
     struct bytes changed_attributes; /* a map, see attribute.h; empty: none were changed */
     struct list code;                /* one struct code_row if it follows a function; else empty */
 };
@@ -460,6 +469,37 @@ struct undo_scope {
     struct bytes item; /* only in this item of a batch (run/state/item.h); empty: everywhere */
 };
 
+/* A doubtful value in a connector's arguments; see run/warnings/flaws.h. The numbers are stored. */
+enum flaw_kind {
+    FLAW_NULL = 1,
+    FLAW_EMPTY = 2,
+    FLAW_DEFAULTED = 3, /* the author has made it empty, with `// ""` */
+    FLAW_NULL_WORD = 4, /* its text has that word, perhaps from an earlier task */
+    FLAW_RESERVED = 5,  /* it has a character that has a meaning in a URL */
+};
+
+enum flaw_site {
+    SITE_TEXT = 0, /* any other string */
+    SITE_PATH = 1,
+    SITE_URL_QUERY = 2,
+    SITE_QUERY = 3,     /* a member of that argument, which the connector escapes */
+    SITE_HEADER = 4,    /* or the business key of a SQL step */
+    SITE_PARAMETER = 5, /* of an OpenAPI operation */
+};
+
+struct flaw {
+    uint8_t kind, site;
+    bool is_whole;        /* nothing is joined to it */
+    bool has_other_value; /* its string also has a value that is not missing */
+    struct bytes name;    /* of the header or the parameter; otherwise of the argument */
+    struct bytes expression;
+};
+
+struct flaws {
+    struct list list; /* struct flaw */
+    bool is_observed; /* otherwise the parts of the arguments are not known */
+};
+
 struct undo_row {
     uint32_t task; /* like the next, as of the version under which it was captured */
     struct bytes pointer, visit;
@@ -471,12 +511,20 @@ struct undo_row {
     struct bytes error; /* why `arguments` could not be computed; empty: they are valid */
     struct bytes items; /* as in struct journal_event */
     bool is_renewed;    /* a migration has replaced its type and arguments */
+    struct flaws flaws; /* of `arguments`; from LEVEL_CHECKED_VALUES on */
 
     /* From LEVEL_EFFECT_FACTS on; see run/eval/undo_result.h. */
     bool lacks_result;     /* its arguments read a result that no worker has delivered */
     struct list variables; /* with `lacks_result`: struct bytes, by slot; empty ones are not kept */
     struct bytes supplied_output; /* its $output, if an operator has supplied the result */
 };
+
+/* For arguments that its template has not just computed. */
+static inline void undo_arguments_set(struct undo_row *undo, struct bytes arguments)
+{
+    undo->arguments = arguments;
+    undo->flaws = (struct flaws){.is_observed = false};
+}
 
 enum timer_kind {
     TIMER_WAIT = 1,
@@ -668,7 +716,7 @@ struct journal_event {
     uint32_t value_number; /* output, fault or input: a value that lives as long as the run */
     struct bytes value;    /* any other */
     struct bytes detail;   /* of EV_WORKFLOW_STARTED: the caller's traceparent */
-    struct bytes warning;  /* of a step's report */
+    struct bytes warning;  /* of a step's report, or of the engine; one on each line */
     struct bytes items;    /* an array: the index in each enclosing `for`; empty outside loops */
     uint64_t due_us;
     struct bytes original_task; /* see run/decision/original_task.h; empty: `task` */

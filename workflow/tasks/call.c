@@ -9,6 +9,7 @@
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/definition/clauses/record.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/run/arguments/argument_check.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/priority.h"
@@ -16,7 +17,9 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/http_step.h"
+#include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/state/visit.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/people/people.h"
@@ -215,13 +218,29 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
 }
 
 static enum pawl_error arguments_make(struct decide *decide, struct run *run, struct token *token,
-                                      const struct task *task, struct bytes *arguments_out)
+                                      const struct task *task, struct bytes *arguments_out,
+                                      struct flaws *flaws_out)
 {
     struct place place;
     if (task->spec == NULL)
         return wf_value_get(decide, run, wf_token_top(token)->input, arguments_out);
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
-    return wf_render(decide, run, &place, task->spec, arguments_out);
+    return wf_arguments_render(decide, run, &place, task->call_type, task->spec, arguments_out,
+                               flaws_out);
+}
+
+static enum pawl_error connector_step_check(struct decide *decide, struct run *run,
+                                            const struct token *token,
+                                            struct computed_arguments computed,
+                                            struct step_row *step)
+{
+    step->task = computed.task->index;
+    step->pointer = computed.task->pointer;
+    TRY(wf_visit(decide, run, token, &step->visit));
+    TRY(wf_name_get(decide, run, computed.task, &step->name));
+
+    TRY(wf_arguments_check(decide, run, computed, step));
+    return wf_keyless_recall(decide, run, token, step);
 }
 
 static enum pawl_error call_run(struct decide *decide, struct run *run, struct token *token,
@@ -229,7 +248,8 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
 {
     struct step_row step = {.type = task->call_type, .is_at_most_once = task->is_at_most_once};
     struct bytes arguments;
-    TRY(arguments_make(decide, run, token, task, &arguments));
+    struct flaws flaws = {.is_observed = false};
+    TRY(arguments_make(decide, run, token, task, &arguments, &flaws));
     if (task->is_human) {
         step.is_human = true;
         TRY(human_arguments_check(decide, run, token, task, arguments));
@@ -245,10 +265,10 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(wf_output_filter_offer(decide, task, &step, &arguments));
     if (task->priority != NULL)
         TRY(wf_priority_of_step(decide, run, token, &step.priority));
-    if (step_is_request(step.type)) {
-        TRY(wf_empty_segment_find(decide, task, task->spec, arguments, &step));
-        TRY(wf_keyless_recall(decide, run, token, &step));
-    }
+    if (step_is_connector(step.type))
+        TRY(connector_step_check(decide, run, token,
+                                 (struct computed_arguments){task, task->spec, arguments, flaws},
+                                 &step));
     step.attempt_timeout_us = task->attempt_timeout_us;
     step.has_callback = task->callback_secret.size > 0;
     if (task->is_harmless)
@@ -287,7 +307,8 @@ static enum pawl_error function_run(struct decide *decide, struct run *run, stru
 {
     uint32_t input = wf_token_top(token)->input;
     struct bytes arguments;
-    TRY(arguments_make(decide, run, token, task, &arguments));
+    struct flaws flaws;
+    TRY(arguments_make(decide, run, token, task, &arguments, &flaws));
     bool is_stopped = false;
     if (task->compensation != NULL)
         TRY(wf_capture_prepare(decide, run, token, &is_stopped));

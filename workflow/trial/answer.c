@@ -1,7 +1,9 @@
 #include "workflow/trial/answer.h"
 
 #include "proto/base/array.h"
+#include "proto/base/suggestion.h"
 #include "proto/base/zones.h"
+#include "proto/reasons/argument_notes.h"
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
@@ -142,6 +144,33 @@ static enum pawl_error render(struct rendering *rendering, const struct template
             pack_string(rendering->out, template->keys[i]);
         TRY(render(rendering, &template->parts[i]));
     }
+    return PAWL_OK;
+}
+
+enum pawl_error answer_rejection(const struct msg_handout *handout, struct arena *arena,
+                                 const struct answer **answer_out)
+{
+    struct pawl_diag diag = {.text = "the value at the end of the path is empty, so the DELETE "
+                                     "would address the whole collection; no request was sent"};
+    const bool deletes_collection =
+        handout->empty_segment == EMPTY_SEGMENT_LAST &&
+        word_is(value_map_string(handout->input, BYTES_LITERAL("method")), "delete");
+    *answer_out = NULL;
+    if (!deletes_collection &&
+        argument_notes_check_key(handout->argument_notes, BUSINESS_KEY, &diag) == PAWL_OK)
+        return PAWL_OK;
+
+    struct answer *answer = ARENA_NEW(arena, struct answer);
+    const struct bytes detail = arena_copy(arena, bytes_string(diag.text));
+    if (answer == NULL || detail.data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    *answer = (struct answer){.is_failure = true,
+                              .fault = {.type = BYTES_LITERAL("configuration"),
+                                        .detail = detail,
+                                        .is_final = true,
+                                        .effect = EFFECT_NONE}};
+    *answer_out = answer;
     return PAWL_OK;
 }
 

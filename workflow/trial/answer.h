@@ -24,6 +24,10 @@ struct given {
 const struct answer *answer_find(const struct scenarios *scenarios, const struct scenario *scenario,
                                  const struct asked *asked, struct given *given,
                                  struct arena *arena);
+/* Sets the failure with which a connector would reject the step before it sends anything, or NULL.
+ * A scenario has no resources, so only the standard headers count as idempotency keys. */
+MUST_USE enum pawl_error answer_rejection(const struct msg_handout *handout, struct arena *arena,
+                                          const struct answer **answer_out);
 /* What it returns to arguments, in the arena. An error of an expression is in diag. */
 MUST_USE enum pawl_error answer_output(const struct answer *answer, struct bytes arguments,
                                        const struct zones *zones, struct arena *arena,

@@ -111,6 +111,8 @@ static enum pawl_error journal_note(struct play *play, struct bytes value)
                                    step_find(play, record.run, events[i].step)->number == 0;
         if (events[i].kind == EV_STEP_SCHEDULED || is_renumbered)
             TRY(step_note(play, record.run, &events[i]));
+        if (events[i].warning.size > 0)
+            TRY(trail_warnings_note(&trail, &events[i]));
         if (id128_equal(record.run, play->run))
             TRY(trail_note(&trail, &events[i]));
     }
@@ -183,7 +185,10 @@ static enum pawl_error call_add(struct play *play, const struct decision_handout
     call->handout.idempotency_key = arena_copy(play->arena, given->handout.idempotency_key);
     TRY(asked_find(play, &call->handout, &asked));
     TRY(dispatch_note(play, &call->handout, &asked));
-    call->answer = answer_find(play->scenarios, play->scenario, &asked, &play->given, play->arena);
+    TRY(answer_rejection(&given->handout, play->arena, &call->answer));
+    if (call->answer == NULL)
+        call->answer =
+            answer_find(play->scenarios, play->scenario, &asked, &play->given, play->arena);
     if (call->answer == NULL && asked.is_undo)
         call->answer = &undone;
     if (call->answer == NULL && play->scenarios->echoes_unmocked)

@@ -45,7 +45,8 @@ struct played {
     struct names undone;     /* types of the steps that undid something */
     struct names emitted;    /* types of events */
     struct bytes shown;      /* the answer to REQUEST_SHOW, if the scenario expects attributes */
-    struct names replies;    /* values */
+    struct names warnings, warned_tasks; /* lines and their pointers, also of child workflows */
+    struct names replies;                /* values */
     struct names incidents, causes; /* of the open incidents: pointers, and details as values */
     struct bytes response; /* PLAYED_REJECTED: the node of the mock that caused it, or empty */
     bool is_cancelled;

@@ -119,6 +119,20 @@ enum pawl_error trail_listens_note(const struct trail *trail, const struct chang
     return PAWL_OK;
 }
 
+enum pawl_error trail_warnings_note(const struct trail *trail, const struct journal_event *event)
+{
+    const struct bytes all = event->warning;
+
+    for (size_t begin = 0, end = 0; begin < all.size; begin = ++end) {
+        while (end < all.size && all.data[end] != '\n')
+            end++;
+        TRY(names_add(trail->arena, bytes_of(all.data + begin, end - begin),
+                      &trail->played->warnings));
+        TRY(names_add(trail->arena, event->task, &trail->played->warned_tasks));
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error trail_note(const struct trail *trail, const struct journal_event *event)
 {
     TRY(unfinished_note(trail, event));

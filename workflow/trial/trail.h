@@ -14,6 +14,8 @@ struct trail {
 
 MUST_USE enum pawl_error names_add(struct arena *arena, struct bytes name, struct names *names);
 MUST_USE enum pawl_error trail_note(const struct trail *trail, const struct journal_event *event);
+MUST_USE enum pawl_error trail_warnings_note(const struct trail *trail,
+                                             const struct journal_event *event);
 
 /* Keeps each `listen` unfinished that waits for more events. The history does not record that. */
 MUST_USE enum pawl_error trail_listens_note(const struct trail *trail, const struct changes *rows,

@@ -1,8 +1,8 @@
 /* pawl def test: plays scenarios of definitions, and tells what does not come true.
  *
- * All that was found is one value first: a list of {file, scenario, failures[], path[], error or
- * incident}, where a file that cannot be played has only its failures. Text, JSON and JUnit's XML
- * say the same of it.
+ * All that was found is one value first: a list of {file, scenario, failures[], path[], warnings[],
+ * error or incident}, where a file that cannot be played has only its failures. Text, JSON and
+ * JUnit's XML say the same of its failures.
  */
 #include "programs/cli/definition/trial.h"
 
@@ -207,6 +207,17 @@ static void path_pack(const struct definition *definition, const struct names *p
         pack_string(out, task_at(definition, path->name[i])->name);
 }
 
+static void warnings_pack(const struct played *played, struct buffer *out)
+{
+    pack_text(out, "warnings");
+    pack_array(out, (uint32_t)played->warnings.count);
+    for (size_t i = 0; i < played->warnings.count; i++) {
+        pack_map(out, 2);
+        pack_pair_string(out, "task", played->warned_tasks.name[i]);
+        pack_pair_string(out, "text", played->warnings.name[i]);
+    }
+}
+
 static enum pawl_error scenario_try(struct trial *trial, size_t number, struct report *report)
 {
     const struct scenario *scenario = &trial->scenarios.scenario[number];
@@ -215,12 +226,14 @@ static enum pawl_error scenario_try(struct trial *trial, size_t number, struct r
     struct played played;
     TRY(authoring_run_scenario(&trial->scenarios, number, findings, &played));
     const bool has_cause = played.end == PLAYED_FAILED || played.end == PLAYED_ASKS;
-    pack_map(&report->results, 4U + has_cause);
+    pack_map(&report->results, 4U + has_cause + (played.warnings.count > 0));
     pack_pair_string(&report->results, "file", bytes_string(trial->path));
     pack_pair_string(&report->results, "scenario", scenario->name);
     failures_pack(trial->path, findings->finding + before, findings->count - before,
                   &report->results);
     path_pack(trial->staged[0].definition, &played.path, &report->results);
+    if (played.warnings.count > 0)
+        warnings_pack(&played, &report->results);
     if (has_cause) {
         pack_text(&report->results, played.end == PLAYED_FAILED ? "error" : "incident");
         pack_value(&report->results, played.result);
@@ -292,6 +305,20 @@ static void outcome_print(FILE *file, struct bytes result)
     }
 }
 
+static void warnings_print(struct bytes result)
+{
+    struct elements warnings = elements_of(value_map_part(result, BYTES_LITERAL("warnings")));
+
+    for (struct bytes warning; element_next(&warnings, &warning);) {
+        const struct bytes task = value_map_string(warning, BYTES_LITERAL("task"));
+        fputs("        warning: ", stdout);
+        text_print(stdout, task);
+        fputs(task.size > 0 ? ": " : "", stdout);
+        field_print(stdout, warning, "text");
+        fputc('\n', stdout);
+    }
+}
+
 static void results_print(struct bytes results, const struct report *report)
 {
     struct elements elements = elements_of(results);
@@ -305,6 +332,7 @@ static void results_print(struct bytes results, const struct report *report)
             field_print(stdout, result, "scenario");
         }
         fputc('\n', stdout);
+        warnings_print(result);
         while (element_next(&failures, &failure)) {
             fputs("        ", stdout);
             failure_print(stdout, failure);

@@ -4,6 +4,8 @@
 #include <stdio.h>
 
 #include "client/worker/assignment.h"
+#include "proto/reasons/argument_notes.h"
+#include "proto/value/value.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 
@@ -35,10 +37,27 @@ static bool is_due(const char *text)
     return !is_recent;
 }
 
-void step_warn(struct pawl_task *task, const char *text)
+static void warning_log(struct pawl_task *task, const char *text)
 {
-    assignment_warn(task, text);
     if (is_due(text))
         log_print("warn", "in the run %s of the workflow %s, %s", pawl_task_run(task),
                   pawl_task_workflow_id(task), text);
+}
+
+void step_warn(struct pawl_task *task, const char *text)
+{
+    assignment_warn(task, text);
+    warning_log(task, text);
+}
+
+void step_log_engine_warning(struct pawl_task *task)
+{
+    const struct bytes warning =
+        value_map_string(assignment_argument_notes(task), BYTES_LITERAL(NOTE_WARNING));
+    char text[WARNING_BYTES_MAX];
+    if (warning.size == 0)
+        return;
+
+    snprintf(text, sizeof text, "%.*s", (int)warning.size, (const char *)warning.data);
+    warning_log(task, text);
 }

@@ -11,6 +11,7 @@
 #include "programs/connect/call/warning.h"
 #include "programs/connect/http/style.h"
 #include "proto/base/array.h"
+#include "proto/reasons/argument_notes.h"
 
 /* ---- headers ---- */
 
@@ -201,6 +202,12 @@ static void query_check(struct call *call, const struct request *request, enum e
     if (method_is_read(request->method) || empty == EMPTY_SEGMENT_ACCEPTED)
         return;
 
+    if (request->omitted_header.size > 0)
+        call_warn(call,
+                  "the header %s of %s %s is null, as it is if a field is missing; check its "
+                  "value, or " ACCEPTANCE_HINT,
+                  call_quote(call, request->omitted_header), request->method,
+                  request_place(call, request));
     if (name.size > 0 || empty == EMPTY_SEGMENT_QUERY ||
         (strcmp(request->method, "DELETE") == 0 && has_empty_parameter(request->uri)))
         call_warn(call,
@@ -244,6 +251,9 @@ enum pawl_error request_headers_read(struct call *call, struct bytes arguments,
     TRY(map_get(call, arguments, "headers", &members));
     while (member_next(&members, &name, &value)) {
         struct buffer text = {0};
+        if (value_kind_of(value) == VALUE_NULL &&
+            value_map_part(arguments, KEY("operation")).size > 0)
+            request->omitted_header = name;
         if (value_kind_of(value) == VALUE_NULL)
             continue;
         if (is_structured(value))
@@ -333,6 +343,11 @@ enum pawl_error request_sign(struct call *call, struct request *request)
     char text[800];
     size_t size = 0;
     const char *name = request->service != NULL ? request->service->key_header : "Idempotency-Key";
+    struct pawl_diag lost;
+    if (request->is_write &&
+        argument_notes_check_key(assignment_argument_notes(call->task), name, &lost) != PAWL_OK)
+        return call_refuse(call, "configuration", "%s", lost.text);
+
     request->own_count = request->header_count;
     TRY(request_header(call, request, BYTES_LITERAL("traceparent"),
                        bytes_string(pawl_task_traceparent(call->task)), true));

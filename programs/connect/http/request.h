@@ -44,6 +44,7 @@ struct request {
     const char *method;
     const char *uri;                /* with its query */
     struct bytes omitted_parameter; /* the name of one that is null or an empty list */
+    struct bytes omitted_header;    /* the name of one that is null, in an OpenAPI operation */
     struct header *headers;
     size_t header_count, header_capacity;
     size_t own_count; /* the first of them are the definition's */

@@ -163,6 +163,8 @@ static enum pawl_error parameter_bind(struct binding *binding, struct bytes para
         binding->body = value_empty_map;
     if (is_in(parameter, "query"))
         request_note_parameter(binding->request, name, value);
+    if (is_in(parameter, "header") && value.size > 0 && value_kind_of(value) == VALUE_NULL)
+        binding->request->omitted_header = name;
     if (value_kind_of(value) == VALUE_NULL || is_shadowed) {
         if (!value_map_is_true(parameter, KEY("required")) || may_be_added ||
             (is_body && binding->member_count > 0) || is_attached(binding, parameter))

@@ -244,7 +244,7 @@ components:
         inferred: {type: boolean, description: The worker did not state `effect`.}
         warning:
           type: string
-          description: The warnings of a connector about this attempt, one on each line.
+          description: The warnings about this attempt or its task, one on each line.
         originalTask:
           type: string
           description: >-

@@ -297,7 +297,7 @@ type FeedEvent struct {
 	ValueOmitted bool `json:"valueOmitted,omitempty"`
 	// Present at the start and the end of a run.
 	Version string `json:"version,omitempty"`
-	// The warnings of a connector about this attempt, one on each line.
+	// The warnings about this attempt or its task, one on each line.
 	Warning    string `json:"warning,omitempty"`
 	WorkflowID string `json:"workflowId,omitempty"`
 }
@@ -451,7 +451,7 @@ type HistoryEvent struct {
 	Type string `json:"type,omitempty"`
 	// The input, output, error, event, recorded arguments or changed attributes.
 	Value json.RawMessage `json:"value,omitempty"`
-	// The warnings of a connector about this attempt, one on each line.
+	// The warnings about this attempt or its task, one on each line.
 	Warning string `json:"warning,omitempty"`
 }
 

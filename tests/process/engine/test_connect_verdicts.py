@@ -261,6 +261,55 @@ def case_a_write_warns_of_a_missing_value(test):
         assert len(warnings_of(shop)) == count
 
 
+@pytest.mark.parametrize('header', ['Idempotency-Key', 'PayPal-Request-Id'])
+@pytest.mark.shared
+def case_a_key_without_an_identity_sends_nothing(test, header):
+    stub = serve(test, {'/pay': echo})
+    shop = connect(test, {'bank': {'url': stub.at(''), 'idempotency': 'PayPal-Request-Id'}})
+
+    def pay_all(key):
+        return only({'for': {'in': '.'}, 'do': call('bank', 'post', '/pay', headers={header: key})})
+
+    error = shop.error(pay_all('pay-${ $item.id }'), [{}])
+    assert "'$item.id'" in error['detail'] and not stub.asked
+
+    tasks = pay_all('${ $item.order }-${ $item.line }')
+    shop.result(tasks, [{'order': order} for order in range(3)])
+    assert len(stub.asked) == 3 and len(warnings_of(shop)) == 1
+
+    assert "'$item.line'" in shop.error(tasks, [{'order': 'same'}] * 3)['detail']
+    assert [asked.headers[header.lower()] for asked in stub.asked[3:]] == ['same-null']
+
+
+@pytest.mark.shared
+def case_an_operation_warns_once_of_an_omitted_header(test):
+    stub = serve(test, {'/users': echo})
+    parameters = [{'name': 'If-Match', 'in': 'header'}]
+    test.write('crm.json', json.dumps({'openapi': '3.0.0', 'paths': {'/users': {
+        method: {'operationId': method, 'parameters': parameters} for method in ('get', 'put')}}}))
+    shop = connect(test, {'crm': {'url': stub.at(''), 'openapi': 'crm.json'}})
+
+    for method, count in (('put', 1), ('get', 0)):
+        task = {'call': 'api.crm',
+                'with': {'operation': method, 'parameters': {'If-Match': '${ $item.tag }'}}}
+        shop.result(only({'for': {'in': '.'}, 'do': only(task)}), [{}] * 3)
+        assert ['If-Match' in text for text in warnings_of(shop)] == [True] * count
+
+
+def case_a_scenario_shows_what_a_cluster_would(test):
+    pay = call('bank', 'post', '/pay', headers={'Idempotency-Key': '${ .order }${ .line }'})
+    header = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'pay', 'version': '1.0.0'}
+    test.write('pay.json', json.dumps({'document': header, 'do': pay}))
+    scenarios = test.write('pay.test.json', json.dumps({
+        'definition': 'pay.json', 'steps': {'api.bank': {'output': {}}}, 'scenarios': {
+            'suffix': {'input': {'order': 7}},
+            'lost': {'input': {}, 'expect': {'error': 'configuration'}}}}))
+
+    lines = test.pawl_ok('def', 'test', scenarios).out.splitlines()
+    assert lines[0].endswith('suffix') and lines[-1] == '2 scenarios, 0 failed'
+    assert 'warning: /do/0/only: ' in lines[1] and "'.line'" in lines[1]
+
+
 @pytest.mark.shared
 def case_an_expression_finds_a_header_in_any_case(test):
     shop = replying(test, {'hub': {'classify': (

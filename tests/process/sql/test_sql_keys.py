@@ -110,6 +110,9 @@ def check_identity(ledger: Ledger) -> None:
     each = {'for': {'in': '.'}, 'do': [{'book': ledger.book(1, businessKey='${ $item }')}]}
     assert ledger.result(each, keys) == ledger.result(each, [*keys, '17'])
     assert ledger.take() == [1] * len(keys)
+
+    lost = ledger.error(ledger.book(1, businessKey='order-${ .id }'), {})
+    assert "missing value in '.id'" in lost['detail'] and not ledger.take()
     assert "'businessKey' must" in ledger.error(each, [None])['detail']
 
     failed = ledger.metric('pawl_sql_steps_total', outcome='failed')

@@ -1,5 +1,6 @@
 pawl_test(expression_test SOURCES expression_test.c ROOMS expression proto)
 pawl_test(expression_cases_test SOURCES cases_test.c ROOMS expression proto)
+pawl_test(expression_joins_test SOURCES joins_test.c programs.c ROOMS expression proto)
 
 # Needs the jq and gojq commands, and fails without them.
 pawl_test(expression_differential_test SOURCES differential_test.c programs.c ROOMS expression proto

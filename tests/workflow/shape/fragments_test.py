@@ -54,7 +54,7 @@ def main() -> None:
         for page in (source / 'README.md', *source.glob('docs/**/*.md'))
         for number, definition in enumerate(definitions_of(page), 1)
     }
-    mistake = {'call': 'api.crm', 'with': {'method': 'get', 'path': '/users/${ .name }'}}
+    mistake = {'call': 'api.crm', 'with': {'method': 'get', 'path': '/users?name=${ .name }'}}
     control = {'document': HEADER, 'do': [{'find': mistake}]}
 
     findings = findings_of(pawl, definitions | {'control': control})

@@ -145,6 +145,8 @@ static void handout_keep(struct world *world, const struct decision_handout *fro
     message->input = text_keep(world, message->input);
     if (message->baggage.size > 0)
         message->baggage = text_keep(world, message->baggage);
+    if (message->argument_notes.size > 0)
+        message->argument_notes = text_keep(world, message->argument_notes);
     if (message->output_filter.size > 0)
         message->output_filter = text_keep(world, message->output_filter);
     if (message->checkpoint.size > 0)

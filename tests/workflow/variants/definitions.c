@@ -13,7 +13,7 @@
 #include "workflow/shape/migration/version_check.h"
 #include "workflow/tasks/kinds.h"
 
-static const char *source_of(const char *name, int version, const char *definition)
+const char *source_of(const char *name, int version, const char *definition)
 {
     char *tasks = arena_string(&driven.lasting, bytes_string(definition));
     const char *options = "{}";
@@ -44,10 +44,9 @@ static struct definition *definition_of(int version, const char *text)
     return definition;
 }
 
-/* CODES => DEFINITION: prints the errors, and the warnings of those rules, without remedies. */
-static void lint_run(char *const *fields, FILE *out)
+void lint_print(const char *codes, const char *tasks, FILE *out)
 {
-    const struct definition_text text = {.source = bytes_string(source_of("w", 1, fields[1])),
+    const struct definition_text text = {.source = bytes_string(source_of("w", 1, tasks)),
                                          .check = data_flow_check};
     struct definition *definition;
     struct findings found;
@@ -58,12 +57,18 @@ static void lint_run(char *const *fields, FILE *out)
         const struct finding *finding = &found.finding[i];
         const char *message = finding->diag.text;
         const bool is_error = finding->error != PAWL_OK;
-        if (is_error || bytes_equal(finding->reason.name, bytes_string(fields[0])) ||
-            (finding->code != NULL && strstr(fields[0], finding->code) != NULL))
+        if (is_error || bytes_equal(finding->reason.name, bytes_string(codes)) ||
+            (finding->code != NULL && strstr(codes, finding->code) != NULL))
             fprintf(out, "%s%s%.*s", ftell(out) > 0 ? " | " : "", is_error ? "error: " : "",
                     (int)strcspn(message, ";"), message);
     }
     definition_free(definition);
+}
+
+/* CODES => DEFINITION */
+static void lint_run(char *const *fields, FILE *out)
+{
+    lint_print(fields[0], fields[1], out);
 }
 
 /* DEFINITION: prints the inferred schema of its output. */

@@ -5,8 +5,8 @@
 
 static void verb_run(const char *verb, char *const *fields, FILE *out)
 {
-    const struct verb_row *const tables[] = {value_verbs, definition_verbs};
-    for (size_t i = 0; i < 2; i++)
+    const struct verb_row *const tables[] = {value_verbs, definition_verbs, request_verbs};
+    for (size_t i = 0; i < 3; i++)
         for (const struct verb_row *row = tables[i]; row->name != NULL; row++) {
             if (strcmp(row->name, verb) != 0)
                 continue;

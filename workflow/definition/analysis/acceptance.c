@@ -5,9 +5,6 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/reads.h"
 
-/* A connector gives this warning, so lint cannot tell whether a request needs its acceptance. */
-#define MISSING_VALUE BYTES_LITERAL("missing-value")
-
 /* The parts that can accept a warning: first the document, then its functions and its tasks. */
 struct owners {
     struct bytes *source;
@@ -118,7 +115,7 @@ static struct suggestion name_suggest(struct bytes name)
     for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++)
         if (bytes_equal(bytes_string(reasons[i].group), BYTES_LITERAL("FINDING")))
             suggestion_offer(&nearest, name, bytes_string(reasons[i].name));
-    suggestion_offer(&nearest, name, MISSING_VALUE);
+    suggestion_offer(&nearest, name, bytes_string(run_acceptance_name(ACCEPT_MISSING_VALUE)));
     return nearest;
 }
 
@@ -177,22 +174,124 @@ static enum pawl_error acceptances_check(struct compile *compile, struct bytes a
     return PAWL_OK;
 }
 
-bool task_accepts_missing_values(const struct task *task)
+/* ---- the warnings of a run ---- */
+
+const char *run_acceptance_name(enum run_acceptance acceptance)
 {
-    return is_explanation(value_map_part(acceptances_of(task->source), MISSING_VALUE));
+    static const char *const names[] = {[ACCEPT_MISSING_VALUE] = "missing-value",
+                                        [ACCEPT_UNESCAPED_TEXT] = "unescaped-text",
+                                        [ACCEPT_STRING_ORDER] = "string-order"};
+    return names[acceptance];
 }
 
-static void request_acceptances_mark(const struct compile *compile, bool *is_used)
-{
-    for (uint32_t i = 1; i < compile->task_count; i++) {
-        const struct task *task = compile->tasks[i];
-        const struct bytes acceptance = value_map_part(acceptances_of(task->source), MISSING_VALUE);
-        const bool has_request =
-            step_is_request(task->call_type) ||
-            (task->compensation != NULL && step_is_request(task->compensation->type));
+struct acceptance_search {
+    struct bytes document;
+    const struct task *const *tasks;
+    enum run_acceptance wanted;
+    bool *is_used; /* as for acceptances_check; NULL: none is marked */
+};
 
-        if (has_request && acceptance.size > 0 && covers(compile->document, acceptance))
-            is_used[acceptance.data - compile->document.data] = true;
+static bool source_accepts(const struct acceptance_search *search, struct bytes source)
+{
+    const struct bytes acceptance =
+        value_map_part(acceptances_of(source), bytes_string(run_acceptance_name(search->wanted)));
+
+    if (search->is_used != NULL && acceptance.size > 0 && covers(search->document, acceptance))
+        search->is_used[acceptance.data - search->document.data] = true;
+    return is_explanation(acceptance);
+}
+
+static bool is_remote(struct bytes call)
+{
+    const struct bytes name = value_map_string(call, BYTES_LITERAL("call"));
+
+    return name.size > 0 && (memchr(name.data, '@', name.size) != NULL ||
+                             memmem(name.data, name.size, "://", 3) != NULL);
+}
+
+/* A reusable task that is a single call has no task of its own. */
+static bool callee_accepts(const struct acceptance_search *search, struct bytes call)
+{
+    enum { CALLS_MAX = 8 }; /* a reusable task can name itself */
+    const struct bytes functions = value_map_part(
+        value_map_part(search->document, BYTES_LITERAL("use")), BYTES_LITERAL("functions"));
+    bool accepts = false;
+
+    for (size_t i = 0; i < CALLS_MAX && call.size > 0; i++) {
+        if (is_remote(call))
+            accepts |=
+                source_accepts(search, value_map_part(search->document, BYTES_LITERAL("document")));
+        call = value_map_part(functions, value_map_string(call, BYTES_LITERAL("call")));
+        accepts |= source_accepts(search, call);
+    }
+    return accepts;
+}
+
+static bool acceptance_search_run(const struct acceptance_search *search, const struct task *task)
+{
+    const struct bytes header = value_map_part(search->document, BYTES_LITERAL("document"));
+    const struct bytes options = value_map_part(
+        value_map_part(task->source, BYTES_LITERAL("metadata")), BYTES_LITERAL("pawl"));
+    if (task->index == 0)
+        return source_accepts(search, header);
+
+    bool accepts = source_accepts(search, task->source);
+    if (task->call_type.size > 0)
+        accepts |= callee_accepts(search, task->source);
+    accepts |= callee_accepts(search, value_map_part(options, BYTES_LITERAL("compensate")));
+
+    /* The author cannot edit a remote function, so the document can accept its warnings. */
+    for (uint32_t i = task->owner; i != 0; i = search->tasks[i]->owner)
+        if (is_remote(search->tasks[i]->source))
+            accepts |= source_accepts(search, header);
+    return accepts;
+}
+
+bool task_accepts(const struct definition *definition, const struct task *task,
+                  enum run_acceptance acceptance)
+{
+    const struct acceptance_search search = {.document = definition->value,
+                                             .tasks = (const struct task *const *)definition->tasks,
+                                             .wanted = acceptance};
+
+    return acceptance_search_run(&search, task);
+}
+
+static bool may_warn(enum run_acceptance acceptance, struct bytes type, const struct template *with)
+{
+    if (acceptance == ACCEPT_MISSING_VALUE)
+        return step_is_connector(type);
+
+    const struct template *path =
+        template_member(with, bytes_equal(type, BYTES_LITERAL("http")) ? BYTES_LITERAL("endpoint")
+                                                                       : BYTES_LITERAL("path"));
+    return step_is_request(type) && path != NULL && path->kind != TEMPLATE_VALUE;
+}
+
+/* Lint cannot tell whether a run will warn, so it only asks whether a run can. */
+static void run_acceptances_mark(const struct compile *compile, bool *is_used)
+{
+    struct acceptance_search search = {.document = compile->document,
+                                       .tasks = (const struct task *const *)compile->tasks,
+                                       .is_used = is_used};
+
+    for (search.wanted = ACCEPT_MISSING_VALUE; search.wanted <= ACCEPT_UNESCAPED_TEXT;
+         search.wanted++)
+        for (uint32_t i = 1; i < compile->task_count; i++) {
+            const struct task *task = compile->tasks[i];
+            const struct compensation_spec *undo = task->compensation;
+            if ((step_is_connector(task->call_type) &&
+                 may_warn(search.wanted, task->call_type, task->spec)) ||
+                (undo != NULL && may_warn(search.wanted, undo->type, undo->with)))
+                (void)acceptance_search_run(&search, task);
+        }
+
+    search.wanted = ACCEPT_STRING_ORDER;
+    for (size_t i = 0; i < compile->site_count; i++) {
+        const struct expression_site *site = &compile->sites[i];
+        if (expression_needs_numbers(site->expression))
+            (void)acceptance_search_run(&search,
+                                        site->task != NULL ? site->task : compile->tasks[0]);
     }
 }
 
@@ -220,7 +319,7 @@ enum pawl_error acceptances_apply(struct compile *compile)
             findings->finding[kept++] = finding;
     }
     findings->count = kept;
-    request_acceptances_mark(compile, is_used);
+    run_acceptances_mark(compile, is_used);
 
     for (size_t i = 0; i < owners.count; i++) {
         TRY(settings_check(compile, settings_of(owners.source[i])));

@@ -13,7 +13,12 @@
  * or matches nothing. Call it after all other checks. Returns PAWL_OK or PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error acceptances_apply(struct compile *compile);
 
-/* Returns whether the task accepts the connector's warning `missing-value`. */
-bool task_accepts_missing_values(const struct task *task);
+/* The warnings that a run gives. Lint gives the last two as well, where it can tell. */
+enum run_acceptance { ACCEPT_MISSING_VALUE, ACCEPT_UNESCAPED_TEXT, ACCEPT_STRING_ORDER };
+
+const char *run_acceptance_name(enum run_acceptance acceptance);
+/* Returns whether the task, or a reusable task that it calls as its step, accepts the warning. */
+bool task_accepts(const struct definition *definition, const struct task *task,
+                  enum run_acceptance acceptance);
 
 #endif

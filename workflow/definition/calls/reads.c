@@ -56,3 +56,48 @@ bool step_is_request(struct bytes type)
     return bytes_have_prefix(type, BYTES_LITERAL("api.")) ||
            bytes_equal(type, BYTES_LITERAL("http")) || bytes_equal(type, BYTES_LITERAL("openapi"));
 }
+
+static const struct connector_type {
+    struct bytes type;       /* with a final dot, a prefix */
+    const char *required[2]; /* one of these; none: the type suffices */
+} connector_types[] = {
+    {BYTES_INITIAL("api."), {"method", "operation"}},
+    {BYTES_INITIAL("container"), {NULL}},
+    {BYTES_INITIAL("http"), {NULL}},
+    {BYTES_INITIAL("mail."), {"subject"}},
+    {BYTES_INITIAL("mcp"), {NULL}},
+    {BYTES_INITIAL("openapi"), {NULL}},
+    {BYTES_INITIAL("pawl.file.write"), {NULL}},
+    {BYTES_INITIAL("script"), {NULL}},
+    {BYTES_INITIAL("shell"), {NULL}},
+    {BYTES_INITIAL("sql."), {"statements"}},
+};
+
+static const struct connector_type *connector_type_find(struct bytes type)
+{
+    for (size_t i = 0; type.size > 0 && i < sizeof connector_types / sizeof *connector_types; i++) {
+        const struct bytes wanted = connector_types[i].type;
+        if (wanted.data[0] == type.data[0] &&
+            (wanted.data[wanted.size - 1] == '.' ? bytes_have_prefix(type, wanted)
+                                                 : bytes_equal(type, wanted)))
+            return &connector_types[i];
+    }
+    return NULL;
+}
+
+bool step_is_connector(struct bytes type)
+{
+    return connector_type_find(type) != NULL;
+}
+
+bool step_is_for_connector(struct bytes type, struct bytes arguments)
+{
+    const struct connector_type *found = connector_type_find(type);
+    if (found == NULL)
+        return false;
+
+    for (size_t i = 0; i < 2 && found->required[i] != NULL; i++)
+        if (value_map_part(arguments, bytes_string(found->required[i])).size > 0)
+            return true;
+    return found->required[0] == NULL;
+}

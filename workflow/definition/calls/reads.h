@@ -11,4 +11,10 @@ bool step_is_read(struct bytes type, struct bytes arguments);
 /* Returns whether steps of this type send an HTTP request that their arguments describe. */
 bool step_is_request(struct bytes type);
 
+/* Returns whether one of pawl's connectors can serve steps of this type. */
+bool step_is_connector(struct bytes type);
+/* A user's worker can serve a type such as `mail.send`, so this also looks for an argument that the
+ * connector requires. */
+bool step_is_for_connector(struct bytes type, struct bytes arguments);
+
 #endif

@@ -42,6 +42,18 @@ bool uri_is_member(struct bytes expression)
            memcmp(expression.data, MEMBER_START, strlen(MEMBER_START)) == 0;
 }
 
+struct bytes uri_member_name(struct bytes expression)
+{
+    const size_t begin = strlen(MEMBER_START "\"");
+    size_t end = begin;
+    if (!uri_is_member(expression))
+        return bytes_of(NULL, 0);
+
+    while (end < expression.size && expression.data[end] != '"')
+        end++;
+    return bytes_of(expression.data + begin, end - begin);
+}
+
 /* The member as an expression, in the place of `{name}`. */
 static void member_add(struct buffer *out, struct bytes name)
 {

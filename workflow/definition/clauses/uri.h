@@ -14,5 +14,7 @@ MUST_USE enum pawl_error compile_uri(struct compile *compile, struct bytes node,
                                      enum expression_place place, struct template *out);
 /* True for the trimmed text of an expression that was generated for a `{name}`. */
 bool uri_is_member(struct bytes expression);
+/* Returns the name between those braces, or an empty view. */
+struct bytes uri_member_name(struct bytes expression);
 
 #endif

@@ -51,6 +51,8 @@ bool datum_compare(struct work *work, struct datum a, struct datum b, int *order
     if (!work_charge_elements(work, 1))
         return false;
     if (rank(a) != rank(b)) {
+        if (is_numeric_string_with_number(&a, &b))
+            work->numeric_string = NUMERIC_STRING_ORDERED;
         *order_out = rank(a) < rank(b) ? -1 : 1;
         return true;
     }
@@ -98,9 +100,11 @@ bool datum_equal(struct work *work, struct datum a, struct datum b, bool *is_equ
         return !*is_equal_out ||
                (work_charge_elements(work, 1) && equal_objects(work, a, b, is_equal_out));
     }
+    const enum numeric_string_use before = work->numeric_string;
     int order;
     if (!datum_compare(work, a, b, &order))
         return false;
+    work->numeric_string = before; /* a test for equality orders nothing */
     *is_equal_out = order == 0;
     return true;
 }

@@ -13,6 +13,7 @@
 #include "proto/base/arena.h"
 #include "proto/base/error.h"
 #include "workflow/expression/data/datum.h"
+#include "workflow/expression/data/numeric_string.h"
 
 enum {
     WORK_ELEMENTS_PER_UNIT = 4,
@@ -32,6 +33,7 @@ struct work {
     uint64_t now_us;
     struct zone_uses *zones;
     enum pawl_error failure;
+    enum numeric_string_use numeric_string;
     const char *limit;      /* which limit was passed, for people */
     const char *limit_unit; /* of limit_max; NULL: the limit has no number */
     size_t limit_max;

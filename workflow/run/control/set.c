@@ -128,10 +128,10 @@ static enum pawl_error data_put(struct decide *decide, struct run *run, struct d
         return wf_input_put(decide, run, wf_token_top(data->token), value);
     struct step_row *changed = data->step != NULL ? data->step : data->undone;
     if (changed != NULL) /* no expression has computed these arguments */
-        changed->empty_segment = EMPTY_SEGMENT_NONE;
+        step_forget_argument_check(changed);
     if (data->step != NULL)
         return wf_step_give(decide, run, value, data->step);
-    data->undo.arguments = value;
+    undo_arguments_set(&data->undo, value);
     data->undo.error = bytes_of(NULL, 0);
     if (data->undone != NULL)
         TRY(wf_step_give(decide, run, value, data->undone));

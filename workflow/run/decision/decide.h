@@ -12,6 +12,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/zones.h"
 #include "workflow/definition/read/problem.h"
+#include "workflow/expression/data/numeric_string.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/rows/state.h"
@@ -72,12 +73,13 @@ struct decide {
     const struct descendants *descendants; /* of the run that it deletes; NULL: there are none */
     struct succession *successions;        /* runs to start after the command; NULL: none */
     struct fault fault;
-    struct zone_uses zones;   /* by the expressions of the decision */
-    struct bytes finished_by; /* the credential that finishes a step by its key */
-    data_checker check_data;  /* set for the commands that can migrate */
-    bool is_step_ruled_out;   /* the reported failure has ended the last attempt in doubt */
-    bool is_turn_rejected;    /* the report is decided again, without its turn */
-    struct bytes turn_error;  /* why that turn is invalid; empty: it is only stale */
+    struct zone_uses zones;                 /* by the expressions of the decision */
+    enum numeric_string_use numeric_string; /* by the newest of them */
+    struct bytes finished_by;               /* the credential that finishes a step by its key */
+    data_checker check_data;                /* set for the commands that can migrate */
+    bool is_step_ruled_out;  /* the reported failure has ended the last attempt in doubt */
+    bool is_turn_rejected;   /* the report is decided again, without its turn */
+    struct bytes turn_error; /* why that turn is invalid; empty: it is only stale */
 };
 
 /* Blames the run for a defect from here on. */

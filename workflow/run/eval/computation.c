@@ -68,6 +68,7 @@ static enum pawl_error expression_run(struct computation *computation,
                                                .variables = variables,
                                                .now_us = computation->now_us,
                                                .zones = &computation->zones,
+                                               .numeric_string = &computation->numeric_string,
                                                .fuel = means->fuel,
                                                .arena = means->arena,
                                                .arena_bytes_max = HEAVY_ARENA_MAX};

@@ -3,14 +3,18 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/calls/reads.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/problem.h"
+#include "workflow/expression/joins.h"
 #include "workflow/expression/reads.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/value_cache.h"
+#include "workflow/run/warnings/flaws.h"
+#include "workflow/run/warnings/warning.h"
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
@@ -312,30 +316,79 @@ static enum pawl_error series_open(struct decide *decide, struct run *run)
     return PAWL_OK;
 }
 
+static enum pawl_error series_input_get(struct decide *decide, struct run *run,
+                                        const struct place *place,
+                                        const struct expression *expression,
+                                        struct series_value *input_out)
+{
+    *input_out = (struct series_value){.bytes = place->dot};
+    if (place->dot.data != NULL)
+        return PAWL_OK;
+    if (!wf_value_is_lazy(run, place->dot_number) || expression_reads_input(expression))
+        return wf_value_peek(decide, run, place->dot_number, input_out);
+
+    input_out->bytes = value_null;
+    return PAWL_OK;
+}
+
 /* Like wf_light_get, as part of the run's series. */
 static enum pawl_error series_get(struct decide *decide, struct run *run, const struct place *place,
                                   const struct evaluation *asked, struct series_value *value_out,
                                   struct pawl_diag *diag)
 {
-    struct series_value input = {.bytes = place->dot};
+    struct series_value input;
     TRY(series_open(decide, run));
-    if (place->dot.data == NULL && wf_value_is_lazy(run, place->dot_number) &&
-        !expression_reads_input(asked->expression))
-        input.bytes = value_null;
-    else if (place->dot.data == NULL)
-        TRY(wf_value_peek(decide, run, place->dot_number, &input));
+    TRY(series_input_get(decide, run, place, asked->expression, &input));
     const uint64_t given = fuel_left(decide);
     uint64_t fuel = given;
     const struct expression_context context = {.variables = asked->variables,
                                                .now_us = decide->begun_us,
                                                .fuel = &fuel,
-                                               .arena = decide->arena, .zones = &decide->zones};
+                                               .arena = decide->arena,
+                                               .zones = &decide->zones,
+                                               .numeric_string = &decide->numeric_string};
     if (wf_heavy_is_next(decide))
         return PAWL_E_LIMIT;
     const enum pawl_error error = expression_series_evaluate(run->series, asked->expression,
                                                              &context, input, value_out, diag);
     decide->fuel_spent += given - fuel;
     return error;
+}
+
+/* Warns of a numeric string that the newest evaluation has taken for a number. */
+static enum pawl_error numeric_string_warn(struct decide *decide, struct run *run,
+                                           const struct place *place,
+                                           const struct expression *expression)
+{
+    if (place->frame == NULL) /* not an expression of a task */
+        return PAWL_OK;
+
+    const struct bytes text = wf_expression_name(decide, expression);
+    const struct bytes message = wf_text(
+        decide, "'%.*s' %s; convert the string with tonumber", TEXT_OF(text),
+        decide->numeric_string == NUMERIC_STRING_ORDERED
+            ? "orders a numeric string against a number, and every string is greater"
+            : "multiplies a numeric string, which repeats its text");
+    return wf_warn(decide, run, wf_run_task(run, place->frame), ACCEPT_STRING_ORDER, message, NULL);
+}
+
+/* `spent` is the fuel of the evaluation. This work is bounded by it, and is not counted, so that
+ * observing changes no outcome. */
+static enum pawl_error joins_observe(struct decide *decide, struct run *run,
+                                     const struct place *place, const struct bytes *variables,
+                                     struct evaluated evaluated, uint64_t spent)
+{
+    enum { FUEL_MIN = 256 };
+    uint64_t fuel = FUEL_MIN + (spent < EXPRESSION_FUEL / 3 ? 3 * spent : EXPRESSION_FUEL);
+    const struct expression_context context = {.variables = variables,
+                                               .now_us = decide->begun_us,
+                                               .fuel = &fuel,
+                                               .arena = decide->arena,
+                                               .zones = &decide->zones};
+
+    TRY(series_input_get(decide, run, place, evaluated.expression, &evaluated.input));
+    expression_observe_joins(&evaluated, &context, place->joins);
+    return PAWL_OK;
 }
 
 static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run,
@@ -349,7 +402,9 @@ static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run
     struct evaluation asked = {
         .expression = expression, .input = place->dot, .variables = variables};
     struct pawl_diag diag;
+    const uint64_t fuel_before = decide->fuel_spent;
     value_out->deferred = NULL;
+    decide->numeric_string = NUMERIC_STRING_UNUSED;
     enum pawl_error error =
         is_large ? series_get(decide, run, place, &asked, value_out, &diag)
                  : wf_light_get(decide, &asked, fuel_left(decide), &value_out->bytes, &diag);
@@ -360,7 +415,17 @@ static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run
     }
     if (error == PAWL_E_EXPRESSION)
         return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
-    return error;
+    TRY(error);
+
+    if (decide->numeric_string != NUMERIC_STRING_UNUSED)
+        TRY(numeric_string_warn(decide, run, place, expression));
+    if (place->joins == NULL)
+        return PAWL_OK;
+
+    const struct evaluated evaluated = {
+        .expression = expression, .series = is_large ? run->series : NULL, .result = *value_out};
+    return joins_observe(decide, run, place, variables, evaluated,
+                         decide->fuel_spent - fuel_before);
 }
 
 static inline enum pawl_error evaluate(struct decide *decide, struct run *run,
@@ -420,6 +485,12 @@ static enum pawl_error part_check(struct decide *decide, const struct buffer *ou
                     VALUE_BYTES_MAX);
 }
 
+static void part_observe(const struct place *place, enum part_origin origin, struct bytes text)
+{
+    if (place->joins != NULL)
+        place->joins->note(place->joins, &(struct joined_part){.origin = origin, .text = text});
+}
+
 static enum pawl_error render_text(struct decide *decide, struct run *run,
                                    const struct place *place, const struct template *template,
                                    struct buffer *out)
@@ -430,8 +501,11 @@ static enum pawl_error render_text(struct decide *decide, struct run *run,
         const struct template *part = &template->parts[i];
         if (part->kind == TEMPLATE_VALUE) {
             buffer_append(out, part->value.data, part->value.size);
+            part_observe(place, PART_LITERAL, part->value);
             continue;
         }
+        if (place->joins != NULL)
+            place->joins->is_in_text = true;
         TRY(evaluate(decide, run, place, part->expression, &value));
         TRY(text_add(decide, run, out, value));
         TRY(part_check(decide, out, begin));
@@ -443,6 +517,25 @@ static enum pawl_error render_text(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
+/* Renders one part of a map or an array, and tells the observer which. The elements of an array
+ * with secrets are the parts of one string. */
+static enum pawl_error render_observed(struct decide *decide, struct run *run,
+                                       const struct place *place, const struct template *template,
+                                       size_t index, struct buffer *out)
+{
+    const struct template *part = &template->parts[index];
+    if (template->has_secret && part->kind == TEMPLATE_VALUE)
+        part_observe(place, PART_VALUE, PART_OPAQUE);
+    if (template->has_secret || part->kind == TEMPLATE_VALUE)
+        return render(decide, run, place, part, out);
+
+    place->joins->enter(place->joins,
+                        template->kind == TEMPLATE_MAP ? template->keys[index] : bytes_of(NULL, 0));
+    TRY(render(decide, run, place, part, out));
+    place->joins->leave(place->joins);
+    return PAWL_OK;
+}
+
 static enum pawl_error render_parts(struct decide *decide, struct run *run,
                                     const struct place *place, const struct template *template,
                                     struct buffer *out)
@@ -451,7 +544,8 @@ static enum pawl_error render_parts(struct decide *decide, struct run *run,
     for (size_t i = 0; i < template->count; i++) {
         if (template->kind == TEMPLATE_MAP)
             pack_string(out, template->keys[i]);
-        TRY(render(decide, run, place, &template->parts[i], out));
+        TRY(place->joins != NULL ? render_observed(decide, run, place, template, i, out)
+                                 : render(decide, run, place, &template->parts[i], out));
         TRY(part_check(decide, out, begin));
     }
     return PAWL_OK;
@@ -462,7 +556,9 @@ static enum pawl_error render_within(struct decide *decide, struct run *run,
                                      struct buffer *out)
 {
     struct place inner = *place;
-    TRY(wf_render(decide, run, place, &template->parts[0], &inner.dot));
+    struct place outer = *place;
+    outer.joins = NULL; /* its value is the input of the arguments, not a part of them */
+    TRY(wf_render(decide, run, &outer, &template->parts[0], &inner.dot));
     return render(decide, run, &inner, &template->parts[1], out);
 }
 
@@ -536,6 +632,25 @@ enum pawl_error wf_render(struct decide *decide, struct run *run, const struct p
         TRY(sum_check(decide, value));
     *value_out = value;
     return PAWL_OK;
+}
+
+enum pawl_error wf_arguments_render(struct decide *decide, struct run *run,
+                                    const struct place *place, struct bytes type,
+                                    const struct template *with, struct bytes *arguments_out,
+                                    struct flaws *flaws_out)
+{
+    const bool is_observed = with->kind != TEMPLATE_VALUE && step_is_connector(type);
+    *flaws_out = (struct flaws){.is_observed = is_observed};
+    if (!is_observed)
+        return wf_render(decide, run, place, with, arguments_out);
+
+    struct place observed = *place;
+    observed.joins = wf_flaw_search_new(decide, type, flaws_out);
+    if (observed.joins == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    TRY(wf_render(decide, run, &observed, with, arguments_out));
+    return wf_flaw_search_error(observed.joins);
 }
 
 /* Builds a map around its large parts without copying them. */

@@ -11,6 +11,8 @@ enum { SERIES_BYTES_MIN = 4096 };
 _Static_assert((int)LAZY_BYTES_MIN >= (int)SERIES_BYTES_MIN,
                "only a series takes a deferred input");
 
+struct join_observer;
+
 /* Where something is evaluated. */
 struct place {
     const struct token *token;
@@ -22,6 +24,7 @@ struct place {
     bool is_inside;                 /* $context is that of the frame's item or branch */
     uint32_t error_slot;            /* variable that holds it; 0: none does */
     const struct bytes *kept; /* by slot: variables of a task that the run has left; may be NULL */
+    struct join_observer *joins; /* sees the parts of what wf_render makes; may be NULL */
 };
 
 MUST_USE enum pawl_error wf_variable_get(struct decide *decide, struct run *run,
@@ -51,6 +54,11 @@ MUST_USE enum pawl_error wf_evaluate_truth(struct decide *decide, struct run *ru
 MUST_USE enum pawl_error wf_render(struct decide *decide, struct run *run,
                                    const struct place *place, const struct template *template,
                                    struct bytes *value_out);
+/* Renders the `with` of a step of that type, and finds the flaws in a connector's arguments. */
+MUST_USE enum pawl_error wf_arguments_render(struct decide *decide, struct run *run,
+                                             const struct place *place, struct bytes type,
+                                             const struct template *with,
+                                             struct bytes *arguments_out, struct flaws *flaws_out);
 /* What fits no schema is a fault. schema: of a task, or empty; what: "input". */
 MUST_USE enum pawl_error wf_schema_hold(struct decide *decide, const struct run *run,
                                         struct bytes schema, struct bytes value, const char *what);

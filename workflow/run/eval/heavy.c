@@ -135,6 +135,7 @@ static enum pawl_error result_take(struct decide *decide, struct bytes *value_ou
     heavy->next = wf_heavy_first(computed->next);
     heavy->count++;
     zone_uses_add(&decide->zones, &computed->zones);
+    decide->numeric_string = computed->numeric_string;
     heavy->bytes += computed->error == PAWL_OK ? (uint32_t)computed->result.size : 0;
     heavy->fuel_spent += (uint32_t)computed->fuel_spent;
     if (computed->error == PAWL_E_NO_MEMORY)

@@ -47,7 +47,8 @@ MUST_USE static inline enum pawl_error wf_light_get(struct decide *decide,
                                                .now_us = decide->begun_us,
                                                .fuel = &fuel,
                                                .arena = decide->arena,
-                                               .zones = &decide->zones};
+                                               .zones = &decide->zones,
+                                               .numeric_string = &decide->numeric_string};
     if (wf_heavy_is_next(decide))
         return PAWL_E_LIMIT;
     const enum pawl_error error =

@@ -20,6 +20,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/request_record.h"
 #include "workflow/run/storage/unknown.h"
+#include "workflow/run/warnings/warning.h"
 
 enum pawl_error wf_tokens_open(struct decide *decide, struct run *run)
 {
@@ -325,12 +326,19 @@ static enum pawl_error request_note(struct decide *decide, struct run *run)
                              &run->changed_fields);
 }
 
+static enum pawl_error history_write(struct decide *decide, struct run *run)
+{
+    if (run->warnings != NULL)
+        TRY(wf_warnings_record(decide, run));
+    return wf_journal_write(decide, run);
+}
+
 enum pawl_error wf_run_tell(struct decide *decide, struct run *run)
 {
     if (run->row.submission.size > 0)
         TRY(request_note(decide, run));
     TRY(status_settle(decide, run));
-    return wf_journal_write(decide, run);
+    return history_write(decide, run);
 }
 
 enum pawl_error wf_run_finish(struct decide *decide, struct run *run)
@@ -345,7 +353,7 @@ enum pawl_error wf_run_finish(struct decide *decide, struct run *run)
     TRY(wf_values_finish(decide, run));
     TRY(status_settle(decide, run));
     TRY(wf_index_move(decide, run->id, &run->row, run->status_before, run->row.status));
-    TRY(wf_journal_write(decide, run));
+    TRY(history_write(decide, run));
     TRY(tokens_finish(decide, run));
     if (run->row.checkpoints.count > 0)
         TRY(wf_checkpoints_sweep(decide, run));

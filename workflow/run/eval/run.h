@@ -43,6 +43,7 @@ struct run {
     size_t undo_count, undo_capacity;
     struct journal_event *events; /* what happened to it in this decision */
     size_t event_count, event_capacity, event_bytes;
+    struct run_warning *warnings;              /* for those events (warnings/warning.h) */
     struct bytes workflow_variable;            /* $workflow, once something has named it */
     const struct task_variable *task_variable; /* $task, as it was named last; NULL: it was not */
     struct expression_series *series; /* of evaluations over large values; NULL: none so far */

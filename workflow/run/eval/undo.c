@@ -214,7 +214,7 @@ bool wf_undo_reads_output(const struct compensation_spec *spec)
 
 static enum pawl_error arguments_render(struct decide *decide, struct run *run,
                                         const struct token *token, struct bytes output,
-                                        struct bytes *arguments_out)
+                                        struct undo_row *undo)
 {
     const struct task_frame *frame = wf_token_top(token);
     const struct compensation_spec *spec = wf_run_task(run, frame)->compensation;
@@ -223,19 +223,24 @@ static enum pawl_error arguments_render(struct decide *decide, struct run *run,
         return wf_fault(decide, PROBLEM_RUNTIME, "the result was too large or invalid");
     TRY(wf_place_of_input(decide, run, token, frame, &place));
     place.output = output;
-    return spec->with != NULL ? wf_render(decide, run, &place, spec->with, arguments_out) : PAWL_OK;
+    if (spec->with == NULL)
+        return PAWL_OK;
+    if (decide->context->level < LEVEL_CHECKED_VALUES) /* its row has no flaws yet */
+        return wf_render(decide, run, &place, spec->with, &undo->arguments);
+    return wf_arguments_render(decide, run, &place, spec->type, spec->with, &undo->arguments,
+                               &undo->flaws);
 }
 
 enum pawl_error wf_undo_compute(struct decide *decide, struct run *run, const struct token *token,
                                 struct bytes output, struct undo_row *undo)
 {
     undo->type = wf_run_task(run, wf_token_top(token))->compensation->type;
-    undo->arguments = value_empty_map;
+    undo_arguments_set(undo, value_empty_map);
     undo->error = bytes_of(NULL, 0);
-    const enum pawl_error error = arguments_render(decide, run, token, output, &undo->arguments);
+    const enum pawl_error error = arguments_render(decide, run, token, output, undo);
     if (error != PAWL_E_EXPRESSION)
         return error;
-    undo->arguments = value_empty_map;
+    undo_arguments_set(undo, value_empty_map);
     undo->error = problem_reason(&decide->fault.problem);
     return PAWL_OK;
 }
@@ -308,7 +313,7 @@ enum pawl_error wf_undo_capture_undecided(struct decide *decide, struct run *run
         TRY(wf_undo_variables_keep(decide, run, token, undo));
     }
     if (decide->changes.bytes + undo->arguments.size > DECISION_BYTES_MAX / 2) {
-        undo->arguments = value_empty_map;
+        undo_arguments_set(undo, value_empty_map);
         undo->error = BYTES_LITERAL("those of the interrupted steps are too large together");
     }
     TRY(undo_add(decide, run, token, undo));

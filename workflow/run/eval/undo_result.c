@@ -171,7 +171,7 @@ enum pawl_error wf_undo_result_apply(struct decide *decide, struct run *run,
         TRY(function_result(decide, run, task, &result));
     TRY(output_transform(decide, run, task, undo->variables, &result));
 
-    undo->arguments = value_empty_map;
+    undo_arguments_set(undo, value_empty_map);
     if (spec->with != NULL)
         TRY(render(decide, run, undo->variables, (struct place){.output = result}, spec->with,
                    &undo->arguments));

@@ -11,6 +11,8 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
+#include "workflow/definition/calls/reads.h"
+#include "workflow/run/arguments/argument_check.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/decision/journal.h"
@@ -20,7 +22,6 @@
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
-#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
@@ -148,12 +149,14 @@ static const struct pending_undo *undo_choose(const struct run *run, const struc
 static enum pawl_error arguments_give(struct decide *decide, struct run *run,
                                       const struct undo_row *undo, struct step_row *step)
 {
-    step->empty_segment = EMPTY_SEGMENT_NONE;
-    for (size_t i = run->undo_count; step_is_request(step->type) && i-- > 0;) {
+    step_forget_argument_check(step);
+    for (size_t i = run->undo_count; step_is_connector(step->type) && i-- > 0;) {
         const struct task *task = run->definition->tasks[run->undos[i].task];
         if (task->compensation == NULL || !bytes_equal(task->pointer, undo->pointer))
             continue;
-        TRY(wf_empty_segment_find(decide, task, task->compensation->with, undo->arguments, step));
+        const struct computed_arguments computed = {task, task->compensation->with, undo->arguments,
+                                                    undo->flaws};
+        TRY(wf_arguments_check(decide, run, computed, step));
         break;
     }
     return wf_step_give(decide, run, undo->arguments, step);

@@ -97,7 +97,7 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
     /* Else the definition does not say it, or nobody knows which of them it is of. */
     if ((run->row.past_versions.count | run->row.code.count) == 0 && !step->is_child)
         over.pointer = over.type = bytes_of(NULL, 0);
-    over.arguments = over.items = over.output_filter = bytes_of(NULL, 0);
+    over.arguments = over.items = over.output_filter = over.argument_notes = bytes_of(NULL, 0);
     over.arguments_value = 0;
     over.has_row = false;
     over.name = (struct task_name){.task = 0};
@@ -173,6 +173,9 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
     TRY(wf_idempotency_key(arena, run, step, &handout.idempotency_key));
     if (step->output_filter.size > 0 &&
         !text_copy(arena, step->output_filter, &handout.output_filter))
+        return PAWL_E_NO_MEMORY;
+    if (step->argument_notes.size > 0 &&
+        !text_copy(arena, step->argument_notes, &handout.argument_notes))
         return PAWL_E_NO_MEMORY;
     if (row->baggage.size > 0 && !text_copy(arena, row->baggage, &handout.baggage))
         return PAWL_E_NO_MEMORY;
@@ -555,7 +558,7 @@ static enum pawl_error corrected_give(struct decide *decide, struct run *run,
     const struct bytes computed = arguments;
     TRY(wf_correct_arguments(decide, run, token, &arguments));
     if (!bytes_equal(arguments, computed))
-        step->empty_segment = EMPTY_SEGMENT_NONE;
+        step_forget_argument_check(step);
     return wf_step_give(decide, run, arguments, step);
 }
 

@@ -1,15 +1,10 @@
-/* What a connector cannot see in the arguments of an HTTP request. The engine only passes these
- * facts on with the assignment; the connector decides what follows from them. */
+/* A connector cannot see that a `try` repeats a request. The engine only passes that fact on with
+ * the assignment; the connector decides what follows from it. */
 #ifndef PAWL_WORKFLOW_RUN_RECOVERY_HTTP_STEP_H
 #define PAWL_WORKFLOW_RUN_RECOVERY_HTTP_STEP_H
 
 #include "workflow/definition/calls/reads.h"
 #include "workflow/run/eval/run.h"
-
-/* Sets `empty_segment`, by comparing the arguments with their template, which may be NULL. */
-MUST_USE enum pawl_error wf_empty_segment_find(struct decide *decide, const struct task *task,
-                                               const struct template *with, struct bytes arguments,
-                                               struct step_row *step);
 
 /* Remembers that the token's step has completed without a key, if a `try` can repeat it. */
 MUST_USE enum pawl_error wf_keyless_remember(struct decide *decide, const struct run *run,

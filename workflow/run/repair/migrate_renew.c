@@ -38,7 +38,7 @@ static enum pawl_error step_renew(struct decide *decide, struct run *run, struct
         return reject(decide, BYTES_LITERAL("queued"),
                       BYTES_LITERAL("one of them is queued under another step type; let it "
                                     "finish or fail, or skip it"));
-    step->empty_segment = EMPTY_SEGMENT_NONE;
+    step_forget_argument_check(step);
     TRY(wf_step_give(decide, run, undo->arguments, step));
 
     struct queues queues;
@@ -58,7 +58,7 @@ static enum pawl_error compensation_renew(struct decide *decide, struct run *run
 
     TRY(wf_undo_get(decide, run, number, &undo));
     undo.type = value_map_string(renewed, BYTES_LITERAL("type"));
-    undo.arguments = value_map_part(renewed, BYTES_LITERAL("arguments"));
+    undo_arguments_set(&undo, value_map_part(renewed, BYTES_LITERAL("arguments")));
     undo.error = bytes_of(NULL, 0);
     undo.is_renewed = true;
     TRY(wf_undo_put(decide, run, number, &undo));

@@ -4,9 +4,9 @@
 #include "proto/value/counted.h"
 #include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/run/arguments/argument_check.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
-#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 
@@ -157,12 +157,12 @@ static enum pawl_error arguments_find(struct decide *decide, struct run *run,
     TRY(wf_variables_compare(decide, run, place, with, *context, arguments_out));
 
     /* A path that an operator sets is not checked for a missing value, so none is offered. */
-    step.empty_segment = EMPTY_SEGMENT_NONE;
-    if (arguments_out->size > 0 && value_kind_of(*arguments_out) == VALUE_MAP &&
-        step_is_request(step.type))
-        TRY(wf_empty_segment_find(decide, wf_run_task(run, place.frame), with, *arguments_out,
-                                  &step));
-    if (step.empty_segment != EMPTY_SEGMENT_NONE && step.empty_segment != EMPTY_SEGMENT_ACCEPTED)
+    const struct computed_arguments computed = {
+        .task = wf_run_task(run, place.frame), .with = with, .value = *arguments_out};
+    bool is_lacking = false;
+    if (arguments_out->size > 0 && value_kind_of(*arguments_out) == VALUE_MAP)
+        TRY(wf_arguments_lack_value(decide, run, computed, step.type, &is_lacking));
+    if (is_lacking)
         *arguments_out = value_null;
     return PAWL_OK;
 }

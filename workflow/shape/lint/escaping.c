@@ -15,9 +15,15 @@ static const struct argument {
 } arguments[] = {
     {"http", "method", "endpoint", SYNTAX_URL},
     {"http", "method", "body", SYNTAX_UNDECIDED},
+    {"http", "method", "query", SYNTAX_UNDECIDED},
+    {"http", "method", "headers", SYNTAX_UNDECIDED},
     {"api.", "method", "path", SYNTAX_URL},
+    {"api.", "method", "query", SYNTAX_UNDECIDED},
+    {"api.", "method", "headers", SYNTAX_UNDECIDED},
     {"api.", "method", "body", SYNTAX_UNDECIDED},
     {"api.", "operation", "body", SYNTAX_UNDECIDED},
+    {"api.", "operation", "parameters", SYNTAX_UNDECIDED},
+    {"openapi", "operationId", "parameters", SYNTAX_UNDECIDED},
     {"mcp", "method", "parameters", SYNTAX_JSON},
     {"mail.", "subject", "html", SYNTAX_MARKUP},
     {"pawl.file.write", "name", "text", SYNTAX_UNDECIDED},
@@ -87,7 +93,7 @@ static struct bytes content_type_of(const struct template *with)
 
 static enum syntax syntax_of(const struct argument *argument, const struct template *with)
 {
-    if (argument->syntax != SYNTAX_UNDECIDED)
+    if (argument->syntax != SYNTAX_UNDECIDED || strcmp(argument->name, "body") != 0)
         return argument->syntax;
 
     const struct bytes type = content_type_of(with);
@@ -98,14 +104,17 @@ static enum syntax syntax_of(const struct argument *argument, const struct templ
     return bytes_have_prefix(type, BYTES_LITERAL("text/plain")) ? SYNTAX_NONE : SYNTAX_UNDECIDED;
 }
 
-static enum pawl_error argument_check(struct check *check, const struct argument *argument,
-                                      const struct template *with)
+/* The connector encodes a map or an array, but a string inside one can itself be markup or JSON. */
+static enum pawl_error template_check(struct check *check, const struct argument *argument,
+                                      const struct template *text, enum syntax syntax)
 {
-    const struct template *text = template_member(with, bytes_string(argument->name));
-    if (text != NULL && text->kind == TEMPLATE_MAP && argument->syntax == SYNTAX_URL)
-        text = template_member(text, BYTES_LITERAL("uri"));
-    if (text == NULL || text->kind == TEMPLATE_VALUE || text->kind == TEMPLATE_MAP)
+    if (text == NULL || text->kind == TEMPLATE_VALUE)
         return PAWL_OK;
+    if (text->kind == TEMPLATE_MAP || (text->kind == TEMPLATE_ARRAY && !text->has_secret)) {
+        for (size_t i = 0; i < text->count; i++)
+            TRY(template_check(check, argument, &text->parts[i], SYNTAX_UNDECIDED));
+        return PAWL_OK;
+    }
 
     if (check->shapes == NULL && !check->flow->shapes->is_exhausted)
         check->shapes = node_shapes_record(check->flow);
@@ -113,10 +122,20 @@ static enum pawl_error argument_check(struct check *check, const struct argument
         return PAWL_OK;
 
     struct insertions found;
-    insertions_find(check->shapes, text, syntax_of(argument, with), &found);
+    insertions_find(check->shapes, text, syntax, &found);
     for (size_t i = 0; i < found.count; i++)
         TRY(insertion_warn(check->compile, argument, &found.at[i]));
     return PAWL_OK;
+}
+
+static enum pawl_error argument_check(struct check *check, const struct argument *argument,
+                                      const struct template *with)
+{
+    const struct template *text = template_member(with, bytes_string(argument->name));
+    if (text != NULL && text->kind == TEMPLATE_MAP && argument->syntax == SYNTAX_URL)
+        text = template_member(text, BYTES_LITERAL("uri"));
+
+    return template_check(check, argument, text, syntax_of(argument, with));
 }
 
 static enum pawl_error call_check(struct check *check, struct bytes type,

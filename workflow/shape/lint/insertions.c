@@ -123,6 +123,7 @@ struct search {
     struct progress progress;
     struct insertions *found;
     uint32_t depth, visit_count;
+    uint32_t setter_depth;
 };
 
 static void pending_report(struct search *search)
@@ -144,8 +145,12 @@ static void literal_pass(struct search *search, struct bytes text)
 
 static void value_pass(struct search *search, const struct node *value, unsigned safety)
 {
+    const bool is_in_path = search->progress.position.region == REGION_PATH;
     const enum syntax needed = syntax_pass_value(&search->progress.position);
     if (needed == SYNTAX_NONE || (safety & 1U << needed) != 0)
+        return;
+    /* Nearly all values in a path are IDs, so the run checks those that the call itself joins. */
+    if (is_in_path && search->setter_depth == 0)
         return;
 
     assert(value != NULL && search->expression != NULL);
@@ -252,10 +257,26 @@ static void branches_follow(struct search *search, struct source source)
         search->progress.pending = other;
 }
 
+/* Each member of an object or an array is a text of its own. */
+static void members_follow(struct search *search, struct source source)
+{
+    const struct progress outer = search->progress;
+    const uint32_t stride = source.node->kind == NODE_OBJECT ? 2 : 1; /* keys come in between */
+    source.is_joined = false;
+
+    for (uint32_t i = stride - 1; i < source.node->count; i += stride) {
+        search->progress = (struct progress){.position.syntax = SYNTAX_UNDECIDED};
+        child_follow(search, source, i);
+    }
+
+    search->progress = outer;
+    value_pass(search, NULL, SAFE_EVERYWHERE);
+}
+
 static void list_follow(struct search *search, struct source source)
 {
     if (!source.is_joined)
-        value_pass(search, NULL, SAFE_EVERYWHERE);
+        members_follow(search, source);
 
     for (uint32_t i = 0; source.is_joined && i < source.node->count; i++)
         child_follow(search, source, i);
@@ -337,12 +358,17 @@ static void data_follow(struct search *search, struct source source)
                          shape->schema.size == 0 && shape->origin != 0;
 
     const struct template *setter = is_made ? setter_find(search, source.node, shape) : NULL;
-    if (setter != NULL && source.safety == SAFE_NOWHERE)
+    if (setter != NULL && source.safety == SAFE_NOWHERE) {
+        /* The run sees a value after a literal, but cannot look into a path that is set whole. */
+        const bool is_hidden = search->progress.position.region != REGION_PATH;
+        search->setter_depth += is_hidden;
         template_follow(search, setter);
-    else if (is_made || is_set_by_engine(source.node))
+        search->setter_depth -= is_hidden;
+    } else if (is_made || is_set_by_engine(source.node)) {
         value_pass(search, NULL, SAFE_EVERYWHERE);
-    else
+    } else {
         value_pass(search, source.node, source.safety);
+    }
 }
 
 /* A lookup such as { eu: "/v2" }[.region] gives the author's own text. */
@@ -380,6 +406,7 @@ static void source_follow(struct search *search, struct source source)
         [NODE_ARRAY] = list_follow,        [NODE_COMMA] = list_follow,
         [NODE_BIND] = binding_follow,      [NODE_VARIABLE] = variable_follow,
         [NODE_FORMAT] = format_follow,     [NODE_NATIVE] = native_follow,
+        [NODE_OBJECT] = members_follow,
     };
     const struct node *node = source.node;
     const struct node_shape *entry = entry_find(search->shapes, node);

@@ -10,12 +10,26 @@ static bool is_letter(uint8_t character)
     return (character | 0x20) >= 'a' && (character | 0x20) <= 'z';
 }
 
-/* Neither "<@ann> has joined" nor "[urgent] Call me" has a syntax. */
-static void syntax_decide(struct syntax_position *position, uint8_t second)
+/* Chat services write a link as <https://example.com|title>, and a mention as <!here>. */
+static bool is_tag(struct bytes rest)
 {
+    size_t end = 0;
+    while (end < rest.size && is_letter(rest.data[end]))
+        end++;
+    if (end > 0)
+        return !bytes_have_prefix(bytes_of(rest.data + end, rest.size - end), BYTES_LITERAL("://"));
+
+    return rest.data[0] == '?' ||
+           (rest.data[0] == '!' && rest.size > 1 && is_among(rest.data[1], "Dd-["));
+}
+
+/* Neither "<@ann> has joined" nor "[urgent] Call me" has a syntax. */
+static void syntax_decide(struct syntax_position *position, struct bytes rest)
+{
+    const uint8_t second = rest.data[0];
     position->syntax = SYNTAX_NONE;
 
-    if (position->last == '<' && (is_letter(second) || is_among(second, "?!"))) {
+    if (position->last == '<' && is_tag(rest)) {
         position->syntax = SYNTAX_MARKUP;
         position->region = REGION_TAG;
     } else if (is_among(position->last, "{[") && is_among(second, "{[\"")) {
@@ -71,7 +85,7 @@ static size_t json_step(struct syntax_position *position, struct bytes rest)
 static size_t syntax_step(struct syntax_position *position, struct bytes rest)
 {
     if (position->syntax == SYNTAX_UNDECIDED && position->has_literal)
-        syntax_decide(position, rest.data[0]);
+        syntax_decide(position, rest);
     position->has_literal = true;
     position->last = rest.data[0];
 

@@ -27,7 +27,8 @@ function nameOf(event: HistoryEvent): string {
 }
 
 function toneOf({ event, detail, warning }: HistoryEvent): Tone {
-  if (warning && event === 'step-completed') return 'warning';
+  if (warning && ['step-scheduled', 'step-completed', 'task-completed'].includes(event))
+    return 'warning';
   if (isExit({ event, detail })) return 'accent';
   if (/failed|faulted|raised|rejected|lost/.test(event)) return 'danger';
   if (/completed|resolved|consumed/.test(event)) return 'success';

@@ -1,0 +1,64 @@
+#include "proto/reasons/argument_notes.h"
+
+#include "proto/base/suggestion.h"
+#include "proto/value/value.h"
+
+bool header_is_idempotency_key(struct bytes name)
+{
+    return word_is(name, "idempotency-key") || word_is(name, "x-idempotency-key");
+}
+
+static uint8_t lower_case(uint8_t character)
+{
+    return character >= 'A' && character <= 'Z' ? character | 0x20 : character;
+}
+
+static bool is_named(struct bytes name, const char *wanted)
+{
+    if (wanted == NULL || strlen(wanted) != name.size)
+        return false;
+
+    for (size_t i = 0; i < name.size; i++)
+        if (lower_case(name.data[i]) != lower_case((uint8_t)wanted[i]))
+            return false;
+    return true;
+}
+
+static enum pawl_error list_check(struct bytes list, const char *key_name, const char *problem,
+                                  struct pawl_diag *diag)
+{
+    struct value_cursor cursor = value_cursor_of(list);
+    struct value_head head;
+    if (list.size == 0 || value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
+        return PAWL_OK;
+
+    for (uint32_t i = 0; i < head.count / 2; i++) {
+        struct bytes name, expression;
+        TRY(value_take(&cursor, &name));
+        TRY(value_take(&cursor, &expression));
+        if (!value_string(name, &name) || !value_string(expression, &expression) ||
+            (!header_is_idempotency_key(name) && !is_named(name, key_name)))
+            continue;
+
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "%.*s has a missing value in '%.*s', %s; nothing was sent; correct the "
+                         "expression or the data",
+                         (int)name.size, (const char *)name.data, (int)expression.size,
+                         (const char *)expression.data, problem);
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error argument_notes_check_key(struct bytes notes, const char *key_name,
+                                         struct pawl_diag *diag)
+{
+    if (notes.size == 0)
+        return PAWL_OK;
+
+    TRY(list_check(value_map_part(notes, BYTES_LITERAL(NOTE_MISSING_KEYS)), key_name,
+                   "and no other value, so it cannot tell this request from others", diag));
+    return list_check(value_map_part(notes, BYTES_LITERAL(NOTE_SHARED_KEYS)), key_name,
+                      "and so equals the key of an earlier step or item of this run, which would "
+                      "make this request a repeat",
+                      diag);
+}

@@ -1,0 +1,417 @@
+#include "workflow/expression/joins.h"
+
+#include <assert.h>
+
+#include "workflow/expression/builtins/builtin.h"
+#include "workflow/expression/machine.h"
+
+struct splitter {
+    struct work *work;
+    const struct expression_context *context;
+    struct join_observer *observer;
+};
+
+/* A node that has been evaluated, and what the nodes around it do with its output. */
+struct operand_use {
+    const struct node *node;
+    const struct environment *environment;
+    struct datum input, output;
+    struct bytes converted; /* the text that a later filter has made of it; data NULL: none has */
+    bool is_in_text, is_escaped, is_default;
+};
+
+static void operand_split(struct splitter *splitter, struct operand_use use);
+
+/* ---- evaluating again ---- */
+
+static bool first_take(void *user, struct bytes value)
+{
+    *(struct bytes *)user = value;
+    return false;
+}
+
+/* Sets the first output. Returns false if there is none, or if the fuel is spent. */
+static bool output_find(struct splitter *splitter, struct operand_use *use)
+{
+    struct bytes first = {NULL, 0};
+    struct machine machine = {.work = splitter->work,
+                              .context = splitter->context,
+                              .environment = use->environment,
+                              .each = first_take,
+                              .user = &first};
+    splitter->work->failure = PAWL_OK;
+    if (use->node->is_plain)
+        return plain_evaluate(&machine, use->node, use->environment, use->input, &use->output);
+
+    if (!machine_run(&machine, use->node, use->input) || first.size == 0)
+        return false;
+    use->output = datum_of_value(first);
+    return true;
+}
+
+static struct operand_use child_of(struct operand_use parent, uint32_t index)
+{
+    assert(index < parent.node->count);
+
+    parent.node = parent.node->child[index];
+    return parent;
+}
+
+/* Returns whether the node's first output is the one that `use` already has. */
+static bool is_origin(struct splitter *splitter, struct operand_use use)
+{
+    const struct datum wanted = use.output;
+    bool is_equal;
+
+    return output_find(splitter, &use) &&
+           datum_equal(splitter->work, use.output, wanted, &is_equal) && is_equal;
+}
+
+/* ---- parts ---- */
+
+static void part_note(struct splitter *splitter, struct operand_use use, enum part_origin origin)
+{
+    struct joined_part part = {.origin = origin,
+                               .is_null = use.output.kind == DATUM_NULL,
+                               .is_escaped = use.is_escaped,
+                               .text = PART_OPAQUE};
+    if (use.converted.data != NULL)
+        part.text = use.converted;
+    else if (use.output.kind == DATUM_STRING)
+        part.text = datum_bytes(use.output);
+    else if (part.is_null)
+        part.text = BYTES_LITERAL("");
+
+    splitter->observer->note(splitter->observer, &part);
+}
+
+static void leaf_note(struct splitter *splitter, struct operand_use use)
+{
+    if (use.node->kind != NODE_CONSTANT)
+        part_note(splitter, use, PART_VALUE);
+    else
+        part_note(splitter, use, use.is_default ? PART_DEFAULT : PART_LITERAL);
+}
+
+static void opaque_note(struct splitter *splitter)
+{
+    part_note(splitter, (struct operand_use){.converted = PART_OPAQUE, .output.kind = DATUM_TRUE},
+              PART_VALUE);
+}
+
+/* Returns the use of the operands that a node joins into a string. */
+static struct operand_use joined_by(struct operand_use use)
+{
+    use.converted = bytes_of(NULL, 0);
+    use.is_in_text = true;
+    use.is_default = false;
+    return use;
+}
+
+static void operand_evaluate(struct splitter *splitter, struct operand_use use)
+{
+    if (output_find(splitter, &use))
+        operand_split(splitter, use);
+    else
+        opaque_note(splitter);
+}
+
+/* ---- strings ---- */
+
+static bool is_sum(const struct node *node)
+{
+    return node->kind == NODE_OPERATE && node->operation == OPERATE_ADD;
+}
+
+/* A sum inside a sum of strings is not evaluated, so that a long chain takes linear time. */
+static void summands_split(struct splitter *splitter, struct operand_use use)
+{
+    if (!is_sum(use.node)) {
+        operand_evaluate(splitter, use);
+        return;
+    }
+
+    summands_split(splitter, child_of(use, 1)); /* the left side */
+    summands_split(splitter, child_of(use, 0));
+}
+
+static void sum_split(struct splitter *splitter, struct operand_use use)
+{
+    struct operand_use right = child_of(use, 0);
+
+    if (is_sum(use.node) && use.output.kind == DATUM_STRING)
+        summands_split(splitter, joined_by(use));
+    else if (is_sum(use.node) && use.output.kind == DATUM_OBJECT && output_find(splitter, &right))
+        operand_split(splitter, right); /* which may have replaced members of the left side */
+    else
+        leaf_note(splitter, use);
+}
+
+/* The children are in reverse order, and literals and values take turns. */
+static void interpolation_split(struct splitter *splitter, struct operand_use use)
+{
+    const enum format format = (enum format)use.node->operation;
+
+    for (uint32_t i = use.node->count; i-- > 0;) {
+        struct operand_use part = child_of(joined_by(use), i);
+        const bool is_literal = (use.node->count - 1 - i) % 2 == 0;
+        if (is_literal && part.node->kind == NODE_CONSTANT && part.node->constant.size == 0)
+            continue;
+
+        part.is_escaped |= !is_literal && format == FORMAT_URI;
+        if (!output_find(splitter, &part) || (!is_literal && format == FORMAT_JSON)) {
+            opaque_note(splitter);
+            continue;
+        }
+        if (part.output.kind == DATUM_NULL)
+            part.converted = BYTES_LITERAL("null");
+        operand_split(splitter, part);
+    }
+}
+
+/* Returns the node whose children are the elements of `[a, b]`, if each has one output. */
+static const struct node *elements_of(const struct node *array)
+{
+    if (array->kind != NODE_ARRAY)
+        return NULL;
+
+    const struct node *list = array->child[0]->kind == NODE_COMMA ? array->child[0] : array;
+    for (uint32_t i = 0; i < list->count; i++)
+        if (!list->child[i]->is_plain)
+            return NULL;
+    return list;
+}
+
+/* Splits `list | join(separator)`. The separator is null for `add`. */
+static void list_split(struct splitter *splitter, struct operand_use list, struct datum separator)
+{
+    const struct node *written = elements_of(list.node);
+    struct datum elements;
+    if (list.output.kind != DATUM_ARRAY || !datum_open(splitter->work, list.output, &elements)) {
+        opaque_note(splitter);
+        return;
+    }
+    assert(written == NULL || written->count == elements.size); /* `list` was just evaluated */
+
+    if (elements.size == 0)
+        part_note(splitter, (struct operand_use){.output = datum_text(BYTES_LITERAL(""))},
+                  PART_VALUE);
+    for (uint32_t i = 0; i < elements.size; i++) {
+        if (i > 0 && separator.kind == DATUM_STRING && separator.size > 0)
+            part_note(splitter, (struct operand_use){.output = separator}, PART_LITERAL);
+
+        list.output = elements.items->at[i];
+        list.node = written != NULL ? written->child[i] : NULL;
+        if (written != NULL)
+            operand_split(splitter, list);
+        else
+            part_note(splitter, list, PART_VALUE);
+    }
+}
+
+/* ---- pipes ---- */
+
+/* Returns whether the node only changes how its input is written. JSON has a form for null, so
+ * `tojson` makes a value of it. */
+static bool is_conversion(const struct node *node)
+{
+    if (node->kind == NODE_FORMAT)
+        return node->operation != FORMAT_JSON;
+
+    const native_function native = node->kind == NODE_NATIVE ? node->native : NULL;
+    return native == value_tostring || native == string_ascii_downcase ||
+           native == string_ascii_upcase || native == string_trim || native == string_ltrimstr ||
+           native == string_rtrimstr;
+}
+
+static bool has_uri_stage(const struct node *pipe)
+{
+    for (uint32_t i = 0; i < pipe->count; i++)
+        if (pipe->child[i]->kind == NODE_FORMAT && pipe->child[i]->operation == FORMAT_URI)
+            return true;
+    return false;
+}
+
+/* `stages` is the pipe without its last stage, and has been evaluated. */
+static void last_stage_split(struct splitter *splitter, struct operand_use stages,
+                             struct operand_use last)
+{
+    const native_function native = last.node->kind == NODE_NATIVE ? last.node->native : NULL;
+    const bool is_string = last.output.kind == DATUM_STRING;
+
+    if (is_string && is_conversion(last.node)) {
+        if (stages.converted.data == NULL && last.output.size > 0)
+            stages.converted = datum_bytes(last.output);
+        stages.is_in_text = true;
+        operand_split(splitter, stages);
+    } else if (is_string && native == array_add) {
+        list_split(splitter, joined_by(stages), datum_null());
+    } else if (is_string && native == string_join) {
+        struct operand_use separator = child_of(last, 0);
+        list_split(splitter, joined_by(stages),
+                   output_find(splitter, &separator) ? separator.output : datum_null());
+    } else if (last.node->is_plain || is_origin(splitter, last)) {
+        operand_split(splitter, last);
+    } else { /* the result comes from a later output of the first stages */
+        part_note(splitter, last, PART_VALUE);
+    }
+}
+
+static void pipe_split(struct splitter *splitter, struct operand_use use)
+{
+    assert(use.node->count > 1);
+    use.is_escaped |= has_uri_stage(use.node);
+
+    struct node shorter = *use.node;
+    struct operand_use stages = use, last = child_of(use, --shorter.count);
+    stages.node = shorter.count > 1 ? &shorter : shorter.child[0];
+    if (!output_find(splitter, &stages)) {
+        leaf_note(splitter, use);
+        return;
+    }
+
+    last.input = stages.output;
+    last_stage_split(splitter, stages, last);
+}
+
+/* ---- choices ---- */
+
+static void if_split(struct splitter *splitter, struct operand_use use)
+{
+    struct operand_use condition = child_of(use, 0);
+
+    if (!output_find(splitter, &condition)) {
+        leaf_note(splitter, use);
+        return;
+    }
+
+    const struct operand_use branch = child_of(use, datum_is_truthy(condition.output) ? 1 : 2);
+    if (condition.node->is_plain || is_origin(splitter, branch))
+        operand_split(splitter, branch);
+    else
+        leaf_note(splitter, use);
+}
+
+static void alternative_split(struct splitter *splitter, struct operand_use use)
+{
+    struct operand_use left = child_of(use, 0), right = child_of(use, 1);
+    right.is_default = true;
+
+    if (datum_is_truthy(use.output) && is_origin(splitter, left))
+        operand_split(splitter, left);
+    else if (is_origin(splitter, right))
+        operand_split(splitter, right);
+    else
+        leaf_note(splitter, use);
+}
+
+static void binding_split(struct splitter *splitter, struct operand_use use)
+{
+    struct operand_use source = child_of(use, 0), body = child_of(use, 1);
+    const bool has_source = output_find(splitter, &source);
+    const struct environment binding = {.next = use.environment, .value = source.output};
+    body.environment = &binding;
+
+    if (has_source && (body.node->is_plain || is_origin(splitter, body)))
+        operand_split(splitter, body);
+    else
+        leaf_note(splitter, use);
+}
+
+/* ---- objects and arrays ---- */
+
+static void member_split(struct splitter *splitter, struct bytes key, struct operand_use member)
+{
+    splitter->observer->enter(splitter->observer, key);
+    operand_split(splitter, member);
+    splitter->observer->leave(splitter->observer);
+}
+
+static void object_split(struct splitter *splitter, struct operand_use use)
+{
+    assert(use.output.kind == DATUM_OBJECT);
+    if (use.is_in_text) {
+        leaf_note(splitter, use);
+        return;
+    }
+
+    for (uint32_t i = 0; i < use.node->count; i += 2) {
+        struct operand_use key = child_of(use, i), member = child_of(use, i + 1);
+        bool is_found;
+        if (!output_find(splitter, &key) || key.output.kind != DATUM_STRING ||
+            !datum_object_get(splitter->work, use.output, datum_bytes(key.output), &member.output,
+                              &is_found) ||
+            !is_found)
+            continue;
+
+        if (member.node->kind == NODE_SAME || is_origin(splitter, member)) /* a key can recur */
+            member_split(splitter, datum_bytes(key.output), member);
+    }
+}
+
+static void array_split(struct splitter *splitter, struct operand_use use)
+{
+    assert(use.output.kind == DATUM_ARRAY);
+    const struct node *written = elements_of(use.node);
+    struct datum elements;
+    if (use.is_in_text || written == NULL || !datum_open(splitter->work, use.output, &elements)) {
+        leaf_note(splitter, use);
+        return;
+    }
+    assert(written->count == elements.size);
+
+    for (uint32_t i = 0; i < elements.size; i++) {
+        use.node = written->child[i];
+        use.output = elements.items->at[i];
+        member_split(splitter, bytes_of(NULL, 0), use);
+    }
+}
+
+static void operand_split(struct splitter *splitter, struct operand_use use)
+{
+    static void (*const rules[NODE_KINDS])(struct splitter *, struct operand_use) = {
+        [NODE_OPERATE] = sum_split,   [NODE_TEXT] = interpolation_split,
+        [NODE_PIPE] = pipe_split,     [NODE_ALTERNATIVE] = alternative_split,
+        [NODE_IF] = if_split,         [NODE_BIND] = binding_split,
+        [NODE_OBJECT] = object_split, [NODE_ARRAY] = array_split,
+    };
+
+    if (rules[use.node->kind] != NULL)
+        rules[use.node->kind](splitter, use);
+    else
+        leaf_note(splitter, use);
+}
+
+static struct datum datum_of(struct series_value value)
+{
+    return value.deferred != NULL ? *value.deferred : datum_of_value(value.bytes);
+}
+
+void expression_observe_joins(const struct evaluated *evaluated,
+                              const struct expression_context *context,
+                              struct join_observer *observer)
+{
+    struct work own = {.arena = context->arena};
+    struct work *work = evaluated->series != NULL ? series_work(evaluated->series) : &own;
+    work->fuel = *context->fuel;
+    work->now_us = context->now_us;
+    work->zones = context->zones;
+    work->deferred = NULL;
+
+    struct splitter splitter = {work, context, observer};
+    struct operand_use root = {.node = evaluated->expression->root,
+                               .input = datum_of(evaluated->input),
+                               .output = datum_of(evaluated->result),
+                               .is_in_text = observer->is_in_text};
+    if (root.is_in_text && root.output.kind == DATUM_NULL)
+        root.converted = BYTES_LITERAL("null");
+
+    observer->expression = evaluated->expression;
+    /* An expression without any output has the result null, which none of its nodes has made. */
+    if (root.output.kind == DATUM_NULL && !root.node->is_plain && !is_origin(&splitter, root))
+        leaf_note(&splitter, root);
+    else
+        operand_split(&splitter, root);
+    observer->expression = NULL;
+    observer->is_in_text = false;
+}

@@ -1,0 +1,121 @@
+#include "workflow/run/arguments/lost_keys.h"
+
+#include "proto/reasons/argument_notes.h"
+#include "proto/value/counted.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/sum.h"
+#include "workflow/run/events/topics.h"
+#include "workflow/run/state/visit.h"
+
+static bool can_be_key(const struct flaw *flaw)
+{
+    return flaw->site == SITE_HEADER || flaw->site == SITE_PARAMETER;
+}
+
+/* Returns the scheme and the host of `call: http`. The type of any other step names its service. */
+static struct bytes origin_of(struct bytes arguments)
+{
+    struct bytes endpoint = value_map_part(arguments, BYTES_LITERAL("endpoint")), uri = {NULL, 0};
+    if (value_kind_of(endpoint) == VALUE_MAP)
+        endpoint = value_map_part(endpoint, BYTES_LITERAL("uri"));
+    if (!value_string(endpoint, &uri)) /* it has secrets, or is that of an OpenAPI document */
+        return endpoint.size > 0 ? endpoint : value_map_part(arguments, BYTES_LITERAL("document"));
+
+    size_t size = 0;
+    for (size_t slash_count = 0; size < uri.size && slash_count < 3; size++)
+        slash_count += uri.data[size] == '/';
+    return bytes_of(uri.data, size);
+}
+
+/* The row is in TABLE_TAKEN, which is deleted with its run. */
+static struct bytes row_key(struct decide *decide, const struct run *run,
+                            const struct step_row *step, struct bytes arguments,
+                            const struct flaw *flaw)
+{
+    const struct bytes members =
+        value_map_part(arguments, flaw->site == SITE_HEADER ? BYTES_LITERAL("headers")
+                                                            : BYTES_LITERAL("parameters"));
+    const bool is_business_key = bytes_equal(flaw->name, BYTES_LITERAL(BUSINESS_KEY));
+    const struct bytes text = value_map_part(is_business_key ? arguments : members, flaw->name);
+
+    /* A SQL compensation must repeat the business key of its step. */
+    uint64_t sum[2] = {is_business_key && step->is_undo, 2};
+    for (size_t i = 0; i < 2; i++)
+        sum[i] = wf_sum(
+            wf_sum(wf_sum(wf_sum(sum[i], step->type), origin_of(arguments)), flaw->name), text);
+    return key_taken(decide->arena, run->id, sum);
+}
+
+static enum pawl_error nothing_get(void *self, enum row_table table, struct bytes key,
+                                   struct bytes *value_out)
+{
+    (void)self, (void)table, (void)key, (void)value_out;
+    return PAWL_E_NOT_FOUND;
+}
+
+static enum pawl_error owner_get(struct decide *decide, const struct run *run, struct bytes key,
+                                 struct bytes *owner_out)
+{
+    /* A new run has no stored rows, and may get another ID if the decision waits for one. */
+    static const struct view nothing = {.get = nothing_get};
+    struct changes rows = decide->changes;
+    if (run->is_new || run->reliving != NULL)
+        rows.view = &nothing;
+
+    const enum pawl_error error = changes_get(&rows, TABLE_TAKEN, key, owner_out);
+    struct row near;
+    if (error == PAWL_E_NOT_LOADED) /* loads its neighbours too, for the other items */
+        TRY(wf_first_row(decide, TABLE_TAKEN, id128_bytes(&run->id), key, &near));
+    return error;
+}
+
+/* The row holds a sum of pawl's own key of the first step, which its retries share. */
+static enum pawl_error key_claim(struct decide *decide, const struct run *run,
+                                 const struct step_row *step, struct bytes key, bool *is_shared_out)
+{
+    struct bytes identity, owner;
+    uint8_t *sum = arena_alloc(decide->arena, sizeof(uint64_t));
+    if (sum == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_idempotency_key(decide->arena, run->id, step, &identity));
+    le64_put(sum, wf_sum(0, identity));
+
+    const struct bytes own = bytes_of(sum, sizeof(uint64_t));
+    const enum pawl_error error = owner_get(decide, run, key, &owner);
+    *is_shared_out = error == PAWL_OK && !bytes_equal(owner, own);
+    return error == PAWL_E_NOT_FOUND ? changes_put(&decide->changes, TABLE_TAKEN, key, own) : error;
+}
+
+/* Lists the flaws that have another value and are shared, or those that have none. */
+static enum pawl_error list_pack(struct decide *decide, const struct run *run,
+                                 const struct step_row *step, struct bytes arguments,
+                                 struct list flaws, bool has_other_value, struct buffer *out)
+{
+    const struct flaw *flaw = flaws.elements;
+    const size_t begin = out->size;
+    pack_text(out, has_other_value ? NOTE_SHARED_KEYS : NOTE_MISSING_KEYS);
+    const struct counted list = counted_array(out);
+
+    for (size_t i = 0; i < flaws.count; i++) {
+        bool is_lost = can_be_key(&flaw[i]) && flaw[i].has_other_value == has_other_value;
+        if (is_lost && has_other_value)
+            TRY(key_claim(decide, run, step, row_key(decide, run, step, arguments, &flaw[i]),
+                          &is_lost));
+        if (!is_lost)
+            continue;
+        pack_string(out, flaw[i].name);
+        pack_string(out, flaw[i].expression);
+    }
+
+    if (counted_close(list) == 0)
+        out->size = begin;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_lost_keys_pack(struct decide *decide, const struct run *run,
+                                  const struct step_row *step, struct bytes arguments,
+                                  struct list flaws, struct buffer *out)
+{
+    TRY(list_pack(decide, run, step, arguments, flaws, false, out));
+    return list_pack(decide, run, step, arguments, flaws, true, out);
+}
