@@ -157,7 +157,9 @@ static bool line_take(struct dev_parts *parts, const struct part *server)
     if (read(ends[0], line, sizeof line - 1) <= 0)
         return false;
 
-    if (is_gateway)
+    if (is_gateway && parts->profile->is_published)
+        snprintf(parts->url, sizeof parts->url, "http://%.128s", parts->profile->port.address);
+    else if (is_gateway)
         member_read(line, "url", parts->url, sizeof parts->url);
     return true;
 }

@@ -6,6 +6,7 @@
 #include <fnmatch.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "programs/common/exec/connect_command.h"
@@ -92,6 +93,7 @@ enum pawl_error dev_profile_open(struct dev_profile *profile, struct dev_place *
 {
     uint8_t cluster[KEY_BYTES];
     *profile = (struct dev_profile){.place = place, .listen = listen, .port.fd = -1};
+    profile->is_published = getenv("PAWL_LAUNCHER") != NULL;
     if (strlen(place->directory) + strlen("/n1/pawl.sock") >= SOCKET_PATH_BYTES)
         return diag_fail(diag, PAWL_E_LIMIT,
                          "%s/n1/pawl.sock is too long for a socket path; the limit is %d bytes; "
@@ -177,6 +179,19 @@ static void server_own(struct plan *plan, struct spec *spec, const char *address
     spec->output_fd = output_fd;
 }
 
+/* A container runtime forwards a port to the container's interface, not to its loopback address. */
+static void server_publish(struct plan *plan, struct spec *spec, const char *address)
+{
+    struct arena *arena = &plan->config.arena;
+    const char *port = strrchr(address, ':');
+    option_set(plan, spec, "listen", texts_format(arena, "0.0.0.0%s", port != NULL ? port : ""));
+    TEXTS_ADD(arena, &spec->words, "--allow-plain-http");
+
+    /* The gateway rejects foreign host names by itself only on loopback. */
+    if (spec->role == ROLE_GATEWAY)
+        option_set(plan, spec, "hosts", "localhost");
+}
+
 void dev_plan_make(const void *self, struct plan *plan)
 {
     const struct dev_profile *profile = self;
@@ -196,6 +211,10 @@ void dev_plan_make(const void *self, struct plan *plan)
         } else if (!has_default && strcmp(spec->name, "connect/default") == 0) {
             spec_own(plan, spec, "connect");
         }
+        if (profile->is_published && spec->role == ROLE_GATEWAY)
+            server_publish(plan, spec, profile->port.address);
+        if (profile->is_published && spec->role == ROLE_HOOKS)
+            server_publish(plan, spec, config_address(config, "127.0.0.1", PORT_WEBHOOKS));
         if (spec->role == ROLE_CONNECT && !profile->place->is_kept)
             TEXTS_ADD(&config->arena, &spec->environment, TEMPORARY_CLUSTER_VARIABLE "=1");
     }

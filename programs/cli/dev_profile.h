@@ -20,6 +20,7 @@ struct dev_profile {
     const char *listen;       /* --listen, or NULL */
     struct tcp_listener port; /* of the gateway */
     bool is_port_usual;
+    bool is_published; /* by packaging/launcher, from a container to the same ports on loopback */
     int gateway_output[2], stats_output[2]; /* pipes; each program prints a line once it listens */
 
     /* The caller sets these for --chaos, before the first plan. */
