@@ -25,6 +25,18 @@ RUN python3 -m venv /mkdocs && /mkdocs/bin/pip install --quiet \
 COPY . ./
 RUN /mkdocs/bin/mkdocs build
 
+# pawl init copies an SDK into each project.
+FROM ${BASE} AS sdks
+# The JDK's package needs this folder, which a slim image does not have.
+RUN mkdir -p /usr/share/man/man1
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+        ca-certificates default-jdk-headless maven nodejs npm python3-venv
+WORKDIR /src
+COPY scripts/common.sh scripts/pack-sdks scripts/
+COPY docs/reference/openapi.json docs/reference/
+COPY sdk sdk
+RUN PIP_CERT=/etc/ssl/certs/ca-certificates.crt scripts/pack-sdks
+
 FROM ${BASE} AS programs
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         ccache cmake gcc libc6-dev make ninja-build pkgconf libbrotli-dev libcsv-dev libexpat1-dev \
@@ -52,6 +64,7 @@ RUN --mount=type=cache,target=/ccache export CCACHE_DIR=/ccache \
 COPY README.md CONTRIBUTING.md SECURITY.md ./
 COPY --from=console /src/console/dist console/dist
 COPY --from=manual /src/build/manual build/manual
+COPY --from=sdks /src/build/sdk-packages build/sdk-packages
 RUN for component in node kafka sql; do \
         DESTDIR=/install cmake --install /build --strip --component $component || exit; \
     done

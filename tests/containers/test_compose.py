@@ -57,8 +57,8 @@ def leader(project):
 def check_image(test, project):
     name = project.services['n1']['image']
     size, unit = json.loads(images.buildah('images', '--json', name))[0]['size'].split()
-    # Debian takes 80 MB, rclone 57 MB and the manual 15 MB.
-    test.check(f'the image has {size} {unit} uncompressed', unit == 'MB' and float(size) < 215)
+    # Debian takes 80 MB, rclone 57 MB, the manual 15 MB and the SDKs 2 MB.
+    test.check(f'the image has {size} {unit} uncompressed', unit == 'MB' and float(size) < 217)
     node = project.containers['n1']
     state = node.execute_ok('cat', '/proc/1/status').out
     assert re.search(r'Name:\tpawl\n.*Uid:\t10001\t.*CapEff:\t0+\n', state, re.S), state
