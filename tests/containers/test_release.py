@@ -26,12 +26,13 @@ WHEEL, SDIST = f'pawl_sdk-{VERSION}-py3-none-any.whl', f'pawl_sdk-{VERSION}.tar.
 NPM, IMAGE = f'pawl-sdk-{VERSION}.tgz', f'pawl-image-{VERSION}.tar'
 JAVA = f'pawl-java-{VERSION}.tar.gz'
 ARCHIVE = f'pawl-{VERSION}-linux-x86_64.tar.gz'
+LAUNCHER = f'pawl-launcher-{VERSION}'
 TAG = f'localhost/pawl:{VERSION}'
 SOURCES = ('.gitignore', 'client/pawl_client.h', 'package.json', 'packaging', 'scripts', 'sdk',
            'examples/sdk/java.md', '*/pom.xml', 'tests/runner')
 # The whole PATH of a Checkout, so that no case can reach a real image builder.
-PROGRAMS = ('bash basename chmod cmp dirname git gzip mkdir mktemp mv nproc paste python3 realpath '
-            'rm sed sha256sum tar')
+PROGRAMS = ('bash basename chmod cmp dirname git gzip install mkdir mktemp mv nproc paste python3 '
+            'realpath rm sed sha256sum tar')
 
 
 class Checkout:
@@ -94,6 +95,9 @@ def check_files(output, names):
 
 
 def check_offline_artifacts(output):
+    assert os.access(output / LAUNCHER, os.X_OK)
+    assert f'\nversion={VERSION}\n' in (output / LAUNCHER).read_text()
+
     chart = yaml.safe_load(member(output / CHART, 'pawl/Chart.yaml'))
     assert chart['version'] == chart['appVersion'] == VERSION
     alerts = pathlib.Path(ROOT, 'packaging/prometheus/alerts.yaml').read_text()
@@ -111,11 +115,11 @@ def check_offline_artifacts(output):
 
 
 def test_the_artifacts_that_need_no_network(checkout):
-    checkout.succeeds('python', 'go', 'chart', 'go')
+    checkout.succeeds('python', 'go', 'chart', 'go', 'launcher')
     check_offline_artifacts(checkout.output)
     again = checkout.release('go')
     assert again.returncode == 1 and f'{checkout.output} exists' in again.stderr
-    check_files(checkout.output, [CHART, GO, OTEL, WHEEL, SDIST])
+    check_files(checkout.output, [LAUNCHER, CHART, GO, OTEL, WHEEL, SDIST])
 
 
 def test_wrong_arguments_and_missing_tools_fail_before_any_build(checkout):
@@ -202,7 +206,8 @@ def test_every_artifact(tmp_path):
     architecture = run('dpkg', '--print-architecture').strip()
     packages = [f'{name}_{VERSION}_{architecture}.deb'
                 for name in ('pawl', 'pawl-kafka', 'pawl-sql', 'libpawl0', 'libpawl-dev')]
-    check_files(output, [CHART, GO, OTEL, WHEEL, SDIST, NPM, JAVA, IMAGE, ARCHIVE, *packages])
+    check_files(output, [LAUNCHER, CHART, GO, OTEL, WHEEL, SDIST, NPM, JAVA, IMAGE, ARCHIVE,
+                         *packages])
     check_offline_artifacts(output)
     for package in packages:
         assert run('dpkg-deb', '--field', output / package, 'Version') == f'{VERSION}\n'
