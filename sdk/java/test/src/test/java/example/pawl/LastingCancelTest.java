@@ -85,7 +85,7 @@ class LastingCancelTest {
   void anEndlessLoopEndsSoonAndNeedsNoOperator() throws InterruptedException {
     assertFalse(listsCleanUp(this::pollForever));
     assertEquals(List.of("poll"), inputs);
-    assertTrue(caught.size() < 600, () -> caught.size() + " exceptions");
+    assertTrue(caught.size() < 1000, () -> caught.size() + " exceptions");
     assertTrue(caught.stream().filter(each -> each.getStackTrace().length > 0).count() < 20);
   }
 
@@ -129,6 +129,23 @@ class LastingCancelTest {
         };
     assertFalse(listsCleanUp(body));
     assertEquals(List.of(0, "clean-up"), inputs);
+  }
+
+  @Test
+  void anHourOfPollsReachesTheShieldThatFollowsIt() throws InterruptedException {
+    Consumer<WorkflowContext> body =
+        ctx -> {
+          for (int seconds = 0; seconds < HOUR.toSeconds(); seconds += 5) {
+            swallow(
+                () -> {
+                  ctx.start(ECHO, "poll").get();
+                  park(ctx);
+                });
+          }
+          ctx.shield(() -> ctx.start(ECHO, "clean-up").get());
+        };
+    assertFalse(listsCleanUp(body));
+    assertEquals(List.of("poll", "clean-up"), inputs);
   }
 
   private static void setPower(WorkflowContext ctx, String state) {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * repeats its operations is taken for endless, and is left as if it had rethrown the cancel.
  */
 final class LastingCancel {
-  /** A loop with a fixed number of attempts usually has fewer. */
-  private static final int REPETITIONS_MAX = 500;
+  /** A bounded loop usually has fewer: a poll every five seconds for an hour has 720. */
+  private static final int REPETITIONS_MAX = 900;
 
   /** No list of items is this long. */
   private static final int REJECTIONS_MAX = 100_000;
