@@ -93,6 +93,11 @@ def fallible(step: pawl.Step[str]) -> None:
         if step.input == "database":
             add(session, 1001)  # fails only when the savepoint flushes it
             return
+        if step.input == "ignored":
+            add(session, 1001)
+            with suppress(DBAPIError):  # The session has rolled back all of the work.
+                session.flush()
+            return
         interrupt(step.input)
 
     if step.input == "core":
@@ -105,6 +110,7 @@ def fallible(step: pawl.Step[str]) -> None:
         passed = {"connection": connection, "driver": connection.connection}
         with suppress(BaseException):
             pawl.once(passed.get(step.input, session), step, work)
+            add(session, 4)  # shows that the helper has reported success
         own.amount += 1
         add(session, 3)
 

@@ -58,7 +58,7 @@ IN_NODE = ('error', 'abort', 'string', 'undefined')
 IN_GO = ('error', 'panic', 'goexit', 'cancel')
 FAILURES = {
     'python': IN_PYTHON, 'django': IN_PYTHON,
-    'sqlalchemy': (*IN_PYTHON, 'flushed', 'connection', 'driver', 'core'),
+    'sqlalchemy': (*IN_PYTHON, 'flushed', 'ignored', 'connection', 'driver', 'core'),
     'typescript': IN_NODE, 'prisma': IN_NODE, 'drizzle': IN_NODE, 'go': IN_GO, 'pgx': IN_GO,
     'spring': ('error', 'fatal', 'interrupt'), 'jpa': ('read', 'jdbc'),
 }

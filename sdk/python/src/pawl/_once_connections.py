@@ -81,7 +81,14 @@ def _in_sqlalchemy(owner: Any, connection: Any) -> Iterator[Transaction]:
     driver = connection.connection.dbapi_connection
     is_sqlite = connection.dialect.name == "sqlite"
 
+    def enter_session() -> None:
+        if owner is not connection:
+            owner.connection(bind_arguments={"bind": connection})
+
     def execute(sql: str, values: Mapping[str, str]) -> Any:
+        # A failed flush rolls back the savepoint, even if the work catches its error. The session
+        # then raises, whereas its connection would store a result without the work's writes.
+        enter_session()
         return connection.execute(text(sql), values)
 
     @contextlib.contextmanager
@@ -89,8 +96,7 @@ def _in_sqlalchemy(owner: Any, connection: Any) -> Iterator[Transaction]:
         with contextlib.ExitStack() as stack:
             with _requiring_transaction():
                 stack.enter_context(owner.begin_nested())
-                if owner is not connection:  # A session sends its savepoint only on demand.
-                    owner.connection(bind_arguments={"bind": connection})
+                enter_session()  # A session sends its savepoint only on demand.
             yield
 
     with _exclusive(driver):
