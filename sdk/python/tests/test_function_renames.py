@@ -48,6 +48,19 @@ def test_any_empty_default_counts(empty):
     assert named(None, OLD, kind()) == "amount > amount_due"
 
 
+def test_a_derived_field_needs_no_truth_value():
+    class Matrix:
+        def __bool__(self):
+            raise ValueError("ambiguous, as for an array of NumPy or a frame of pandas")
+
+    @dataclass
+    class Samples:
+        rows: list[int]
+        matrix: Matrix = field(init=False, default_factory=Matrix)
+
+    assert named(None, {"rows": [1, 2]}, Samples([1, 2])) is None
+
+
 def test_an_alias_that_reads_the_old_name_loses_nothing():
     class Sale(pydantic.BaseModel):
         amount_cents: int = pydantic.Field(

@@ -9,6 +9,7 @@ That alone counts only if the function has written both objects. A sender may al
 extra member, and an omitted field may always have been declared, so the names must then be similar.
 """
 
+import contextlib
 import re
 import typing
 from collections.abc import Iterator, Mapping, Sequence, Set
@@ -38,7 +39,9 @@ def _is_empty(value: Any) -> bool:
                    if each.is_argument)
     if isinstance(value, Mapping):
         return all(map(_is_empty, value.values()))
-    return not value
+    with contextlib.suppress(Exception):  # An array of NumPy has no truth value.
+        return not value
+    return False
 
 
 def _are_similar(*names: str) -> bool:
