@@ -4,7 +4,16 @@
  */
 
 import { expect, expectAccessible } from './fixtures';
-import { addField, field, group, problems, result, screenshot, type } from './support/analyst';
+import {
+  addField,
+  field,
+  group,
+  openPlainTasks,
+  problems,
+  result,
+  screenshot,
+  type,
+} from './support/analyst';
 import { addInside, addNamed, canvas, card, cards, choose, insert } from './support/blocks';
 import { addColumn, answer, begin, deploy, step, testIn } from './support/company';
 import { button } from './support/pages';
@@ -347,6 +356,12 @@ test('blocks are edited with the keyboard, and what is written by hand stays', a
   await button(page, 'Discard the changes in the YAML').click();
   await expect(card(page, 'First')).toContainText('After 1 day');
 
+  await button(page, 'File').click();
+  await expect(page.getByRole('menuitem', { name: 'From a template' })).toBeVisible();
+  await expect(page.getByRole('menuitem', { name: 'New with plain tasks' })).toHaveCount(0);
+
+  await openPlainTasks(page, 'editing');
+  await page.goto('/n/editing/designer?draft=plain');
   await button(page, 'File').click();
   await page.getByRole('menuitem', { name: 'New with plain tasks' }).click();
   await expect(button(page.getByRole('toolbar', { name: 'Palette' }), 'Switch')).toBeVisible();

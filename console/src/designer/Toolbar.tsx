@@ -73,11 +73,6 @@ export function Toolbar({
       icon: 'plus',
       onSelect: () => open(draftOf(draft.namespace, emptyBlocks(draft.namespace))),
     },
-    {
-      label: 'New with plain tasks',
-      icon: 'plus',
-      onSelect: () => open(draftOf(draft.namespace, emptyDefinition(draft.namespace))),
-    },
     { label: 'From a template', icon: 'plus', onSelect: () => setDialog('cookbook') },
     { label: 'Open a draft', icon: 'file', onSelect: () => setDialog('drafts') },
     { label: 'Import', icon: 'upload', onSelect: () => pickFile(importFile) },
@@ -87,12 +82,16 @@ export function Toolbar({
       onSelect: () => download(`${name}.${styleOf(good).isJson ? 'json' : 'yaml'}`, draft.file),
     },
   ];
+  // Only a user who already works with plain tasks is offered more of them.
   if (!isDesigned(good.value) && !source.error)
-    menu.push({
-      label: 'Convert to blocks',
-      icon: 'workflow',
-      onSelect: () => setDialog('convert'),
-    });
+    menu.push(
+      {
+        label: 'New with plain tasks',
+        icon: 'plus',
+        onSelect: () => open(draftOf(draft.namespace, emptyDefinition(draft.namespace))),
+      },
+      { label: 'Convert to blocks', icon: 'workflow', onSelect: () => setDialog('convert') },
+    );
 
   return (
     <div className="designer-toolbar">

@@ -30,13 +30,17 @@ export function relaySource({ namespace, model }: Relay): string {
   name: ${relayName(model)}
   version: '1.0.0'
   summary: Asks a model for the designer
-  metadata: { lint: { accept: { missing-safe-defaults: The designer shows a failure. } } }
+  # The designer shows a failure immediately, so the run neither retries nor opens an incident.
+  metadata: { pawl: { defaults: safe, onFault: compensate } }
 do:
-  - ask:
-      call: ${JSON.stringify(model)}
-      with: { messages: '\${ .messages }' }
-      timeout: { after: PT10M }
-      output: { as: .text }
+  - once:
+      try:
+        - ask:
+            call: ${JSON.stringify(model)}
+            with: { messages: '\${ .messages }' }
+            timeout: { after: PT10M }
+            output: { as: .text }
+      catch: { retry: { limit: { attempt: { count: 0 } } } }
 `;
 }
 
