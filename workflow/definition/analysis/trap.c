@@ -438,7 +438,7 @@ enum pawl_error unsafe_defaults_find(struct compile *compile)
                      REASON(MISSING_SAFE_DEFAULTS),
                      "without 'defaults: safe', one temporary error can fail a run half way; add "
                      "\"metadata: { pawl: { defaults: safe } }\" to 'document', which retries "
-                     "steps, opens incidents, and makes timeouts for workers unnecessary"));
+                     "steps and opens incidents"));
     compile_mark_pedantic(compile);
     return PAWL_OK;
 }
