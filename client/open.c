@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <sodium.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -255,6 +256,11 @@ enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t 
     }
     sodium_memzero(&access, sizeof access);
     return error;
+}
+
+bool handle_has_standard_names(const struct pawl *pawl)
+{
+    return atomic_load_explicit(&pawl->scope.root->has_standard_names, memory_order_relaxed);
 }
 
 void handle_close(struct pawl *pawl, struct buffer *members_out)

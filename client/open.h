@@ -11,6 +11,10 @@ enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t 
                                    const char *address, struct pawl **pawl_out,
                                    struct pawl_diag *diag);
 
+/* Returns whether the cluster selects the standard names for the handle's caller. That is known
+ * once a node has answered. */
+bool handle_has_standard_names(const struct pawl *pawl);
+
 /* Like pawl_close. Also appends the member addresses that the handle has learnt, as
  * "host:port,host:port", unless members_out is NULL. */
 void handle_close(struct pawl *pawl, struct buffer *members_out);

@@ -53,6 +53,7 @@ struct id128 command_subject(const struct command *command)
     case CMD_UNDEPLOY:
     case CMD_RECEIPT:
     case CMD_SERVE_RECORD:
+    case CMD_DEFAULTS:
     case CMD_CREDENTIAL:
     case CMD_REVOKE:
     case CMD_RETAIN:
@@ -76,6 +77,13 @@ struct id128 command_subject(const struct command *command)
     return none;
 }
 
+static enum pawl_error task_decide(struct decide *decide)
+{
+    return decide->command->verb == VERB_REQUEST && decide->command->task.act == TASK_WITHDRAW
+               ? wf_request_withdraw(decide)
+               : wf_task_act(decide);
+}
+
 static enum pawl_error command_decide(struct decide *decide)
 {
     switch (decide->command->kind) {
@@ -87,9 +95,7 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_TURNS:
         return code_turns_read(decide);
     case CMD_TASK:
-        return decide->command->verb == VERB_REQUEST && decide->command->task.act == TASK_WITHDRAW
-                   ? wf_request_withdraw(decide)
-                   : wf_task_act(decide);
+        return task_decide(decide);
     case CMD_FINISH:
         return wf_finish(decide);
     case CMD_STEP_SAVE:
@@ -137,6 +143,8 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_SERVE_RECORD:
         return decide->command->verb == VERB_SERVE ? wf_login_record(decide)
                                                    : wf_serve_record(decide);
+    case CMD_DEFAULTS:
+        return wf_defaults(decide);
     case CMD_QUOTA:
         return wf_allot(decide);
     case CMD_CENSUS:

@@ -219,6 +219,9 @@ enum pawl_error handle_step(struct pawl *pawl, struct client_input input)
     struct client_outputs outputs;
     input.now_ms = pawl->now_ms = handle_now_ms();
     TRY(client_step(pawl->core, &input, &outputs));
+    /* Before the outputs, one of which can wake a caller that prints its answer. */
+    atomic_store_explicit(&pawl->has_standard_names, client_has_standard_names(pawl->core),
+                          memory_order_relaxed);
     for (size_t i = 0; i < outputs.count; i++)
         output_carry_out(pawl, &outputs.output[i]);
     offer_publish(pawl);

@@ -99,6 +99,7 @@ struct pawl {
     _Atomic bool is_lease_awaited; /* a step waits for it */
     _Atomic bool is_renewal_queued;
     struct submission renewal;
+    _Atomic bool has_standard_names; /* as the core has it */
 
     /* The library's thread. */
     struct wire *wire;

@@ -89,8 +89,19 @@ static enum pawl_error stored_value_decode(const struct msg_request *request, st
         out->kind = CMD_QUOTA;
         return codec_decode(&schema_quota, request->body, arena, &out->quota, NULL);
     }
+    if (request->kind == REQUEST_DEFAULTS) {
+        out->kind = CMD_DEFAULTS;
+        return codec_decode(&schema_defaults, request->body, arena, &out->defaults, NULL);
+    }
     out->kind = CMD_SERVE_RECORD;
     return codec_decode(&schema_serve, request->body, arena, &out->serve_record, NULL);
+}
+
+static enum pawl_error deploy_decode(const struct msg_request *request, struct arena *arena,
+                                     struct command *out)
+{
+    out->kind = CMD_DEPLOY;
+    return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
 }
 
 static enum pawl_error control_decode(const struct msg_request *request, struct arena *arena,
@@ -134,8 +145,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
         out->kind = CMD_TASK;
         return codec_decode(&schema_task_act, request->body, arena, &out->task, NULL);
     case REQUEST_DEPLOY:
-        out->kind = CMD_DEPLOY;
-        return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
+        return deploy_decode(request, arena, out);
     case REQUEST_UNDEPLOY:
     case REQUEST_WITHDRAW:
     case REQUEST_RESTORE:
@@ -160,6 +170,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_RECEIPT:
     case REQUEST_SERVE_RECORD:
     case REQUEST_LOGIN_RECORD:
+    case REQUEST_DEFAULTS:
     case REQUEST_QUOTA:
         return stored_value_decode(request, arena, out);
     case REQUEST_RETENTION_SET:

@@ -158,6 +158,7 @@ struct replica_restored {
     struct bytes configuration; /* that the store has; size 0: the cluster's first one */
     struct row *credentials;    /* that the store has */
     size_t credential_count;
+    bool are_defaults_required;         /* by the store */
     struct raft_configured *configured; /* the same for Raft; NULL: the first one */
     struct id128
         configuration_cluster;  /* whose it is; a store may come from another one's backup */

@@ -2,6 +2,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/stopped.h"
+#include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 
 static bool is_former_cluster(const struct replica *replica, struct id128 cluster)
@@ -39,6 +40,9 @@ void welcome_decide(const struct replica *replica, const struct client_connectio
     const bool is_remote = !connection->caller.is_local;
     const bool is_superseded = is_remote && stopped_is_superseded(partition);
     welcome->ancestor = oldest_former_cluster(replica);
+    welcome->has_standard_names = is_remote
+                                      ? caller_committed(partition, connection)->has_standard_names
+                                      : partition->credentials.are_defaults_required;
     if (hello->version_min > PROTOCOL_VERSION || hello->version_max < PROTOCOL_VERSION)
         welcome->error = PAWL_E_VERSION;
     else if (is_superseded || !is_own_cluster(replica, hello))

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "client/lib/receipts.h"
 #include "programs/cli/chaos/cancels.h"
 #include "programs/cli/chaos/rollbacks.h"
 #include "programs/cli/chaos/runs.h"
@@ -37,10 +38,12 @@
 enum { PATIENCE_MS = 30 * 1000, LOOK_MS = 5 };
 
 static const char credential_name[] = "developer";
-static const char definition[] =
-    "document: { dsl: '1.0.3', namespace: default, name: sample, version: '1.0.0' }\n"
-    "do:\n"
-    "  - greet: { call: sample.greet, with: { name: '${ .name }' } }\n";
+#define SAMPLE(metadata)                                                                           \
+    "document: { dsl: '1.0.3', namespace: default, name: sample, version: '1.0.0'" metadata " }\n" \
+    "do:\n"                                                                                        \
+    "  - greet: { call: sample.greet, with: { name: '${ .name }' } }\n"
+static const char plain_sample[] = SAMPLE("");
+static const char safe_sample[] = SAMPLE(",\n            metadata: { pawl: { defaults: safe } }");
 
 struct dev {
     const struct arguments *arguments;
@@ -149,16 +152,10 @@ static enum pawl_error credential_ensure(struct dev *dev, struct pawl *first,
     }
 }
 
-static enum pawl_error credentials_ensure(struct dev *dev, struct pawl *first)
+static enum pawl_error token_ensure(struct dev *dev, struct pawl *first)
 {
     const struct formation *formation = &dev->profile.formation;
     const char *nodes[MEMBERS_MAX];
-    const char *group = dev->arguments->values[OPTION_DEMO] != NULL ? DEV_DEMO_GROUP : NULL;
-    TRY(credential_ensure(dev, first, dev->place.line.secret,
-                          (struct pawl_credential){.name = credential_name,
-                                                   .kind = PAWL_CREDENTIAL_PERSON,
-                                                   .can = group != NULL ? "admin,*/work" : "admin",
-                                                   .groups = group}));
     if (formation->member_count == 0 || formation->is_new)
         return PAWL_OK;
 
@@ -171,6 +168,35 @@ static enum pawl_error credentials_ensure(struct dev *dev, struct pawl *first)
                                                       .can = "join",
                                                       .nodes = nodes,
                                                       .node_count = formation->member_count});
+}
+
+/* Waits until the cluster has formed and reached its version. */
+static enum pawl_error defaults_require(struct dev *dev, struct pawl *first)
+{
+    for (uint32_t waited_ms = 0;; waited_ms += LOOK_MS) {
+        const enum pawl_error error = defaults_require_ask(first, true, &dev->diag);
+        const bool is_early = error == PAWL_E_NOT_BOOTSTRAPPED || error == PAWL_E_VERSION;
+        if (!is_early || waited_ms >= PATIENCE_MS)
+            return error;
+        TRY(parts_tick(dev));
+        pause_ms(LOOK_MS);
+    }
+}
+
+static enum pawl_error credentials_ensure(struct dev *dev, struct pawl *first)
+{
+    const char *group = dev->arguments->values[OPTION_DEMO] != NULL ? DEV_DEMO_GROUP : NULL;
+    TRY(token_ensure(dev, first));
+
+    /* Only a credential that is created afterwards selects the standard names. */
+    if (config_requires_defaults(&dev->machine.plan->config))
+        TRY(defaults_require(dev, first));
+    return credential_ensure(
+        dev, first, dev->place.line.secret,
+        (struct pawl_credential){.name = credential_name,
+                                 .kind = PAWL_CREDENTIAL_PERSON,
+                                 .can = group != NULL ? "admin,*/work" : "admin",
+                                 .groups = group});
 }
 
 static enum pawl_error cluster_await(struct dev *dev)
@@ -189,10 +215,11 @@ static enum pawl_error cluster_await(struct dev *dev)
 /* It takes no work before all of them vote. */
 static enum pawl_error sample_deploy(struct dev *dev)
 {
+    const char *sample =
+        config_requires_defaults(&dev->machine.plan->config) ? safe_sample : plain_sample;
     enum pawl_error error;
     uint32_t waited_ms = 0;
-    while ((error = pawl_deploy(dev->pawl, definition, NULL, &dev->diag)) ==
-               PAWL_E_NOT_BOOTSTRAPPED &&
+    while ((error = pawl_deploy(dev->pawl, sample, NULL, &dev->diag)) == PAWL_E_NOT_BOOTSTRAPPED &&
            waited_ms < PATIENCE_MS) {
         TRY(parts_tick(dev));
         pause_ms(LOOK_MS);
@@ -361,6 +388,9 @@ static enum pawl_error file_follow(struct dev *dev)
         dev_webhook_url_print(dev_webhook_url(dev->machine.plan));
         (void)fflush(stdout);
     }
+
+    /* The cluster gets the file's rules before the workers and the watcher deploy anything. */
+    TRY(parts_tick(dev));
     if (dev->machine.status.is_reload_rejected)
         fprintf(stderr, "hint: after the correction, save %s again\n", dev->machine.file);
     else

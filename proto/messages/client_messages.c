@@ -69,6 +69,8 @@ static const struct field welcome_fields[] = {
     FIELD(struct msg_welcome, ancestor, 10, FIELD_ID,
           .meaning = "the oldest cluster from which this one was restored"),
     FIELD(struct msg_welcome, term, 11, FIELD_U64, .meaning = "of the node"),
+    FIELD(struct msg_welcome, has_standard_names, 12, FIELD_BOOL,
+          .meaning = "the command line prints the standard names for this caller"),
 };
 const struct schema schema_welcome = SCHEMA("welcome", struct msg_welcome, welcome_fields);
 
@@ -408,6 +410,12 @@ static const struct field serve_record_fields[] = {
 };
 const struct schema schema_serve =
     SCHEMA("serve record", struct msg_serve_record, serve_record_fields);
+
+static const struct field defaults_fields[] = {
+    FIELD(struct msg_defaults, are_required, 1, FIELD_BOOL,
+          .meaning = "new deployments need safe defaults"),
+};
+const struct schema schema_defaults = SCHEMA("defaults", struct msg_defaults, defaults_fields);
 
 static const struct field batch_fields[] = {
     FIELD(struct msg_batch, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,

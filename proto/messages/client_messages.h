@@ -92,6 +92,7 @@ struct msg_welcome {
     struct id128
         ancestor; /* the oldest cluster from which this one was restored; none: it was not */
     uint64_t term;
+    bool has_standard_names; /* the command line prints them for this caller, unless it chooses */
 };
 
 struct msg_leader {
@@ -432,6 +433,12 @@ struct msg_serve_record {
     struct bytes name; /* empty: the value is a string, the reason why `type` is not served */
 };
 extern const struct schema schema_serve;
+
+/* Sets whether the cluster requires `defaults: safe` of new deployments. */
+struct msg_defaults {
+    bool are_required;
+};
+extern const struct schema schema_defaults;
 
 /* One thing that is asked of many runs, one after the other. */
 enum batch_act {

@@ -31,6 +31,7 @@ struct credential_row {
     struct id128 joined; /* ... of whatever name: this was its data. None: nobody has come yet */
     struct list groups;  /* struct bytes: for human tasks */
     struct bytes email;  /* for request forms; may be empty */
+    bool has_standard_names; /* it was created while the cluster required safe defaults */
     /* Only in the rows of issued.h: */
     struct bytes key;           /* the whole public key */
     struct bytes subject;       /* a digest of the identity */

@@ -19,7 +19,8 @@ from unboxed import Project, Release
 
 SCAN = {'scan': 'of an invoice'}
 ARCHIVE = """
-document: { dsl: '1.0.3', namespace: shop, name: archive, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: archive, version: '1.0.0',
+            metadata: { pawl: { defaults: safe } } }
 do:
   - read: { call: pawl.file.read, with: { file: '${ . }' } }
   - send: { call: api.archive, with: { method: put, path: /scan, body: '${ . }' } }
@@ -71,7 +72,7 @@ def test_compose_provides_for_every_section() -> None:
         'stats': 'PAWL_GATEWAY_STATS' in gateway,
         'sso': 'PAWL_GATEWAY_SSO' in read('packaging/compose/sso.yaml')}
     within_nodes = {'nodes', 'node', 'listen', 'ports', 'tls', 'shutdownDelay', 'traces',
-                    'namespaces'}
+                    'namespaces', 'defaults'}
     assert provided == dict.fromkeys(schema_keys() - within_nodes - {'dev'}, True)
 
     overlays = read('packaging/compose/connector.yaml') + read('packaging/compose/sql.yaml')

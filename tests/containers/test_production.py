@@ -41,7 +41,9 @@ do:
       with: {to: buyer@example.com, subject: '${ $workflow.input.id }', text: Approved}
 """
 SCRIPT = """
-document: {dsl: '1.0.3', namespace: shop, name: script, version: '1.0.0'}
+document:
+  {dsl: '1.0.3', namespace: shop, name: script, version: '1.0.0',
+   metadata: {pawl: {defaults: safe}}}
 do:
   - read:
       run:
@@ -161,7 +163,7 @@ def test_orders_finish_while_each_machine_and_each_part_is_killed(site: Site) ->
     site.wait_ready()
     site.execute(STATUS)
     site.wait_healthy()
-    shop, cluster = Shop(site), site.status()['cluster']
+    shop, cluster = Shop(site), site.status()['clusterId']
     early = Person(site.tls, 'early')
     early.finish_login()
 
@@ -196,7 +198,7 @@ def test_orders_finish_while_each_machine_and_each_part_is_killed(site: Site) ->
         first.run('systemctl kill --kill-who=main --signal=KILL pawl')
         wait_until('a restart', lambda: first.run('systemctl show -P NRestarts pawl') != '0\n')
 
-    assert site.status()['cluster'] == cluster
+    assert site.status()['clusterId'] == cluster
     runs = early.call('namespaces/shop/workflows?limit=1000')['workflows']
     assert len(runs) == len(shop.orders) + 1
     wait_until('a trace of every run', lambda: all(
@@ -228,7 +230,7 @@ def test_orders_finish_after_a_changeover_machine_by_machine(site: Site) -> None
               'echo "PAWL_CONNECTION=$(cat till.pawl)" >>/etc/pawl/gateway.env;'
               'systemctl enable --now pawl-gateway')
     wait_until('the separate units', lambda: first.run('pawl health gateway; pawl health stats'))
-    shop, cluster = Shop(site), site.status()['cluster']
+    shop, cluster = Shop(site), site.status()['clusterId']
 
     edit(site, {}, nodes=[{'name': one.name, 'host': f'{one.name}.example'}
                           for one in site.machines])
@@ -243,4 +245,4 @@ def test_orders_finish_after_a_changeover_machine_by_machine(site: Site) -> None
     with shop.interrupted():
         site.lose(first)
         site.bring_back(first)  # with the old units still enabled
-    assert site.status()['cluster'] == cluster
+    assert site.status()['clusterId'] == cluster

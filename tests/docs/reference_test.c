@@ -209,8 +209,7 @@ static void test_reference_reasons_page_is_current(void **state)
                   "## Waits\n"
                   "\n"
                   "Each wait in an answer of `why` has one of these. Its task, step type and\n"
-                  "times are members of the wait itself. In libpawl, and in `pawl -o json`\n"
-                  "without `--names standard`, some have "
+                  "times are members of the wait itself. In libpawl, some have\n"
                   "[legacy names](../older/legacy-names.md).\n");
     reasons_print(page.stream, "CLUSTER",
                   "## Cluster problems\n"

@@ -1,3 +1,4 @@
+defaults: safe
 namespaces:
   office:
     definitions: [ workflows ]

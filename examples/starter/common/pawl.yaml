@@ -1,3 +1,6 @@
+# The cluster rejects a workflow without safe defaults.
+defaults: safe
+
 # `pawl dev pawl.yaml` deploys these definitions, and again whenever you save one.
 namespaces:
   default:

@@ -4,6 +4,7 @@
 #include "node/replica/replica.h"
 #include "proto/base/limits.h"
 #include "proto/messages/issued.h"
+#include "proto/value/required_defaults.h"
 
 /* Without the row that says who belongs, a node believes in those who did at first, and would lead
  * with a quorum that is none. So the rows of this small table are counted. */
@@ -62,6 +63,16 @@ static enum pawl_error read_credentials(const struct rows_port *rows,
     return PAWL_OK;
 }
 
+static enum pawl_error read_defaults(const struct rows_port *rows, struct rows_snapshot *snapshot,
+                                     struct replica_restored *restored)
+{
+    struct bytes value;
+    const enum pawl_error error =
+        rows->get(rows->self, snapshot, TABLE_META, META_REQUIRED_DEFAULTS, &value);
+    restored->are_defaults_required = error == PAWL_OK;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
 static enum pawl_error read_mark(const struct rows_port *rows, struct arena *arena,
                                  struct replica_restored *restored)
 {
@@ -82,6 +93,8 @@ static enum pawl_error read_mark(const struct rows_port *rows, struct arena *are
         restored->configuration = arena_copy(arena, value);
     if (error == PAWL_OK)
         error = read_credentials(rows, snapshot, arena, restored);
+    if (error == PAWL_OK)
+        error = read_defaults(rows, snapshot, restored);
     rows->snapshot_close(rows->self, snapshot);
     if (error != PAWL_OK || value.size == 0)
         return error;

@@ -5,6 +5,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/membership/timekeeper.h"
 #include "proto/messages/issued.h"
+#include "proto/value/required_defaults.h"
 
 /* ---- one ---- */
 
@@ -155,7 +156,9 @@ enum pawl_error credentials_init(struct partition *partition, uint64_t map_seed,
                                  const struct replica_restored *restored)
 {
     struct credentials *credentials = &partition->credentials;
-    *credentials = (struct credentials){.map.seed = map_seed, .expires_us = UINT64_MAX};
+    *credentials = (struct credentials){.map.seed = map_seed,
+                                        .expires_us = UINT64_MAX,
+                                        .are_defaults_required = restored->are_defaults_required};
     for (size_t i = 0; i < restored->credential_count; i++) {
         const struct row *row = &restored->credentials[i];
         if (!commit(credentials, restored->mark.index,
@@ -192,11 +195,24 @@ void credentials_done(struct partition *partition)
 
 /* ---- changes ---- */
 
+static bool defaults_applied(struct credentials *credentials, struct bytes payload)
+{
+    struct arena arena = {0};
+    struct entry entry;
+    const bool is_sound = entry_decode(payload, &arena, &entry) == PAWL_OK;
+    if (is_sound && bytes_equal(entry.writes[0].key, META_REQUIRED_DEFAULTS))
+        credentials->are_defaults_required = !entry.writes[0].is_deleted;
+    arena_done(&arena);
+    return is_sound;
+}
+
 bool credentials_applied(struct partition *partition, uint64_t index, struct bytes payload)
 {
     struct credentials *credentials = &partition->credentials;
     struct arena arena = {0};
     struct entry entry;
+    if (entry_begins_with(payload, TABLE_META))
+        return defaults_applied(credentials, payload);
     if (!entry_begins_with(payload, TABLE_CREDENTIAL))
         return true;
     bool is_sound = entry_decode(payload, &arena, &entry) == PAWL_OK;

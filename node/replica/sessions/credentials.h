@@ -7,6 +7,8 @@
  * 3. One that has expired by the cluster's clock is not known any more.
  * 4. There can be many issued ones, which change often. Connections do not cache them, and a change
  *    of one counts in `change_count` only if its holder loses something.
+ * 5. A caller on the node's socket has no row. Its names follow META_REQUIRED_DEFAULTS, which is
+ *    kept here in the same way, because a node without a leader must know them too.
  */
 #ifndef PAWL_NODE_REPLICA_CREDENTIALS_H
 #define PAWL_NODE_REPLICA_CREDENTIALS_H

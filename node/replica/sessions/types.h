@@ -67,6 +67,7 @@ struct credentials {
     LIST_OF(struct credential) decided; /* by this leader, the newest first */
     uint64_t change_count;              /* what was found before the last change may be void */
     uint64_t expires_us;                /* the first does then, by the cluster's clock */
+    bool are_defaults_required;         /* by the committed row META_REQUIRED_DEFAULTS */
 };
 
 struct sessions {

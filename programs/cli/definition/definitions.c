@@ -6,6 +6,7 @@
 #include "programs/cli/definition/files.h"
 #include "programs/cli/definition/functions.h"
 #include "programs/cli/definition/lint.h"
+#include "programs/cli/definition/unsafe_list.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/text_file.h"
 #include "programs/common/vocabulary/hints.h"
@@ -209,6 +210,8 @@ static void list_print(struct bytes answer)
 
 enum exit_code definition_ls(const struct arguments *arguments)
 {
+    if (arguments->values[OPTION_UNSAFE] != NULL)
+        return unsafe_list_run(arguments);
     return session_list(arguments, pawl_definition_list, list_print);
 }
 

@@ -6,6 +6,7 @@
 #include "client/lib/receipts.h"
 #include "proto/base/array.h"
 #include "proto/messages/formation.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "runtime/log.h"
 
@@ -388,6 +389,28 @@ static enum pawl_error suspensions_end(struct provision *provision, const struct
         log_print("warn", "%s is no longer archived, so its retention rules apply again",
                   rule.space);
     }
+    return PAWL_OK;
+}
+
+/* Only the file sets this rule, so no operator's change has to stay, and the record omits it. */
+enum pawl_error provision_defaults(struct provision *provision, struct pawl_diag *problem_out)
+{
+    const bool are_required = config_requires_defaults(&provision->plan->config);
+    const enum pawl_error error =
+        provision->is_outdated
+            ? PAWL_OK
+            : defaults_require_ask(provision->admin, are_required, &provision->diag);
+    if (error != PAWL_OK && error != PAWL_E_VERSION && error != PAWL_E_UNSUPPORTED)
+        return error;
+
+    problem_out->text[0] = '\0';
+    if (error == PAWL_E_VERSION && are_required)
+        *problem_out = provision->diag;
+    if (error == PAWL_E_UNSUPPORTED && are_required)
+        (void)diag_fail(problem_out, error,
+                        "'defaults: safe' needs cluster version %d, but the leader runs an older "
+                        "release; upgrade all nodes first",
+                        LEVEL_REQUIRED_DEFAULTS);
     return PAWL_OK;
 }
 

@@ -8,7 +8,7 @@
 #include "programs/common/admin/report.h"
 
 enum part_state { PART_STARTING, PART_READY, PART_UNREADY, PART_FAILED, PART_STOPPING };
-enum { STATUSES_MAX = PARTS_MAX + 3 }; /* with `rules`, `mounts` and `change` */
+enum { STATUSES_MAX = PARTS_MAX + 4 }; /* with `rules`, `defaults`, `mounts` and `change` */
 
 struct part_status {
     char name[PART_NAME_BYTES];

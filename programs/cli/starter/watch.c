@@ -135,6 +135,12 @@ enum pawl_error watch_set(struct watch *watch, struct config *config, struct paw
             buffer_append(&watch->roots, path, strlen(path) + 1);
         }
     }
+
+    /* The cluster may accept a file under the new settings, as it does without `defaults`. */
+    for (struct watched_file *file = watch->project.files; file != NULL; file = file->next)
+        if (file->state == WATCHED_REJECTED)
+            file->state = WATCHED_AFFECTED;
+
     enum pawl_error error = watch->roots.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
     if (error == PAWL_OK && !watch->project.has_started)
         error = watch_start(watch, diag);

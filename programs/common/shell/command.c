@@ -78,6 +78,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_FROM] = {"from", 0, KIND_TEXT, 0, "STEP"},
     [OPTION_STRICT] = {"strict", 0, KIND_FLAG, 0, NULL},
     [OPTION_PEDANTIC] = {"pedantic", 0, KIND_FLAG, 0, NULL},
+    [OPTION_UNSAFE] = {"unsafe", 0, KIND_FLAG, 0, NULL},
     [OPTION_LANG] = {"lang", 0, KIND_CHOICE, 0, "python|ts|go|java|c"},
     [OPTION_CODE] = {"code", 0, KIND_FLAG, 0, NULL},
     [OPTION_PACKAGE] = {"package", 0, KIND_TEXT, 0, "NAME"},
@@ -167,8 +168,8 @@ const struct command_option global_options[] = {
     OPT(NAMESPACE, "Namespace (default: the connection's; otherwise \"default\", or all namespaces "
                    "for lists)"),
     OPT(OUTPUT, "Output format (default: table)"),
-    OPT(NAMES, "Names in JSON output and archives; standard selects those of the HTTP API "
-               "(default: legacy; or set PAWL_NAMES)"),
+    OPT(NAMES, "Names in JSON output and archives, for a cluster without defaults: safe (or set "
+               "PAWL_NAMES)"),
     OPT(TIMEOUT,
         "Time limit, such as 500ms, 10s or 2m (default: 30s; unlimited when waiting for a result)"),
     OPT(HELP, "Show help"),

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/open.h"
 #include "programs/common/shell/screen.h"
 #include "programs/common/vocabulary/hints.h"
 #include "proto/base/utf8.h"
@@ -19,10 +20,35 @@ bool wants_json(const struct arguments *arguments)
     return output != NULL && strcmp(output, "json") == 0;
 }
 
+/* A command uses one cluster and one credential, in any number of sessions. */
+static struct {
+    const struct pawl *pawl; /* of the first session that is open */
+    bool are_standard;       /* by a session that is closed */
+} selected_names;
+
+void names_follow(const struct pawl *pawl)
+{
+    if (selected_names.pawl == NULL)
+        selected_names.pawl = pawl;
+}
+
+void names_unfollow(const struct pawl *pawl)
+{
+    if (pawl == NULL)
+        return;
+
+    selected_names.are_standard |= handle_has_standard_names(pawl);
+    if (selected_names.pawl == pawl)
+        selected_names.pawl = NULL;
+}
+
 bool wants_standard_names(const struct arguments *arguments)
 {
     const char *names = arguments->values[OPTION_NAMES];
-    return names != NULL && strcmp(names, "standard") == 0;
+    if (names != NULL)
+        return strcmp(names, "standard") == 0;
+    return selected_names.are_standard ||
+           (selected_names.pawl != NULL && handle_has_standard_names(selected_names.pawl));
 }
 
 struct bytes answer_named(const struct arguments *arguments, enum api_schema schema,

@@ -10,7 +10,12 @@
 #include "proto/base/reason.h"
 
 bool wants_json(const struct arguments *arguments);
+/* Without --names, the cluster of the command's sessions selects the names. */
 bool wants_standard_names(const struct arguments *arguments);
+/* The handle's cluster selects the default names from now on, also after the second call, which
+ * must precede closing the handle. */
+void names_follow(const struct pawl *pawl);
+void names_unfollow(const struct pawl *pawl);
 /* Returns an answer with the names that --names selects. The result may point into `scratch`, which
  * must be empty, and is empty if scratch->is_failed. */
 struct bytes answer_named(const struct arguments *arguments, enum api_schema schema,

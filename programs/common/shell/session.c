@@ -157,6 +157,7 @@ enum exit_code session_open(struct session *session, const struct arguments *arg
     enum pawl_error error =
         handle_open(arguments, session->timeout_ms, &session->pawl, &session->diag);
     if (error == PAWL_OK) {
+        names_follow(session->pawl);
         other_cluster_warn(arguments);
         probe_start(session);
         return EXIT_OK;
@@ -173,6 +174,7 @@ void session_close(struct session *session)
     struct pawl_options options;
     struct buffer members = {0};
     pawl_answer_free(session->answer);
+    names_unfollow(session->pawl);
     handle_close(session->pawl, &members);
     if (members.size > 0 && !members.is_failed &&
         session_options(session->arguments, path, &options, NULL) == PAWL_OK)

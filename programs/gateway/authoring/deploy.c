@@ -1,4 +1,5 @@
 /* Deploys a definition, and reports what lint finds in it. */
+#include "client/lib/answer.h"
 #include "programs/gateway/authoring/operations.h"
 #include "programs/gateway/authoring/routes.h"
 #include "programs/gateway/routes/route.h"
@@ -119,7 +120,9 @@ static void pack_linted(struct buffer *out, struct bytes list, bool needs_positi
 static void on_deployed(struct request *request, struct pawl_answer *answer)
 {
     const enum pawl_error error = pawl_answer_error(answer);
-    if (error == PAWL_E_INVALID || error == PAWL_E_UNSUPPORTED || error == PAWL_E_LIMIT) {
+    const bool is_of_text =
+        error == PAWL_E_INVALID || error == PAWL_E_UNSUPPORTED || error == PAWL_E_LIMIT;
+    if (is_of_text && !reason_is(answer_reason(answer), REASON_SAFE_DEFAULTS_REQUIRED)) {
         reject(request, error, pawl_answer_detail(answer));
         return;
     }

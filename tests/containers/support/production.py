@@ -150,7 +150,8 @@ class Site:
         return [machine for machine in self.machines if machine.process is not None]
 
     def status(self) -> Any:
-        return json.loads(self.running()[0].run('pawl cluster status -o json'))
+        # A cluster that has yet to change over to pawl serve selects no names.
+        return json.loads(self.running()[0].run('pawl cluster status -o json --names standard'))
 
     def parts(self, machine: Booted) -> dict[str, Any]:
         return {part['name']: part
@@ -170,7 +171,7 @@ class Site:
     def wait_healthy(self) -> None:
         def look() -> bool:
             status = self.status()
-            if status.get('problems') != [] or status['survives'] != 1:
+            if status.get('problems') != [] or status['failureTolerance'] != 1:
                 raise Failed(str(status))
             return True
         wait_until('a healthy cluster', look, 120, 0.5)

@@ -124,7 +124,8 @@ class Project(Runner):
         self.wait_ready('PAWL_GATEWAY_LISTEN')
 
         status = (f'--connection={self.volume("n1")}/pawl.sock', '-o', 'json', 'cluster', 'status')
-        wait_until('three voters', lambda: self.test.pawl(*status).json.get('survives'), 180, 1)
+        wait_until('three voters', lambda: self.test.pawl(*status, '--names=standard')
+                   .json.get('failureTolerance'), 180, 1)
 
     def down(self) -> None:
         for program in self.running:

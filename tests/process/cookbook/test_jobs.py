@@ -50,7 +50,7 @@ class Office:
             CRM_KEY=SECRET, UPLOAD_TOKEN=SECRET, AWS_ACCESS_KEY_ID='AKIDEXAMPLE',
             AWS_SECRET_ACCESS_KEY=SECRET, BOOKS_URL=self.database.url(),
             CRM_URL=self.stub.at('/crm'), CHAT_URL=self.stub.at('/chat/T0/B0/unguessable'))
-        [self.machine] = Site(test, namespaces={'office': self.settings()}).start()
+        [self.machine] = Site(test, defaults='safe', namespaces={'office': self.settings()}).start()
         test.pawl_ok('--connection', self.machine.data / 'pawl.sock', 'def', 'deploy',
                      *EXAMPLE.glob('workflows/*.yaml'), *JOBS.glob('*.yaml'))
 

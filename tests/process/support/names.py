@@ -18,8 +18,8 @@ PAGE_HEAD = """\
 
 The names of the [HTTP API](../reference/http-api.md) are the standard names. The SDKs, the console,
 this manual and the tables of `pawl` use them. Some fields and values also have a legacy name. For
-example, `pawl -o json` prints the field `finishedAt` as `endedAt`, unless you ask for the standard
-names:
+example, `pawl -o json` prints the field `finishedAt` as `endedAt`, unless the cluster has
+[`defaults: safe`](../reference/pawl-yaml.md#safe-defaults), or you ask for the standard names:
 
 | Interface | Default | Standard names |
 |---|---|---|
@@ -27,6 +27,12 @@ names:
 | History events from `pawl kafka` | Legacy names | The same, or `PAWL_KAFKA_NAMES=standard` |
 | The answers and error constants of libpawl | Legacy names | |
 | Input, such as `pawl events --type` or a Kafka mapping | Both are accepted | |
+
+Under `defaults: safe`, the standard names are the default of `pawl -o json` and `pawl archive`
+through a node's socket, and with a credential that was created under that setting. Such a
+credential keeps them if the setting is removed. Older credentials, and those of
+`pawl cluster prepare`, keep the legacy names. So does the error of a command that reaches no node.
+`--names legacy` and `PAWL_NAMES=legacy` override the cluster's choice.
 
 With `--names standard`, fields also have the API's types and units: node IDs and log indexes are
 strings, a fence is one string, an optional field is omitted instead of null, and an error code has

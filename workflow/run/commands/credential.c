@@ -13,6 +13,7 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/request.h"
+#include "workflow/run/records/required_defaults.h"
 #include "workflow/time/time.h"
 
 enum { ROWS_PER_SCAN = 64 };
@@ -337,7 +338,7 @@ enum pawl_error wf_credential(struct decide *decide)
     const struct msg_credential *given = &decide->command->credential;
     const uint64_t now_us = decide->context->now_us;
     const struct credential_row *by = decide->context->by;
-    bool is_done;
+    bool is_done, are_defaults_required;
     TRY(credential_check(decide));
     if (given->is_extension)
         return credential_extend(decide);
@@ -345,6 +346,7 @@ enum pawl_error wf_credential(struct decide *decide)
     if (is_done)
         return PAWL_OK;
     TRY(room_find(decide));
+    TRY(wf_defaults_are_required(decide, &are_defaults_required));
     const struct credential_row row = {.name = given->name,
                                        .kind = given->kind,
                                        .rights = given->rights,
@@ -354,7 +356,8 @@ enum pawl_error wf_credential(struct decide *decide)
                                        .created_by = by != NULL ? by->name : bytes_of(NULL, 0),
                                        .nodes = given->nodes,
                                        .groups = given->groups,
-                                       .email = given->email};
+                                       .email = given->email,
+                                       .has_standard_names = are_defaults_required};
     TRY(changes_put_row(&decide->changes, TABLE_CREDENTIAL, arena_copy(decide->arena, given->key),
                         &schema_credential_row, &row, true));
     TRY(wf_audit(decide, given->kind == CREDENTIAL_TOKEN ? "token-created" : "credential-created",

@@ -1,0 +1,149 @@
+"""`defaults: safe` in pawl.yaml makes the cluster require it, and selects the standard names."""
+import json
+
+from cluster import wait_until
+from machines import Site
+
+SAFE = {'pawl': {'defaults': 'safe'}}
+STEP = {'set': {'done': True}}
+# The metadata and the task of each kind of definition that such a cluster rejects, and its remedy.
+UNSAFE = {
+    'definition': ({}, STEP, 'metadata: { pawl: { defaults: safe } }'),
+    'function': (SAFE, {'call': 'pawl.code'}, "the option 'defaults'"),
+    'uses': (SAFE | {'pawl-code': {}}, STEP, 'as a function'),
+}
+
+
+def definition(name, version, metadata, task=STEP, namespace='shop'):
+    return {'document': {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': version,
+                         'metadata': metadata}, 'do': [{'only': task}]}
+
+
+def run(machine, *words, stdin='', connection=None):
+    return machine.test.pawl('--connection', connection or machine.data / 'pawl.sock', '-o', 'json',
+                             *words, stdin=stdin)
+
+
+def deploy(machine, *parts, **named):
+    return run(machine, 'def', 'deploy', '-', stdin=json.dumps(definition(*parts, **named)))
+
+
+def switch(machine, is_on):
+    machine.site.settings.pop('defaults', None)
+    machine.site.settings |= {'defaults': 'safe'} if is_on else {}
+    machine.site.write()
+    return machine.test.pawl(*machine.words(), '--reload')
+
+
+def has_standard_names(machine, *options, connection=None):
+    status = run(machine, 'node', 'status', *options, connection=connection).json
+    assert ('recovering' in status) != ('voteWithheld' in status), status
+    return 'recovering' in status
+
+
+def test_new_versions_need_safe_defaults_and_deployed_ones_stay(test):
+    [machine] = Site(test).start()
+    for kind, (metadata, task, _) in UNSAFE.items():
+        assert deploy(machine, kind, '1.0.0', metadata, task).code == 0
+    for version, metadata in (('1.0.0', {}), ('1.1.0', {}), ('1.2.0', SAFE)):
+        assert deploy(machine, 'fixed', version, metadata).code == 0
+    assert deploy(machine, 'other', '1.0.0', {}, namespace='office').code == 0
+    for version in ('1.1.0', '1.2.0'):
+        machine.pawl('-n', 'shop', 'def', 'withdraw', f'fixed@{version}')
+    machine.pawl('-n', 'shop', 'def', 'restore', 'fixed@1.2.0')
+
+    report = machine.pawl('def', 'ls', '--unsafe')
+    assert [(each['name'], each['kind']) for each in report['definitions']] == [
+        ('other', 'definition'), *((kind, kind) for kind in UNSAFE)]
+    assert report['changesNames']
+    table = test.pawl_ok('--connection', machine.data / 'pawl.sock', 'def', 'ls', '--unsafe').out
+    assert all(remedy in table for _, _, remedy in UNSAFE.values())
+
+    assert switch(machine, True).code == 0
+    assert not machine.pawl('def', 'ls', '--unsafe')['changesNames']
+    credential = test.path('ci.pawl')
+    machine.pawl('auth', 'create', 'ci', '--can', 'admin', '--out', credential)
+    token = test.pawl_ok('--connection', credential, 'auth', 'token').out.strip()
+    for kind, (metadata, task, remedy) in UNSAFE.items():
+        assert deploy(machine, kind, '1.0.0', metadata, task).json['existing']
+
+        status, body = machine.request('http', '/v1/namespaces/shop/definitions',
+                                       definition(kind, '2.0.0', metadata, task), token)
+        assert status == 400
+        for problem in map(json.loads, (body, deploy(machine, kind, '2.0.0', metadata, task).err)):
+            assert problem['reason'] == 'safe-defaults-required' and remedy in problem['detail']
+            assert problem['values'] == {'definition': kind, 'version': '2.0.0', 'kind': kind}
+
+    assert machine.pawl('-n', 'shop', 'wf', 'start', 'definition', '--wait')
+    restore = ('-n', 'shop', 'def', 'restore', 'fixed@1.1.0')
+    assert json.loads(run(machine, *restore).err)['reason'] == 'safe-defaults-required'
+    machine.pawl('-n', 'shop', 'def', 'withdraw', 'fixed@1.2.0')
+    machine.pawl('-n', 'shop', 'def', 'restore', 'fixed@1.2.0')
+    assert deploy(machine, 'definition', '2.0.0', SAFE).code == 0
+    assert deploy(machine, 'function', '2.0.0', SAFE,
+                  {'call': 'pawl.code', 'with': {'defaults': 'safe'}}).code == 0
+
+    assert switch(machine, False).code == 0
+    assert deploy(machine, 'definition', '3.0.0', {}).code == 0
+    machine.pawl(*restore)
+    records = machine.pawl('audit', '--names', 'standard')['records']
+    changes = [each['detail'] for each in records if each['operation'] == 'defaults-changed']
+    assert sorted(changes) == ['none', 'safe']
+
+
+def test_a_credential_keeps_the_names_of_its_creation(test):
+    [machine] = Site(test).start()
+    old, new = test.path('old.pawl'), test.path('new.pawl')
+    machine.pawl('auth', 'create', 'old', '--can', 'admin', '--out', old)
+    assert not has_standard_names(machine)
+
+    assert switch(machine, True).code == 0
+    machine.pawl('auth', 'create', 'new', '--can', 'admin', '--out', new)
+    assert has_standard_names(machine) and has_standard_names(machine, connection=new)
+    assert not has_standard_names(machine, connection=old)
+    assert not run(machine, 'def', 'ls', '--unsafe', connection=old).json['changesNames']
+    for connection, code in ((new, 'NOT_FOUND'), (old, 'PAWL_NOT_FOUND')):
+        missing = run(machine, 'wf', 'show', 'missing', connection=connection)
+        assert json.loads(missing.err)['code'] == code
+
+    assert not has_standard_names(machine, '--names', 'legacy', connection=new)
+    test.environment['PAWL_NAMES'] = 'legacy'
+    assert not has_standard_names(machine)
+    del test.environment['PAWL_NAMES']
+
+    assert switch(machine, False).code == 0
+    assert has_standard_names(machine, connection=new) and not has_standard_names(machine)
+
+
+def test_every_node_selects_the_names_even_without_a_leader(test):
+    first, *others = machines = Site(test, 3, defaults='safe').start()
+    wait_until('every node to apply it', lambda: all(map(has_standard_names, machines)))
+    assert 'does not require' not in ''.join(machine.program.log() for machine in machines)
+
+    for machine in (*others, first):
+        machine.stop()
+    first.start()
+    wait_until('the node', lambda: run(first, 'node', 'status').code == 0)
+    assert has_standard_names(first)
+
+
+def test_it_waits_for_a_held_upgrade(test):
+    site = Site(test, node={'maxClusterVersion': 15})
+    [machine] = site.start()
+    held = switch(machine, True)
+    assert held.code != 0 and 'needs cluster version 16' in held.err
+    assert 'n1 sets max-cluster-version' in machine.expect(503, 'monitor', '/readyz/defaults')
+    machine.wait_log('the cluster does not require safe defaults yet')
+    assert deploy(machine, 'order', '1.0.0', {}).code == 0
+
+    del site.settings['node']
+    site.write()
+    machine.reload()
+    wait_until('the requirement', lambda: 'defaults' not in machine.parts())
+    machine.wait_ready()
+    assert 'requires safe defaults' in deploy(machine, 'order', '2.0.0', {}).err
+
+
+def test_only_safe_is_a_value(test):
+    checked = test.pawl('serve', test.write('pawl.yaml', 'defaults: true\n'), '--check')
+    assert checked.code == 2 and 'pawl.yaml:1:' in checked.err and 'safe' in checked.err
