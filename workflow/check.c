@@ -277,6 +277,21 @@ static void check_frame(struct check *check, const struct task_frame *frame)
         check_timer(check, frame->attempt_us, frame->attempt_timer, TIMER_ATTEMPT);
 }
 
+/* An operator can confirm such a step while an older compensation is running. */
+static bool was_in_doubt(struct check *check, const struct pending_undo *undo)
+{
+    for (uint32_t number = 1; number <= check->row.step_last; number++) {
+        struct step_row step;
+        if (changes_get_row(&check->rows, TABLE_STEP, numbered(check, number), &schema_step_row,
+                            &step) == PAWL_OK &&
+            !step.is_undo && step.outcome >= OUTCOME_UNKNOWN &&
+            (check->row.past_versions.count > 0 ||
+             (step.task >= undo->task && step.task <= check->definition->tasks[undo->task]->last)))
+            return true;
+    }
+    return false;
+}
+
 /* Of everything that may be undone, the newest is: only a scope, or what other tokens are doing,
  * leaves newer ones for later. */
 static void check_undoing(struct check *check, const struct undoing *undoing)
@@ -291,7 +306,8 @@ static void check_undoing(struct check *check, const struct undoing *undoing)
             assert(undoing->undo == undos[i].number);
             return;
         }
-    while (count > 1 && undos[count - 1].is_unknown && undos[count - 1].number != undoing->undo)
+    while (count > 1 && undos[count - 1].number != undoing->undo &&
+           (undos[count - 1].is_unknown || was_in_doubt(check, &undos[count - 1])))
         count--;
     assert(undoing->undo == undos[count - 1].number);
 }
