@@ -132,8 +132,8 @@ static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, s
 
 /* Searches the record that is being replayed, and the later ones if its decision was continued.
  * `task` is NULL for any task. */
-static bool is_in_history(const struct reliving *past, enum event_kind kind,
-                          const struct task *task, bool needs_detail)
+static bool is_in_history(const struct reliving *past, enum event_kind kind, struct bytes task,
+                          bool needs_detail)
 {
     bool is_continued = false;
     for (const struct journal_record *record = past->record;
@@ -141,7 +141,7 @@ static bool is_in_history(const struct reliving *past, enum event_kind kind,
         const struct journal_event *event = record->events.elements;
         for (size_t left = record->events.count; left > 0; left--, event++) {
             if (event->kind == kind && event->step == 0 &&
-                (task == NULL || bytes_equal(event->task, task->pointer)) &&
+                (task.size == 0 || bytes_equal(event->task, task)) &&
                 (!needs_detail || event->detail.size > 0))
                 return true;
             is_continued |= event->kind == EV_DECISION_CONTINUED;
@@ -153,8 +153,9 @@ static bool is_in_history(const struct reliving *past, enum event_kind kind,
 bool wf_undo_rule_applies(const struct decide *decide, const struct run *run,
                           const struct task *task, enum event_kind kind)
 {
+    const struct bytes pointer = task != NULL ? task->pointer : bytes_of(NULL, 0);
     return decide->context->level >= LEVEL_COMPENSATION_INCIDENTS &&
-           (run->reliving == NULL || is_in_history(run->reliving, kind, task, false));
+           (run->reliving == NULL || is_in_history(run->reliving, kind, pointer, false));
 }
 
 /* Earlier releases raised a fault instead of storing a compensation that has an error or exceeds
@@ -164,9 +165,8 @@ static bool is_dropped(const struct decide *decide, const struct run *run,
 {
     const struct reliving *past = run->reliving;
     return decide->context->level < LEVEL_COMPENSATION_INCIDENTS || WF_MUTANT(CAPTURE_DROPPED) ||
-           (past != NULL && is_in_history(past, EV_TASK_FAULTED, NULL, false) &&
-            !is_in_history(past, EV_COMPENSATION_CAPTURED, run->definition->tasks[undo->task],
-                           undo->error.size > 0));
+           (past != NULL && is_in_history(past, EV_TASK_FAULTED, bytes_of(NULL, 0), false) &&
+            !is_in_history(past, EV_COMPENSATION_CAPTURED, undo->pointer, undo->error.size > 0));
 }
 
 enum pawl_error wf_undo_append(struct decide *decide, struct run *run, const struct token *token,
