@@ -135,6 +135,7 @@ enum {
     LEVEL_ERROR_REFERENCES = 16,   /* the type of an error can be a URN or a relative URI */
     LEVEL_HELD_STEPS = 16,         /* a step's own task records its wait behind limits */
     LEVEL_CHECKED_VALUES = 16,     /* the engine warns of values, and finds lost keys */
+    LEVEL_FAMILY_REPAIRS = 16,     /* repairs heed grandchildren, and the work of other branches */
     RELEASE_LEVEL = 16,
 };
 

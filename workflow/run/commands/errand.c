@@ -1,6 +1,7 @@
 /* Errands: what one run wants of another (child.h), as a command of its own for that other one. */
 #include "workflow/run/commands/errand.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/legacy.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
@@ -394,6 +395,10 @@ static enum pawl_error retry_take(struct decide *decide, const struct errand *er
     }
     TRY(error);
     TRY(wf_run_load(decide, id, &run));
+    /* This parks the errand. It must not overtake a parked cancel, which would unlink the child. */
+    if (run.row.is_quarantined && decide->context->level >= LEVEL_FAMILY_REPAIRS)
+        return wf_run_define(decide, &run);
+
     const uint8_t priority = run.row.parent.priority;
     run.row.parent = errand->parent;
     run.row.parent.priority = priority;
@@ -417,6 +422,8 @@ static enum pawl_error outcomes_take(struct decide *decide, const struct errand 
     const enum pawl_error error = wf_run_load_header(decide, errand->parent.run, &parent);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    if (errand->leaves_work)
+        wf_work_lasts(&parent);
     TRY(wf_unknown_of_child(decide, &parent, errand));
     TRY(wf_unknowns_store(decide, &parent));
     TRY(wf_expiry_renew(decide, parent.id, &parent.row));

@@ -1,5 +1,6 @@
 #include "workflow/run/control/branch.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -158,6 +159,27 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
     return PAWL_OK;
 }
 
+/* Such a step keeps its compensation in the original run. If an operator gave it a result in the
+ * fork, the fork would store a second one, under a key that no service has seen. */
+static enum pawl_error accepted_check(struct decide *decide, const struct run *run,
+                                      struct bytes task)
+{
+    if (run->reliving != NULL || decide->context->level < LEVEL_FAMILY_REPAIRS)
+        return PAWL_OK;
+
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct step_row *step = &token->row.awaited;
+        if (step->has_compensation && step->outcome >= OUTCOME_RESULT_LOST && !step->is_child)
+            return wf_reject(
+                decide, PAWL_E_CONFLICT,
+                REASON_WITH(decide->arena, FORK_AMONG_BRANCHES, named_text("task", task)),
+                "another branch had failed after a service accepted its step when '%.*s' started; "
+                "no workflow was started; choose a step before or after the branches",
+                (int)task.size, (const char *)task.data);
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct branch *branch,
                           struct journal_event *event)
 {
@@ -177,6 +199,7 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
                 "other branches were waiting for their running steps when '%.*s' started; no "
                 "workflow was started; choose a step before or after the branches",
                 (int)event->task.size, (const char *)event->task.data);
+    TRY(accepted_check(decide, run, event->task));
     run->failed = (struct list){NULL, 0}; /* of an error that the replay has just caught */
     TRY(wf_children_load(decide, run));
     TRY(branch_pack(decide, branch, &event->value));

@@ -138,14 +138,30 @@ static enum pawl_error data_put(struct decide *decide, struct run *run, struct d
     return wf_undo_put(decide, run, data->undo_number, &data->undo);
 }
 
+/* Another branch can run the task whose compensation has stopped, and both have the same path. */
+static bool has_precedence(const struct decide *decide, const struct run *run,
+                           const struct token *token)
+{
+    return decide->context->level >= LEVEL_FAMILY_REPAIRS &&
+           decide->command->control.task.size > 0 && token->row.undoing.is_on &&
+           token_row_has_incident(&token->row) &&
+           wf_is_meant(decide, run, &token->row, wf_token_top(token));
+}
+
 static enum pawl_error data_choose(struct decide *decide, struct run *run, struct token *first,
                                    struct data *data_out)
 {
     struct token_row *failed = run->failed.elements;
     size_t count = 0, i = 0;
+    bool is_narrowed = false;
+    for (const struct token *token = first; token != NULL; token = token->next)
+        is_narrowed |= has_precedence(decide, run, token);
+
     for (struct token *token = first; token != NULL; token = token->next, i++) {
         struct token_row *row = i < run->failed.count ? &failed[i] : &token->row;
         const struct task_frame *top = token->frame_count > 0 ? wf_token_top(token) : NULL;
+        if (is_narrowed && !has_precedence(decide, run, token))
+            continue;
         if (wf_is_meant(decide, run, row, top) && count++ == 0)
             TRY(data_find(decide, run, token, row, data_out));
     }

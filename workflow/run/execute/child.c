@@ -351,6 +351,34 @@ static enum pawl_error first_input_get(struct decide *decide, struct run *child,
 }
 
 static enum pawl_error going_on_check(struct decide *decide, struct run *run,
+                                      const struct step_row *step, struct id128 id);
+
+/* A failed child would reject its retry if one of its own children cannot continue, and its parent
+ * would fail again without learning why. */
+static enum pawl_error grandchildren_check(struct decide *decide, struct run *child)
+{
+    const struct token_row *places = child->failed.elements;
+    for (size_t i = 0; i < child->failed.count; i++) {
+        struct run_row row;
+        struct id128 id;
+        const struct step_row *step = &places[i].awaited;
+        const enum pawl_error error =
+            wf_child_is_former(step)
+                ? find_child(&decide->changes, child->id, step->session, &id, &row)
+                : PAWL_E_NOT_FOUND;
+        if (error == PAWL_E_NOT_FOUND)
+            continue;
+
+        TRY(error);
+        if (is_undoing(&row))
+            return refuse_child(decide, step, "is undoing what it has done: let that end first");
+        if (!wf_child_is_undone(&row))
+            TRY(going_on_check(decide, child, step, id));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error going_on_check(struct decide *decide, struct run *run,
                                       const struct step_row *step, struct id128 id)
 {
     struct run child;
@@ -370,6 +398,8 @@ static enum pawl_error going_on_check(struct decide *decide, struct run *run,
                             "its task, which does all of it again");
     if (decide->context->level < LEVEL_CHILDREN_GO_ON)
         return refuse_child(decide, step, "can go on with it once all nodes run this release");
+    if (decide->context->level >= LEVEL_FAMILY_REPAIRS)
+        TRY(grandchildren_check(decide, &child));
     return doubt_check(decide, step, &child);
 }
 

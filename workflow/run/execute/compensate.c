@@ -91,12 +91,19 @@ static bool is_running(const struct run *run, const struct token *token,
             awaits_arguments(run, token, pending));
 }
 
+/* An operator has just given the step its result, so its compensation is about to be replaced. */
+static bool has_new_result(const struct token *token, const struct pending_undo *pending)
+{
+    return token->move.kind == MOVE_RESUME && token->ended_task == pending->task &&
+           bytes_equal(token->ended_visit, pending->visit);
+}
+
 /* Another token undoes it already, or is running its step again with the same key or child. */
 static bool is_begun(const struct run *run, const struct pending_undo *pending)
 {
     const struct token *token = run->tokens;
     while (token != NULL && token->row.undoing.undo != pending->number &&
-           !is_running(run, token, pending))
+           !is_running(run, token, pending) && !has_new_result(token, pending))
         token = token->next;
     return token != NULL;
 }

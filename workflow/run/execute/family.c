@@ -81,8 +81,8 @@ static void repeated_add(struct repeated *found, struct id128 child)
 
 /* A child that the run does not find was deleted, has never started, or belongs to the original of
  * a fork. */
-static enum pawl_error missing_add(struct decide *decide, const struct step_row *step,
-                                   struct repeated *found)
+static enum pawl_error missing_add(struct decide *decide, struct id128 run,
+                                   const struct step_row *step, struct repeated *found)
 {
     struct request_row request;
     enum pawl_error error =
@@ -97,6 +97,14 @@ static enum pawl_error missing_add(struct decide *decide, const struct step_row 
         struct run_row child;
         error = find_header(&decide->changes, request.run, &child);
         is_workless = error != PAWL_OK || !leaves_work(&child);
+    }
+
+    /* Nor does a report include steps in doubt. After a deletion, only the parent counts them. */
+    if (error == PAWL_E_NOT_FOUND && is_workless &&
+        decide->context->level >= LEVEL_FAMILY_REPAIRS) {
+        struct run_row parent;
+        error = find_header(&decide->changes, run, &parent);
+        is_workless = error != PAWL_OK || parent.unknown_count == 0;
     }
     if (error != PAWL_E_NOT_FOUND)
         TRY(error);
@@ -115,7 +123,7 @@ enum pawl_error wf_repeated_find(struct decide *decide, struct id128 run,
         return PAWL_OK;
     const enum pawl_error error = find_child(&decide->changes, run, step->session, &id, &child);
     if (error == PAWL_E_NOT_FOUND)
-        return missing_add(decide, step, found);
+        return missing_add(decide, run, step, found);
     TRY(error);
     if (wf_child_is_undone(&child) && leaves_work(&child))
         repeated_add(found, step->session);

@@ -19,6 +19,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/undo.h"
@@ -56,6 +57,17 @@ static const struct task *branch_task(const struct run *run, const struct task *
     return branch;
 }
 
+/* An earlier attempt of a `try` has stored compensations for the same visit of the branch. */
+static uint32_t mark_of(const struct decide *decide, const struct token *token, uint32_t depth)
+{
+    uint32_t mark = token->frames[depth].undo_mark;
+    while (--depth > 0 && decide->context->level >= LEVEL_FAMILY_REPAIRS &&
+           token->frames[depth].loops == 0 && token->frames[depth].round == 0)
+        if (token->frames[depth].retries > 0)
+            mark = token->frames[depth].undo_mark;
+    return mark;
+}
+
 /* Notes for `token` the outermost branch or item of `ended`, from the frame at `depth` inwards. */
 static enum pawl_error branch_note(struct decide *decide, const struct run *run,
                                    struct token *token, const struct token *ended, uint32_t depth)
@@ -80,7 +92,7 @@ static enum pawl_error branch_note(struct decide *decide, const struct run *run,
 
     *noted =
         (struct abandoned){.scope = task->is_batch ? task : branch_task(run, task, frame->branch),
-                           .mark = frame->undo_mark,
+                           .mark = mark_of(decide, ended, depth),
                            .item = arena_copy(decide->arena, item),
                            .next = token->abandoned};
     token->abandoned = noted;

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
 #include "workflow/rows/derived/attention.h"
@@ -376,11 +377,15 @@ enum pawl_error wf_unknown_of_child(struct decide *decide, struct run *run,
 static enum pawl_error count_send(struct decide *decide, struct id128 child, struct run_row *row,
                                   struct id128 parent, struct counts before, struct counts after)
 {
+    /* An operator can confirm a step after the child has reported that it leaves no work. */
+    const bool tells_work =
+        decide->context->level >= LEVEL_FAMILY_REPAIRS && (row->work & WORK_LASTING) != 0;
     const struct timer_row timer = {.kind = TIMER_ERRAND,
                                     .errand = {.kind = ERRAND_OUTCOMES,
                                                .parent.run = parent,
                                                .namespace_name = row->namespace_name,
                                                .child = child,
+                                               .leaves_work = tells_work,
                                                .unknown_before = before.total,
                                                .unknown_count = after.total,
                                                .handled_before = before.handled,
