@@ -118,7 +118,8 @@ JOBS = {job.name: job for job in (
     _ctest('tsan-ctest', 'tsan', '-L threaded', TSAN),
     _pytest('tsan-cases', 'tsan', *CASE_FOLDERS, workers=3, prefix=TSAN),
     _ctest('mutants', 'search', '-L search -R mutant', 'nice '),
-    _ctest('more-seeds', 'search', '-L search -E mutant', 'nice '),
+    _ctest('more-seeds', 'search', '-L search -E mutant|workflow_explore', 'nice '),
+    _ctest('explore', 'search', '-L search -R workflow_explore', 'nice '),
     _ctest('random', 'search', '-L random'),
     _pytest('release-cases', 'release', *CASE_FOLDERS, needs=('build-console',)),
     _ctest('instructions', 'release', '-L budget'),
@@ -165,7 +166,7 @@ _OLDER = tuple(f'compat-{release}' for release in OLDER_RELEASES)
 _THOROUGH = {
     **_alone('slow-cases', 'slow-sdk-cases', 'slow-compat', *_OLDER, 'more-browser', 'asan-ctest',
              'asan-gateway', 'asan-connectors', 'mutants', 'more-seeds', 'random', 'build-fuzz',
-             'analyzer-1', 'analyzer-2', 'analyzer-3', 'chaos-seeds'),
+             'analyzer-1', 'analyzer-2', 'analyzer-3', 'chaos-seeds', 'explore'),
     'tsan': ('tsan-ctest', 'tsan-cases'),
     'budget': ('release-cases', 'instructions'),
 }

@@ -11,6 +11,7 @@ pawl_test(workflow_timer_owners_test SOURCES run/timer_owners_test.c recovery/st
 pawl_test(workflow_identity_test SOURCES repair/identity_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 
+add_subdirectory(explore)
 add_subdirectory(sizes)
 
 pawl_test(workflow_time_test SOURCES definition/time_test.c ROOMS time)

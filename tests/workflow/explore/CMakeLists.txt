@@ -1,0 +1,50 @@
+pawl_test(workflow_explore_test SOURCES explore_test.c actions.c books.c fingerprint.c function.c
+  mutants.c operator.c oracle.c rows.c search.c shapes.c state.c ../support/inspect.c
+  ROOMS workflow LIBRARIES support_workflow ARGS --depth 1 */* */child/steps)
+add_dependencies(searches workflow_explore_test)
+
+file(STRINGS traces.txt traces REGEX "^[a-z]")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS traces.txt)
+foreach(trace IN LISTS traces)
+  separate_arguments(trace)
+  list(POP_FRONT trace name)
+  add_test(NAME workflow_explore_trace_${name} COMMAND workflow_explore_test --replay ${trace})
+endforeach()
+
+# explore(NAME LABELS ARGUMENT...). README.md and the guarantees page state these bounds.
+function(explore name labels)
+  add_test(NAME workflow_explore_${name} COMMAND workflow_explore_test ${ARGN})
+  set_tests_properties(workflow_explore_${name} PROPERTIES LABELS "${labels}" TIMEOUT 3600)
+endfunction()
+
+set(common reject,doubt,lose,late,timeout,cancel,retry,pause)
+set(few doubt,cancel,retry)
+
+# The gate. These are too slow for the sanitizers.
+explore(wrapped "heavy;plain" --depth 1 */*/*)
+explore(pairs "heavy;plain" --depth 2 */* "*/@(child|saga)/@(once|commit)")
+explore(triples "heavy;plain" --depth 3 safe/commit
+  --only ${common} */* "*/@(child|saga|timeout|retry)/@(once|commit)")
+explore(long "heavy;plain" --depth 6 --only ${few} */*)
+
+# The release part `explore`.
+explore(release_nested search --depth 1 --every 13 */*/*/*)
+explore(release_pairs search --depth 2 --every 5 "*/!(batch)/*")
+explore(release_triples search --depth 3 safe/steps plain/once
+  --only ${common} "*/!(batch|loop|jump)/@(once|commit|function)")
+explore(release_children search
+  --depth 4 --only reject,pause,retry,cancel */mixed/steps
+  --depth 3 --only reject,cancel,fork plain/wipe/sweep/child/steps
+  --depth 5 --only reject,timeout,quarantine,retry,cancel plain/timeout/saga/fork/child/once)
+
+if(PAWL_MUTANTS)
+  explore(mutants_killed "heavy;plain" --mutants)
+endif()
+
+find_package(Python3 COMPONENTS Interpreter)
+if(Python3_FOUND AND NOT PAWL_FUZZ)
+  add_test(NAME workflow_explore_census COMMAND Python3::Interpreter -B
+    ${CMAKE_CURRENT_SOURCE_DIR}/census_test.py $<TARGET_FILE:workflow_explore_test>
+    ${PROJECT_SOURCE_DIR})
+  set_tests_properties(workflow_explore_census PROPERTIES LABELS "heavy;plain")
+endif()

@@ -1,0 +1,303 @@
+#include "tests/workflow/explore/oracle.h"
+
+#include "workflow/definition/read/node.h"
+
+#define FOR_EACH_WORK(each, books)                                                                 \
+    for (const struct work *each = (books)->works; each < (books)->works + (books)->work_count;    \
+         each++)
+
+static void work_fail(const struct state *state, const struct work *work, const char *what)
+{
+    state_fail(state, "%s: %s", what, work->forward.key);
+}
+
+static bool may_remain(const struct work *work)
+{
+    return work->forward.effect != NOT_HAPPENED &&
+           (work->undo.effect != HAPPENED || work->was_undone_blindly);
+}
+
+static bool protects(const struct work *later, const struct work *work)
+{
+    return later >= work && strchr(later->protects, work->name[0]) != NULL &&
+           (work->item == 0 || work->item == later->item) &&
+           (later->forward.effect != NOT_HAPPENED || calls_are_open(&later->forward));
+}
+
+/* ---- decisions ---- */
+
+void oracle_judge_rejection(const struct state *state, const struct command *command)
+{
+    const struct decision *decision = &state->stage->decision;
+    const enum pawl_error rejection = decision->rejection;
+    const bool is_internal = command->kind == CMD_TIMER_FIRE || command->kind == CMD_DISPATCH ||
+                             command->kind == CMD_LEASE_LOST;
+
+    /* A replay that departs from its history blames an earlier release, and there is none here. */
+    if (rejection == PAWL_E_CORRUPT || rejection == PAWL_E_INTERNAL ||
+        rejection == PAWL_E_EXPRESSION || (rejection != PAWL_OK && is_internal) ||
+        strstr(decision->diag.text, "earlier release") != NULL)
+        state_fail(state, "broken: %s", decision->diag.text);
+}
+
+/* The end of a parent stops its child as soon as the message arrives. An operator can still
+ * continue a child that has failed. */
+static bool is_held(const struct state *state, uint8_t run)
+{
+    const struct known_run *runs = state->books.runs, *known = &runs[run];
+    return known->is_stopped ||
+           (known->parent != NO_RUN && runs[known->parent].status == RUN_TERMINATED &&
+            !known->was_suspended && state->delivery == DELIVERY_PROMPT);
+}
+
+static void dispatch_judge(const struct state *state, const struct work *work,
+                           const struct msg_handout *handout)
+{
+    const struct calls *calls = &work->forward;
+    const struct work described = books_describe(handout);
+    if (is_held(state, books_run(&state->books, handout->run)))
+        state_fail(state, "held: a stopped run has dispatched %s", work->name);
+    if (!work_is_same(work, &described))
+        work_fail(state, work, "merged: other work has the same key");
+    if (work->undo.key[0] != '\0')
+        work_fail(state, work, "twice: the key is sent again after its compensation");
+    if (calls->state == ATTEMPT_OUT)
+        work_fail(state, work, "twice: the key is sent while a worker has it");
+
+    const bool is_unrepeatable = calls->has_failed_late || ((work->traits & TRAIT_ONCE) != 0 &&
+                                                            calls->effect != NOT_HAPPENED);
+    if (calls->is_acknowledged && !state->stage->shape->has_retry)
+        work_fail(state, work, "twice: the key is sent again after its success");
+    if (!calls->is_acknowledged && is_unrepeatable && (work->excuses & MAY_REPEAT) == 0)
+        work_fail(state, work, "twice: an unrepeatable step is sent again");
+}
+
+static void compensation_judge(const struct state *state, const struct work *work,
+                               const struct msg_handout *handout)
+{
+    const bool is_own = books_run(&state->books, handout->run) == work->forward.run;
+    const bool has_other_key = work->undo.effect != NOT_HAPPENED &&
+                               !bytes_equal(bytes_string(work->undo.key), handout->idempotency_key);
+    if (work->undo.is_acknowledged || has_other_key)
+        work_fail(state, work, "twice: the work is compensated again");
+
+    const bool is_undecided = work->forward.effect == MAYBE && (work->traits & TRAIT_EAGER) == 0 &&
+                              (work->excuses & MAY_BE_UNLISTED) == 0;
+    if ((work->forward.effect == NOT_HAPPENED && work->undo.key[0] == '\0' && is_own) ||
+        is_undecided)
+        work_fail(state, work, "phantom: the work may not have happened");
+
+    FOR_EACH_WORK (later, &state->books) {
+        if (later <= work || later->forward.run != work->forward.run || later->excuses != 0)
+            continue;
+        if ((later->traits & TRAIT_COMMITS) != 0 && protects(later, work))
+            work_fail(state, work, "reversed: a committing step may have made the work final");
+
+        const bool is_next =
+            work->name[0] == 'a' && later->name[0] == 'b' && work->item == later->item;
+        if (is_next && state->stage->shape->remainder != LEAVES_ANY_PART &&
+            later->forward.is_acknowledged && (later->traits & TRAIT_COMPENSABLE) != 0 &&
+            later->undo.key[0] == '\0' && work->undo.key[0] == '\0' && work->excuses == 0 && is_own)
+            work_fail(state, work, "order: later work has yet to be compensated");
+    }
+}
+
+void oracle_judge_assignment(const struct state *state, const struct work *work,
+                             const struct msg_handout *handout)
+{
+    if (work == NULL)
+        state_fail(state, "phantom: no service has the work of %.*s",
+                   TEXT_OF(handout->idempotency_key));
+    else if (handout->is_compensation)
+        compensation_judge(state, work, handout);
+    else
+        dispatch_judge(state, work, handout);
+}
+
+void oracle_judge_revocation(const struct state *state, const struct work *work,
+                             const struct calls *calls)
+{
+    const bool is_awaited = calls == &work->forward && (work->traits & TRAIT_SAFE) != 0 &&
+                            (work->traits & (TRAIT_COMPENSABLE | TRAIT_COMMITS)) != 0;
+    if (is_awaited && !state->books.is_forced)
+        work_fail(state, work, "needless: a drain has revoked the step");
+
+    /* Only a cancel takes a compensation back, to send it again in its own order. */
+    const struct known_run *run = &state->books.runs[calls->run];
+    if (calls == &work->undo && !state->books.is_forced && !run->is_stopped &&
+        run->parent == NO_RUN)
+        work_fail(state, work, "needless: a compensation is interrupted");
+}
+
+/* ---- finished runs ---- */
+
+enum listing { UNLISTED, NOTED, CALLS };
+
+static bool is_known_in_order(const struct state *state, const struct work *work)
+{
+    if (state->books.is_forced || state->books.is_steered)
+        return false;
+
+    /* A `try` can send completed work again, and pawl may then doubt that attempt. */
+    const bool is_gone = work->forward.is_acknowledged && work->undo.is_acknowledged &&
+                         !state->stage->shape->has_retry;
+    return is_gone || work->forward.effect == NOT_HAPPENED || (work->traits & TRAIT_HARMLESS) != 0;
+}
+
+/* Finds out what an operator sees of each work who asks about the runs without a parent. */
+static void listings_find(struct state *state, enum listing listings[WORKS_MAX])
+{
+    struct books *books = &state->books;
+    for (uint8_t run = 0; run < books->run_count; run++) {
+        const uint8_t parent = books->runs[run].parent;
+        if (parent != NO_RUN && books->runs[parent].status != RUN_FORGOTTEN)
+            continue;
+
+        const struct bytes shown = state_ask(state, REQUEST_SHOW, run, &state->stage->arena);
+        struct node_elements steps =
+            node_elements_of(value_map_part(shown, BYTES_LITERAL("unknownSteps")));
+        for (struct bytes step; node_element_next(&steps, &step);) {
+            const struct bytes key = value_map_string(step, BYTES_LITERAL("key"));
+            const bool is_note = value_map_part(step, BYTES_LITERAL("note")).size > 0;
+            const struct work *work = books_work(books, key);
+            if (work == NULL) {
+                /* It names a child or inherited work, which another run has dispatched. */
+                for (uint8_t i = 0; i < books->work_count && !is_note; i++)
+                    if (memcmp(books->works[i].forward.key, key.data, 36) != 0)
+                        listings[i] = CALLS;
+                continue;
+            }
+
+            if (!is_note && is_known_in_order(state, work))
+                work_fail(state, work, "needless: work that is in order calls an operator");
+            if (listings[work - books->works] != CALLS)
+                listings[work - books->works] = is_note ? NOTED : CALLS;
+        }
+    }
+}
+
+/* Returns whether a cancel has asked for the compensation of the run's work. */
+static bool is_cancelled(const struct books *books, uint8_t run)
+{
+    if (run == NO_RUN)
+        return false;
+
+    const struct known_run *known = &books->runs[run];
+    const bool is_itself = known->status == RUN_CANCELLED || is_cancelled(books, known->parent);
+    if (known->heir == NO_RUN)
+        return is_itself;
+    return is_cancelled(books, known->heir) && (is_itself || known->is_fully_inherited);
+}
+
+/* A failed run is unsettled as long as it has pending compensations. */
+static bool has_failed(const struct books *books, uint8_t run)
+{
+    const struct known_run *known = &books->runs[run];
+    if (known->heir != NO_RUN && has_failed(books, known->heir))
+        return true;
+    return known->parent == NO_RUN ? known->status == RUN_FAULTED
+                                   : has_failed(books, known->parent);
+}
+
+static bool is_done(const struct books *books, char letter, uint8_t item)
+{
+    FOR_EACH_WORK (work, books)
+        if (work->name[0] == letter && work->item == item && may_remain(work) &&
+            work->forward.effect == HAPPENED)
+            return true;
+    return false;
+}
+
+static bool is_completed_as_written(const struct books *books)
+{
+    return books->runs[0].status == RUN_COMPLETED && !books->is_steered;
+}
+
+static bool is_unwanted(const struct state *state, const struct work *work)
+{
+    const struct books *books = &state->books;
+    FOR_EACH_WORK (later, books)
+        if (protects(later, work))
+            return false;
+    if (is_cancelled(books, work->forward.run))
+        return true;
+
+    const bool is_content = work->name[0] == 'a' || work->name[0] == 'b';
+    if (!is_content || !is_completed_as_written(books) || (work->excuses & MAY_BE_UNLISTED) != 0)
+        return false;
+
+    const bool is_whole = is_done(books, 'a', work->item) && is_done(books, 'b', work->item);
+    const enum remainder remainder = state->stage->shape->remainder;
+    return remainder == LEAVES_NOTHING || (remainder == LEAVES_ALL_OR_NOTHING && !is_whole);
+}
+
+static void remaining_judge(const struct state *state, const struct work *work,
+                            enum listing listing)
+{
+    const struct books *books = &state->books;
+    FOR_EACH_WORK (later, books)
+        if (later > work && work_is_same(work, later) && may_remain(later) &&
+            books_top(books, work->forward.run) == books_top(books, later->forward.run) &&
+            work->undo.key[0] == '\0' && (work->traits & TRAIT_HARMLESS) == 0 &&
+            (work->excuses & MAY_REPEAT) == 0 && !state->stage->shape->retries_child)
+            work_fail(state, work, "twice: the work was repeated under another key");
+
+    if (listing == CALLS || (work->traits & TRAIT_HARMLESS) != 0)
+        return;
+
+    /* The author accepts the risk of an ordinary step by handling its error. */
+    const bool is_ordinary = (work->traits & ~TRAIT_SAFE) == 0 && !work->forward.has_failed_late;
+    const bool has_result = (work->excuses & HAS_RESULT) != 0 && work->forward.effect == HAPPENED;
+    if (!work->forward.is_acknowledged && !has_result && (work->excuses & MAY_BE_UNLISTED) == 0 &&
+        !(listing == NOTED && is_ordinary))
+        work_fail(state, work, "missed: work in doubt calls nobody");
+
+    if ((work->traits & TRAIT_COMPENSABLE) == 0 || (work->excuses & MAY_REMAIN) != 0 ||
+        work->undo.effect == HAPPENED)
+        return;
+    if (work->undo.key[0] != '\0' && !has_failed(books, work->undo.run))
+        work_fail(state, work, "missed: an unfinished compensation calls nobody");
+    if (is_unwanted(state, work))
+        work_fail(state, work, "missed: unwanted work remains, and calls nobody");
+}
+
+static void ending_judge(struct state *state)
+{
+    const struct books *books = &state->books;
+    const struct shape *shape = state->stage->shape;
+    enum listing listings[WORKS_MAX] = {UNLISTED};
+    listings_find(state, listings);
+    FOR_EACH_WORK (work, books)
+        if (may_remain(work))
+            remaining_judge(state, work, listings[work - books->works]);
+
+    if (!is_completed_as_written(books) || shape->remainder != LEAVES_ALL)
+        return;
+    for (uint8_t item = shape->has_items; item <= 2 * shape->has_items; item++)
+        if (!is_done(books, 'a', item) || !is_done(books, 'b', item))
+            state_fail(state, "omitted: the run has completed without all of its work");
+}
+
+void oracle_judge_state(struct state *state, bool is_idle)
+{
+    const struct books *books = &state->books;
+    const struct shape *shape = state->stage->shape;
+    const struct view view = rows_view(&state->rows);
+    bool is_any_open = false, is_any_paused = false;
+    for (uint8_t run = 0; run < books->run_count; run++) {
+        is_any_open |= run_status_is_open(books->runs[run].status);
+        is_any_paused |= books->runs[run].status == RUN_PAUSED;
+        if ((state->changed_runs >> run & 1) != 0 && books->runs[run].status != RUN_FORGOTTEN)
+            wf_check(state->stage->engine, &view, books->runs[run].id);
+    }
+
+    if (shape->survives_outage && !books->is_troubled && is_any_paused)
+        state_fail(state, "needless: an outage has stopped a run");
+    if (shape->is_safe && !books->is_forced && books->runs[0].status == RUN_FAULTED)
+        state_fail(state, "needless: a run with safe defaults has failed");
+
+    if (is_idle && is_any_open && !is_any_paused)
+        state_fail(state, "stuck: an open run waits for nothing");
+    if (is_idle && !is_any_open)
+        ending_judge(state);
+}

@@ -1,0 +1,37 @@
+/* The oracle compares the services' books with the answers of `show`. It knows no tasks and no
+ * scopes, and reads no history. A violation starts with the name of its rule:
+ *
+ *   missed    Work that may remain calls an operator if pawl never acknowledged it, if its
+ *             compensation has started, if its run or an ancestor was cancelled, or if the shape
+ *             does not allow a completed run to leave it.
+ *   omitted   A completed run has done all the work that its shape requires.
+ *   twice     No work remains under two keys. No key is sent again after its success, its
+ *             compensation or, for an at-most-once step, its doubt. Work is compensated once.
+ *   merged    No key stands for two pieces of work.
+ *   reversed  No work is compensated that a committing step protects, if that may have happened.
+ *   phantom   No work is compensated that has not happened, or that nobody has decided about.
+ *   order     The later work of a sequence is compensated first.
+ *   held      A paused, cancelled or terminated run starts no work.
+ *   needless  Work that is harmless or certainly gone calls nobody. Safe defaults revoke no
+ *             compensable step and fail no run by themselves, and survive an outage.
+ *   stuck     An open run waits for something, or a run has an incident. The repairs of `why` are
+ *             accepted, and come to an end.
+ *   broken    The engine rejects nothing for an internal reason, and accepts no stale report.
+ *
+ * An operator's command can excuse the work that exists at that moment (operator.c). */
+#ifndef PAWL_TESTS_WORKFLOW_EXPLORE_ORACLE_H
+#define PAWL_TESTS_WORKFLOW_EXPLORE_ORACLE_H
+
+#include "tests/workflow/explore/state.h"
+
+/* These judge the last decision, before the books record its assignment or revocation. */
+void oracle_judge_rejection(const struct state *state, const struct command *command);
+void oracle_judge_assignment(const struct state *state, const struct work *work,
+                             const struct msg_handout *handout);
+void oracle_judge_revocation(const struct state *state, const struct work *work,
+                             const struct calls *calls);
+
+/* `is_idle`: nothing more happens without an operator or a timeout. */
+void oracle_judge_state(struct state *state, bool is_idle);
+
+#endif

@@ -1,0 +1,318 @@
+#include "tests/workflow/explore/shapes.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+/* The texts below have these placeholders:
+ *
+ *   @  the tasks that a wrapper contains    ~  an expression for the current item, or null
+ *   #  a digit that makes a name unique     ^  "p" if a commit here covers that work
+ *   &  "safe" under `defaults: safe`        %  the definition of the child */
+#define TASK(name, body) "{ " name ": { " body " } }, "
+#define WITH(work, traits, protects)                                                               \
+    "with: { work: " work ", item: '${ ~ }', is: '& " traits "', protects: '" protects "' }"
+#define OPTIONS(options) ", metadata: { pawl: { " options " } }"
+#define STEP(work, traits, protects, options)                                                      \
+    TASK(work, "call: work, " WITH(work, traits, protects) OPTIONS(options))
+#define UNDO(work, more)                                                                           \
+    "compensate: { call: undo, with: { work: " work ", item: '${ ~ }'" more " } }"
+
+#define PLAIN(work)             STEP(work, "", "", "")
+#define SAGA(work)              STEP(work, "compensable", "", UNDO(work, ""))
+#define BLOCK(name, tasks)      TASK(name, "do: [ " tasks " ]")
+#define TRY(tasks, rest)        TASK("try#", "try: [ " tasks " ], catch: " rest)
+#define FORK(options, branches) TASK("fork#", "fork: { " options "branches: [ " branches " ] }")
+#define RACE(branches)          FORK("compete: true, ", branches)
+#define FOR(items, tasks, rest)                                                                    \
+    TASK("for#", "for: { in: '${ " items " }' }, do: [ " tasks " ]" rest)
+#define COMPENSATE TASK("back#", "call: pawl.compensate")
+#define RAISE      TASK("no#", "raise: { error: { type: 'https://example.com/no', status: 400 } }")
+#define RUN(name, rest)                                                                            \
+    TASK("child#", "run: { workflow: { namespace: test, name: " name ", version: latest, "         \
+                   "input: { item: '${ ~ }' } }" rest " }")
+#define ROUND(number) "set: { n: 0 }, export: { as: '{ round: " number " }' }"
+
+enum definition_start { SAME_DEFINITION, CHILD, OPPOSITE_CHILD, COMPENSATING_CHILD };
+
+static const struct wrapper {
+    const char *name, *text;
+    enum remainder remainder;
+    enum definition_start starts;
+    const char *item; /* of a loop */
+    bool limits_commit, retries, replaces_retries;
+} wrappers[] = {
+    {"timeout", .text = TASK("timeout#", "do: [ @ ], timeout: { after: PT1M }")},
+    {"saga", TRY("@", "{ do: [ " COMPENSATE " ] }"), .remainder = LEAVES_ALL_OR_NOTHING},
+    {"undo", TRY("@" RAISE, "{ do: [ " COMPENSATE " ] }"), .remainder = LEAVES_NOTHING},
+    {"wipe", "@" COMPENSATE, .remainder = LEAVES_NOTHING},
+    {"catch", TRY("@", "{}"), .remainder = LEAVES_ANY_PART},
+    {"retry", TRY("@", "{ retry: { delay: PT1S, limit: { attempt: { count: 1 } } } }"),
+     .retries = true, .replaces_retries = true},
+    {"pause",
+     TRY("@", "{ retry: { limit: { attempt: { count: 0 } } } }, "
+              "metadata: { pawl: { onFault: pause } }"),
+     .retries = true, .replaces_retries = true},
+    {"fork", FORK("", BLOCK("left#", "@") SAGA("x#")), .limits_commit = true},
+    {"race", RACE(BLOCK("left#", "@") PLAIN("x#")), LEAVES_ALL_OR_NOTHING, .limits_commit = true},
+    {"sweep", RACE(BLOCK("right#", SAGA("x#") COMPENSATE) BLOCK("left#", "@")), LEAVES_ANY_PART,
+     .limits_commit = true},
+    /* The keys of iteration 0 have another form, so this loop does its work in 1 and 2. */
+    {"loop", FOR("[0, 1, 2]", TASK("item", "if: '$item > 0', do: [ @ ]"), ""), .item = "$item",
+     .limits_commit = true},
+    {"batch",
+     FOR("[1, 2]", "@", ", metadata: { pawl: { concurrency: 2, tolerate: 1, collect: '$index' } }"),
+     LEAVES_ALL_OR_NOTHING, .item = "$item", .limits_commit = true},
+    {"jump",
+     TASK("first", ROUND("1")) BLOCK("body", "@")
+         TASK("again", "if: '$context.round == 1', " ROUND("2") ", then: body"),
+     .item = "$context.round"},
+    {"child", RUN("%", ""), .starts = CHILD},
+    {"mixed", RUN("%", ""), .starts = OPPOSITE_CHILD},
+    {"tidy", RUN("%", ""), .starts = COMPENSATING_CHILD},
+};
+
+/* The kinds of task that leave no work. Those that nothing answers lose a race against a wait. */
+#define OTHER_KINDS                                                                                \
+    TASK("pick", "switch: [ { always: { then: continue } } ]")                                     \
+    TASK("label", "call: pawl.attributes, with: { stage: late }")                                  \
+    TASK("tell", "emit: { event: { with: { source: 'https://example.com', type: told } } }")       \
+    TASK("reuse", "call: reusable")                                                                \
+    RUN("idle", ", await: false")                                                                  \
+    TASK("look", "call: pawl.people, with: { users: [ ada ] }")                                    \
+    RACE(TASK("nap", "wait: PT1S") TASK("spawn", "run: { shell: { command: ls }, await: false }")  \
+             TASK("ask", "call: pawl.human, with: { title: Ask, users: [ ada ] }")                 \
+                 TASK("read",                                                                      \
+                      "call: asyncapi, with: { document: { endpoint: 'https://example.com/a' }, "  \
+                      "channel: c, subscription: { consume: { amount: 1 } } }"))
+#define OTHER_KINDS_USE                                                                            \
+    "use: { functions: { reusable: { set: { n: 1 } } }, "                                          \
+    "extensions: [ { noted: { extend: emit, before: [ { note: { set: { n: 2 } } } ] } } ] }\n"
+
+#define SCRIPTED_STEP(work)                                                                        \
+    "'command': 'step', 'name': '" work "', 'type': 'work', 'compensate': 'undo', "                \
+    "'arguments': {'work': '" work "', 'item': ~, 'is': 'safe compensable'}"
+static const char *const script[] = {SCRIPTED_STEP("a"), SCRIPTED_STEP("b"), NULL};
+
+static const struct content {
+    const char *name, *text, *use;
+    bool has_signals, is_function;
+} contents[] = {
+    /* clang-format off */
+    {"steps", .text = SAGA("a") SAGA("b")},
+    {"once", .text = STEP("a", "once", "", "atMostOnce: true") SAGA("b")},
+    {"eager", .text =
+        STEP("a", "compensable eager", "", UNDO("a", "") ", compensateOn: [completed, unknown]")
+        STEP("b", "harmless", "", "harmless: true")},
+    {"result", .text =
+        STEP("a", "compensable", "", UNDO("a", ", id: '${ $output.id }'"))
+        PLAIN("b")},
+    {"commit", .text = SAGA("a") STEP("b", "commits", "^a", "commit: true")},
+    {"keep", .text =
+        STEP("a", "compensable", "^a", UNDO("a", ""))
+        TASK("keep", "call: pawl.commit")
+        PLAIN("b")},
+    {"signal", .has_signals = true, .text =
+        SAGA("a")
+        TASK("hear", "listen: { to: { one: { with: { type: go } } } }")
+        TASK("answer", "call: pawl.reply, with: {}")
+        PLAIN("b")},
+    {"kinds", .use = OTHER_KINDS_USE, .text = SAGA("a") OTHER_KINDS PLAIN("b")},
+    {"function", .is_function = true, .text = RUN("fn", "")},
+    /* clang-format on */
+};
+
+enum {
+    WRAPPER_COUNT = sizeof wrappers / sizeof wrappers[0],
+    CONTENT_COUNT = sizeof contents / sizeof contents[0],
+};
+
+/* ---- names ---- */
+
+size_t shape_count(unsigned wrapper_count)
+{
+    return wrapper_count == 0 ? 2 * CONTENT_COUNT : WRAPPER_COUNT * shape_count(wrapper_count - 1);
+}
+
+void shape_name(unsigned wrapper_count, size_t number, char name_out[SHAPE_NAME_BYTES])
+{
+    assert(wrapper_count <= WRAPPERS_MAX);
+    const char *content = contents[number / 2 % CONTENT_COUNT].name;
+    char *end = stpcpy(name_out, number % 2 == 0 ? "safe/" : "plain/");
+
+    number /= 2 * CONTENT_COUNT;
+    for (unsigned i = 0; i < wrapper_count; i++, number /= WRAPPER_COUNT)
+        end = stpcpy(stpcpy(end, wrappers[number % WRAPPER_COUNT].name), "/");
+    (void)stpcpy(end, content);
+}
+
+struct layers {
+    const struct wrapper *wrappers[WRAPPERS_MAX];
+    unsigned count;
+    const struct content *content;
+};
+
+static bool prefix_take(const char **text, const char *word)
+{
+    const size_t size = strlen(word);
+    if (strncmp(*text, word, size) != 0 || (*text)[size] != '/')
+        return false;
+    *text += size + 1;
+    return true;
+}
+
+static bool layers_parse(const char *text, struct layers *layers)
+{
+    for (size_t i = 0; i < WRAPPER_COUNT && layers->count < WRAPPERS_MAX; i++)
+        if (prefix_take(&text, wrappers[i].name)) {
+            layers->wrappers[layers->count++] = &wrappers[i];
+            return layers_parse(text, layers);
+        }
+
+    for (size_t i = 0; i < CONTENT_COUNT; i++)
+        if (strcmp(text, contents[i].name) == 0)
+            layers->content = &contents[i];
+    return layers->content != NULL;
+}
+
+/* ---- sources ---- */
+
+struct place {
+    const struct layers *layers;
+    unsigned depth; /* of the layer that is being written */
+    const char *item;
+    bool is_safe, commit_covers_p;
+};
+
+static void append(struct buffer *out, const char *text)
+{
+    buffer_append(out, text, strlen(text));
+}
+
+static const char *layer_text(struct place place)
+{
+    const struct layers *layers = place.layers;
+    return place.depth < layers->count ? layers->wrappers[place.depth]->text
+                                       : layers->content->text;
+}
+
+static struct place place_inside(struct place place)
+{
+    const struct wrapper *wrapper = place.layers->wrappers[place.depth++];
+    if (wrapper->item != NULL)
+        place.item = wrapper->item;
+    if (wrapper->starts != SAME_DEFINITION)
+        place.item = "$workflow.input.item";
+    place.is_safe ^= wrapper->starts == OPPOSITE_CHILD;
+    place.commit_covers_p &= !wrapper->limits_commit && wrapper->starts == SAME_DEFINITION;
+    return place;
+}
+
+static void text_expand(const char *text, struct place place, struct buffer *out)
+{
+    const char digit[] = {(char)('0' + place.depth), '\0'};
+    const char child[] = {'d', (char)('1' + place.depth), '\0'};
+    for (; *text != '\0'; text++)
+        if (*text == '@')
+            text_expand(layer_text(place_inside(place)), place_inside(place), out);
+        else if (*text == '#')
+            append(out, digit);
+        else if (*text == '%')
+            append(out, child);
+        else if (*text == '~')
+            append(out, place.item);
+        else if (*text == '&')
+            append(out, place.is_safe ? "safe" : "");
+        else if (*text == '^')
+            append(out, place.commit_covers_p ? "p" : "");
+        else
+            buffer_append(out, text, 1);
+}
+
+static struct buffer *source_start(struct shape *shape, const char *name, const char *version,
+                                   bool is_safe, bool compensates)
+{
+    char head[256];
+    (void)snprintf(head, sizeof head,
+                   "document: { dsl: '1.0.3', namespace: test, name: %s, version: '%s', "
+                   "metadata: { pawl: { %s%s } } }\n",
+                   name, version, is_safe ? "defaults: safe, " : "",
+                   compensates ? "onFault: compensate" : "");
+
+    struct buffer *out = &shape->sources[shape->source_count++];
+    append(out, head);
+    return out;
+}
+
+static void definition_write(struct shape *shape, struct place place, bool compensates)
+{
+    const char name[] = {'d', (char)('0' + place.depth), '\0'};
+    const bool is_first = place.depth == 0;
+    for (int is_second = 0; is_second <= 1; is_second++) {
+        struct buffer *out = source_start(shape, name, is_second ? SECOND_VERSION : FIRST_VERSION,
+                                          place.is_safe, compensates);
+        if (place.layers->content->use != NULL)
+            append(out, place.layers->content->use);
+
+        append(out, is_second ? "do: [ " TASK("new", "set: { n: 0 }") : "do: [ ");
+        text_expand(is_first ? SAGA("p") : "", place, out);
+        text_expand(layer_text(place), place, out);
+        text_expand(is_first ? PLAIN("q") : "", place, out);
+        append(out, "]\n");
+    }
+}
+
+static void sources_write(struct shape *shape, const struct layers *layers)
+{
+    struct place place = {layers, .item = "null", shape->is_safe, .commit_covers_p = true};
+    definition_write(shape, place, false);
+    while (place.depth < layers->count) {
+        const struct wrapper *wrapper = layers->wrappers[place.depth];
+        place = place_inside(place);
+        if (wrapper->starts != SAME_DEFINITION) {
+            definition_write(shape, place, wrapper->starts == COMPENSATING_CHILD);
+            shape->retries_child |= shape->has_retry;
+        }
+
+        shape->has_retry |= wrapper->retries;
+        shape->survives_outage &= place.is_safe && !wrapper->replaces_retries;
+        if (wrapper->remainder > shape->remainder)
+            shape->remainder = wrapper->remainder;
+    }
+
+    if (layers->content->is_function) {
+        append(source_start(shape, "fn", FIRST_VERSION, true, false),
+               "do: [ " TASK("function", "call: pawl.code") "]\n");
+        shape->retries_child |= shape->has_retry;
+        shape->script = script;
+    } else if (layers->content->use != NULL) {
+        append(source_start(shape, "idle", FIRST_VERSION, true, false),
+               "do: [ " TASK("nothing", "set: { n: 0 }") "]\n");
+    }
+}
+
+bool shape_init(struct shape *shape, const char *name)
+{
+    struct layers layers = {.count = 0};
+    *shape = (struct shape){.source_count = 0};
+    (void)snprintf(shape->name, sizeof shape->name, "%s", name);
+
+    shape->is_safe = shape->survives_outage = prefix_take(&name, "safe");
+    if ((!shape->is_safe && !prefix_take(&name, "plain")) || !layers_parse(name, &layers))
+        return false;
+
+    for (unsigned i = 0; i < layers.count; i++) {
+        if (shape->has_items && layers.wrappers[i]->item != NULL)
+            return false;
+        shape->has_items |= layers.wrappers[i]->item != NULL;
+    }
+
+    shape->has_signals = layers.content->has_signals;
+    sources_write(shape, &layers);
+    return true;
+}
+
+void shape_done(struct shape *shape)
+{
+    for (size_t i = 0; i < shape->source_count; i++)
+        buffer_done(&shape->sources[i]);
+}

@@ -1,0 +1,45 @@
+/* The product of small definitions. A shape is named by its defaults, its wrappers from the outside
+ * in, and its content, as in `safe/saga/child/steps`. Its run does the compensable work `p`, then
+ * the wrapped content, whose work is `a` and `b`, and finally `q`.
+ *
+ * The oracle reads no definition. Each step tells its service what it is (books.h), and the shape
+ * states what a completed run may leave. */
+#ifndef PAWL_TESTS_WORKFLOW_EXPLORE_SHAPES_H
+#define PAWL_TESTS_WORKFLOW_EXPLORE_SHAPES_H
+
+#include "proto/base/bytes.h"
+
+enum { WRAPPERS_MAX = 4, SHAPE_NAME_BYTES = 96 };
+
+/* A migration leads to the second version, in which every task has another path. */
+#define FIRST_VERSION  "1.0.0"
+#define SECOND_VERSION "2.0.0-other"
+
+/* The work of the content that a completed run leaves. Of several wrappers, the highest counts. */
+enum remainder { LEAVES_ALL, LEAVES_ALL_OR_NOTHING, LEAVES_NOTHING, LEAVES_ANY_PART };
+
+struct shape {
+    char name[SHAPE_NAME_BYTES];
+    struct buffer sources[2 * (WRAPPERS_MAX + 2)]; /* to deploy; the run starts `d0` */
+    size_t source_count;
+
+    enum remainder remainder;
+    bool is_safe;         /* the first definition has `defaults: safe` */
+    bool survives_outage; /* all of them have, and no policy replaces their retries */
+    bool has_items;       /* the content runs for the items 1 and 2 */
+    bool has_retry;       /* a `try` can send completed steps again */
+    bool retries_child;   /* such a `try` contains a child, which repeats its work (P22) */
+    bool has_signals;
+
+    /* Of the content `function`: its operations in their order, as the members of a command. */
+    const char *const *script;
+};
+
+/* Returns how many shapes have that many wrappers. */
+size_t shape_count(unsigned wrapper_count);
+void shape_name(unsigned wrapper_count, size_t number, char name_out[SHAPE_NAME_BYTES]);
+/* Returns false if the name is malformed, or has two loops. */
+bool shape_init(struct shape *shape, const char *name);
+void shape_done(struct shape *shape);
+
+#endif
