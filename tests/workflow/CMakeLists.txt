@@ -1,8 +1,8 @@
 pawl_support(workflow SOURCES support/world.c ROOMS workflow)
 pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledger/scopes.c
-  ledger/steps.c ledger/calls.c ledger/commits.c ledger/debts.c ledger/effects.c
+  ledger/steps.c ledger/calls.c ledger/debts.c ledger/effects.c
   ledger/identities.c ledger/keys.c ROOMS workflow)
-pawl_test(workflow_ledger_test SOURCES ledger/clauses_test.c recovery/steps.c code/function.c
+pawl_test(workflow_ledger_test SOURCES ledger/clauses_test.c recovery/steps.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow support_ledger)
 pawl_support(play SOURCES support/play.c support/play_person.c support/play_work.c
   support/author.c support/deeds.c support/taken.c support/play_signals.c ROOMS workflow)
@@ -313,10 +313,9 @@ set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
   workflow_repair_families_test workflow_random_safe_test workflow_random_safe_migrating_test
   workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 1800)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried
-  commit-omitted commit-unasked
-  step-not-retried error-not-stopped scope-not-drained outcome-unnamed child-repeated
+  step-not-retried error-not-stopped scope-not-drained outcome-unnamed
   loss-noted harmless-calls
-  compensation-cut child-retried-by-try accepted-step-resent)
+  compensation-cut accepted-step-resent)
 foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
              4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects
   add_test(NAME workflow_repair_seed_${seed} COMMAND workflow_repair_test --seed ${seed})

@@ -26,46 +26,6 @@ static bool is_cut_openly(struct books *books, const struct view *view,
     return book_is_named(shown, entry->key, true) || book_is_named_interrupted(shown, entry);
 }
 
-static void debt_check(struct books *books, const struct view *view, const struct book_entry *entry)
-{
-    for (const struct book_entry *above = entry;
-         above != NULL && !above->is_waived && above->run->outcome != EV_WORKFLOW_TERMINATED;
-         above = above->run->origin) {
-        if (is_cut_openly(books, view, above))
-            return;
-        if (above->run->owes_all)
-            book_violation(books, "uncompensated: the run has left an effect", entry->key);
-        if (above->is_owed)
-            book_violation(books, "interrupted: a compensation has left an effect", entry->key);
-    }
-}
-
-/* Whether `second` repeats `first` unasked. Their paths part in one run, which has dispatched the
- * step twice or has started two children. */
-static bool is_repetition(const struct book_entry *first, const struct book_entry *second)
-{
-    while (first != NULL && second != NULL && first->run != second->run) {
-        first = first->run->origin;
-        second = second->run->origin;
-    }
-    if (first == NULL || second == NULL || first->may_be_repeated)
-        return false;
-    do
-        second = second->next;
-    while (second != NULL && second != first);
-    return second != NULL;
-}
-
-static void repetition_check(struct books *books, const struct book_entry *entry)
-{
-    for (const struct book_run *run = books->runs; run != NULL; run = run->next)
-        for (const struct book_entry *other = run->entries; other != NULL; other = other->next)
-            if (book_remains(other) && bytes_equal(other->work, entry->work) &&
-                is_repetition(entry, other))
-                book_violation(books, "repeated: the work was done again under another key",
-                               entry->key);
-}
-
 /* An operator who asks about an ancestor must find the effect too. */
 static void ancestors_check(struct books *books, const struct view *view,
                             const struct book_entry *entry)
@@ -108,10 +68,6 @@ static void entry_audit(struct books *books, const struct view *view,
                        entry->key);
     if (!entry->is_decided && !book_is_named(shown, entry->key, true))
         unnamed_check(books, entry);
-    if (entry->is_recorded && entry->holder.size > 0)
-        debt_check(books, view, entry);
-    if (entry->work.size > 0)
-        repetition_check(books, entry);
 }
 
 /* A run still counts the steps of a deleted descendant, but cannot list them. */

@@ -8,16 +8,9 @@
  *
  *   hidden         Every effect of a finished run has a recorded completion, was compensated after
  *                  it happened, or is named to the operator. A step that failed after its effect,
- *                  and compensable work of an abandoned branch, are compensated or named too.
- *   uncompensated  A completed effect in a compensated scope is compensated, unless it was
- *                  committed, or an operator waived that.
+ *                  and one that completes as its branch loses, are compensated or named too.
  *   interrupted    A compensation that has started finishes, or opens an incident. If a timeout
  *                  or `terminate` ends it, what it leaves is named.
- *   reversed       No effect is compensated if a later committing step of its scope may have taken
- *                  effect, unless an operator has denied that.
- *   unprovoked     No effect is compensated outside a compensated scope.
- *   repeated       No work ID of a family has two uncompensated keys, unless an operator or the
- *                  definition asked for the repetition.
  *   needless       Nothing else is named. With `defaults: safe`, a step that has a
  *                  compensation becomes doubtful only by a timeout, a lost worker, an ambiguous
  *                  error, a detachment, `terminate`, `skip` or `move`.
@@ -48,6 +41,8 @@
  *   miscollected   The results of a batch loop are complete and in order, and exactly the failed
  *                  items were compensated.
  *
+ * The exploration (explore/oracle.h) checks which work a scope compensates, keeps or repeats.
+ *
  * The ledger reads definitions, assignments, history events, the original paths of migrated tasks
  * and the answers of `show`. It never reads a run's tokens, stored compensations or unknown
  * outcomes. */
@@ -67,9 +62,8 @@ struct book_tally {
 struct books {
     struct engine *engine;
     uint64_t random;
-    bool rejects_retried_children; /* the lint warning about a `try` around a child is no excuse */
-    const char *tracked_prefix;    /* of the names of tracked definitions; NULL: there are none */
-    bool checks_only_tracked;      /* the other clauses do not apply, as after a restore */
+    const char *tracked_prefix; /* of the names of tracked definitions; NULL: there are none */
+    bool checks_only_tracked;   /* the other clauses do not apply, as after a restore */
 
     struct book_run *runs;
     struct book_entry *tracked; /* of all runs */

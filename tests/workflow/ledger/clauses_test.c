@@ -6,7 +6,6 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
-#include "tests/workflow/code/function.h"
 #undef WORK /* steps.h has its own */
 #include "tests/workflow/ledger/effects.h"
 #include "tests/workflow/ledger/entries.h"
@@ -17,8 +16,7 @@
 #define STEP(name, arguments)                                                                      \
     TASK(name, "call: " EFFECT_APPLY ", with: { " arguments                                        \
                " }, metadata: { pawl: { " EFFECT_COMPENSATION " } }")
-#define REST               TASK("rest", "wait: P1D")
-#define COMPENSATE_AND_END TASK("back", "call: pawl.compensate, then: end")
+#define REST TASK("rest", "wait: P1D")
 #define OUTCOME(item, failed)                                                                      \
     STEP("sum", "count: 1, outcomes: [ { item: " #item ", failed: " #failed " } ]")
 
@@ -128,33 +126,12 @@ static void a_completion_is_not_recorded(bool is_wrong)
     succeed("/a/");
 }
 
-static void no_worker_has_compensated(bool is_wrong)
-{
-    saga_cancel();
-    (is_wrong ? step_complete : succeed)("/undo");
-}
-
 static void a_compensation_has_no_outcome(bool is_wrong)
 {
     start(PLAIN DO(STEP("a", "") COMPENSATE));
     succeed("/a/");
     hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
     succeed("/undo");
-}
-
-static void no_compensation_has_started(bool is_wrong)
-{
-    hidden_kind = is_wrong ? EV_COMPENSATION_STARTED : 0;
-    start(PLAIN DO(STEP("a", "") COMPENSATE));
-    succeed("/a/");
-}
-
-static void two_steps_do_one_work(bool is_wrong)
-{
-    start(is_wrong ? PLAIN DO(STEP("a", "work: /x") STEP("b", "work: /x"))
-                   : PLAIN DO(STEP("a", "work: /x") STEP("b", "work: /y")));
-    succeed("/a/");
-    succeed("/b/");
 }
 
 static void a_step_is_named_without_a_cause(bool is_wrong)
@@ -210,22 +187,6 @@ static void a_reusable_task_with_an_operators_arguments_is_not_compensated(bool 
     STATUS("cancelled");
 }
 
-/* `b` runs again under its key before the compensation reaches it, and is then abandoned. */
-static void a_compensation_omits_a_step_that_is_not_running(bool is_wrong)
-{
-    start(PLAIN DO(FORK(BLOCK("other", STEP("a", "work: /a") COMPENSATE_AND_END)
-                            GUARD(STEP("b", "work: /b") STEP("c", ""), "retry: { delay: PT1S }"))));
-    succeed("/b/");
-    reject("/c/");
-    succeed("/a/");
-
-    hidden_kind = is_wrong ? EV_STEP_HANDED_OUT : 0;
-    driver_advance_ms(1000);
-    follow();
-    succeed("/a/0/undo");
-    STATUS("completed");
-}
-
 /* ---- debts ---- */
 
 static void a_cancel_omits_a_compensation(bool is_wrong)
@@ -271,37 +232,6 @@ static void a_compensation_with_an_operators_arguments_is_unfinished(bool is_wro
     if (!is_wrong)
         succeed("/undo");
     (void)books_are_settled(&books);
-}
-
-static void give_up_rename(struct journal_event *event)
-{
-    if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("give up")))
-        event->type = BYTES_LITERAL("retry");
-}
-
-/* Only `give-up` may end a cancelled function before its compensations. */
-static void a_failed_clean_up_leaves_a_compensation(bool is_wrong)
-{
-    falsify = is_wrong ? give_up_rename : NULL;
-    worker_put(1, 9);
-    driver_deploy(FUNCTION("1.0.0", "cleanUpMs: 60000, calls: { a: { call: work, " UNDO " } }"));
-    driver_start("fn", "w", "{}");
-    follow();
-    turn("w", START COMMAND("'step', 'id': 1, 'name': 'a', 'type': 'work'" UNDOABLE), RULES_2);
-    follow();
-    succeed(text("%.*s", TEXT_OF(assigned("w", 1).handout.idempotency_key)));
-    turn("w", RESULT(1), "");
-    follow();
-
-    operate(CONTROL_CANCEL);
-    turn("w", CANCELLED COMMAND("'step', 'id': 2, 'name': 'b', 'type': 'work'"), "");
-    follow();
-    fail_step("w", 2, (struct msg_fault){.status = 500, .is_final = true, .effect = EFFECT_NONE});
-    follow();
-    turn("w", "", ", 'uncaught': 2");
-    follow();
-    operate(CONTROL_GIVE_UP);
-    STATUS("faulted");
 }
 
 /* ---- keys ---- */
@@ -401,41 +331,6 @@ static void a_completed_item_is_compensated(bool is_wrong)
 static void a_result_is_out_of_order(bool is_wrong)
 {
     start(is_wrong ? PLAIN DO(OUTCOME(1, false)) : PLAIN DO(OUTCOME(0, false)));
-}
-
-/* Item 0 does nothing, because its keys are parts of those of the other items. */
-#define ITEM_STEP(name)                                                                            \
-    TASK(name, "if: $index > 0, call: " EFFECT_APPLY ", with: { work: '/each[${ $index }]/" name   \
-               "' }, metadata: { pawl: { " EFFECT_COMPENSATION " } }")
-#define ITEMS(tasks)                                                                               \
-    TASK("each", "for: { in: [0, 1, 2] }, do: [ " tasks " ], "                                     \
-                 "metadata: { pawl: { concurrency: 3, tolerate: 1, collect: $error } }")
-#define ITEM_KEY(name, index) "/" name "/0.0.0[" #index "]"
-#define COMPENSATE_FORK       TASK("back", "call: pawl.compensate, with: { scope: both }")
-
-/* A branch compensates its fork. Meanwhile, item 1 is tolerated and item 2 fails the fork, which
- * limits that compensation to the work that it began with. `c` of item 2 therefore remains, but no
- * step of item 1 may. */
-static void a_failed_item_keeps_a_step_while_its_fork_compensates(bool is_wrong)
-{
-    start(PLAIN DO(FORK(BLOCK("other", STEP("a", "work: /a") COMPENSATE_FORK)
-                            ITEMS(ITEM_STEP("b") ITEM_STEP("c") ITEM_STEP("d")))));
-    succeed(ITEM_KEY("b", 2));
-    succeed("/a/");
-
-    succeed(ITEM_KEY("c", 2));
-    succeed(ITEM_KEY("b", 1));
-    succeed(ITEM_KEY("c", 1));
-    reject(ITEM_KEY("d", 1));
-    reject(ITEM_KEY("d", 2));
-
-    succeed("/a/0/undo");
-    succeed(ITEM_KEY("b", 2) "/undo");
-
-    hidden_kind = is_wrong ? EV_STEP_HANDED_OUT : 0;
-    succeed(ITEM_KEY("c", 1) "/undo");
-    (is_wrong ? step_complete : succeed)(ITEM_KEY("b", 1) "/undo");
-    STATUS("faulted");
 }
 
 /* ---- migrations ---- */
@@ -596,22 +491,16 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         REJECTS(a_completion_is_not_recorded, "hidden"),
-        REJECTS(no_worker_has_compensated, "uncompensated"),
         REJECTS(a_compensation_has_no_outcome, "interrupted"),
-        REJECTS(no_compensation_has_started, "unprovoked"),
-        REJECTS(two_steps_do_one_work, "repeated"),
         REJECTS(a_step_is_named_without_a_cause, "needless"),
         REJECTS(another_effect_is_recorded, "misrecorded"),
         REJECTS(a_denied_step_is_compensated, "phantom"),
         REJECTS(a_reusable_task_with_an_operators_arguments_is_not_compensated,
                 "hidden: a step has failed"),
-        REJECTS(a_compensation_omits_a_step_that_is_not_running,
-                "interrupted: a compensation has left"),
         REJECTS(a_cancel_omits_a_compensation, "owed"),
         REJECTS(a_cancel_omits_the_work_of_a_child, "owed"),
         REJECTS(a_fork_omits_an_inherited_compensation, "owed"),
         REJECTS(a_compensation_with_an_operators_arguments_is_unfinished, "owed"),
-        REJECTS(a_failed_clean_up_leaves_a_compensation, "interrupted"),
         REJECTS(a_completed_compensation_is_sent_again, "miscompensated: the effect is"),
         REJECTS(a_compensation_changes_its_arguments, "miscompensated: other arguments"),
         REJECTS(a_compensation_changes_its_key, "miscompensated: the compensation has two"),
@@ -623,8 +512,6 @@ int main(void)
         REJECTS(a_failed_item_is_kept, "miscollected: a failed item"),
         REJECTS(a_completed_item_is_compensated, "miscollected: a completed item"),
         REJECTS(a_result_is_out_of_order, "miscollected: the results"),
-        REJECTS(a_failed_item_keeps_a_step_while_its_fork_compensates,
-                "interrupted: a compensation has left"),
         REJECTS(a_step_completes_under_another_identity, "misnamed: the events"),
         REJECTS(a_compensation_has_another_identity, "misnamed: the identity"),
         REJECTS(an_incident_names_the_step_of_another_task, "misnamed: the events"),

@@ -19,7 +19,7 @@
 /* The prefix of the name of a `pawl.commit`, which is the last task of a loop. */
 #define EFFECT_COMMIT_TASK "commit"
 /* The prefix of the name of a step with `commit: true`. Its effect waives all earlier ones of its
- * run for the clause `owed`, and `uncompensated` checks its exact scope. */
+ * run for the clause `owed`. */
 #define EFFECT_FINAL_TASK "final"
 /* The name of the first task of a batch loop, whose `item` is the index. The step after the loop
  * has the arguments `outcomes`, a list of {item, failed}, and `count`. */

@@ -205,14 +205,3 @@ void book_name_check(struct books *books, struct bytes shown, const struct book_
     else if (!entry->may_be_cut)
         book_violation(books, "interrupted: the compensation should have finished", entry->key);
 }
-
-int64_t book_operation_of(const struct book_page *page, const struct journal_event *event)
-{
-    if (!page->definition->is_code || event->items.size == 0)
-        return 0;
-
-    struct node_elements items = node_elements_of(event->items);
-    struct bytes item;
-    int64_t id;
-    return node_element_next(&items, &item) && value_integer(item, &id) ? id : 0;
-}

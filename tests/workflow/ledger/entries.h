@@ -31,13 +31,11 @@ struct book_entry {
     struct bytes key, work, task;
     struct bytes identity; /* of its task; see identities.c */
     struct bytes items;    /* the indices of the loops around it */
-    int64_t operation;     /* its ID in a function; 0: it is a task */
     struct book_track track;
     struct bytes holder; /* the task that declares its compensation; empty: it has none */
     bool is_harmless, is_at_most_once; /* by its declaration */
 
-    bool commits;              /* it has `commit: true` */
-    struct bytes commit_scope; /* the task whose work it makes final; empty: the run */
+    bool commits; /* it has `commit: true` */
 
     /* According to the workers: */
     bool is_performed, is_compensated;
@@ -47,34 +45,25 @@ struct book_entry {
     bool is_denied;  /* a worker has falsely stated that it had no effect */
 
     /* According to the history and the answers: */
-    bool is_recorded;   /* as completed */
-    bool is_current;    /* it has finished, and no retry or move has returned to an earlier task */
-    bool is_doubtful;   /* pawl may name it */
-    bool had_incident;  /* of its task, while it was named */
-    bool is_decided;    /* an operator has resolved that incident */
-    bool is_in_scope;   /* of a compensation that started after its dispatch */
-    struct bytes scope; /* the innermost of those since it finished, if `is_due` */
-    bool is_due;        /* it is owed, if that compensation concerns its iteration */
-    bool is_owed;       /* to a compensation inside the run */
-    bool is_undoing;    /* its compensation was dispatched, and has no outcome yet */
-    bool may_be_cut;    /* a timeout or an operator may have interrupted its compensation */
-    bool may_have_lost; /* it has completed during a drain that discards branches */
-    bool has_lost;      /* that drain was certainly its own */
-    bool is_in_branch;  /* of a `fork` or a concurrent loop */
-    const struct book_entry *lost_with; /* a later step of its branch that was dropped */
-    bool is_dropped;   /* its branch was ended at this step, and has not continued */
-    bool was_accepted; /* its last report was a failure after the effect */
-    bool has_faulted;  /* it is a child whose last outcome was an error */
-    bool has_result;   /* an operator may have supplied it since */
-    bool is_waived;    /* by a commit, a skip or a fork */
-    bool is_forked;    /* a fork has copied its history */
-    bool may_be_repeated;
+    bool is_recorded;        /* as completed */
+    bool is_doubtful;        /* pawl may name it */
+    bool had_incident;       /* of its task, while it was named */
+    bool is_decided;         /* an operator has resolved that incident */
+    bool is_in_scope;        /* of a compensation that started after its dispatch */
+    bool is_undoing;         /* its compensation was dispatched, and has no outcome yet */
+    bool may_be_cut;         /* a timeout or an operator may have interrupted its compensation */
+    bool may_have_lost;      /* it has completed during a drain that discards branches */
+    bool has_lost;           /* that drain was certainly its own */
+    bool is_in_branch;       /* of a `fork` or a concurrent loop */
+    bool was_accepted;       /* its last report was a failure after the effect */
+    bool has_result;         /* an operator may have supplied it since */
+    bool is_waived;          /* by a commit, a skip or a fork */
+    bool is_forked;          /* a fork has copied its history */
     bool was_left;           /* an attempt has failed, or was lost, stopped or detached */
     bool was_reported_first; /* its newest late report has preceded its compensation */
     bool is_unrepeatable;    /* it may not be dispatched again */
     bool is_ruled_out;       /* an operator has stated that it did not happen */
     bool is_confirmed;       /* an operator has stated that it did */
-    bool was_denied;         /* `is_ruled_out` was set before some attempt */
 };
 
 struct book_assignment {
@@ -110,7 +99,6 @@ struct book_run {
     struct book_assignment *assignments;
     struct book_doubt *doubts;
     uint8_t outcome; /* enum event_kind; 0: it is open */
-    bool owes_all;   /* it was cancelled, or has compensated because of an error */
     bool is_given_up, is_migrated, is_independent;
     bool expects_notes;      /* it has started at LEVEL_NOTES, and was never quarantined */
     bool compensates_widely; /* a compensation may have covered running branches */
@@ -179,8 +167,6 @@ bool book_is_count_right(struct bytes shown);
 void book_name_check(struct books *books, struct bytes shown, const struct book_entry *entry);
 /* Returns the element of that answer's list with the key; empty if there is none. */
 struct bytes book_listing_of(struct bytes shown, struct bytes key);
-/* Returns the ID of the function's operation that the event is about, or 0. */
-int64_t book_operation_of(const struct book_page *page, const struct journal_event *event);
 bool book_is_note(struct bytes listing);
 bool book_has_member(struct bytes map, const char *name, const char *text);
 
@@ -191,24 +177,11 @@ void book_late_report_follow(const struct journal_event *event,
 /* Counts the entry if `shown` lists it, and notes a missed loss or an avoidable call. */
 void book_call_check(struct books *books, struct bytes shown, const struct book_entry *entry);
 
-/* ---- commits.c ---- */
-
-/* Notes whether the step of this task commits. */
-void book_commit_describe(const struct book_page *page, struct book_entry *step,
-                          struct bytes pointer);
-/* Notes that pawl knows of the step's effect, and so no longer owes the work that it commits. */
-void book_commit_follow(const struct book_entry *step);
-/* Checks work whose compensation is being dispatched. */
-void book_commit_check(struct books *books, const struct book_entry *work);
-
 /* ---- identities.c ---- */
 
 /* Whether an event of `run` is about the task of a tracked entry. */
 bool book_is_same_task(const struct book_run *run, const struct book_entry *entry,
                        const struct journal_event *event);
-/* Whether a migration has moved the entry's task into `scope`. */
-bool book_has_moved_into(const struct book_page *page, const struct book_entry *entry,
-                         struct bytes scope);
 void book_identity_check(const struct book_page *page, const struct journal_event *event);
 
 /* ---- keys.c and debts.c ---- */
@@ -226,12 +199,13 @@ void book_debt_follow(const struct book_page *page, const struct journal_event *
 
 void book_step_follow(const struct book_page *page, const struct journal_event *event);
 void book_scope_follow(const struct book_page *page, const struct journal_event *event);
-/* Returns the prefix of a work ID that ends with the task `scope`; empty if there is none. */
-struct bytes book_iteration_of(struct bytes work, struct bytes scope);
+/* Notes whether the step of this task commits. */
+void book_commit_describe(const struct book_page *page, struct book_entry *step,
+                          struct bytes pointer);
+/* Notes that pawl knows of the step's effect, which may have made any earlier work final. */
+void book_commit_follow(const struct book_entry *step);
 /* Returns the innermost branch of a `fork`, or concurrent loop, that contains a task, or NULL. */
 const struct task *book_branch_of(const struct definition *definition, struct bytes pointer);
-/* Notes that another branch has ended the branch of this step. */
-void book_drop_follow(const struct book_page *page, struct book_entry *step);
 /* Notes that the compensation of an entry was dispatched. */
 void book_compensation_follow(struct books *books, struct book_entry *entry);
 

@@ -5,8 +5,6 @@
 #include <assert.h>
 
 #include "tests/workflow/ledger/entries.h"
-#include "workflow/rows/values/patch.h"
-#include "workflow/run/decision/original_task.h"
 
 bool book_is_same_task(const struct book_run *run, const struct book_entry *entry,
                        const struct journal_event *event)
@@ -16,38 +14,6 @@ bool book_is_same_task(const struct book_run *run, const struct book_entry *entr
     if (!run->is_migrated)
         return bytes_equal(entry->track.task, event->task);
     return bytes_equal(book_name_of(entry->track.task), book_name_of(event->task));
-}
-
-/* Returns the identity that the events of a task would have now. It may never have any. */
-static struct bytes identity_of(const struct book_page *page, const struct task *task)
-{
-    if (page->row->names == 0)
-        return task->pointer;
-
-    const struct changes rows = {.view = page->view, .arena = &page->books->scratch};
-    struct bytes names;
-    struct task_name name;
-    enum pawl_error error = stored_value_find(&rows, page->run->id, &page->row->values,
-                                              page->row->names, VALUE_COPIED, &names);
-    assert(error == PAWL_OK);
-    error = wf_name_find(names, task->index, &name);
-    assert(error == PAWL_OK);
-    return name.pointer.size > 0 ? name.pointer : task->pointer;
-}
-
-bool book_has_moved_into(const struct book_page *page, const struct book_entry *entry,
-                         struct bytes scope)
-{
-    for (uint32_t i = 1; page->run->is_migrated && i < page->definition->task_count; i++) {
-        const struct task *task = page->definition->tasks[i];
-        if (!book_is_inside(task->pointer, scope))
-            continue;
-        if (page->run->has_identities
-                ? bytes_equal(identity_of(page, task), entry->identity)
-                : bytes_equal(book_name_of(task->pointer), book_name_of(entry->task)))
-            return true;
-    }
-    return false;
 }
 
 void book_identity_check(const struct book_page *page, const struct journal_event *event)

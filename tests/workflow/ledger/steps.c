@@ -180,21 +180,16 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
     if (!assignment->is_compensation) {
         if (entry->is_unrepeatable)
             book_violation(page->books, "resent: no operator has allowed that", entry->key);
-        entry->is_ruled_out = entry->is_dropped = false;
-        entry->lost_with = NULL;
+        entry->is_ruled_out = false;
         entry->identity = assignment->identity;
         entry->items = arena_copy(&page->books->arena, event->items);
-        entry->operation = book_operation_of(page, event);
         for (const struct book_doubt *doubt = page->run->doubts; doubt != NULL; doubt = doubt->next)
             entry->is_doubtful |= doubt->step == event->step;
         entry->is_in_branch |= book_branch_of(page->definition, event->task) != NULL;
         if (!entry->is_recorded)
             entry_describe(page, entry, event->task);
         entry->has_result |= entry->is_decided;
-        entry->is_current = entry->is_due = entry->is_decided = entry->had_incident = false;
-
-        /* The compensation of another branch leaves a step that is running again. */
-        entry->is_owed &= !page->run->compensates_widely;
+        entry->is_decided = entry->had_incident = false;
     } else if (entry->run == page->run) {
         book_compensation_follow(page->books, entry);
     }
@@ -244,14 +239,12 @@ static void completion_follow(const struct book_page *page, const struct journal
     /* A function can discard an outcome until one of its turns consumes it (books.c). */
     entry->may_have_lost = assignment->may_lose || page->definition->is_code;
     entry->has_lost = assignment->loses;
-    if (entry->has_lost)
-        book_drop_follow(page, entry);
 
     entry->was_accepted = event->kind == EV_STEP_FAILED;
     entry->has_result = false;
-    entry->is_recorded = entry->is_current = true;
+    entry->is_recorded = true;
     entry->is_doubtful &= event->kind == EV_STEP_FAILED;
-    entry->is_waived = entry->is_owed = false;
+    entry->is_waived = false;
     book_commit_follow(entry);
 }
 
@@ -306,8 +299,7 @@ static void end_follow(const struct book_page *page, const struct journal_event 
     if (assignment->is_compensation) {
         entry->is_undoing &= event->kind != EV_STEP_COMPLETED;
     } else if (book_is_child(entry)) {
-        entry->is_current |= assignment->is_held && !book_is_command(page->events, "move");
-        entry->has_faulted = event->kind == EV_STEP_FAILED;
+        /* Its own run records how it has ended. */
     } else if (event->kind == EV_STEP_COMPLETED) {
         completion_follow(page, event, entry);
     } else if (event->kind == EV_STEP_FAILED) {
@@ -323,11 +315,6 @@ static void end_follow(const struct book_page *page, const struct journal_event 
                               (book_is_command(page->events, "skip") && event == page->events + 1);
     }
     assignment->is_held = event->kind == EV_STEP_DETACHED;
-
-    /* A timeout or an operator may end just the step, and its branch then continues. */
-    if (event->kind == EV_STEP_ABANDONED && !assignment->is_compensation &&
-        page->events[0].kind != EV_CONTROLLED && !book_is_forced(page, event->task))
-        book_drop_follow(page, entry);
 }
 
 /* Inside a loop, the pointer of a drain also matches the steps of other items. */

@@ -21,9 +21,8 @@ struct scenario {
     bool has_families;   /* see shapes.h; workers and the operator also have more choices */
     bool has_blocks;     /* the family is one designed process (designs.h), which often migrates */
     bool states_effects; /* of a family: workers do, and the operator also follows `why` */
-    bool rejects_retried_children;    /* see books.h */
-    bool has_defects;                 /* in every fifth seed */
-    bool is_fragile;                  /* see shapes.h; in every 13th seed */
+    bool has_defects;    /* in every fifth seed */
+    bool is_fragile;     /* see shapes.h; in every 13th seed */
     bool is_migrating, is_restrained; /* of a family: the operator also migrates; rarely acts */
     uint64_t accepted[CONTROL_SETTLE + 1], compensated_count, quarantined_count;
     uint64_t effect_count, named_count;

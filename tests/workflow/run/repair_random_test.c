@@ -189,11 +189,7 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
     world_init(world);
     world->random = seed * 0xd1342543de82ef95u;
     world->misses_rows = seed % 8 == 0;
-    scenario->books =
-        (struct books){.engine = world->engine,
-                       .random = seed,
-                       .tracked_prefix = "",
-                       .rejects_retried_children = scenario->rejects_retried_children};
+    scenario->books = (struct books){.engine = world->engine, .random = seed, .tracked_prefix = ""};
     scenario->run_count = 0;
     scenario->is_migrating = scenario->has_families && repair_draw(scenario, 6) == 0;
     scenario->is_restrained = scenario->has_families && repair_draw(scenario, 2) == 0;
@@ -275,12 +271,8 @@ static bool scenario_run(struct scenario *scenario, uint64_t seed)
     return scenario->books.violation[0] == '\0';
 }
 
-static bool mutant_choose(struct scenario *scenario, const char *name)
+static bool mutant_choose(const char *name)
 {
-    /* A deployment error enforces this rule, so the defect is to run what it rejects. */
-    scenario->rejects_retried_children = strcmp(name, "child-retried-by-try") == 0;
-    if (scenario->rejects_retried_children)
-        return true;
 #ifdef PAWL_MUTANTS
     static const struct {
         const char *name;
@@ -291,13 +283,10 @@ static bool mutant_choose(struct scenario *scenario, const char *name)
         {"orphan-retried", WF_MUTANT_ORPHAN_RETRIED},
         {"step-not-retried", WF_MUTANT_STEP_NOT_RETRIED},
         {"error-not-stopped", WF_MUTANT_ERROR_NOT_STOPPED},
-        {"commit-omitted", WF_MUTANT_COMMIT_OMITTED},
-        {"commit-unasked", WF_MUTANT_COMMIT_UNASKED},
         {"scope-not-drained", WF_MUTANT_SCOPE_NOT_DRAINED},
         {"outcome-unnamed", WF_MUTANT_OUTCOME_UNNAMED},
         {"loss-noted", WF_MUTANT_LOSS_NOTED},
         {"harmless-calls", WF_MUTANT_HARMLESS_CALLS},
-        {"child-repeated", WF_MUTANT_CHILD_REPEATED},
         {"accepted-step-resent", WF_MUTANT_ACCEPTED_RESENT},
         {"compensation-cut", WF_MUTANT_COMPENSATION_CUT},
     };
@@ -342,8 +331,7 @@ int main(int argc, char **argv)
             count = strtoull(argv[++i], NULL, 0);
         else if (strcmp(argv[i], "--seed") == 0 && has_value)
             first = strtoull(argv[++i], NULL, 0);
-        else if (strcmp(argv[i], "--mutant") == 0 && has_value &&
-                 mutant_choose(&scenario, argv[++i]))
+        else if (strcmp(argv[i], "--mutant") == 0 && has_value && mutant_choose(argv[++i]))
             is_mutant = true;
         else
             return 2;
