@@ -22,7 +22,8 @@ set(few doubt,cancel,retry)
 
 # The gate. These are too slow for the sanitizers.
 explore(wrapped "heavy;plain" --depth 1 */*/*)
-explore(pairs "heavy;plain" --depth 2 */* "*/@(child|saga)/@(once|commit)")
+explore(pairs "heavy;plain" --depth 2 */* "*/@(child|saga)/@(once|commit)"
+  "*/@(timeout|retry|catch|tidy|pause|wipe)/steps")
 explore(triples "heavy;plain" --depth 3 safe/commit
   --only ${common} */* "*/@(child|saga|timeout|retry)/@(once|commit)")
 explore(long "heavy;plain" --depth 6 --only ${few} */*)
@@ -30,8 +31,8 @@ explore(long "heavy;plain" --depth 6 --only ${few} */*)
 # The release part `explore`.
 explore(release_nested search --depth 1 --every 13 */*/*/*)
 explore(release_pairs search --depth 2 --every 5 "*/!(batch)/*")
-explore(release_triples search --depth 3 safe/steps plain/once
-  --only ${common} "*/!(batch|loop|jump)/@(once|commit|function)")
+explore(release_deep search --depth 3 safe/steps plain/once
+  --only ${common} "*/!(batch|loop|jump)/@(once|commit|function)" --depth 4 */*)
 explore(release_children search
   --depth 4 --only reject,pause,retry,cancel */mixed/steps
   --depth 3 --only reject,cancel,fork plain/wipe/sweep/child/steps

@@ -281,7 +281,6 @@ bool books_follow(struct books *books, const struct view *view, const struct jou
                              .run = book_run_find(books, record->run),
                              .events = record->events.elements,
                              .event_count = record->events.count,
-                             .row = &row,
                              .is_past = record->is_past};
     arena_reset(&books->scratch);
     if (find_run(&rows, record->run, &row) != PAWL_OK)

@@ -115,7 +115,6 @@ struct book_page {
     struct books *books;
     const struct view *view;
     struct book_run *run;
-    const struct run_row *row;
     const struct definition *definition;
     const struct journal_event *events;
     size_t event_count;

@@ -2,8 +2,6 @@
  *
  * From LEVEL_STEP_IDENTITY on, history events identify the task, and the ledger checks that.
  * For a run that started below that version, it accepts any task with the same name. */
-#include <assert.h>
-
 #include "tests/workflow/ledger/entries.h"
 
 bool book_is_same_task(const struct book_run *run, const struct book_entry *entry,
