@@ -41,7 +41,6 @@ x-archive: &archive 'archive:/mnt/pawl-archive'
 x-node-environment: &node-environment
   PAWL_CONNECTION: /etc/pawl/secrets/admin.pawl # for docker compose exec
   PAWL_FILES: /mnt/pawl-files # likewise
-  PAWL_NAMES: standard # likewise, because admin.pawl is older than the cluster
   PAWL_SERVE_SECRET: /etc/pawl/secrets/pawl.secret
   API_TOKEN: ${API_TOKEN:-}
   DATABASE_URL: ${DATABASE_URL:-}

@@ -1,5 +1,4 @@
 # The settings of the nodes in compose.yaml; docs/reference/pawl-yaml.md lists them all.
-defaults: safe
 nodes: [n1, n2, n3]
 tls: none # ports are published on loopback only
 stats: false # the service `gateway` has its own reader

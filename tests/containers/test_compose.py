@@ -47,7 +47,6 @@ class Orders:
 def status(project, command='cluster', at=None):
     container = project.containers[at or next(name for name in NODES if name in project.containers)]
     options = ['--connection=/var/lib/pawl/pawl.sock'] if at else []
-    options += ['--names=standard']  # which the released compose.yaml does not select
     return json.loads(container.execute('pawl', *options, '-o', 'json', command, 'status').out)
 
 
@@ -140,13 +139,13 @@ def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
         check_image(test, project)
         browser = check_console(project)
         check_prometheus()
-        cluster = status(project, 'node', 'n1')['clusterId']
+        cluster = status(project, 'node', 'n1')['cluster']
 
         project.up('shop')
         orders = Orders()
         orders.place(1, 'piano')  # waits for its approval through all that follows
         kill_and_wipe(test, project, orders)
-        assert {status(project, 'node', name)['clusterId'] for name in NODES} == {cluster}
+        assert {status(project, 'node', name)['cluster'] for name in NODES} == {cluster}
 
         codes = project.down()
         assert codes.pop('shop-notification') == 143  # a JVM's status after SIGTERM
@@ -182,7 +181,7 @@ namespaces:
         project = compose.Compose(
             machine, compose.read_services(base=test.write('compose.yaml', released)), mounted)
         project.up()
-        cluster, browser = status(project)['clusterId'], check_console(project)
+        cluster, browser = status(project)['cluster'], check_console(project)
         project.down()
         project.services = services
         project.up()
