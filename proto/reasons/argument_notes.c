@@ -8,6 +8,24 @@ bool header_is_idempotency_key(struct bytes name)
     return word_is(name, "idempotency-key") || word_is(name, "x-idempotency-key");
 }
 
+struct bytes argument_notes_warnings(struct bytes notes)
+{
+    return notes.size > 0 ? value_map_string(notes, BYTES_LITERAL(NOTE_WARNING)) : notes;
+}
+
+bool warning_line_take(struct bytes *lines, struct bytes *line_out)
+{
+    if (lines->size == 0)
+        return false;
+
+    const uint8_t *end = memchr(lines->data, '\n', lines->size);
+    *line_out = bytes_of(lines->data, end != NULL ? (size_t)(end - lines->data) : lines->size);
+
+    const size_t taken = line_out->size + (end != NULL);
+    *lines = bytes_of(lines->data + taken, lines->size - taken);
+    return true;
+}
+
 static uint8_t lower_case(uint8_t character)
 {
     return character >= 'A' && character <= 'Z' ? character | 0x20 : character;

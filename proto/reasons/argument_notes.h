@@ -1,6 +1,6 @@
 /* What the engine tells a connector about the values in a step's arguments. It is a map:
  *
- *     warning      the lines that the history has recorded for this step, for the connector's log
+ *     warning      lines for the connector's log, which the engine itself adds to the history
  *     missingKeys  a name and an expression for each header whose joined values are all missing
  *     sharedKeys   likewise, if one is missing, and another step of the run has had the same text
  *
@@ -20,6 +20,11 @@
 
 /* Returns true for Idempotency-Key and X-Idempotency-Key, which are keys for every service. */
 bool header_is_idempotency_key(struct bytes name);
+
+/* `notes` may be empty. */
+struct bytes argument_notes_warnings(struct bytes notes);
+/* Removes the first line. Returns false if none is left. */
+bool warning_line_take(struct bytes *lines, struct bytes *line_out);
 
 /* Returns PAWL_E_INVALID, with the step's error in `diag`, if one of those headers or `key_name`
  * has lost its identity. `notes` may be empty, and `key_name` NULL. */

@@ -1,6 +1,7 @@
 #include "workflow/trial/trail.h"
 
 #include "proto/base/array.h"
+#include "proto/reasons/argument_notes.h"
 #include "proto/reasons/details.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
@@ -121,13 +122,10 @@ enum pawl_error trail_listens_note(const struct trail *trail, const struct chang
 
 enum pawl_error trail_warnings_note(const struct trail *trail, const struct journal_event *event)
 {
-    const struct bytes all = event->warning;
+    struct bytes lines = event->warning;
 
-    for (size_t begin = 0, end = 0; begin < all.size; begin = ++end) {
-        while (end < all.size && all.data[end] != '\n')
-            end++;
-        TRY(names_add(trail->arena, bytes_of(all.data + begin, end - begin),
-                      &trail->played->warnings));
+    for (struct bytes line; warning_line_take(&lines, &line);) {
+        TRY(names_add(trail->arena, line, &trail->played->warnings));
         TRY(names_add(trail->arena, event->task, &trail->played->warned_tasks));
     }
     return PAWL_OK;

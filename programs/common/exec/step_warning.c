@@ -5,7 +5,6 @@
 
 #include "client/worker/assignment.h"
 #include "proto/reasons/argument_notes.h"
-#include "proto/value/value.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 
@@ -52,12 +51,11 @@ void step_warn(struct pawl_task *task, const char *text)
 
 void step_log_engine_warning(struct pawl_task *task)
 {
-    const struct bytes warning =
-        value_map_string(assignment_argument_notes(task), BYTES_LITERAL(NOTE_WARNING));
+    struct bytes lines = argument_notes_warnings(assignment_argument_notes(task));
     char text[WARNING_BYTES_MAX];
-    if (warning.size == 0)
-        return;
 
-    snprintf(text, sizeof text, "%.*s", (int)warning.size, (const char *)warning.data);
-    warning_log(task, text);
+    for (struct bytes line; warning_line_take(&lines, &line);) {
+        snprintf(text, sizeof text, "%.*s", (int)line.size, (const char *)line.data);
+        warning_log(task, text);
+    }
 }

@@ -261,6 +261,20 @@ def case_a_write_warns_of_a_missing_value(test):
         assert len(warnings_of(shop)) == count
 
 
+@pytest.mark.shared
+def case_the_first_report_has_the_warnings_about_values(test):
+    stub = serve(test, {'/users/null': echo, '/gone/null': lambda asked: (404, {}, '')})
+    shop = connect(test, {'crm': {'url': stub.at('')}})
+
+    for folder, kind in (('users', 'step-completed'), ('gone', 'step-failed')):
+        task = call('crm', 'put', f'/{folder}/${{ $item.id }}', query={'team': '${ $item.team }'})
+        shop.result(only({'for': {'in': '.'}, 'do': only({'try': task, 'catch': {}})}), [{}] * 3)
+
+        warned = [event for event in events_of(shop) if 'warning' in event]
+        assert [event['event'] for event in warned] == [kind]
+        assert len(warned[0]['warning'].splitlines()) == 2
+
+
 @pytest.mark.parametrize('header', ['Idempotency-Key', 'PayPal-Request-Id'])
 @pytest.mark.shared
 def case_a_key_without_an_identity_sends_nothing(test, header):

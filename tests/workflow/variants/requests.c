@@ -69,7 +69,8 @@ static void warnings_print(const char *id, FILE *out)
     const char *json = driver_history(
         id,
         "[.events[] | .event as $event | .warning // empty | split(\"\\n\")[] | \"\\($event): \" +"
-        " sub(\", or accept.*\"; \"\") | sub(\"^step-scheduled: \"; \"\") |"
+        " sub(\", or accept.*\"; \"\") | sub(\"^step-(completed|failed): (?=a |the |Idem)\"; \"\") "
+        "|"
         " sub(\", (which|as it|so the|and every)[^;]*\"; \"\")] | join(\" | \")");
     struct bytes text;
 

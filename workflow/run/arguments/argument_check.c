@@ -22,7 +22,8 @@ struct check {
     struct computed_arguments computed;
     enum empty_segment segment; /* as from empty_segment_of */
     bool is_write, is_delete;
-    bool is_operation; /* of an OpenAPI document, whose method only the connector knows */
+    bool is_operation;     /* of an OpenAPI document, whose method only the connector knows */
+    struct bytes warnings; /* one on each line */
 };
 
 static const struct flaw *flaw_find(const struct check *check, enum flaw_site site,
@@ -223,26 +224,31 @@ static struct bytes flaw_describe(struct decide *decide, const struct flaw *flaw
                    TEXT_OF(flaw->name), TEXT_OF(flaw->expression));
 }
 
-/* `first_out` gets the first warning that is new in this run. */
-static enum pawl_error warnings_give(struct check *check, struct run *run, struct bytes *first_out)
+static enum pawl_error warning_add(struct check *check, const struct run *run,
+                                   enum run_acceptance acceptance, struct bytes text)
 {
-    const struct task *task = check->computed.task;
+    return wf_step_warning_add(check->decide, run, check->computed.task, acceptance, text,
+                               &check->warnings);
+}
+
+static enum pawl_error warnings_give(struct check *check, const struct run *run)
+{
     const struct flaw *flaw = check->computed.flaws.list.elements;
 
     for (size_t i = 0; i < check->computed.flaws.list.count; i++)
         if (deserves_warning(check, &flaw[i]))
-            TRY(wf_warn(
-                check->decide, run, task,
-                flaw[i].kind == FLAW_RESERVED ? ACCEPT_UNESCAPED_TEXT : ACCEPT_MISSING_VALUE,
-                flaw_describe(check->decide, &flaw[i]), first_out->size == 0 ? first_out : NULL));
+            TRY(warning_add(check, run,
+                            flaw[i].kind == FLAW_RESERVED ? ACCEPT_UNESCAPED_TEXT
+                                                          : ACCEPT_MISSING_VALUE,
+                            flaw_describe(check->decide, &flaw[i])));
 
     if (check->segment != EMPTY_SEGMENT_POSSIBLE || !check->is_delete)
         return PAWL_OK;
-    return wf_warn(check->decide, run, task, ACCEPT_MISSING_VALUE,
-                   BYTES_LITERAL("the computed path of a DELETE ends with a slash, as it does if "
-                                 "an ID is empty; join the path and the ID in the calling task, "
-                                 "which then rejects an empty ID"),
-                   first_out->size == 0 ? first_out : NULL);
+    return warning_add(
+        check, run, ACCEPT_MISSING_VALUE,
+        BYTES_LITERAL("the computed path of a DELETE ends with a slash, as it does if "
+                      "an ID is empty; join the path and the ID in the calling task, "
+                      "which then rejects an empty ID"));
 }
 
 /* Only the connector knows whether an operation writes, and where it sends a parameter. It may
@@ -261,15 +267,14 @@ static enum pawl_error omissions_claim(struct check *check, struct run *run, boo
     return PAWL_OK;
 }
 
-static enum pawl_error notes_make(struct check *check, const struct run *run, struct bytes warning,
-                                  struct step_row *step)
+static enum pawl_error notes_make(struct check *check, const struct run *run, struct step_row *step)
 {
     struct decide *decide = check->decide;
     const size_t begin = decide->scratch->size;
     const struct counted notes = counted_map(decide->scratch);
     enum pawl_error error = PAWL_OK;
 
-    pack_optional_string(decide->scratch, NOTE_WARNING, warning);
+    pack_optional_string(decide->scratch, NOTE_WARNING, check->warnings);
     if (check->is_write && check->computed.with != NULL)
         error = wf_lost_keys_pack(decide, run, step, check->computed.value,
                                   check->computed.flaws.list, decide->scratch);
@@ -305,7 +310,6 @@ enum pawl_error wf_arguments_check(struct decide *decide, struct run *run,
                                    struct computed_arguments computed, struct step_row *step)
 {
     struct check check = {.decide = decide, .computed = computed};
-    struct bytes warning = {NULL, 0};
     bool may_connector_warn = false;
     assert(step->argument_notes.size == 0);
     if (!step_is_for_connector(step->type, computed.value))
@@ -318,12 +322,12 @@ enum pawl_error wf_arguments_check(struct decide *decide, struct run *run,
         return PAWL_OK;
     }
 
-    TRY(warnings_give(&check, run, &warning));
+    TRY(warnings_give(&check, run));
     TRY(omissions_claim(&check, run, &may_connector_warn));
     if (step_is_request(step->type) && !may_connector_warn)
         step->empty_segment =
             deletes_collection(&check) ? EMPTY_SEGMENT_LAST : EMPTY_SEGMENT_ACCEPTED;
-    return notes_make(&check, run, warning, step);
+    return notes_make(&check, run, step);
 }
 
 enum pawl_error wf_arguments_lack_value(struct decide *decide, const struct run *run,

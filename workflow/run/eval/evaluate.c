@@ -369,7 +369,7 @@ static enum pawl_error numeric_string_warn(struct decide *decide, struct run *ru
         decide->numeric_string == NUMERIC_STRING_ORDERED
             ? "orders a numeric string against a number, and every string is greater"
             : "multiplies a numeric string, which repeats its text");
-    return wf_warn(decide, run, wf_run_task(run, place->frame), ACCEPT_STRING_ORDER, message, NULL);
+    return wf_warn(decide, run, wf_run_task(run, place->frame), ACCEPT_STRING_ORDER, message);
 }
 
 /* `spent` is the fuel of the evaluation. This work is bounded by it, and is not counted, so that

@@ -32,6 +32,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/warning.h"
 
 static const struct msg_report *report_of(const struct decide *decide)
 {
@@ -148,11 +149,13 @@ static enum pawl_error step_end(struct decide *decide, struct run *run, struct t
     return PAWL_OK;
 }
 
-static struct bytes warning_of(const struct decide *decide)
+/* Sets the worker's warnings, and the engine's own about the step's arguments. */
+static enum pawl_error warnings_set(struct decide *decide, struct run *run,
+                                    const struct step_row *step, struct journal_event *event)
 {
-    const bool is_recorded =
-        decide->command->kind == CMD_STEP_REPORT && decide->context->level >= LEVEL_CONNECTOR_FACTS;
-    return is_recorded ? report_of(decide)->warning : bytes_of(NULL, 0);
+    if (decide->command->kind == CMD_STEP_REPORT && decide->context->level >= LEVEL_CONNECTOR_FACTS)
+        event->warning = report_of(decide)->warning;
+    return wf_step_warnings_claim(decide, run, step, &event->warning);
 }
 
 static struct journal_event event_of(const struct decide *decide, const struct step_row *step,
@@ -167,7 +170,6 @@ static struct journal_event event_of(const struct decide *decide, const struct s
                                   .attempt = step->attempt,
                                   .fence = report_of(decide)->fence,
                                   .session = decide->command->session,
-                                  .warning = warning_of(decide),
                                   .by = decide->finished_by};
 }
 
@@ -188,6 +190,7 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
         output = value_null;
     struct journal_event event = event_of(decide, step, EV_STEP_COMPLETED);
     event.value = output;
+    TRY(warnings_set(decide, run, step, &event));
     if (report_of(decide)->is_keyless)
         TRY(wf_keyless_remember(decide, run, token, step));
     TRY(step_end(decide, run, token, step, STEP_COMPLETED));
@@ -233,6 +236,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
 
     fault_take(decide, &report_of(decide)->fault);
     struct journal_event event = event_of(decide, step, EV_STEP_FAILED);
+    TRY(warnings_set(decide, run, step, &event));
     struct failed_attempt attempt = {.is_retryable = false};
     if (step->is_child) /* its error passes on that one of its steps is unrepeatable */
         decide->fault.problem.effect =
@@ -329,17 +333,17 @@ static bool frees_slot(const struct decide *decide, const struct run *run)
 enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct token *token,
                                struct step_row *step)
 {
-    const struct journal_event event = {.kind = EV_STEP_DETACHED,
-                                        .frees_slot = frees_slot(decide, run),
-                                        .task = step->pointer,
-                                        .original_task = step->name.pointer,
-                                        .items = step->items,
-                                        .type = step->type,
-                                        .step = token->row.step,
-                                        .attempt = step->attempt,
-                                        .fence = step->fence,
-                                        .warning = warning_of(decide),
-                                        .session = step->session};
+    struct journal_event event = {.kind = EV_STEP_DETACHED,
+                                  .frees_slot = frees_slot(decide, run),
+                                  .task = step->pointer,
+                                  .original_task = step->name.pointer,
+                                  .items = step->items,
+                                  .type = step->type,
+                                  .step = token->row.step,
+                                  .attempt = step->attempt,
+                                  .fence = step->fence,
+                                  .session = step->session};
+    TRY(warnings_set(decide, run, step, &event));
     TRY(wf_step_withdraw(decide, run, token, step));
     wf_step_become(step, STEP_DETACHED);
     TRY(wf_journal(decide, run, &event));

@@ -1,6 +1,7 @@
 #include "workflow/run/warnings/warning.h"
 
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/argument_notes.h"
 #include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
@@ -35,34 +36,49 @@ struct bytes wf_expression_name(struct decide *decide, const struct expression *
                            : arena_copy(decide->arena, text);
 }
 
-enum pawl_error wf_warning_claim(struct decide *decide, struct run *run, const struct task *task,
-                                 enum run_acceptance acceptance, struct bytes text,
-                                 bool *is_due_out)
+static enum pawl_error text_claim(struct decide *decide, struct run *run, struct bytes pointer,
+                                  struct bytes text, bool *is_new_out)
 {
     const struct bytes warned = run->row.warned;
     uint8_t sum[sizeof(uint64_t)];
-    *is_due_out = false;
-    if (text.data == NULL)
-        return PAWL_E_NO_MEMORY;
+    *is_new_out = false;
     if (decide->context->level < LEVEL_CHECKED_VALUES || warned.size >= WARNINGS_MAX * SUM_BYTES)
         return PAWL_OK;
 
-    le64_put(sum, wf_sum(wf_sum(0, task->pointer), text));
+    le64_put(sum, wf_sum(wf_sum(0, pointer), text));
     for (size_t at = 0; at + SUM_BYTES <= warned.size; at += SUM_BYTES)
         if (memcmp(warned.data + at, sum, SUM_BYTES) == 0)
             return PAWL_OK;
-    if (task_accepts(run->definition, task, acceptance))
-        return PAWL_OK;
 
     const size_t begin = decide->scratch->size;
     buffer_append(decide->scratch, warned.data, warned.size);
     buffer_append(decide->scratch, sum, SUM_BYTES);
-    *is_due_out = true;
+    *is_new_out = true;
     return wf_scratch_take(decide, begin, &run->row.warned);
 }
 
+enum pawl_error wf_warning_claim(struct decide *decide, struct run *run, const struct task *task,
+                                 enum run_acceptance acceptance, struct bytes text,
+                                 bool *is_due_out)
+{
+    *is_due_out = false;
+    if (text.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (task_accepts(run->definition, task, acceptance))
+        return PAWL_OK;
+    return text_claim(decide, run, task->pointer, text, is_due_out);
+}
+
+static struct bytes line_of(struct decide *decide, const struct task *task,
+                            enum run_acceptance acceptance, struct bytes text)
+{
+    return wf_text(decide, "%.*s, or accept '%s' in the %s's metadata.lint", (int)text.size,
+                   (const char *)text.data, run_acceptance_name(acceptance),
+                   task->index == 0 ? "document" : "task");
+}
+
 enum pawl_error wf_warn(struct decide *decide, struct run *run, const struct task *task,
-                        enum run_acceptance acceptance, struct bytes text, struct bytes *line_out)
+                        enum run_acceptance acceptance, struct bytes text)
 {
     bool is_due;
     task = task_extended(task);
@@ -71,10 +87,7 @@ enum pawl_error wf_warn(struct decide *decide, struct run *run, const struct tas
         return PAWL_OK;
 
     struct run_warning *warning = ARENA_NEW(decide->arena, struct run_warning);
-    const struct bytes line =
-        wf_text(decide, "%.*s, or accept '%s' in the %s's metadata.lint", (int)text.size,
-                (const char *)text.data, run_acceptance_name(acceptance),
-                task->index == 0 ? "document" : "task");
+    const struct bytes line = line_of(decide, task, acceptance, text);
     if (warning == NULL || line.data == NULL)
         return PAWL_E_NO_MEMORY;
     *warning = (struct run_warning){.task = task, .line = line, .event_count = run->event_count};
@@ -83,8 +96,6 @@ enum pawl_error wf_warn(struct decide *decide, struct run *run, const struct tas
     while (*end != NULL)
         end = &(*end)->next;
     *end = warning;
-    if (line_out != NULL)
-        *line_out = line;
     return PAWL_OK;
 }
 
@@ -111,10 +122,9 @@ static struct journal_event *carrier_find(const struct run *run, const struct ru
     return own != NULL ? own : other;
 }
 
-static enum pawl_error line_add(struct decide *decide, struct journal_event *event,
-                                struct bytes line)
+static enum pawl_error line_add(struct decide *decide, struct bytes *lines, struct bytes line)
 {
-    const struct bytes before = event->warning;
+    const struct bytes before = *lines;
     if (line.data == NULL)
         return PAWL_E_NO_MEMORY;
     /* A replay has copied the recorded warnings of a report, including this one. */
@@ -125,8 +135,8 @@ static enum pawl_error line_add(struct decide *decide, struct journal_event *eve
     buffer_append(decide->scratch, before.data, before.size);
     buffer_append(decide->scratch, "\n", before.size > 0);
     buffer_append(decide->scratch, line.data, line.size);
-    TRY(wf_scratch_take(decide, begin, &event->warning));
-    event->warning = utf8_cut(event->warning, WARNING_BYTES_MAX);
+    TRY(wf_scratch_take(decide, begin, lines));
+    *lines = utf8_cut(*lines, WARNING_BYTES_MAX);
     return PAWL_OK;
 }
 
@@ -141,8 +151,34 @@ enum pawl_error wf_warnings_record(struct decide *decide, struct run *run)
         if (!bytes_equal(event->task, each->task->pointer))
             line = wf_text(decide, "in '%.*s', %.*s", TEXT_OF(each->task->name), (int)line.size,
                            (const char *)line.data);
-        TRY(line_add(decide, event, line));
+        TRY(line_add(decide, &event->warning, line));
     }
     run->warnings = NULL;
+    return PAWL_OK;
+}
+
+enum pawl_error wf_step_warning_add(struct decide *decide, const struct run *run,
+                                    const struct task *task, enum run_acceptance acceptance,
+                                    struct bytes text, struct bytes *lines)
+{
+    task = task_extended(task);
+    if (text.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    if (task_accepts(run->definition, task, acceptance))
+        return PAWL_OK;
+    return line_add(decide, lines, line_of(decide, task, acceptance, text));
+}
+
+enum pawl_error wf_step_warnings_claim(struct decide *decide, struct run *run,
+                                       const struct step_row *step, struct bytes *lines)
+{
+    struct bytes noted = argument_notes_warnings(step->argument_notes);
+
+    for (struct bytes line; warning_line_take(&noted, &line);) {
+        bool is_new;
+        TRY(text_claim(decide, run, step->pointer, line, &is_new));
+        if (is_new)
+            TRY(line_add(decide, lines, line));
+    }
     return PAWL_OK;
 }
