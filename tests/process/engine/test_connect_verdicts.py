@@ -296,6 +296,27 @@ def case_a_key_without_an_identity_sends_nothing(test, header):
 
 
 @pytest.mark.shared
+def case_a_null_key_is_replaced_by_that_of_the_step(test):
+    stub = serve(test, {'/pay': echo})
+    shop = connect(test, {'bank': {'url': stub.at(''), 'idempotency': 'Request-Id'}},
+                   '--allow', '127.0.0.1', types=('http',))
+
+    key = '${ $item.key }'
+    named = call('bank', 'post', '/pay', headers={'Request-Id': key})
+    direct = only(http('post', stub.at('/pay'), headers={'Idempotency-Key': key}))
+
+    for header, pay in (('request-id', named), ('idempotency-key', direct)):
+        tasks = only({'for': {'in': '.'}, 'do': pay})
+        shop.result(tasks, [{}, {}, {'key': 'own'}])
+        first, second, third = (asked.headers[header] for asked in stub.asked[-3:])
+        assert first != second and '/do/0/only' in first and third == 'own'
+        assert ["'$item.key'" in text for text in warnings_of(shop)] == [True]
+
+        assert 'nothing was sent' in shop.error(tasks, [{'key': ''}])['detail']
+    assert len(stub.asked) == 6
+
+
+@pytest.mark.shared
 def case_an_operation_warns_once_of_an_omitted_header(test):
     stub = serve(test, {'/users': echo})
     parameters = [{'name': 'If-Match', 'in': 'header'}]

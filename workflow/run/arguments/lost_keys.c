@@ -7,9 +7,26 @@
 #include "workflow/run/events/topics.h"
 #include "workflow/run/state/visit.h"
 
-static bool can_be_key(const struct flaw *flaw)
+static bool is_business_key(const struct flaw *flaw)
 {
-    return flaw->site == SITE_HEADER || flaw->site == SITE_PARAMETER;
+    return bytes_equal(flaw->name, BYTES_LITERAL(BUSINESS_KEY));
+}
+
+static struct bytes key_value(struct bytes arguments, const struct flaw *flaw)
+{
+    const struct bytes members =
+        value_map_part(arguments, flaw->site == SITE_HEADER ? BYTES_LITERAL("headers")
+                                                            : BYTES_LITERAL("parameters"));
+
+    return value_map_part(is_business_key(flaw) ? arguments : members, flaw->name);
+}
+
+/* A connector omits a header that is null, and sends pawl's own key if the service takes one. */
+static bool can_be_key(struct bytes arguments, const struct flaw *flaw)
+{
+    if (flaw->site != SITE_HEADER && flaw->site != SITE_PARAMETER)
+        return false;
+    return is_business_key(flaw) || value_kind_of(key_value(arguments, flaw)) != VALUE_NULL;
 }
 
 /* Returns the scheme and the host of `call: http`. The type of any other step names its service. */
@@ -32,14 +49,10 @@ static struct bytes row_key(struct decide *decide, const struct run *run,
                             const struct step_row *step, struct bytes arguments,
                             const struct flaw *flaw)
 {
-    const struct bytes members =
-        value_map_part(arguments, flaw->site == SITE_HEADER ? BYTES_LITERAL("headers")
-                                                            : BYTES_LITERAL("parameters"));
-    const bool is_business_key = bytes_equal(flaw->name, BYTES_LITERAL(BUSINESS_KEY));
-    const struct bytes text = value_map_part(is_business_key ? arguments : members, flaw->name);
+    const struct bytes text = key_value(arguments, flaw);
 
     /* A SQL compensation must repeat the business key of its step. */
-    uint64_t sum[2] = {is_business_key && step->is_undo, 2};
+    uint64_t sum[2] = {is_business_key(flaw) && step->is_undo, 2};
     for (size_t i = 0; i < 2; i++)
         sum[i] = wf_sum(
             wf_sum(wf_sum(wf_sum(sum[i], step->type), origin_of(arguments)), flaw->name), text);
@@ -97,7 +110,8 @@ static enum pawl_error list_pack(struct decide *decide, const struct run *run,
     const struct counted list = counted_array(out);
 
     for (size_t i = 0; i < flaws.count; i++) {
-        bool is_lost = can_be_key(&flaw[i]) && flaw[i].has_other_value == has_other_value;
+        bool is_lost =
+            can_be_key(arguments, &flaw[i]) && flaw[i].has_other_value == has_other_value;
         if (is_lost && has_other_value)
             TRY(key_claim(decide, run, step, row_key(decide, run, step, arguments, &flaw[i]),
                           &is_lost));
