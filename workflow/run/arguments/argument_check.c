@@ -251,6 +251,32 @@ static enum pawl_error warnings_give(struct check *check, const struct run *run)
                       "which then rejects an empty ID"));
 }
 
+/* A key without a visible flaw may be meant to repeat, so this rejects nothing. */
+static enum pawl_error reused_keys_warn(struct check *check, const struct run *run,
+                                        const struct step_row *step)
+{
+    const struct bytes arguments = check->computed.value;
+    struct node_pairs pairs = node_pairs_of(value_map_part(arguments, BYTES_LITERAL("headers")));
+    struct node_pair pair;
+
+    for (size_t i = 0; i < SCANNED_MEMBERS_MAX && node_pair_next(&pairs, &pair); i++) {
+        bool is_reused;
+        if (!header_is_idempotency_key(pair.key) || value_kind_of(pair.value) == VALUE_NULL)
+            continue;
+
+        TRY(wf_key_reuse_find(check->decide, run, step, arguments, pair.value,
+                              flaw_find(check, SITE_HEADER, pair.key) != NULL, &is_reused));
+        if (is_reused)
+            TRY(warning_add(
+                check, run, ACCEPT_MISSING_VALUE,
+                wf_text(check->decide,
+                        "an earlier item had the same %.*s with other arguments, so the "
+                        "service may have skipped this request; check the values in the key",
+                        TEXT_OF(pair.key))));
+    }
+    return PAWL_OK;
+}
+
 /* Only the connector knows whether an operation writes, and where it sends a parameter. It may
  * warn of an omitted parameter if that is new in this run. */
 static enum pawl_error omissions_claim(struct check *check, struct run *run, bool *is_due_out)
@@ -323,6 +349,8 @@ enum pawl_error wf_arguments_check(struct decide *decide, struct run *run,
     }
 
     TRY(warnings_give(&check, run));
+    if (check.is_write && step_is_request(step->type) && computed.with != NULL)
+        TRY(reused_keys_warn(&check, run, step));
     TRY(omissions_claim(&check, run, &may_connector_warn));
     if (step_is_request(step->type) && !may_connector_warn)
         step->empty_segment =

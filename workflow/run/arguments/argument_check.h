@@ -5,6 +5,7 @@
  *
  *     an idempotency key without an identity      the connector rejects the step (lost_keys.h)
  *     a DELETE whose last segment is empty        likewise
+ *     one key for two items that differ           a warning
  *     a reserved character, or an empty segment   a warning
  *     any other missing value in a write          a warning
  *

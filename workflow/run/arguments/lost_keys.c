@@ -133,3 +133,37 @@ enum pawl_error wf_lost_keys_pack(struct decide *decide, const struct run *run,
     TRY(list_pack(decide, run, step, arguments, flaws, false, out));
     return list_pack(decide, run, step, arguments, flaws, true, out);
 }
+
+enum pawl_error wf_key_reuse_find(struct decide *decide, const struct run *run,
+                                  const struct step_row *step, struct bytes arguments,
+                                  struct bytes text, bool has_missing_value, bool *is_reused_out)
+{
+    enum { STEP_AT = 0, ARGUMENTS_AT = 8, MISSING_AT = 16, ROW_BYTES = 17 };
+    *is_reused_out = false;
+    if (run->reliving != NULL) /* a fork would write the rows of all items in one decision */
+        return PAWL_OK;
+
+    struct bytes identity, first;
+    uint8_t *own = arena_alloc(decide->arena, ROW_BYTES);
+    if (own == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(wf_idempotency_key(decide->arena, run->id, step, &identity));
+    le64_put(own + STEP_AT, wf_sum(0, identity));
+    le64_put(own + ARGUMENTS_AT, wf_sum(0, arguments));
+    own[MISSING_AT] = has_missing_value;
+
+    uint64_t sum[2] = {step->is_undo, 3};
+    for (size_t i = 0; i < 2; i++)
+        sum[i] = wf_sum(wf_sum(wf_sum(sum[i], step->pointer), origin_of(arguments)), text);
+    const struct bytes key = key_taken(decide->arena, run->id, sum);
+    const enum pawl_error error = owner_get(decide, run, key, &first);
+    if (error == PAWL_E_NOT_FOUND)
+        return changes_put(&decide->changes, TABLE_TAKEN, key, bytes_of(own, ROW_BYTES));
+    TRY(error);
+
+    *is_reused_out = first.size == ROW_BYTES &&
+                     le64_get(first.data + STEP_AT) != le64_get(own + STEP_AT) &&
+                     le64_get(first.data + ARGUMENTS_AT) != le64_get(own + ARGUMENTS_AT) &&
+                     !(first.data[MISSING_AT] && has_missing_value);
+    return PAWL_OK;
+}

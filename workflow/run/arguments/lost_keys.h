@@ -16,4 +16,12 @@ MUST_USE enum pawl_error wf_lost_keys_pack(struct decide *decide, const struct r
                                            const struct step_row *step, struct bytes arguments,
                                            struct list flaws, struct buffer *out);
 
+/* Finds out whether an earlier item of the same task has had the text of this header with other
+ * arguments. That shows a value that was lost where no check sees it, such as in an earlier task.
+ * If both have a missing value, the result is false, because the header is in NOTE_SHARED_KEYS. */
+MUST_USE enum pawl_error wf_key_reuse_find(struct decide *decide, const struct run *run,
+                                           const struct step_row *step, struct bytes arguments,
+                                           struct bytes text, bool has_missing_value,
+                                           bool *is_reused_out);
+
 #endif
