@@ -3,8 +3,8 @@
 #include "workflow/definition/read/node.h"
 
 #define FOR_EACH_WORK(each, books)                                                                 \
-    for (const struct work *each = (books)->works; each < (books)->works + (books)->work_count;    \
-         each++)
+    for (const struct work *(each) = (books)->works;                                               \
+         (each) < (books)->works + (books)->work_count; (each)++)
 
 static void work_fail(const struct state *state, const struct work *work, const char *what)
 {

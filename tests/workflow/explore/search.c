@@ -36,6 +36,8 @@ struct search {
 static const struct shape *current_shape;
 static const struct trace *current_trace;
 
+/* abort() raises its signal synchronously, and never inside stdio. */
+/* NOLINTBEGIN(bugprone-signal-handler) */
 static void labels_print(const struct trace *trace)
 {
     if (trace == NULL)
@@ -52,13 +54,12 @@ static void violation_print(const char *violation)
     (void)fflush(stdout);
 }
 
-/* abort() raises the signal synchronously, and never inside stdio. */
 static void abort_report(int number)
 {
     (void)signal(number, SIG_DFL);
-    violation_print(
-        "broken: an assertion has failed"); /* NOLINT(bugprone-signal-handler,cert-sig30-c) */
+    violation_print("broken: an assertion has failed");
 }
+/* NOLINTEND(bugprone-signal-handler) */
 
 static bool is_violated(const struct stage *stage)
 {
