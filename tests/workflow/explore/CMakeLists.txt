@@ -30,7 +30,8 @@ explore(long "heavy;plain" --depth 6 --only ${few} */*)
 
 # The release part `explore`.
 explore(release_nested search --depth 1 --every 13 */*/*/*)
-explore(release_pairs search --depth 2 --every 5 "*/!(batch)/*")
+explore(release_pairs search --depth 2 "*/!(sweep|loop|batch|jump)/*")
+explore(release_pairs_sampled search --depth 2 --every 5 "*/!(batch)/*")
 explore(release_deep search --depth 3 safe/steps plain/once
   --only ${common} "*/!(batch|loop|jump)/@(once|commit|function)" --depth 4 */*)
 explore(release_children search
