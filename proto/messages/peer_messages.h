@@ -130,6 +130,7 @@ enum {
     LEVEL_STEP_IDENTITY = 15,      /* the events of one step share an identity */
     LEVEL_RESUMED_CHILDREN = 15,   /* a resume stops at a child whose work it would repeat */
     LEVEL_CHILD_LINKS = 16,        /* no batch continues a child that its parent has given up */
+    LEVEL_FUNCTION_WAKES = 16,     /* a worker asks for a turn step, to report a defect */
     LEVEL_SAFE_FUNCTIONS = 16,     /* `defaults: safe` as an argument of pawl.code */
     LEVEL_REQUIRED_DEFAULTS = 16,  /* a cluster can require `defaults: safe` */
     LEVEL_ERROR_REFERENCES = 16,   /* the type of an error can be a URN or a relative URI */

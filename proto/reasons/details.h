@@ -39,6 +39,7 @@
 #define DETAIL_TIMER_STEP_ATTEMPT "attempt-expired"
 #define DETAIL_TIMER_BREAKER      "breaker-open"
 #define DETAIL_TIMER_DRAIN        "drain"
+#define DETAIL_TIMER_WAKE         "wake"
 
 /* drain-started: what follows the drain */
 #define DETAIL_DRAIN_CANCEL  "cancel"

@@ -63,7 +63,9 @@ func (t *task) forHost() bridge.Assignment {
 
 // takeTurn serves a turn step.
 func (s *session) takeTurn(ctx context.Context, t *task) (turn []byte, err error) {
-	return s.host.Turn(ctx, t.forHost(), func(after int, page any) error {
+	step := t.forHost()
+	step.Wake = s.wake
+	return s.host.Turn(ctx, step, func(after int, page any) error {
 		request := map[string]any{
 			"fence": t.Fence, "run": t.Run, "step": t.Number, "after": after, "rules": bridge.Rules,
 		}
@@ -72,6 +74,12 @@ func (s *session) takeTurn(ctx context.Context, t *task) (turn []byte, err error
 		}
 		return nil
 	})
+}
+
+// wake asks for a turn step. If that fails, the run's next input brings one.
+func (s *session) wake(run, fence string) {
+	request := map[string]any{"fence": fence, "run": run, "step": 0}
+	_ = s.persist(context.Background(), "/turns", request, &struct{}{})
 }
 
 // carry returns the turn that the report of a completed step can take along, or nil.

@@ -892,7 +892,7 @@ struct code_row {
     bool has_more;         /* the last turn had no room for all commands */
     bool is_given_up;      /* an operator lets an error fail the run, so no lane catches it */
     uint32_t turn_count;
-    uint32_t offered_count; /* `turn_count` when the newest turn step was scheduled */
+    uint32_t offered_count; /* `turn_count` when the newest turn step was due; a wake: 1 less */
     struct msg_fence fence; /* of the report that carried the last turn */
     struct id128 worker;    /* its session */
     uint32_t operation_last;

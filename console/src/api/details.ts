@@ -18,6 +18,7 @@ export const DETAIL = {
   TIMER_STEP_ATTEMPT: 'attempt-expired',
   TIMER_BREAKER: 'breaker-open',
   TIMER_DRAIN: 'drain',
+  TIMER_WAKE: 'wake',
   DRAIN_CANCEL: 'cancel',
   DRAIN_FAILURE: 'failure',
   DRAIN_CATCH: 'catch',

@@ -68,7 +68,8 @@ paths:
       description: >-
         For a worker that serves the function and holds a step of its run. Otherwise the request
         fails with 403, or with 409 `STALE`. A worker that does not know the rules of the run gets
-        `STALE` too, and loses its step to another worker.
+        `STALE` too, and loses its step to another worker. With `step` 0 and the fence of the last
+        turn, the request instead asks for a turn step, in which the worker can report a defect.
       x-permission: serve
       parameters: *parameters
       requestBody:

@@ -95,6 +95,29 @@ func TestATurnNeedsNoSlotAndARevokedStepConfirmsItsStop(t *testing.T) {
 	equal(t, "[false true] <nil>", output, err)
 }
 
+func TestAGoroutineThatUsesAnIdleFunctionOpensAnIncidentWithoutAnInput(t *testing.T) {
+	namespace, gate := pawltest.Namespace(t), make(chan bool)
+	options := pawl.WorkerOptions{Connection: namespace.Connection, Logf: new(lines).Logf}
+	line := below(5)
+	workflowtest.Serve(t, newWorker(options, subject, func(ctx *workflow.Context) (any, error) {
+		ctx.Expose(func() any { return "waiting" })
+		go func() {
+			<-gate
+			work.Start(ctx, "late")
+		}()
+		return left.Next(ctx).Get()
+	}))
+
+	run, err := subject.Start(background, namespace.Client, workflow.None{}, api.StartRequest{})
+	equal(t, "<nil>", err)
+	state, err := workflow.FreshState[string](background, run)
+	equal(t, "waiting <nil>", state, err)
+
+	close(gate)
+	_, err = subject.Result(background, run)
+	contains(t, err, incident, line, "outside its function's goroutine")
+}
+
 // padding makes a request with the word "huge" too large. Encoding such a value would take seconds
 // under the race detector.
 type padding struct{}

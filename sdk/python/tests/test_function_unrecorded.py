@@ -17,35 +17,30 @@ from pawl.testing import Sandbox
 
 note, go, halt = pawl.step("note"), pawl.signal("go"), pawl.signal("halt")
 held = threading.Event()  # Work on a thread ends only with its test.
-calls = queue.SimpleQueue()
+calls, released, answered = queue.SimpleQueue(), threading.Event(), threading.Event()
 http, server = httpx.AsyncClient(trust_env=False), socket.create_server(("127.0.0.1", 0))
 atexit.register(server.close)
 
 
 @pytest.fixture(autouse=True)
 def library_thread(monkeypatch):
-    """Answers each call as soon as a turn waits for it, like the thread of a database driver."""
-    turn_waits = threading.Event()
-
-    def has_foreign_thread(original=unrecorded._has_foreign_thread):
-        turn_waits.set()
-        return original()
-
+    """Answers each call once `released` is set, like the thread of a database driver."""
     def serve():
         while call := calls.get():
-            turn_waits.wait()
+            released.wait()
             with contextlib.suppress(RuntimeError):
                 call()
+            answered.set()
 
-    monkeypatch.setattr(unrecorded, "_has_foreign_thread", has_foreign_thread)
     monkeypatch.setattr(unrecorded, "_quiet_lines", set())
-    monkeypatch.setattr(unrecorded, "_PATIENCE_SECONDS", 60)
-    held.clear()
+    monkeypatch.setattr(unrecorded, "_SANDBOX_PATIENCE_SECONDS", 60)
+    for event in (held, released, answered):
+        event.clear()
     earlier = set(threading.enumerate())
     threading.Thread(target=serve).start()
     yield
     held.set()
-    turn_waits.set()
+    released.set()
     calls.put(None)
     for thread in set(threading.enumerate()) - earlier:
         thread.join()
@@ -138,6 +133,8 @@ def test_unrecorded_work_opens_an_incident_with_its_line(work, place):
             run = box.start("flow", id="run")
             if place in (in_a_handler, after_a_replay):
                 run.signal(go)
+            released.set()
+            run.result()
         with pytest.raises(pawl.PawlError, match="is paused"):
             pawl.testing.SandboxWorkflow(box, "run", None).result()
 
@@ -173,53 +170,59 @@ async def for_a_future(ctx):
     await future
 
 
-@pytest.mark.parametrize(("wait", "holds"), [(for_a_condition, 0), (for_an_event, 1),
-                                             (for_a_future, 1)])
-def test_a_wait_for_a_handler_delays_at_most_one_turn(monkeypatch, caplog, wait, holds):
+@pytest.mark.parametrize("wait", [for_a_condition, for_an_event, for_a_future])
+def test_a_wait_for_a_handler_is_neither_delayed_nor_reported(monkeypatch, caplog, wait):
     async def flow(ctx, _):
         await wait(ctx)
         return "resumed"
 
-    seen = []
-    monkeypatch.setattr(unrecorded, "_PATIENCE_SECONDS", 0)
-    monkeypatch.setattr(unrecorded, "_has_foreign_thread", lambda: seen.append(1) or True)
+    monkeypatch.setattr(unrecorded, "time", None)
     with sandbox(flow) as box:
-        for run in [box.start("flow"), box.start("flow")]:
-            run.signal(go)
-            assert run.result() == "resumed"
-    assert (len(seen), caplog.messages) == (holds, [])
+        run = box.start("flow")
+        run.signal(go)
+        assert run.result() == "resumed"
+    assert caplog.messages == []
 
 
-def test_a_function_can_wait_for_nothing_but_its_cancel(monkeypatch):
+def test_a_function_can_wait_for_nothing_but_its_cancel():
     async def flow(ctx, _):
         try:
             await asyncio.Future()
         finally:
             await note("released")
 
-    monkeypatch.setattr(unrecorded, "_PATIENCE_SECONDS", 0)
     with sandbox(flow) as box:
         box.start("flow").cancel()
         assert box.calls == [("note", "released")]
 
 
-def test_a_thread_that_comes_later_is_logged_and_caught_in_the_next_run(monkeypatch, caplog):
+def test_the_sandbox_reports_a_thread_that_outlasts_its_patience(monkeypatch):
     async def flow(ctx, _):
-        ctx.on(halt, lambda: None)
-        await called_back()
+        await beside_a_timer(ctx, called_back)
 
-    late = queue.SimpleQueue()
+    monkeypatch.setattr(unrecorded, "_SANDBOX_PATIENCE_SECONDS", 0)
     with sandbox(flow) as box:
-        with monkeypatch.context() as patch:
-            patch.setattr(unrecorded, "_PATIENCE_SECONDS", 0)
-            patch.setattr(unrecorded, "_has_foreign_thread", lambda: True)
-            patch.setitem(globals(), "calls", late)
-            box.start("flow", id="slow")
-        with pytest.raises(RuntimeError):
-            late.get()()
-
-        [message] = caplog.messages
-        assert f"unrecorded.py:{called_back.__code__.co_firstlineno + 1}: " in message
-        assert "'slow'" in message
+        run = box.start("flow")
+        box.skip(3600)
+        released.set()
+        answered.wait()
         with pytest.raises(pawl.WorkflowCodeError, match="cannot do I/O"):
-            box.start("flow")
+            run.result()
+
+
+@pytest.mark.parametrize(("work", "cache_size"),
+                         [(called_back, 10), (called_back, 0), (set_by_a_thread, 10)])
+@pytest.mark.parametrize("place", [beside_a_listener, beside_a_timer])
+def test_a_worker_opens_the_incident_whenever_the_work_ends(client, work, cache_size, place):
+    @pawl.function("flow", "1.0.0")
+    async def flow(ctx, _):
+        ctx.expose(lambda: "waiting")
+        await place(ctx, work)
+
+    with pawl.Worker(workflows=[flow], cache_size=cache_size):
+        run = client.start(flow, None)
+        assert run.state(fresh=True) == "waiting"  # Only a wake can bring another turn step.
+        released.set()
+        with pytest.raises(pawl.PawlError, match=f"py:{work.__code__.co_firstlineno + 1}: ") as got:
+            run.result()
+    assert got.value.code == "INCIDENT_OPEN"

@@ -10,9 +10,8 @@ import { MessageChannel } from 'node:worker_threads';
 
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 
-import { type Context, signal, step, workflow } from '../dist/functions.js';
-import { Unrecorded } from '../dist/functions/unrecorded.js';
-import { Sandbox } from '../dist/testing.js';
+import { type Context, signal, step, Worker, workflow } from '../dist/functions.js';
+import { Sandbox, testNamespace } from '../dist/testing.js';
 
 const DAY = 86_400_000;
 const mail = step('mail', () => null);
@@ -53,6 +52,10 @@ function send(answer: () => void): void {
   port1.postMessage(null);
 }
 
+/** Ends the work that only its test can end. */
+const gates: (() => void)[] = [];
+const openGates = () => gates.splice(0).forEach((open) => open());
+
 const WORK: Record<string, () => PromiseLike<unknown>> = {
   timeout: () => new Promise((resolve) => setTimeout(resolve, 5)),
   nativeSleep: () => nativeSleep(5),
@@ -60,6 +63,7 @@ const WORK: Record<string, () => PromiseLike<unknown>> = {
   file: () => stat('.'),
   pooled: () => new Promise<void>(send),
   lazy: () => ({ then: (...next) => new Promise<void>(send).then(...next) }),
+  gated: () => new Promise<void>((resolve) => gates.push(resolve)),
   twice: () => new Promise<void>(send).then(() => nativeSleep(20)),
 };
 
@@ -80,73 +84,80 @@ function incidentAt(name: string) {
 }
 
 describe.each(Object.keys(PLACES))('%s', (place) => {
-  test.each(Object.keys(WORK))('%s opens an incident with its line', async (name) => {
-    const box = sandbox((ctx) => PLACES[place](ctx, async () => (await WORK[name](), mail())));
-    const run = await box.start('flow');
-    await run.signal(go);
-    await expect(run.result()).rejects.toMatchObject(incidentAt(name));
-  });
+  test.each(Object.keys(WORK).filter((name) => name !== 'gated'))(
+    '%s opens an incident with its line',
+    async (name) => {
+      const box = sandbox((ctx) => PLACES[place](ctx, async () => (await WORK[name](), mail())));
+      const run = await box.start('flow');
+      await run.signal(go);
+      await expect(run.result()).rejects.toMatchObject(incidentAt(name));
+    },
+  );
 });
 
 test('unrecorded work that makes a condition true opens an incident', async () => {
   const box = sandbox(async (ctx) => {
     let isLoaded = false;
-    void WORK.pooled().then(() => (isLoaded = true));
+    void WORK.twice().then(() => (isLoaded = true));
     await ctx.until(() => isLoaded);
   });
-  await expect((await box.start('flow')).result()).rejects.toMatchObject(incidentAt('pooled'));
+  await expect((await box.start('flow')).result()).rejects.toMatchObject(incidentAt('twice'));
 });
 
-test('a timer that outlasts the usual wait opens an incident too', async () => {
-  const box = sandbox(async (ctx) => (ctx.on(halt, ignore), await nativeSleep(1500)));
-  await expect((await box.start('flow')).result()).rejects.toMatchObject({ code: 'INCIDENT_OPEN' });
+test('the sandbox reports work that outlasts its patience', async () => {
+  const box = sandbox((ctx) => PLACES['beside a timer'](ctx, async () => await WORK.gated()));
+  const run = await box.start('flow');
+  await box.skip(DAY / 2);
+  openGates();
+  await expect(run.result()).rejects.toMatchObject(incidentAt('gated'));
 }, 30_000);
 
-const CORRECT: [string, number, (ctx: Context) => Promise<unknown>][] = [
-  [
-    'a condition',
-    0,
-    (ctx) => {
-      let hasArrived = false;
-      ctx.on(go, () => (hasArrived = true));
-      return ctx.until(() => hasArrived);
-    },
-  ],
-  ['async functions', 0, async () => await Promise.all([(async () => await go())()])],
-  ['a promise of a handler', 1, (ctx) => new Promise((resolve) => ctx.on(go, resolve))],
-  ['telemetry', 1, () => (void nativeSleep(20), go())],
-  ['a native timeout that loses', 0, () => Promise.race([mail(), nativeSleep(500)])],
-];
-
-test.each(CORRECT)(
-  'a function with %s completes, and delays %i turns',
-  async (_, holds, wait) => {
-    const hold = vi.spyOn(Unrecorded.prototype, 'hold');
-    onTestFinished(() => hold.mockRestore());
-    const box = sandbox(async (ctx) => (await wait(ctx), 'resumed'));
-
-    for (const run of [await box.start('flow'), await box.start('flow')]) {
-      await run.signal(go).catch(ignore); // The last function has finished.
-      expect(await run.result()).toBe('resumed');
-    }
-    expect([hold.mock.calls.length, warnings]).toEqual([holds, []]);
+const CORRECT: Record<string, (ctx: Context) => Promise<unknown>> = {
+  'a condition': (ctx) => {
+    let hasArrived = false;
+    ctx.on(go, () => (hasArrived = true));
+    return ctx.until(() => hasArrived);
   },
-  30_000,
-);
+  'async functions': async () => await Promise.all([(async () => await go())()]),
+  'a promise of a handler': (ctx) => new Promise((resolve) => ctx.on(go, resolve)),
+  telemetry: () => (void WORK.gated(), go()),
+  'unrecorded work that loses': () => Promise.race([mail(), WORK.gated()]).then(() => go()),
+};
 
-test('work that ends later is logged, and caught in the next run', async () => {
-  let finish: () => void = ignore;
-  let start = (resolve: () => void) => void (finish = resolve);
-  const box = sandbox(async (ctx) => {
-    ctx.on(halt, ignore);
-    await new Promise<void>((resolve) => start(resolve));
-    await mail();
-  });
+test.each(Object.keys(CORRECT))('a function with %s completes', async (name) => {
+  const run = await sandbox(async (ctx) => (await CORRECT[name](ctx), 'resumed')).start('flow');
+  openGates();
+  await run.signal(go);
+  expect([await run.result(), warnings]).toEqual(['resumed', []]);
+});
 
-  await box.start('flow');
-  finish();
-  await vi.waitFor(() => expect(warnings.join()).toMatch(/test.ts:\d+: the function awaits/));
+describe.each([10, 0])('a worker that caches %i runs', (cacheSize) => {
+  async function incidentAfter(body: (ctx: Context) => Promise<unknown>, finish: () => void) {
+    const space = await testNamespace();
+    const flow = workflow('flow', '1.0.0', (ctx) => (ctx.expose(() => 'waiting'), body(ctx)));
+    const worker = new Worker({ ...space, drainTimeoutMs: 0, workflows: [flow], cacheSize });
+    onTestFinished(() => worker.stop());
+    const isServing = () => expect(worker.state).toBe('serving');
+    await Promise.race([worker.run(), vi.waitFor(isServing, 100_000)]);
 
-  start = send;
-  await expect((await box.start('flow')).result()).rejects.toMatchObject({ code: 'INCIDENT_OPEN' });
-}, 30_000);
+    const run = await space.client.start(flow, {});
+    expect(await run.state({ fresh: true })).toBe('waiting'); // Only a wake can bring a turn step.
+    finish();
+    return run.result().catch((error: unknown) => error);
+  }
+
+  test.each(['beside a listener', 'beside a timer'])(
+    'reports slow work %s',
+    async (place) => {
+      const body = (ctx: Context) => PLACES[place](ctx, async () => await WORK.gated());
+      expect(await incidentAfter(body, openGates)).toMatchObject(incidentAt('gated'));
+    },
+    120_000,
+  );
+
+  test('reports a promise that was made outside the function', async () => {
+    const outside = WORK.gated();
+    const body = async (ctx: Context) => (ctx.on(halt, ignore), await outside, mail());
+    expect(await incidentAfter(body, openGates)).toMatchObject({ code: 'INCIDENT_OPEN' });
+  }, 120_000);
+});

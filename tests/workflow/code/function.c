@@ -201,3 +201,22 @@ void assert_incident(const char *id, const char *part)
     if (strstr(open, part) == NULL)
         fail_msg("expected an incident with '%s', but %s has %s", part, id, open);
 }
+
+enum pawl_error wake_after(const char *id, uint64_t worker, struct msg_fence fence)
+{
+    return driver_decide((struct command){.kind = CMD_TURNS,
+                                          .verb = VERB_SERVE,
+                                          .session = world_id(worker),
+                                          .save = {.worker.namespace_name = BYTES_INITIAL("test"),
+                                                   .run = world_run(&driven, "test", id),
+                                                   .fence = fence}});
+}
+
+enum pawl_error wake(const char *id, uint64_t worker)
+{
+    const struct view view = world_view(&driven);
+    const struct changes rows = {.view = &view, .arena = &driven.lasting};
+    struct run_row row;
+    assert_int_equal(find_run(&rows, world_run(&driven, "test", id), &row), PAWL_OK);
+    return wake_after(id, worker, run_code(&row)->fence);
+}

@@ -51,6 +51,9 @@ void carry(const char *id, uint32_t operation, const char *events);
 void complete(const char *id, uint32_t operation);
 void fail_step(const char *id, uint32_t operation, struct msg_fault fault);
 void control(const char *id, enum control_act act);
+/* Asks for a turn step as this worker, with the fence of the last turn. */
+enum pawl_error wake(const char *id, uint64_t worker);
+enum pawl_error wake_after(const char *id, uint64_t worker, struct msg_fence fence);
 /* Publishes an event of the type `paid` with the data {n}, and fires no timer. */
 void paid_publish(uint32_t n);
 

@@ -1,6 +1,7 @@
 /* Pages must not change what a run does. Each seed plays the same random function twice: under the
  * last cluster version without pages, and with an upgrade on the way. After every action, the two
- * runs must have the same operations and lanes, in the same order.
+ * runs must have the same operations and lanes, in the same order. Neither must wakes, whose turn
+ * steps a worker completes without a turn.
  *
  * The optional argument is the number of seeds.
  */
@@ -18,6 +19,10 @@
 enum { ACTIONS = 120, TOPICS = 24, COMMANDS_MAX = 24 };
 
 static unsigned long seed_count = 8;
+
+/* A comparison of wakes ignores the numbers of steps, because each wake takes one. */
+static enum { WAKES_UNTESTED, WAKES_WITHHELD, WAKES_SENT } wakes;
+static uint32_t wake_count;
 
 struct player {
     uint64_t random;
@@ -74,7 +79,8 @@ static void turn_take(struct player *player, const char *last_event)
     const struct world_handout step = assigned("x", 0);
     struct node_elements inputs =
         node_elements_of(value_map_part(step.handout.input, BYTES_LITERAL("inputs")));
-    const char *events = "", *members = ", 'more': true";
+    const bool may_idle = wakes != WAKES_UNTESTED && draw(player, 2) == 0;
+    const char *events = "", *members = may_idle ? "" : ", 'more': true";
     for (struct bytes input; node_element_next(&inputs, &input);) {
         const struct bytes kind = value_map_string(input, BYTES_LITERAL("input"));
         int64_t id = 0;
@@ -167,7 +173,25 @@ static void action_play(struct player *player, bool may_end)
     }
 }
 
+static void wake_play(const struct player *player)
+{
+    const struct token_row *first = player->row.tokens.elements;
+    const bool is_idle = player->row.tokens.count > 0 && branch_place(first) == BRANCH_LISTENING;
+    if (player->row.is_held) /* the turn step would outlast the pause */
+        return;
+
+    if (wake("x", 1) != PAWL_OK || !is_idle)
+        return;
+    assert_string_equal(report(assigned("x", 0), (struct msg_report){0}), "");
+    wake_count++;
+}
+
 /* ---- the comparison ---- */
+
+static uint32_t step_shown(uint32_t step)
+{
+    return wakes == WAKES_UNTESTED ? step : step != 0;
+}
 
 static char *row_describe(const struct run_row *row)
 {
@@ -176,7 +200,7 @@ static char *row_describe(const struct run_row *row)
     struct buffer out = {0};
     const char *part =
         text("status %u, %u steps, %u incidents, %zu signals, %zu compensations;", row->status,
-             row->step_last, row->incident_last, row->arrivals.count, row->undos.count);
+             step_shown(row->step_last), row->incident_last, row->arrivals.count, row->undos.count);
     buffer_append(&out, part, strlen(part));
 
     for (size_t i = 0; i < run_code(row)->operations.count; i++) {
@@ -186,7 +210,8 @@ static char *row_describe(const struct run_row *row)
     for (size_t i = 0; i < row->tokens.count; i++) {
         const struct task_frame *frames = tokens[i].frames.elements;
         part = text(" %u/%u/%u/%u", tokens[i].frames.count > 1 ? frames[1].round : 0,
-                    branch_state_of(&tokens[i]).tag, tokens[i].step, frames[0].timeout_timer);
+                    branch_state_of(&tokens[i]).tag, step_shown(tokens[i].step),
+                    frames[0].timeout_timer);
         buffer_append(&out, part, strlen(part));
     }
 
@@ -215,7 +240,11 @@ static uint32_t seed_play(uint64_t seed, uint32_t upgrade_at, char *descriptions
     for (uint32_t i = 0; i < ACTIONS; i++) {
         driven.misses_rows = driven.is_checked_inside = i >= upgrade_at;
         if (i == upgrade_at)
-            driven.level = LEVEL_WAITING_ROWS;
+            driven.level = wakes == WAKES_UNTESTED ? LEVEL_WAITING_ROWS : LEVEL_FUNCTION_WAKES;
+        if (wakes == WAKES_SENT && i % 4 == 0) {
+            wake_play(&player);
+            row_read(&player);
+        }
         action_play(&player, i > ACTIONS * 3 / 4);
         row_read(&player);
         descriptions[i] = row_describe(&player.row);
@@ -227,6 +256,16 @@ static uint32_t seed_play(uint64_t seed, uint32_t upgrade_at, char *descriptions
     return paged;
 }
 
+static void descriptions_compare(unsigned long seed, char *expected[ACTIONS], char *actual[ACTIONS])
+{
+    for (uint32_t i = 0; i < ACTIONS; i++) {
+        if (strcmp(expected[i], actual[i]) != 0)
+            fail_msg("seed %lu, action %u:\n%s\n%s", seed, i, expected[i], actual[i]);
+        free(expected[i]);
+        free(actual[i]);
+    }
+}
+
 static void a_run_with_pages_equals_one_without(void **state)
 {
     (void)state;
@@ -235,20 +274,29 @@ static void a_run_with_pages_equals_one_without(void **state)
         char *expected[ACTIONS], *actual[ACTIONS];
         assert_int_equal(seed_play(seed, ACTIONS, expected), 0);
         paged += seed_play(seed, seed % 2 == 0 ? 0 : ACTIONS / 3, actual);
-
-        for (uint32_t i = 0; i < ACTIONS; i++) {
-            if (strcmp(expected[i], actual[i]) != 0)
-                fail_msg("seed %lu, action %u:\n%s\n%s", seed, i, expected[i], actual[i]);
-            free(expected[i]);
-            free(actual[i]);
-        }
+        descriptions_compare(seed, expected, actual);
     }
     assert_true(paged > seed_count * ACTIONS / 3);
 }
 
+static void a_run_with_wakes_equals_one_without(void **state)
+{
+    (void)state;
+    for (unsigned long seed = 1; seed <= seed_count; seed += 2) {
+        char *expected[ACTIONS], *actual[ACTIONS];
+        wakes = WAKES_WITHHELD;
+        (void)seed_play(seed, 0, expected);
+        wakes = WAKES_SENT;
+        (void)seed_play(seed, 0, actual);
+        descriptions_compare(seed, expected, actual);
+    }
+    assert_true(wake_count > 0);
+}
+
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(a_run_with_pages_equals_one_without)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(a_run_with_pages_equals_one_without),
+                                       cmocka_unit_test(a_run_with_wakes_equals_one_without)};
     if (argc > 1)
         seed_count = strtoul(argv[1], NULL, 10);
     return cmocka_run_group_tests(tests, NULL, NULL);

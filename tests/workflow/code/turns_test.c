@@ -189,6 +189,94 @@ static void turns_are_read_under_a_fence(void **state)
                 "[5,{'n':1},{'input':'result','at':9,'id':1,'value':1}]");
 }
 
+#define SLEEP COMMAND("'sleep', 'id': 1, 'until': 4000000000000")
+
+static void a_wake_gives_its_worker_a_turn_step_for_a_defect(void **state)
+{
+    (void)state;
+    worker_put(2, 1);
+    turn("w", START SLEEP, RULES_2);
+
+    for (uint64_t worker = 2; worker > 0; worker--) {
+        assert_string_equal(offered("w"), "none");
+        assert_int_equal(wake("w", worker), PAWL_OK);
+        assert_true(id128_equal(assigned("w", 0).session, world_id(worker)));
+        assert_string_equal(offered("w"), "");
+        assert_int_equal(wake("w", worker), PAWL_E_BETWEEN_ATTEMPTS);
+        assert_string_equal(report(assigned("w", 0), (struct msg_report){0}), "");
+    }
+
+    assert_int_equal(wake("w", 1), PAWL_OK);
+    fail_step("w", 0,
+              (struct msg_fault){
+                  .detail = BYTES_LITERAL("stray"), .is_final = true, .effect = EFFECT_NONE});
+    assert_int_equal(wake("w", 1), PAWL_OK);
+    assert_string_equal(offered("w"), "none");
+    assert_incident("w", "stray");
+
+    control("w", CONTROL_RETRY);
+    assert_string_equal(report(assigned("w", 0), (struct msg_report){0}), "");
+    assert_json(driver_show("w", "[.incidents[] | select(.resolvedAt == null)]"), "[]");
+}
+
+static void a_wake_needs_the_permission_the_version_and_the_last_turn(void **state)
+{
+    (void)state;
+    const struct credential_row other = worker_with("serve:work"),
+                                own = worker_with("serve:fn:1.0.0");
+    const struct msg_fence first = assigned("w", 0).handout.fence;
+    assert_int_equal(wake("w", 1), PAWL_E_STALE);
+    turn("w", START WORK(1, ""), "");
+    carry("w", 1, RESULT(1) WORK(2, ""));
+
+    assert_int_equal(wake_after("w", 1, first), PAWL_E_STALE);
+    driven.level = LEVEL_FUNCTION_WAKES - 1;
+    assert_int_equal(wake("w", 1), PAWL_E_STALE);
+    driven.level = LEVEL_FUNCTION_WAKES;
+    driven.by = &other;
+    assert_int_equal(wake("w", 1), PAWL_E_FORBIDDEN);
+    assert_string_equal(offered("w"), "none");
+    driven.by = &own;
+    assert_int_equal(wake("w", 1), PAWL_OK);
+    driven.by = NULL;
+
+    carry("w", 2, RESULT(2) RETURN(1));
+    assert_int_equal(wake("w", 1), PAWL_E_STALE);
+    assert_json(driver_show("w", ".status"), "'completed'");
+}
+
+static void the_turn_step_of_a_wake_waits_for_the_end_of_a_pause(void **state)
+{
+    (void)state;
+    turn("w", START SLEEP, RULES_2);
+    control("w", CONTROL_PAUSE);
+    assert_int_equal(wake("w", 1), PAWL_OK);
+    assert_string_equal(offered("w"), "none");
+
+    control("w", CONTROL_RESUME);
+    assert_string_equal(offered("w"), "");
+}
+
+static void endless_wakes_are_rejected_and_a_fork_repeats_the_others(void **state)
+{
+    (void)state;
+    const struct msg_control fork = {
+        .act = CONTROL_FORK, .task = BYTES_LITERAL("last"), .new_id = BYTES_LITERAL("copy")};
+    enum pawl_error error;
+    int count = 0;
+    turn("w", START WORK(1, "") WORK(2, ""), RULES_2);
+
+    while ((error = wake("w", 1)) == PAWL_OK && count++ < 100)
+        assert_string_equal(report(assigned("w", 0), (struct msg_report){0}), "");
+    assert_int_equal(error, PAWL_E_LIMIT);
+    assert_in_range(count, 32, 40);
+
+    complete("w", 1);
+    turn("w", RESULT(1) COMMAND("'step', 'id': 3, 'name': 'last', 'type': 'work'"), "");
+    assert_int_equal(driver_control("w", fork), PAWL_OK);
+    assert_string_equal(running("copy"), "work,work");
+}
+
 static void the_last_worker_is_preferred_while_it_has_room(void **state)
 {
     (void)state;
@@ -313,6 +401,10 @@ int main(void)
         FUNCTION_TEST(a_turn_schedules_only_what_its_credential_allows),
         FUNCTION_TEST(the_worker_of_a_step_cannot_steer_or_read_the_function),
         FUNCTION_TEST(turns_are_read_under_a_fence),
+        FUNCTION_TEST(a_wake_gives_its_worker_a_turn_step_for_a_defect),
+        FUNCTION_TEST(a_wake_needs_the_permission_the_version_and_the_last_turn),
+        FUNCTION_TEST(the_turn_step_of_a_wake_waits_for_the_end_of_a_pause),
+        FUNCTION_TEST(endless_wakes_are_rejected_and_a_fork_repeats_the_others),
         FUNCTION_TEST(the_last_worker_is_preferred_while_it_has_room),
         FUNCTION_TEST(a_paused_function_takes_no_turn),
         FUNCTION_TEST(the_task_needs_its_own_safe_definition),

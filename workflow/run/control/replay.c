@@ -272,6 +272,8 @@ static enum pawl_error timer_again(struct replay *replay, const struct journal_e
         return limit_again(replay, event, true);
     if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_BREAKER)))
         return breaker_again(replay, event);
+    if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_WAKE)))
+        return wf_journal(decide, run, event);
     struct token *token = event->step != 0 ? waiting_for(replay, event) : waiting_in(run, event);
     if (token == NULL)
         return otherwise(replay, event);

@@ -19,6 +19,7 @@
 #include "workflow/tasks/code/omissions.h"
 #include "workflow/tasks/code/tasks.h"
 #include "workflow/tasks/code/turn.h"
+#include "workflow/tasks/code/wake.h"
 
 static bool is_turn_lane(const struct token *token)
 {
@@ -204,7 +205,9 @@ static enum pawl_error turn_dispatch(struct decide *decide, struct run *run, boo
         return PAWL_OK;
 
     TRY(wf_value_add(decide, run, offer, &input));
-    code->offered_count = code->turn_count;
+
+    /* The last turn has consumed all that a wake offers, so its step needs no further turn. */
+    code->offered_count = code_is_woken(run) ? code->turn_count - 1 : code->turn_count;
     if (code->turn_count == 0 && decide->context->level >= LEVEL_FUNCTION_RULES)
         code->rules = CODE_RULES_MAX;
     wf_token_enter(run->tokens, CODE_TURN, input);

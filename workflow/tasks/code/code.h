@@ -15,7 +15,8 @@ extern const struct task_kind task_code;
 
 /* CMD_STEP_REPORT with a turn. Answers with {turn: "accepted" or "stale"}. */
 MUST_USE enum pawl_error code_report(struct decide *decide);
-/* CMD_TURNS: a page of the recorded turns, for a worker that holds a step of the run. */
+/* CMD_TURNS: a page of the recorded turns, for a worker that holds a step of the run. For
+ * step 0, it is a wake (wake.h), and the page is empty. */
 MUST_USE enum pawl_error code_turns_read(struct decide *decide);
 
 #endif

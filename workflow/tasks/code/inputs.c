@@ -10,6 +10,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/tasks.h"
+#include "workflow/tasks/code/wake.h"
 
 enum { OFFER_BYTES_MAX = 512 << 10, OFFER_INPUTS_MAX = 2048 };
 
@@ -203,7 +204,7 @@ enum pawl_error code_inputs_offer(struct decide *decide, struct run *run, struct
     *offer_out = bytes_of(NULL, 0);
     TRY(wf_page_in_outcomes(decide, run));
     TRY(inputs_find(decide, run, &inputs));
-    if (inputs.count == 0 && !code->has_more)
+    if (inputs.count == 0 && !code->has_more && !code_is_woken(run))
         return PAWL_OK;
 
     TRY(inputs_limit(decide, run, &inputs));

@@ -26,6 +26,7 @@
 #include "workflow/tasks/code/omissions.h"
 #include "workflow/tasks/code/tasks.h"
 #include "workflow/tasks/code/unused_work.h"
+#include "workflow/tasks/code/wake.h"
 
 enum {
     TURN_ROW_BYTES_MAX = 3 << 20, /* with the values of its inputs */
@@ -34,7 +35,6 @@ enum {
     FORWARDED_BYTES_MAX = 2 << 20, /* of the signals that a continuation passes on */
     PAGE_TURNS_MAX = 256,
     PAGE_BYTES_MAX = 1 << 20,
-    SPARE_STEPS_MAX = 64,
 };
 
 /* A member that is absent is empty. */
@@ -423,14 +423,11 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
     return rest_apply(decide, run, &turn);
 }
 
-/* An operation needs a step and a compensation at most. A turn needs one turn step, and a second
- * one if the worker's cache was outdated. Further steps are turns that have achieved nothing. */
 static bool is_spinning(const struct run *run)
 {
     const struct code_row *code = run_code(&run->row);
-    const uint64_t needed = 2 * ((uint64_t)code->operation_last + code->turn_count);
     return run->reliving == NULL && code->offered_count == code->turn_count &&
-           run->row.step_last > needed + SPARE_STEPS_MAX;
+           code_wasted_steps(run) > CODE_SPARE_STEPS_MAX;
 }
 
 enum pawl_error code_turn_accept(struct decide *decide, struct run *run, struct bytes value)
@@ -545,17 +542,18 @@ static enum pawl_error reader_decline(struct decide *decide, struct run *run)
 enum pawl_error code_turns_read(struct decide *decide)
 {
     const struct msg_save *asked = &decide->command->save;
+    const bool is_wake = asked->step == 0;
     struct buffer *out = decide->scratch;
     struct bytes rows[PAGE_TURNS_MAX];
     struct run run;
-    uint32_t count;
+    uint32_t count = 0;
     TRY(wf_permit(decide, asked->worker.namespace_name));
     TRY(wf_run_load_header(decide, asked->run, &run));
     TRY(wf_permit(decide, run.row.namespace_name));
 
     const struct step_row *step = awaited_step(&run.row, asked->step);
-    if (step == NULL || !step_is_out_under(step, &asked->fence) ||
-        !id128_equal(step->session, decide->command->session))
+    if (!is_wake && (step == NULL || !step_is_out_under(step, &asked->fence) ||
+                     !id128_equal(step->session, decide->command->session)))
         return diag_fail(&decide->decision->diag, PAWL_E_STALE,
                          "this worker no longer holds the step");
     if (run_code(&run.row) == NULL)
@@ -564,9 +562,12 @@ enum pawl_error code_turns_read(struct decide *decide)
     /* A worker that serves only one of the function's steps must not see the others. */
     TRY(wf_run_define(decide, &run));
     TRY(code_serve_permit(decide, &run));
-    if (run_code(&run.row)->turn_count > 0 && asked->rules < run_code(&run.row)->rules)
+    if (is_wake)
+        TRY(code_wake(decide, &run));
+    else if (run_code(&run.row)->turn_count > 0 && asked->rules < run_code(&run.row)->rules)
         return reader_decline(decide, &run);
-    TRY(page_find(decide, &run, asked->sequence, rows, &count));
+    else
+        TRY(page_find(decide, &run, asked->sequence, rows, &count));
 
     const struct counted page = counted_map(out);
     pack_pair_unsigned(out, "count", run_code(&run.row)->turn_count);

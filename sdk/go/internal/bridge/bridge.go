@@ -17,6 +17,8 @@ type Assignment struct {
 	Fence, Run, Type string
 	Input            json.RawMessage
 	Operation, Rules int
+	// Wake asks for a turn step, unless the run has taken a turn since the one with this fence.
+	Wake func(run, fence string) `json:"-"`
 }
 
 // TurnReader decodes the page of turns that follow the turn `after` into page.

@@ -27,6 +27,7 @@ type Execution struct {
 
 	definition *Definition
 	options    *Options
+	onMisuse   func(*defect) // called by the other goroutine, if it is set
 
 	inputs chan *Event   // closed to discard the execution
 	idle   chan struct{} // has room for one value, so the function never waits for the journal
@@ -168,6 +169,9 @@ func (e *Execution) Enter() error {
 		if e.defect.CompareAndSwap(nil, found) {
 			// The function may have finished, so that no turn can report this.
 			e.options.Logf("pawl: workflowId=%q run=%s: %v", e.WorkflowID, e.Run, found)
+			if e.onMisuse != nil {
+				e.onMisuse(found)
+			}
 		}
 		if caller != nil {
 			// Its own run must not take the error for that of a step.

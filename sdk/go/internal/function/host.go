@@ -16,6 +16,7 @@ import (
 
 const (
 	longRunTurns = 10_000
+	defectsMax   = 1000
 	// How long the result of a step waits for the verdict on the turn that started the step.
 	verdictWait = 50 * time.Millisecond
 )
@@ -42,9 +43,13 @@ type Host struct {
 	mu       sync.Mutex
 	capacity int
 	runs     map[string]*entry
-	cache    list.List         // the entries without an owner, least recently used first
-	inFlight map[string]*entry // by the fence of the report that owns them
+	cache    list.List            // the entries without an owner, least recently used first
+	inFlight map[string]*entry    // by the fence of the report that owns them
+	defects  map[position]*defect // They wait for a turn step.
 }
+
+// position is a run after the turn with a fence.
+type position struct{ run, fence string }
 
 // entry is a run that the host knows. Only its owner uses the journal.
 type entry struct {
@@ -60,7 +65,7 @@ func NewHost(registry *Registry, options Options) *Host {
 	options.warnings = new(sync.Map)
 	return &Host{
 		registry: registry, options: options, capacity: options.CacheSize,
-		runs: map[string]*entry{}, inFlight: map[string]*entry{},
+		runs: map[string]*entry{}, inFlight: map[string]*entry{}, defects: map[position]*defect{},
 	}
 }
 
@@ -76,6 +81,13 @@ func (en *entry) discard() {
 		en.journal.execution.discard()
 		en.journal = nil
 	}
+}
+
+func (en *entry) invalidate() {
+	if en.journal != nil {
+		en.journal.isVoid = true
+	}
+	en.discard()
 }
 
 // Turn implements [bridge.Host].
@@ -118,9 +130,15 @@ func (h *Host) resume(en *entry, step bridge.Assignment, read bridge.TurnReader)
 		return nil, errRules
 	}
 
+	if found := h.takeDefect(position{step.Run, request.Fence}); found != nil {
+		return nil, found
+	}
+
 	if j := en.journal; j == nil || (j.turn == request.Turn && j.fence != request.Fence) {
 		en.discard()
-		en.journal = h.newJournal(step.Type)
+		fresh, run, wake := h.newJournal(step.Type), step.Run, step.Wake
+		fresh.execution.onMisuse = func(found *defect) { go h.noteDefect(run, fresh, found, wake) }
+		en.journal = fresh
 	}
 
 	// The cache holds only accepted turns, so the recorded ones continue it.
@@ -153,6 +171,37 @@ func (h *Host) resume(en *entry, step bridge.Assignment, read bridge.TurnReader)
 		return nil, nil // An older signal, which this offer does not have, may have to come first.
 	}
 	return j.next(request.Inputs, false)
+}
+
+// noteDefect keeps a defect for a turn step, and asks for one. The function may have left the cache.
+func (h *Host) noteDefect(run string, j *journal, found *defect, wake func(run, fence string)) {
+	en, _ := h.acquire(context.Background(), run) // The fence of a turn in flight is not yet known.
+	at, isValid := position{run, j.fence}, !j.isVoid && !j.isAhead
+	if en.journal == j {
+		en.discard()
+	}
+
+	h.mu.Lock()
+	if isValid {
+		if len(h.defects) == defectsMax {
+			h.defects = map[position]*defect{} // Most have waited in vain, and a replay finds the others.
+		}
+		h.defects[at] = found
+	}
+	h.release(en)
+	h.mu.Unlock()
+
+	if isValid && wake != nil {
+		wake(at.run, at.fence)
+	}
+}
+
+func (h *Host) takeDefect(at position) *defect {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	found := h.defects[at]
+	delete(h.defects, at)
+	return found
 }
 
 func (h *Host) newJournal(stepType string) *journal {
@@ -207,7 +256,7 @@ func (h *Host) Settle(fence string, isAccepted bool) {
 	if isAccepted {
 		en.journal.accept(fence)
 	} else {
-		en.discard()
+		en.invalidate()
 	}
 	h.release(en)
 }
@@ -262,7 +311,7 @@ func (h *Host) acquireCached(step bridge.Assignment) *entry {
 // handOver passes an entry to the report that has its turn, or else releases it.
 func (h *Host) handOver(en *entry, fence string, turn []byte, err error) {
 	if err != nil {
-		en.discard()
+		en.invalidate()
 	} else if turn != nil && en.journal.turn == longRunTurns {
 		h.options.Logf("pawl: run %s has %d turns, which slows its replay; use ContinueWith",
 			en.run, longRunTurns)

@@ -24,6 +24,8 @@ type journal struct {
 	unsent    []*Event
 	// isAhead means that the execution has gone beyond the last turn, and must be discarded.
 	isAhead bool
+	// isVoid means that it has failed, or that its last turn was rejected.
+	isVoid bool
 	// gainedAt is the last turn after which the function wanted another type of signal.
 	gainedAt int
 

@@ -96,6 +96,7 @@ class HeldSteps:
         self._on_idle = on_idle
         self.save: Callable[[Step[Any], int, Any], None] | None = None  # set by the session
         self.read_turns: Callable[[Step[Any], int], Any] | None = None  # likewise
+        self.wake: Callable[[str, str], None] | None = None  # likewise
         self._lock = threading.Lock()
         self._has_reports = threading.Condition(self._lock)
         self._jobs: dict[str, Job] = {}

@@ -104,7 +104,7 @@ class Session:
         self._path = f"/v1/namespaces/{segment(gateways.namespace)}/workers/{uuid.uuid4()}"
         self._lease = _DEFAULT_LEASE
         self._poll_failed_at = -math.inf
-        held.save, held.read_turns = self._save, self._read_turns
+        held.save, held.read_turns, held.wake = self._save, self._read_turns, self._wake
 
     def start(self) -> None:
         for name, loop in (("pawl-poll", self._poll), ("pawl-report", self._report),
@@ -142,6 +142,13 @@ class Session:
         body = encode({"fence": step.fence, "run": step.run, "step": step._number, "after": after,
                        **known_rules(step._rules)})
         return self._request("turns", body, having("turns", "count"))
+
+    def _wake(self, run: str, fence: str) -> None:
+        """Ask for a turn step. If that fails, the run's next input brings one."""
+        try:
+            self._request("turns", encode({"fence": fence, "run": run, "step": 0}))
+        except PawlError as error:
+            log.debug("cannot ask for a turn of run %s: %s", run, error)
 
     def _request(self, route: str, body: bytes, form: Form | None = None) -> Any:
         request = Request("POST", f"{self._path}/{route}", body, form=form)

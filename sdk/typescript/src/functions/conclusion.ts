@@ -17,7 +17,7 @@ import { checked } from './values.js';
 import { Future, ignore, isUnread } from './wait.js';
 
 /** The commands that do work. The others only wait. */
-export const WORK = new Set(['step', 'child', 'signal', 'compensate']);
+const WORK = new Set(['step', 'child', 'signal', 'compensate']);
 
 type Ending =
   { kind: 'return' | 'continue'; value: () => unknown } | { kind: 'throw'; error: unknown };

@@ -5,7 +5,7 @@ import type { Logger } from '../caller.js';
 import { messageOf, nameOf, type Problem, RejectedError } from '../errors.js';
 import type { Warnings } from '../values.js';
 import type { Schema, WorkerHandler } from '../worker/step.js';
-import { Conclusion, WORK } from './conclusion.js';
+import { Conclusion } from './conclusion.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
 import { CancelledError, rejectionOf, StepFailedError, WorkflowCodeError } from './errors.js';
@@ -79,7 +79,7 @@ export class Execution {
   readonly warnings: Warnings;
   readonly mailbox = new Mailbox();
   readonly conclusion = new Conclusion(this);
-  readonly unrecorded = new Unrecorded();
+  readonly unrecorded = new Unrecorded(() => this.#checkConditions());
   readonly operations = new Map<number, Operation>();
   /** Set before the first input. Under rules 1, all commands are those that 0.5.0 would issue. */
   rules = 1;
@@ -95,6 +95,8 @@ export class Execution {
   served: { has(type: string): boolean } | undefined;
   logger: Logger = console;
   watch: Watch | undefined;
+  /** Receives a defect that has appeared between turns. */
+  onDefect: ((defect: WorkflowCodeError) => Promise<void>) | undefined;
   runId = '';
   #workflowId = '';
   effects: Effects | undefined;
@@ -157,29 +159,8 @@ export class Execution {
     this.#issued = undefined;
     const last = this.conclusion.lastCommand(error, input);
     this.isFinished = last !== undefined;
+    if (this.isFinished) this.unrecorded.close();
     return last ? [...commands, last] : commands;
-  }
-
-  /**
-   * Rejects with a `WorkflowCodeError` if the idle function waits for unrecorded work. Finding that
-   * out can take seconds; unless `canWait`, it then rejects with another error.
-   */
-  async checkWaits(canWait: boolean): Promise<void> {
-    const { unrecorded } = this;
-    if (this.isFinished || unrecorded.isEmpty) return;
-    for (const { kind } of this.operations.values()) {
-      // Its result brings another turn, which can report a defect.
-      if (WORK.has(kind)) return unrecorded.postpone();
-    }
-
-    if (unrecorded.needsHold) {
-      if (!canWait) throw new Error('only a turn step can wait');
-      this.#isInTurn = true;
-      await unrecorded.hold(() => this.#hasFailedWhileIdle());
-      this.#isInTurn = false;
-    }
-    if (this.#defect) throw this.#defect;
-    unrecorded.clear();
   }
 
   /** Returns what `ctx.expose` currently gives, or undefined. */
@@ -352,10 +333,7 @@ export class Execution {
 
   /** Code that a native timer or I/O has resumed would run at another point in a replay. */
   checkActive(): boolean {
-    if (!this.#isActive) {
-      this.unrecorded.noteResumed();
-      this.noteDefect(this.unrecorded.locate(new WorkflowCodeError(FOREIGN)));
-    }
+    if (!this.#isActive) this.noteDefect(this.unrecorded.locate(new WorkflowCodeError(FOREIGN)));
     return this.#isActive;
   }
 
@@ -363,7 +341,9 @@ export class Execution {
   blame(): WorkflowCodeError {
     const error = new WorkflowCodeError(FOREIGN);
     error.stack = ''; // These frames are the worker's.
-    return (this.#defect ??= this.describe(this.unrecorded.locate(error)));
+    this.#defect ??= this.describe(this.unrecorded.locate(error));
+    this.unrecorded.close();
+    return this.#defect;
   }
 
   canResume(): boolean {
@@ -405,11 +385,12 @@ export class Execution {
     return Boolean(this.#conditions?.size);
   }
 
-  /** Fails the current turn. Between turns, it logs the defect, and fails the next one. */
+  /** Fails the current turn. Between turns, it tells the host. */
   noteDefect(error: unknown, remark?: string): void {
     if (this.#defect) return;
     this.#defect = this.describe(error, remark);
-    if (!this.#isInTurn) this.warn(`the function cannot continue: ${this.#defect.message}`);
+    this.unrecorded.close();
+    if (!this.#isInTurn) void this.onDefect?.(this.#defect);
   }
 
   /** Warns if the run's rules do not have the feature. */
@@ -452,7 +433,7 @@ export class Execution {
     await runAlone(async () => {
       this.watch?.enter();
       this.#isActive = this.#isInTurn = true;
-      this.unrecorded.startWatching();
+      this.unrecorded.beginTurn();
       try {
         action();
         do await whenDrained();
@@ -463,20 +444,19 @@ export class Execution {
       this.#isActive = false;
       this.watch?.leave();
     });
-    this.unrecorded.stopWatching();
+    this.unrecorded.endTurn();
     this.#isInTurn = false;
     if (this.#defect) throw this.#defect;
   }
 
   /** Unrecorded work need not call the SDK. It can also make a condition true. */
-  #hasFailedWhileIdle(): boolean {
-    const predicates = this.unrecorded.hasSettled ? [...(this.#conditions?.values() ?? [])] : [];
+  #checkConditions(): void {
+    if (this.isFinished) return;
     try {
-      if (predicates.some((predicate) => predicate())) this.blame();
+      if ([...(this.#conditions?.values() ?? [])].some((holds) => holds())) this.checkActive();
     } catch (error) {
       this.noteDefect(error);
     }
-    return this.#defect !== undefined;
   }
 
   /** Wakes one at a time, because the code after a condition can make the others false again. */

@@ -21,6 +21,7 @@ import { type AnyFunction, typeOf } from './workflow.js';
 const LONG_RUN_TURNS = 10_000;
 /** How long the result of a step waits for the verdict on the turn that started the step. */
 const VERDICT_WAIT_MS = 50;
+const DEFECTS_MAX = 1000;
 
 /** Reads one page of the turns of an assignment's run. */
 export type TurnReader = (assigned: Assignment, after: number) => Promise<TurnPage>;
@@ -30,6 +31,12 @@ interface Entry {
   journal: Journal | undefined;
   isBusy: boolean;
   waiting: (() => void)[];
+}
+
+/** Forgets a function that has failed, or whose last turn does not count. */
+function discard(entry: Entry): void {
+  if (entry.journal) entry.journal.execution.onDefect = undefined;
+  entry.journal = undefined;
 }
 
 /** Returns the error of a step that could not resume its function. */
@@ -47,6 +54,8 @@ function stepErrorOf(cause: unknown, type?: string): StepError {
 export class FunctionHost {
   /** Tells the worker's watchdog which function is running. */
   marker: TurnMarker | undefined;
+  /** Asks for a turn step of a run, unless it has taken a turn since the one with this fence. */
+  wake: ((run: string, fence: string, defect: WorkflowCodeError) => void) | undefined;
   readonly #functions = new Map<string, [AnyFunction, version: string]>();
   readonly #cacheSize: number;
   readonly #logger: Logger;
@@ -57,6 +66,8 @@ export class FunctionHost {
   readonly #cache = new Map<string, Entry>();
   /** The reports whose turn has no verdict yet, by fence. */
   readonly #inFlight = new Map<string, { run: string; entry: Entry; isReusable: boolean }>();
+  /** The defects that wait for a turn step, by their run and the fence of its last turn. */
+  readonly #defects = new Map<string, WorkflowCodeError>();
 
   constructor(
     functions: readonly AnyFunction[],
@@ -95,6 +106,9 @@ export class FunctionHost {
     const { turn, fence, inputs } = assigned.input as TurnRequest;
     const entry = await this.#acquire(run);
     try {
+      const defect = this.#defects.get(`${run} ${fence}`);
+      if (this.#defects.delete(`${run} ${fence}`)) throw defect as WorkflowCodeError;
+
       const journal = await this.#catchUp(entry, assigned, read, turn, fence);
       // An older signal, which an outdated assignment does not have, may have to come first.
       const next = journal.gainedAt > turn ? undefined : await journal.next(inputs);
@@ -103,7 +117,7 @@ export class FunctionHost {
       this.#release(run, entry);
       return { outcome: 'completed', members: '' };
     } catch (error) {
-      entry.journal = undefined;
+      discard(entry);
       this.#release(run, entry);
       if (error instanceof WorkflowCodeError) {
         this.#logger.warn('pawl: function failed: run=%s: %s', run, error.message);
@@ -135,7 +149,7 @@ export class FunctionHost {
       const journal = await this.#catchUp(entry, assigned, read, turn);
       found = journal.execution.operations.get(inline)?.options.inline;
     } catch (error) {
-      entry.journal = undefined;
+      discard(entry);
       throw stepErrorOf(error, CODE_ERROR);
     } finally {
       this.#release(run, entry);
@@ -170,7 +184,7 @@ export class FunctionHost {
       const next = await journal.next([{ input: 'result', id, value, at }], true);
       if (next) return this.#withTurn(assigned, entry, next, report);
     } catch {
-      entry.journal = undefined; // A turn step meets the same defect, and reports it.
+      discard(entry); // A turn step meets the same defect, and reports it.
     }
     this.#release(run, entry);
     return report;
@@ -183,7 +197,8 @@ export class FunctionHost {
     this.#inFlight.delete(fence);
 
     const { run, entry, isReusable } = sent;
-    const journal = isAccepted && isReusable ? entry.journal : undefined;
+    if (!isAccepted || !isReusable) discard(entry);
+    const { journal } = entry;
     journal?.accept(fence);
     if (journal?.turn === LONG_RUN_TURNS) {
       const advice = 'which slows its replay; use ctx.continueWith';
@@ -198,6 +213,21 @@ export class FunctionHost {
     for (const fence of [...this.#inFlight.keys()]) this.settle(fence, false);
     this.#cache.clear();
     this.#busy.clear();
+  }
+
+  /** Keeps a defect for a turn step, and asks for one. The function may have left the cache. */
+  async #noteDefect(run: string, journal: Journal, defect: WorkflowCodeError): Promise<void> {
+    const entry = await this.#acquire(run); // The fence of a turn in flight is not yet known.
+    const isValid = journal.execution.onDefect !== undefined;
+    if (entry.journal === journal) discard(entry);
+    if (isValid) this.#defects.set(`${run} ${journal.fence}`, defect);
+    if (this.#defects.size > DEFECTS_MAX) {
+      const [oldest] = this.#defects.keys();
+      this.#defects.delete(oldest as string);
+    }
+
+    this.#release(run, entry);
+    if (isValid) this.wake?.(run, journal.fence, defect);
   }
 
   #withTurn({ fence, run }: Assignment, entry: Entry, turn: TurnText, report: Ending): Ending {
@@ -274,6 +304,7 @@ export class FunctionHost {
     if (!journal) {
       const [workflow, version] = this.#functions.get(assigned.type) as [AnyFunction, string];
       journal = new Journal(new Execution(workflow, version, this.#warnings));
+      journal.execution.onDefect = this.#noteDefect.bind(this, assigned.run, journal);
       journal.execution.served = this.#served;
       journal.execution.logger = this.#logger;
       journal.execution.rules = Math.min(assigned.rules ?? 1, RULES); // A recorded turn overrides.

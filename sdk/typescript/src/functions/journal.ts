@@ -166,7 +166,6 @@ export class Journal {
       this.accept(fence);
     }
     this.execution.isReplaying = false;
-    this.execution.unrecorded.postpone();
   }
 
   /**
@@ -188,7 +187,6 @@ export class Journal {
       try {
         if (input.input === 'error' && this.#pausesAt(input)) throw new Uncaught(input.id);
         const commands = await this.#deliver(input);
-        await execution.checkWaits(!isOwn); // The report of a step must not be delayed.
         visible = this.#visible();
         this.#queue(commands);
       } catch (error) {

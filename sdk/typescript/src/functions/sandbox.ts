@@ -18,6 +18,7 @@ import { whenIdle } from './idle.js';
 import { type Json, RULES } from './protocol.js';
 import { type News, type OpenedTask, Simulator } from './simulator.js';
 import { type AnyStep, withCheckedResult, withHandlers } from './steps.js';
+import { whenQuiet } from './unrecorded.js';
 import { checked, copied, milliseconds } from './values.js';
 import type { AnyFunction } from './workflow.js';
 
@@ -80,6 +81,8 @@ export class Sandbox {
     this.#send({ request: 'turns', fence, run, step, after, rules: rules && RULES });
   #undeployed: (AnyFunction | string)[];
   #deployed: Promise<void> | undefined;
+  /** The latest request for a turn step, until the clock would move again. */
+  #wake: Promise<unknown> | undefined;
   #onChange: (() => void)[] = [];
   #failure: Error | undefined;
   #startedAt: number | undefined;
@@ -99,6 +102,9 @@ export class Sandbox {
     this.#mocks = new Map(Object.entries(mocks));
     this.#undeployed = [...workflows];
     this.#host = new FunctionHost(functions, cacheSize, console);
+    this.#host.wake = (run, fence) => {
+      this.#wake = this.#requestTurn(run, fence);
+    };
     this.#simulator = new Simulator(program, (news) => this.#receive(news));
   }
 
@@ -200,12 +206,24 @@ export class Sandbox {
   }
 
   close(): Promise<void> {
+    this.#host.wake = undefined;
     for (const controller of this.#running.values()) controller.abort();
     return this.#simulator.close();
   }
 
   #send<Answer>(request: Json): Promise<Answer> {
     return this.#simulator.send(stringify(request)) as Promise<Answer>;
+  }
+
+  async #requestTurn(run: string, fence: string): Promise<void> {
+    try {
+      await this.#send({ request: 'turns', fence, run, step: 0 });
+    } catch (error) {
+      // Other errors mean that the run has moved on, or that the sandbox is closed.
+      if (error instanceof PawlError && error.code === 'BETWEEN_ATTEMPTS') {
+        await this.#requestTurn(run, fence);
+      }
+    }
   }
 
   async #act<Answer>(request: Json): Promise<Answer> {
@@ -230,6 +248,7 @@ export class Sandbox {
         await new Promise<void>((resolve) => this.#onChange.push(resolve));
       }
       await whenIdle();
+      await this.#wake;
     } while (!this.#failure && this.#running.size > this.#sleepers.size);
     if (this.#failure) throw this.#failure;
   }
@@ -240,6 +259,13 @@ export class Sandbox {
 
   /** Moves the clock to the next timer, or to `limit`. Returns false if nothing can happen. */
   async #advance(limit = Infinity): Promise<boolean> {
+    await whenQuiet();
+    if (this.#wake) {
+      await this.#settle();
+      this.#wake = undefined;
+      return true;
+    }
+
     const until = Math.min(limit, ...[...this.#sleepers].map((sleeper) => sleeper.until));
     const before = this.#now;
     const request = { request: 'advance', until: until === Infinity ? undefined : until };

@@ -1,24 +1,20 @@
 /**
- * Notices that a function waits for work that its history does not record.
+ * Follows the promises that a function has made itself, and left pending.
  *
- * A worker can open an incident only while it holds a turn step. If I/O resumes the function later,
- * the run may never get another input, so the defect must be found before the turn is sent. A
- * promise that a handler will resolve looks just like that of a query, so the turn waits briefly to
- * see which it is. A line that has stayed quiet never delays a turn of this process again.
+ * A promise that a handler will resolve looks just like that of a query. Only the query settles
+ * while the function is idle, and its stack then has the line that an incident must name.
  */
 import { createHook, executionAsyncId } from 'node:async_hooks';
 import timers from 'node:timers';
 
-import { storage } from './idle.js';
+import { storage, whenDrained, whenIdle } from './idle.js';
 import { sourcesOf } from './source.js';
 
 /** Read now, before a test can install fake timers. */
 const { setTimeout } = timers;
 
 const TICK_MS = 10;
-const PATIENCE_MS = 1000;
-/** For a promise that has started a timer or a request. */
-const IO_PATIENCE_MS = 10_000;
+const SANDBOX_PATIENCE_MS = 1000;
 const FRAMES_MAX = 16;
 /** A stack is slow to read, so only the first and the last promises of a fan-out are examined. */
 const EXAMINED_AT_EACH_END = 32;
@@ -27,57 +23,54 @@ const HOOK_FRAME = /node:internal\/(async|promise)_hooks/;
 /** Other promises belong to async functions and combinators, which only wait for these. */
 const ORIGINAL = /^ +at (new Promise |\w+\.withResolvers |.*\bnode:)/;
 
-/** A promise that the function has made, and that has not settled. */
+/** A promise that a function has made. */
 class Candidate {
   declare readonly stack: string;
-  hasStartedIo = false;
-  #line: string | null | undefined;
 
-  constructor(readonly id: number) {
+  constructor(readonly owner: WeakRef<Unrecorded>) {
     const limit = Error.stackTraceLimit;
     Error.stackTraceLimit = FRAMES_MAX;
     Error.captureStackTrace(this, noteResource);
     Error.stackTraceLimit = limit;
   }
 
-  /** Identifies the code that has made the promise. Null if only other promises can settle it. */
-  get line(): string | null {
-    if (this.#line !== undefined) return this.#line;
-
+  /** False if only other promises can settle it. */
+  get isOriginal(): boolean {
     const frames: string[] = String(this.stack).match(/^ +at .*/gm) ?? [];
-    const [first = '', second = ''] = frames.filter((frame) => !HOOK_FRAME.test(frame));
-    if (!ORIGINAL.test(first)) return (this.#line = null);
-
-    this.hasStartedIo ||= second.includes('undici'); // `fetch` connects only later.
-    return (this.#line = [second, ...this.sources.slice(0, 2)].join());
+    return ORIGINAL.test(frames.find((frame) => !HOOK_FRAME.test(frame)) ?? '');
   }
 
-  get sources(): string[] {
-    return sourcesOf(Object.assign(new Error(), { stack: this.stack }));
+  get line(): string | undefined {
+    return sourcesOf(Object.assign(new Error(), { stack: this.stack }))[0];
   }
 }
 
-const quietLines = new Set<string>();
-const watching = new Set<Unrecorded>();
+/** By async ID, for all functions of the process. */
+const pending = new Map<number, Candidate>();
+const collected = new FinalizationRegistry<Set<number>>((ids) => {
+  for (const id of ids) pending.delete(id);
+  switchHook();
+});
+const quietLines = new Set<string | undefined>();
+let watchers = 0;
 let isOwnPromise = false;
 
 function noteResource(id: number, type: string, triggerId: number): void {
-  const isPromise = type === 'PROMISE';
   const isChained = triggerId !== executionAsyncId();
-  if (isPromise ? isChained || isOwnPromise : type === 'TickObject' || type === 'Microtask') return;
-
-  const owner = storage().getStore()?.unrecorded;
-  if (!owner || !watching.has(owner)) return;
-  if (isPromise) owner.notePromise(id);
-  else owner.noteIo();
+  if (watchers === 0 || type !== 'PROMISE' || isChained || isOwnPromise) return;
+  storage().getStore()?.unrecorded?.notePromise(id);
 }
 
 const hook = createHook({
   init: noteResource,
-  promiseResolve(id) {
-    for (const each of watching) each.noteSettled(id);
-  },
+  promiseResolve: (id) => pending.get(id)?.owner.deref()?.noteSettled(id),
 });
+
+/** The hook slows all promises of the process. */
+function switchHook(): void {
+  if (watchers > 0 || pending.size > 0) hook.enable();
+  else hook.disable();
+}
 
 /** Makes a promise that a recorded input will settle. */
 export function recorded<Made>(make: () => Made): Made {
@@ -89,115 +82,114 @@ export function recorded<Made>(make: () => Made): Made {
   }
 }
 
+/**
+ * Waits briefly for the pending promises, because a sandbox's clock would overtake real work. A line
+ * whose promise has stayed pending is not waited for again.
+ */
+export async function whenQuiet(): Promise<void> {
+  const lines = (): (string | undefined)[] =>
+    [...pending.values()].map(({ line }) => line).filter((line) => !quietLines.has(line));
+
+  for (
+    let waitedMs = 0;
+    waitedMs < SANDBOX_PATIENCE_MS && lines().length > 0;
+    waitedMs += TICK_MS
+  ) {
+    await new Promise((resolve) => setTimeout(resolve, TICK_MS));
+  }
+  for (const line of lines()) quietLines.add(line);
+  await whenIdle();
+}
+
 /** The promises of one call of a function that something outside it could settle. */
 export class Unrecorded {
-  /** By async ID. They are not yet checked. */
-  #open: Map<number, Candidate> | undefined;
-  #latestId = 0;
-  /** The promises up to this ID are from earlier turns. */
-  #postponedId = 0;
-  /** The lines of all checked promises. */
-  #lines: Set<string> | undefined;
-  #isHolding = false;
-  /** The promises that have settled during `hold`. */
-  #settled: Candidate[] | undefined;
+  readonly #onSettled: () => void;
+  #self: WeakRef<Unrecorded> | undefined;
+  /** Its keys in `pending`. */
+  readonly #ids = new Set<number>();
+  /** The promises up to this ID have been examined. */
+  #examinedId = 0;
+  #watches = 0;
+  #isInTurn = false;
+  #isClosed = false;
+  /** The last promise with a line that has settled since the function became idle. */
+  #settled: Candidate | undefined;
 
-  startWatching(): void {
-    if (watching.add(this).size === 1) hook.enable();
+  /** Calls `onSettled` after the callbacks of a promise that has settled between turns. */
+  constructor(onSettled: () => void) {
+    this.#onSettled = onSettled;
   }
 
-  stopWatching(): void {
-    if (watching.delete(this) && watching.size === 0) hook.disable();
+  beginTurn(): void {
+    this.#isInTurn = true;
+    this.#settled = undefined;
+    this.#startWatching();
+  }
+
+  endTurn(): void {
+    this.#isInTurn = false;
+    this.#stopWatching();
+  }
+
+  /** The function has ended, so its promises no longer matter. */
+  close(): void {
+    this.#isClosed = true;
+    for (const id of this.#ids) this.#forget(id);
+    switchHook();
   }
 
   notePromise(id: number): void {
-    this.#latestId = id;
-    (this.#open ??= new Map()).set(id, new Candidate(id));
-  }
-
-  /** A logger also starts timers and writes, but not in the executor of a promise. */
-  noteIo(): void {
-    const latest = this.#open?.get(this.#latestId);
-    if (latest && String(new Candidate(0).stack).includes(' at new Promise ')) {
-      latest.hasStartedIo = true;
-    }
+    if (this.#watches === 0 || this.#isClosed) return;
+    if (!this.#self) collected.register(this, this.#ids);
+    this.#ids.add(id);
+    pending.set(id, new Candidate((this.#self ??= new WeakRef(this))));
   }
 
   noteSettled(id: number): void {
-    const candidate = this.#open?.get(id);
-    if (!candidate) return;
+    const candidate = pending.get(id) as Candidate;
+    this.#forget(id);
+    if (this.#isInTurn || id > this.#examinedId) return;
 
-    this.#open?.delete(id);
-    if (this.#isHolding && candidate.line) (this.#settled ??= []).push(candidate);
-  }
+    if (candidate.line) this.#settled = candidate;
+    quietLines.delete(candidate.line);
 
-  /** Notes that something has resumed the idle function, so its lines are not quiet after all. */
-  noteResumed(): void {
-    for (const line of this.#lines ?? []) quietLines.delete(line);
+    // Its callbacks may start further work.
+    this.#startWatching();
+    void whenDrained().then(() => {
+      this.#stopWatching();
+      if (!this.#isInTurn) this.#onSettled();
+    });
   }
 
   /** Gives an error the stack of the promise that the function has most likely awaited. */
   locate(error: Error): Error {
     const isLocated = sourcesOf(error).length > 0; // by the call that followed the `await`
-    const open = isLocated ? [] : this.#suspects().reverse();
-    const found = [...(this.#settled ?? []), ...open].find(({ sources }) => sources.length > 0);
+    const open = isLocated ? [] : [...this.#ids].reverse().map((id) => pending.get(id));
+    const found = this.#settled ?? open.find((each) => each?.isOriginal && each.line);
     return found ? Object.assign(error, { stack: found.stack }) : error;
   }
 
-  get isEmpty(): boolean {
-    return !this.#open?.size;
+  #startWatching(): void {
+    this.#watches++;
+    watchers++;
+    switchHook();
   }
 
-  get hasSettled(): boolean {
-    return this.#settled !== undefined;
+  /** Reading a stack also releases its frames, which would keep the function alive. */
+  #stopWatching(): void {
+    const fresh = [...this.#ids].filter((id) => id > this.#examinedId);
+    this.#examinedId = fresh.at(-1) ?? this.#examinedId;
+    const skipped = fresh.splice(EXAMINED_AT_EACH_END, fresh.length - 2 * EXAMINED_AT_EACH_END);
+    for (const id of skipped) this.#forget(id);
+    for (const id of fresh) if (!pending.get(id)?.isOriginal) this.#forget(id);
+
+    this.#watches--;
+    watchers--;
+    switchHook();
   }
 
-  /** Whether `hold` would wait. */
-  get needsHold(): boolean {
-    return this.#patienceMs() > 0;
-  }
-
-  /** Waits until the open promises have settled, or `hasFailed` is true, or they count as quiet. */
-  async hold(hasFailed: () => boolean): Promise<void> {
-    this.#isHolding = true;
-    this.startWatching();
-    const seen = new Set<string>();
-    for (let waitedMs = 0; !hasFailed() && waitedMs < this.#patienceMs(); waitedMs += TICK_MS) {
-      for (const { line } of this.#suspects()) seen.add(line as string);
-      await new Promise((resolve) => setTimeout(resolve, TICK_MS));
-    }
-    this.stopWatching();
-    this.#isHolding = false;
-
-    if (hasFailed()) return;
-    for (const line of seen) {
-      quietLines.add(line);
-      (this.#lines ??= new Set()).add(line);
-    }
-  }
-
-  /** Leaves the open promises to a later turn. By then, one may have lost a race with a step. */
-  postpone(): void {
-    this.#postponedId = this.#latestId;
-  }
-
-  /** Forgets the open promises, except for their lines. */
-  clear(): void {
-    for (const { line } of this.#suspects()) (this.#lines ??= new Set()).add(line as string);
-    this.#open = this.#settled = undefined;
-  }
-
-  #suspects(): Candidate[] {
-    const open = [...(this.#open?.values() ?? [])];
-    open.splice(EXAMINED_AT_EACH_END, open.length - 2 * EXAMINED_AT_EACH_END);
-    return open.filter(({ line }) => line);
-  }
-
-  #patienceMs(): number {
-    const unknown = this.#suspects().filter(({ line }) => !quietLines.has(line as string));
-    if (unknown.length === 0) return 0;
-
-    const hasIo = unknown.some(({ id, hasStartedIo }) => hasStartedIo && id > this.#postponedId);
-    return hasIo ? IO_PATIENCE_MS : PATIENCE_MS;
+  #forget(id: number): void {
+    this.#ids.delete(id);
+    pending.delete(id);
   }
 }

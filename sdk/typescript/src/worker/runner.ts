@@ -165,6 +165,10 @@ export class Runner {
 
   constructor(options: RunnerOptions, served: Served, logger: Logger) {
     this.#served = served;
+    served.functions.wake = (run, fence, { message }) => {
+      this.#warn(`run ${run}: the function cannot continue: ${message}`);
+      this.#send({ kind: 'wake', run, fence });
+    };
     this.#logger = logger;
     this.#slots = options.slots;
     const { port1, port2: port } = new MessageChannel();

@@ -34,6 +34,7 @@ export type ToService =
   | { kind: 'progress'; fence: string; progress: Progress }
   | { kind: 'save'; fence: string; sequence: number; value: string }
   | { kind: 'read'; fence: string; sequence: number; after: number }
+  | { kind: 'wake'; run: string; fence: string }
   | { kind: 'token'; token: string }
   | { kind: 'drain' }
   | { kind: 'deliver' }
@@ -121,6 +122,8 @@ class Service {
     } else if (message.kind === 'read') {
       const { fence, sequence, after } = message;
       void this.#answer(sequence, this.#holder(fence).readTurns(fence, after));
+    } else if (message.kind === 'wake') {
+      void this.#current.wake(message.run, message.fence);
     } else if (message.kind === 'token') {
       this.#token = message.token;
       for (const session of [this.#current, ...this.#retired]) {

@@ -288,6 +288,11 @@ export class Session {
     );
   }
 
+  /** Asks for a turn step. If that fails, the run's next input brings one. */
+  async wake(run: string, fence: string): Promise<void> {
+    await this.#persist('turns', JSON.stringify({ fence, run, step: 0 }));
+  }
+
   /** Like `#try`, but repeats a request that may succeed later. */
   async #persist(route: string, body: string): Promise<unknown> {
     const end = now() + PERSIST_MS;

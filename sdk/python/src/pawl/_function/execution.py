@@ -49,6 +49,7 @@ class Execution:
         self._warnings = warnings
         self._program = Program(function, version, warnings, check_served)
         self._operations = self._program.operations
+        self.unrecorded = self._program.loop.unrecorded
         self._recorded: Json = {}  # `signals` and `state`, as it has sent them
         self._gained_at = 0  # the last turn after which the function wanted another signal
         self._took_last_turn = False
@@ -113,8 +114,8 @@ class Execution:
 
         if not (turn.events or members):
             return None
-        if self.is_usable:
-            self._program.check_waits()
+        if self.is_usable and not self._program.is_finished:
+            self.unrecorded.check()
         return self._close_turn(turn, members, fence)
 
     def _discards_commands(self, input: Json) -> bool:

@@ -27,6 +27,7 @@ from pawl._values import encode
 _CARRY_SECONDS_MAX = 1.0
 _OVERDUE_CHECK_SECONDS = 0.025
 _LONG_RUN_TURNS = 10_000
+_DEFECTS_MAX = 1000
 TURN_TIMEOUT = 10.0
 
 
@@ -136,6 +137,9 @@ class Host:
         self._may_carry = True
         self._runs: dict[str, _Run] = {}
         self._idle: collections.OrderedDict[str, _Run] = collections.OrderedDict()
+        # These wait for a turn step, by their run and the fence of its last turn.
+        self._defects: dict[tuple[str, str], WorkflowCodeError] = {}
+        self._wake: Callable[[str, str], None] | None = None  # of the latest session
         self._threads = TurnThreads()
         self._results: queue.SimpleQueue[_Result | None] = queue.SimpleQueue()
         self.watchdog = Watchdog(turn_timeout, self._activities, self._threads.replace_stuck)
@@ -155,6 +159,7 @@ class Host:
                 continue
             serve = self._serve_turn if job.operation is None else self._prepare_inline
             with self._lock:
+                self._wake = job.held.wake
                 run = self._runs.get(job.step.run) or _Run(job.step.run)
                 self._runs[run.id] = run
                 self._enqueue(run, functools.partial(serve, run, job))
@@ -211,6 +216,8 @@ class Host:
         with self._lock:
             execution = run.execution and run.execution.execution
             is_spent = execution and (execution.is_finished or not execution.is_usable)
+            if execution and not keep:
+                execution.is_usable = False
             if not keep or (is_spent and not run.late):
                 self._discard(run)
             run.confirmed_id = execution.last_id if execution else 0
@@ -266,6 +273,8 @@ class Host:
                 self._discard(run)
 
         run.execution = shared = _Shared(self._registry.execution(job.step.type))
+        shared.execution.unrecorded.on_defect = functools.partial(self._note_defect, run.id,
+                                                                  shared.execution)
         if number:
             shared.execution.replay(*self._read_turns(job, 0))
         return shared
@@ -274,6 +283,26 @@ class Host:
         assert job.held.read_turns
         self._threads.hand_over()
         return read_turns(functools.partial(job.held.read_turns, job.step), after)
+
+    # Defects between turns
+
+    def _note_defect(self, id: str, execution: Execution, defect: WorkflowCodeError) -> None:
+        """Any thread can call this, also after the function has left the cache."""
+        with self._lock:
+            run = self._runs.setdefault(id, _Run(id))
+            self._enqueue(run, functools.partial(self._request_turn, run, execution, defect))
+
+    def _request_turn(self, run: _Run, execution: Execution, defect: WorkflowCodeError) -> None:
+        if not execution.is_usable:  # It has already failed, or its last turn does not count.
+            return self._release(run, keep=True)
+
+        with self._lock:
+            self._defects[run.id, execution.fence] = defect
+            if len(self._defects) > _DEFECTS_MAX:
+                del self._defects[next(iter(self._defects))]
+        threading.Thread(target=self._wake, args=(run.id, execution.fence), name="pawl-wake",
+                         daemon=True).start()
+        self._release(run, keep=not run.execution or run.execution.execution is not execution)
 
     # Steps of the type NAME:VERSION
 
@@ -299,6 +328,10 @@ class Host:
 
     def _take_turn(self, run: _Run, job: Job) -> Json | None:
         offer = job.step.input
+        with self._lock:
+            if noted := self._defects.pop((run.id, offer["fence"]), None):
+                raise noted
+
         if run.late and run.late.answers(offer):
             assert run.execution
             turn, run.late = run.late.turn, None

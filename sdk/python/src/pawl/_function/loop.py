@@ -236,7 +236,7 @@ class Loop(Guarded, NumberingLoop):
         """Raise an error, and report the defect even if the function catches that."""
         frame = sys._getframe(1)
         if self._is_called_from_outside():
-            line = self.unrecorded.note_outside_call(frame)
+            line = self.unrecorded.note_outside_call(frame, is_rejected=True)
         else:
             line = application_line(frame)
         self.defects.append(f"{line}: {message}")

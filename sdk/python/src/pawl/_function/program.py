@@ -115,6 +115,7 @@ class Program:
         self._variables.run(converter.set, self._convert)
 
     def close(self) -> None:
+        self.loop.unrecorded.close()
         self.loop.evict()
 
         # These refer back to the program. Collecting such cycles takes a tenth of a worker's time.
@@ -159,11 +160,7 @@ class Program:
             raise WorkflowCodeError(self.loop.defects[0])
         if not self.is_finished:
             self.operations.arm_timers()
-
-    def check_waits(self) -> None:
-        """Raise WorkflowCodeError if the function waits for unrecorded work. This can block."""
-        if not self.is_finished:
-            self.loop.unrecorded.check(expects_input=self.operations.has_open_work)
+            self.loop.unrecorded.end_input(expects_input=self.operations.has_open_work)
 
     def _apply(self, input: Json) -> None:
         match input["input"]:

@@ -82,6 +82,7 @@ class Sandbox:
         self._commands: dict[tuple[str, int], Json] = {}
         self._compensations: set[str] = set()
         self._executions: dict[str, Execution] = {}
+        self._defects: dict[str, WorkflowCodeError] = {}  # from between turns, by their run
         self._count = self._steps_left = self._now = 0
 
         path = shutil.which(program)
@@ -144,6 +145,7 @@ class Sandbox:
         until = self._now + milliseconds(duration)
         self._steps_left = _STEPS_MAX
         while self._now < until:
+            self._report_defects()
             self._ask("advance", until=until)
             self._serve_all()
 
@@ -198,6 +200,7 @@ class Sandbox:
         while (found := look()) is None:
             if self._ask("result", workflowId=id)["status"] == "paused":
                 raise PawlError(f"workflow {id!r} is paused: {self._why(id)}", code="INCIDENT_OPEN")
+            self._report_defects()
             before = self._now
             is_idle = self._ask("advance")["idle"] and not self._assignments and before == self._now
             self._serve_all()
@@ -205,6 +208,19 @@ class Sandbox:
                 raise PawlError(f"workflow {id!r} would wait forever: {self._why(id)}",
                                 code="TIMEOUT")
         return found
+
+    def _report_defects(self) -> None:
+        """Raise the defect of an idle function, before the clock moves."""
+        for execution in self._executions.values():
+            execution.unrecorded.await_quiet(lambda: self._defects)
+
+        for run in list(self._defects):
+            try:
+                self._do("turns", run=run, fence=self._executions[run].fence, step=0)
+            except PawlError as error:
+                if error.code != "STALE":
+                    raise
+                del self._defects[run]
 
     def _why(self, id: str) -> str:
         return "; ".join(wait["says"] for wait in self._ask("why", workflowId=id).get("waits", []))
@@ -239,6 +255,7 @@ class Sandbox:
         execution = self._executions.pop(step.run, None)
         if execution and (max(execution.last_id, number) <= _ALWAYS_REPLAYED_OPERATIONS
                           or number.bit_count() == 1 or not execution.is_usable):
+            execution.unrecorded.on_defect = None
             execution.close()
             execution = None
 
@@ -246,6 +263,7 @@ class Sandbox:
         replayed = execution or Execution(function, version, self._registry.warnings)
         self._executions[step.run] = replayed
         if not execution:
+            replayed.unrecorded.on_defect = functools.partial(self._defects.__setitem__, step.run)
             read = functools.partial(self._ask, "turns", fence=step.fence, run=step.run,
                                      step=job.number, **known_rules(step._rules))
             replayed.replay(*read_turns(lambda after: read(after=after), 0))
@@ -254,10 +272,15 @@ class Sandbox:
     def _take_turn(self, job: Job) -> bytes:
         offer = job.step.input
         try:
+            if noted := self._defects.get(job.step.run):
+                raise noted
             turn = self._replayed(job).take_turn(offer["turn"], offer["inputs"], job.step.fence,
                                                  job.step._rules)
         except WorkflowCodeError as error:  # The test can then retry or cancel the paused run.
-            self._executions.pop(job.step.run).close()
+            spent = self._executions.pop(job.step.run)
+            spent.unrecorded.on_defect = None
+            spent.close()
+            self._defects.pop(job.step.run, None)
             report = job.encode_report("failed", error=problem(incident(error)))
             self._ask("report", report=json.loads(report))
             raise

@@ -110,6 +110,26 @@ class FunctionWorkerTest {
   }
 
   @Test
+  void aThreadThatUsesAnIdleFunctionOpensAnIncidentWithoutAnInput(Client client, Worker worker) {
+    AtomicReference<Runnable> lateWork = new AtomicReference<>();
+    var main =
+        function(
+            (ctx, input) -> {
+              ctx.expose("waiting");
+              lateWork.set(() -> ctx.sleep(HOUR));
+              return ctx.next(A).get();
+            });
+    worker.register(main).start();
+    var run = client.start(main, 0);
+    assertEquals("waiting", run.freshState(String.class, Duration.ofMinutes(1)));
+
+    String defect = assertThrows(WorkflowCodeException.class, lateWork.get()::run).getMessage();
+    PawlException incident = assertThrows(PawlException.class, run::result);
+    assertEquals("INCIDENT_OPEN", incident.code());
+    assertTrue(incident.getMessage().contains(defect), incident::getMessage);
+  }
+
+  @Test
   void aResultIsTheSameInAReplay(TestNamespace namespace, Worker worker) {
     var main =
         function(

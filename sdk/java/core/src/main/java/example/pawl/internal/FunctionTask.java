@@ -31,6 +31,7 @@ record FunctionTask(Host host, Session session, Task task) {
           "the run has an inline step, so only the SDK that has started it can continue it; give"
               + " the Java function its own version");
     }
+    host.wakeWith(session::wake);
     try {
       task.turn = host.takeTurn(held(), Values.parse(task.step.input), this::readTurns);
     } catch (InterruptedException e) {

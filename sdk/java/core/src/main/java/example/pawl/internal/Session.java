@@ -237,6 +237,15 @@ final class Session {
     return call("turns", request, Responses.withMembers(List.of("turns", "count")));
   }
 
+  /** Asks for a turn step. If that fails, the run's next input brings one. */
+  void wake(String run, String fence) {
+    try {
+      readTurns(Map.of("fence", fence, "run", run, "step", 0));
+    } catch (AttemptException e) {
+      Failures.LOG.log(Level.DEBUG, "cannot ask for a turn of the run " + run + ": " + e);
+    }
+  }
+
   private JsonNode call(
       String route, Map<String, Object> request, Responses.Reader<JsonNode> reader)
       throws AttemptException {

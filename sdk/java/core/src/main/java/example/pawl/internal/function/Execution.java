@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,19 @@ public final class Execution implements AutoCloseable {
 
   long number() {
     return number;
+  }
+
+  /** Returns the fence of the last turn, or null if that turn or the function has failed. */
+  @Nullable String validFence() {
+    return isSpent ? null : fence;
+  }
+
+  void invalidate() {
+    isSpent = true;
+  }
+
+  void onMisuse(Consumer<WorkflowCodeException> listener) {
+    program.onMisuse = listener;
   }
 
   /** Returns whether this is the last turn that the function has taken or replayed. */

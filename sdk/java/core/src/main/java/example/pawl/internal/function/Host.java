@@ -8,6 +8,7 @@ import example.pawl.internal.Json;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Host {
   private static final long LONG_RUN_TURNS = 10_000;
   private static final int TURN_BYTES_MAX = 2 << 20;
+  private static final int DEFECTS_MAX = 1000;
 
   /** The worker's options for functions. */
   public record Settings(int cacheSize, Duration stallTimeout) {
@@ -42,6 +45,9 @@ public final class Host {
       onVerdict.accept(isAccepted);
     }
   }
+
+  /** A run after the turn with a fence. */
+  private record Position(String run, String fence) {}
 
   private static final class Run {
     final String id;
@@ -74,6 +80,11 @@ public final class Host {
   private final Set<Watchdog> stalled = ConcurrentHashMap.newKeySet();
   private int cacheSize;
 
+  /** These wait for a turn step. The lock of the host guards them. */
+  private final Map<Position, WorkflowCodeException> defects = new LinkedHashMap<>();
+
+  private volatile BiConsumer<String, String> wake = (run, fence) -> {};
+
   public Host(Registry registry, JsonCodec codec, Settings settings) {
     this.registry = registry;
     this.codec = codec;
@@ -91,6 +102,11 @@ public final class Host {
 
   public boolean isStalled() {
     return !stalled.isEmpty();
+  }
+
+  /** Sets the request for a turn step, which takes a run and the fence of its last turn. */
+  public void wakeWith(BiConsumer<String, String> request) {
+    wake = request;
   }
 
   public synchronized void close() {
@@ -112,6 +128,7 @@ public final class Host {
 
     Watchdog watchdog = new Watchdog();
     try {
+      throwNotedDefect(new Position(run.id, offer.path("fence").asText()));
       catchUp(run, step, offer, pages, watchdog);
       return propose(
           run,
@@ -144,8 +161,45 @@ public final class Host {
     }
 
     run.discard();
-    run.execution = registry.execution(step.type(), codec, Execution.Checks.CHANGED_CODE);
+    Execution fresh = registry.execution(step.type(), codec, Execution.Checks.CHANGED_CODE);
+    fresh.onMisuse(
+        defect -> {
+          // The function may be waiting for the caller, and keeps its run until then.
+          Thread thread = new Thread(() -> noteDefect(run.id, fresh, defect), "pawl-wake");
+          thread.setDaemon(true);
+          thread.start();
+        });
+    run.execution = fresh;
     run.execution.replay(number == 0 ? List.of() : run.execution.readTurns(pages, 0), watchdog);
+  }
+
+  /** Keeps a defect for a turn step, and asks for one. The function may have left the cache. */
+  private void noteDefect(String id, Execution execution, WorkflowCodeException defect) {
+    Run run = join(id);
+    run.ownership.acquireUninterruptibly(); // A turn in flight may yet be rejected.
+    String fence = execution.validFence();
+    if (fence != null) {
+      keepDefect(new Position(id, fence), defect);
+    }
+    release(run, run.execution != execution);
+
+    if (fence != null) {
+      wake.accept(id, fence);
+    }
+  }
+
+  private synchronized void keepDefect(Position position, WorkflowCodeException defect) {
+    defects.put(position, defect);
+    if (defects.size() > DEFECTS_MAX) {
+      defects.remove(defects.keySet().iterator().next());
+    }
+  }
+
+  private synchronized void throwNotedDefect(Position position) {
+    WorkflowCodeException defect = defects.remove(position);
+    if (defect != null) {
+      throw defect;
+    }
   }
 
   /**
@@ -237,6 +291,9 @@ public final class Host {
 
   private void release(Run run, boolean isValid) {
     assert run.ownership.availablePermits() == 0;
+    if (!isValid && run.execution != null) {
+      run.execution.invalidate();
+    }
     if (isValid && run.execution != null && run.execution.canContinue()) {
       run.confirmedId = run.execution.lastId();
     } else {

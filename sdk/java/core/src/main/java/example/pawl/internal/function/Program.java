@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,9 @@ public final class Program {
 
   /** An Uncaught or a WorkflowCodeException. The function cannot catch or clear it. */
   private volatile @Nullable RuntimeException failure;
+
+  /** Is called by the first other thread that uses the context. */
+  volatile Consumer<WorkflowCodeException> onMisuse = misuse -> {};
 
   private @Nullable WorkflowCodeException swallowed;
   private String evictedAt = "";
@@ -191,8 +195,12 @@ public final class Program {
               + " there, and wait with ctx.all or ctx.first";
       WorkflowCodeException misuse =
           Defects.at(source.isEmpty() ? code().source() : source, message);
+      boolean isFirst = failure == null;
       failure = misuse;
       logDefect("thread", source, message);
+      if (isFirst) {
+        onMisuse.accept(misuse);
+      }
       if (caller != null) { // Its own run must not take the exception for that of a step.
         throw caller.abort(misuse);
       }
