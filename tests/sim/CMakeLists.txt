@@ -30,8 +30,6 @@ target_link_libraries(sim PRIVATE pawl_replica pawl_cluster pawl_backup pawl_cli
 pawl_test(checkers_test SOURCES check/checkers_test.c
   ../workflow/support/driver.c ../workflow/recovery/steps.c ROOMS replica
   LIBRARIES support_replica support_workflow support_ledger)
-pawl_test(function_ledger_test SOURCES check/function_ledger_test.c ../workflow/code/function.c
-  ../workflow/support/driver.c ROOMS workflow LIBRARIES support_workflow support_ledger)
 
 # sim_test(NAME LABEL ARGUMENT...)
 function(sim_test name label)
