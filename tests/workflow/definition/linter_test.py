@@ -56,6 +56,9 @@ def error_rewritten(error):
         error["status"] = 500
     if error.get("type") in STANDARD_ERRORS:
         error["type"] = "https://example.com/" + error["type"]
+    # The schema that follows 1.0.3 allows a URN or a relative URI. A single word stays rejected.
+    if isinstance(error.get("type"), str) and re.fullmatch(r"\S*[/:]\S*", error["type"]):
+        error["type"] = "https://example.com/reference"
 
 
 def duration_rewritten(duration):
