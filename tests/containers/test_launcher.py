@@ -1,19 +1,21 @@
-"""The launcher runs the image. No other pawl is on the path."""
+"""The launcher runs the image with Podman. No other pawl is on the path."""
 import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import signal
 import socket
 import subprocess
-import sys
+import tempfile
 import urllib.error
 import urllib.request
 
 import pytest
 
 import images
+import podman
 from cluster import ROOT, wait_until
 from namespaces import private_network
 from starters import create_project
@@ -44,18 +46,16 @@ pytestmark = [pytest.mark.integration, pytest.mark.slow, pytest.mark.timeout(360
 
 
 class Laptop:
-    def __init__(self, test):
+    def __init__(self, test, variables):
         self.test = test
-        self.bin, self.state, self.folder = (
-            pathlib.Path(test.path(name)) for name in ('bin', 'docker', 'my work'))
-        for folder in (self.bin, self.state, self.folder):
+        self.bin, self.folder = (pathlib.Path(test.path(name)) for name in ('bin', 'my work'))
+        for folder in (self.bin, self.folder):
             folder.mkdir()
 
-        image = images.mount(test, IMAGE)
-        (self.state / 'image.json').write_text(
-            json.dumps({'name': IMAGE, 'root': str(image.root), 'config': image.config}))
-        self.script('docker', f'PYTHONPATH={ROOT}/tests/process/support exec {sys.executable} '
-                              f'{ROOT}/tests/containers/support/mock_docker.py {self.state} "$@"')
+        settings = [f'{name}={value}' for name, value in variables.items()]
+        command = shlex.join(['env', *settings, images.cluster_tool('podman')])
+        self.script('podman', f'exec {command} "$@"')
+        self.script('docker', 'exit 1')  # the launcher would prefer the machine's own
 
         others = [folder for folder in os.environ['PATH'].split(':')
                   if not shutil.which('pawl', path=folder)]
@@ -82,8 +82,11 @@ class Laptop:
         process = self.start('dev', *words, '-o', 'json')
         return process, json.loads(process.stdout.readline())
 
+    def podman(self, *words):
+        return images.run(self.bin / 'podman', *words)
+
     def containers(self):
-        return [entry.name for entry in self.state.iterdir() if entry.is_dir()]
+        return self.podman('ps', '--all', '--quiet').split()
 
     def await_no_container(self):
         wait_until('the removal of all containers', lambda: not self.containers())
@@ -96,8 +99,13 @@ def image():
 
 @pytest.fixture
 def laptop(test, image):
-    with private_network():
-        yield Laptop(test)
+    # Podman cannot remove a container whose runroot has more than 50 characters.
+    with private_network(), tempfile.TemporaryDirectory(prefix='pawl-', dir='/var/tmp') as state:
+        laptop = Laptop(test, podman.configure(pathlib.Path(state)))
+        yield laptop
+
+        # Podman deletes a container's firewall rules in the network in which it is called.
+        laptop.podman('rm', '--all', '--force', '--time=0')
 
 
 def status_of(url, body=None, **headers):
@@ -165,7 +173,7 @@ def test_dev_serves_its_file_only_on_loopback(test, laptop):
     run, token = f'{ready["url"]}/v1/namespaces/default/workflows/order-1', ready['token']
     assert status_of(run, Authorization=f'Bearer {token}') == 200
     assert status_of(ready['loginUrl'], Host='other.example') == 403
-    assert 'order-1' in laptop.shell('docker exec pawl-dev-4780 pawl wf ls').stdout
+    assert 'order-1' in laptop.shell('podman exec pawl-dev-4780 pawl wf ls').stdout
 
     listening = images.run('ss', '-Hltn').splitlines()
     assert sorted(line.split()[3] for line in listening) == ['127.0.0.1:4780', '127.0.0.1:4785']
@@ -178,7 +186,9 @@ def test_dev_avoids_a_port_that_is_taken(laptop):
         assert ready['url'] != 'http://127.0.0.1:4780'
         assert status_of(f'{ready["url"]}/v1/namespaces/default/workflows',
                          Authorization=f'Bearer {ready["token"]}') == 200
-        assert laptop.shell('pawl dev --listen 127.0.0.1:4780').returncode == 125
+
+        ended = laptop.shell('pawl dev --listen 127.0.0.1:4780')
+        assert ended.returncode == 126 and 'address already in use' in ended.stderr, ended
 
 
 @pytest.mark.parametrize('number', [signal.SIGINT, signal.SIGTERM, signal.SIGKILL],
