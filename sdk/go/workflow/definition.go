@@ -43,6 +43,9 @@ func (f Function[Input, Output]) document(namespace, version string) ([]byte, er
 	if version == "" {
 		return nil, fmt.Errorf(`the function %s needs a Version, such as "1.0.0"`, f.Name)
 	}
+	if f.Defaults != "" && f.Defaults != function.SafeDefaults {
+		return nil, fmt.Errorf(`the Defaults of %s must be "safe", not %q`, f.Name, f.Defaults)
+	}
 
 	calls := object{}
 	for _, step := range f.Calls {
@@ -69,7 +72,9 @@ func (f Function[Input, Output]) document(namespace, version string) ([]byte, er
 
 	secrets := append([]string(nil), f.Secrets...)
 	sort.Strings(secrets)
-	settings := compact(object{"cleanUpMs": milliseconds(f.CleanUp), "calls": compact(calls)})
+	settings := compact(object{
+		"defaults": f.Defaults, "cleanUpMs": milliseconds(f.CleanUp), "calls": compact(calls),
+	})
 	return function.Encode(compact(object{
 		"document": object{
 			"dsl": "1.0.3", "namespace": namespace, "name": f.Name, "version": version,

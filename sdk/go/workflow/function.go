@@ -12,6 +12,9 @@ import (
 type Function[Input, Output any] struct {
 	// Name and Version identify the definition. A version never changes its operations.
 	Name, Version string
+	// Defaults is "safe" in every new function. One that is deployed without it needs a new version
+	// for that.
+	Defaults string
 	// Also lists older versions whose runs the same code serves; see [Context.Version].
 	Also []string
 	// Schedule starts the function periodically.
@@ -77,7 +80,7 @@ func (f Function[Input, Output]) Handle(
 	// With the method value f.document, Go 1.19 leaves the receiver on this stack.
 	document := func(namespace, version string) ([]byte, error) { return f.document(namespace, version) }
 	function.Register(worker, &function.Definition{
-		Name: f.Name, Version: f.Version, Also: f.Also, Source: function.Caller(),
+		Name: f.Name, Version: f.Version, Also: f.Also, Defaults: f.Defaults, Source: function.Caller(),
 		Document: document, Body: body, FailOn: f.FailOn,
 	})
 }

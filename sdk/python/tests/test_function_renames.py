@@ -88,7 +88,7 @@ def test_the_items_of_a_set_are_not_mistaken_for_each_other():
     assert named([{"pin": 0}], [{"code": 7}], {Card()}) == "[].code > [].pin"
 
 
-def release(kind, place):
+def release(kind, place, version="1.0.0", **options):
     """The type has only one use, and a received value reaches no operation as a whole."""
     def typed(name):
         return kind if place == name else dict
@@ -104,15 +104,18 @@ def release(kind, place):
         await pawl.signal("end")()
 
     order.__annotations__["input"] = typed("the input")
-    return pawl.function("order", "1.0.0")(order)
+    return pawl.function("order", version, **options)(order)
 
 
-@pytest.mark.parametrize(("place", "kind", "name"), [
+each_place = pytest.mark.parametrize(("place", "kind", "name"), [
     ("the input", After, "amount_cents"),
     ("the result of load", After, "amount_cents"),
     ("the message paid", After, "amount_cents"),
     ("the arguments of reserve", Unrelated, "cents"),
 ])
+
+
+@each_place
 def test_the_worker_and_the_replay_of_open_runs_warn_once(client, caplog, place, kind, name):
     old, new = release(Before, place), release(kind, place)
     with pawl.Worker(workflows=[old], cache_size=0):
@@ -148,3 +151,50 @@ def test_a_field_that_is_only_added_or_only_removed_gets_no_warning(client, plac
 
     assert replay_open_runs(client, version()) == 1
     assert replay_open_runs(client, version(("amount", int, 0), ("amount_cents", int, 0))) == 1
+
+
+def begin(client, function):
+    run = client.start(function, OLD)
+    run.signal("paid", OLD)
+    run.update(ask, None)
+    return run
+
+
+@each_place
+def test_safe_defaults_pause_the_run_until_an_operator_accepts(client, place, kind, name):
+    old, new = (release(each, place, defaults="safe") for each in (Before, kind))
+    with pawl.Worker(workflows=[old]):
+        run = begin(client, old)
+
+    message = rf"renames.py:\d+: order has probably renamed amount to {name} in {place}"
+    with pytest.raises(pawl.WorkflowCodeError, match=message):
+        replay_open_runs(client, new)
+    with pawl.Worker(workflows=[new], cache_size=0):
+        run.signal("ask")
+        with pytest.raises(pawl.PawlError, match=message):
+            run.result()
+
+        run.retry(accept_arguments=True)
+        run.update(ask, None)
+    assert replay_open_runs(client, new) == 1
+
+
+@each_place
+def test_a_senders_extra_member_pauses_no_run_of_unchanged_code(client, place, kind, name):
+    function = release(kind, place, defaults="safe")
+    with pawl.Worker(workflows=[function], cache_size=0):
+        begin(client, function).update(ask, None)
+    assert replay_open_runs(client, function) == 1
+
+
+def test_an_older_version_keeps_its_warning_beside_safe_defaults(client, caplog):
+    old = release(Before, "the input")
+    with pawl.Worker(workflows=[old]):
+        run = begin(client, old)
+
+    new = release(After, "the input", "1.1.0", also=["1.0.0"], defaults="safe")
+    with pytest.warns(RuntimeWarning, match="probably renamed"):
+        assert replay_open_runs(client, new) == 1
+    with pawl.Worker(workflows=[new]):
+        run.update(ask, None)
+    assert "probably renamed" in caplog.text

@@ -5,7 +5,7 @@ import { format } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 
-import { signal, update, Worker, workflow } from '../dist/functions.js';
+import { signal, update, Worker, workflow, type WorkflowOptions } from '../dist/functions.js';
 import { renames } from '../dist/functions/renames.js';
 import { replayOpenRuns, testNamespace } from '../dist/testing.js';
 
@@ -47,24 +47,42 @@ test('a value that the function only passes on still has its old member', () => 
 const ask = update('ask');
 const OLD = { amount: 4900 };
 
-function release(name: string, place: string) {
+function release(name: string, place: string, options: WorkflowOptions = {}, version = '1.0.0') {
   const schemaAt = (each: string) =>
     z.object({ [each === place ? name : 'amount']: z.number().default(0) });
   const paid = signal('paid', { schema: schemaAt('the message paid') });
   const fields = schemaAt('the arguments of reserve');
 
-  return workflow('order', '1.0.0', async (ctx) => {
-    await paid();
-    await ctx.step('reserve', () => null, { input: fields.parse(OLD), fields });
-    ctx.on(ask, () => null);
-    await signal('end')();
-  });
+  return workflow(
+    'order',
+    version,
+    async (ctx) => {
+      await paid();
+      await ctx.step('reserve', () => null, { input: fields.parse(OLD), fields });
+      ctx.on(ask, () => null);
+      await signal('end')();
+    },
+    options,
+  );
 }
 
-test.each([
+type Space = Awaited<ReturnType<typeof testNamespace>>;
+type Release = ReturnType<typeof release>;
+
+async function serve(space: Space, flow: Release) {
+  const worker = new Worker({ ...space, workflows: [flow], cacheSize: 0, logger: console });
+  onTestFinished(() => worker.stop());
+  const serving = vi.waitFor(() => expect(worker.state).toBe('serving'), { timeout: 100_000 });
+  await Promise.race([worker.run(), serving]);
+  return worker;
+}
+
+const PLACES = [
   ['the message paid', 'amountCents'],
   ['the arguments of reserve', 'cents'],
-])('the worker and the replay of open runs warn once of %s', async (place, name) => {
+];
+
+test.each(PLACES)('the worker and the replay of open runs warn once of %s', async (place, name) => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const takeWarnings = () =>
@@ -78,15 +96,8 @@ test.each([
 
   const space = await testNamespace();
   const [old, next] = [release('amount', place), release(name, place)];
-  const serve = async (flow: typeof old) => {
-    const worker = new Worker({ ...space, workflows: [flow], cacheSize: 0, logger: console });
-    onTestFinished(() => worker.stop());
-    const serving = vi.waitFor(() => expect(worker.state).toBe('serving'), { timeout: 100_000 });
-    await Promise.race([worker.run(), serving]);
-    return worker;
-  };
 
-  const first = await serve(old);
+  const first = await serve(space, old);
   const runs = [await space.client.start(old, {}), await space.client.start(old, {})];
   for (const run of runs) {
     await run.signal('paid', OLD);
@@ -99,7 +110,64 @@ test.each([
   expect(await replayOpenRuns(space.client, next)).toBe(2);
   expect(takeWarnings()).toEqual(expected);
 
-  await serve(next);
+  await serve(space, next);
   for (const run of [...runs, ...runs]) await run.update(ask);
   expect(takeWarnings()).toEqual(expected);
+});
+
+const SAFE = { defaults: 'safe' } as const;
+
+/** Returns a run that has passed every place, and has no worker. */
+async function begin(space: Space, flow: Release) {
+  const worker = await serve(space, flow);
+  const run = await space.client.start(flow, { input: OLD });
+  await run.signal('paid', OLD);
+  await run.update(ask);
+  await worker.stop();
+  return run;
+}
+
+test.each(PLACES)('safe defaults pause at %s until an operator accepts', async (place, name) => {
+  const space = await testNamespace();
+  const run = await begin(space, release('amount', place, SAFE));
+
+  const next = release(name, place, SAFE);
+  const message = `order has probably renamed amount to ${name} in ${place}`;
+  await expect(replayOpenRuns(space.client, next)).rejects.toThrow(message);
+  await serve(space, next);
+  await run.signal('ask');
+  await expect(run.result()).rejects.toThrow(message);
+
+  await run.retry({ acceptArguments: true });
+  await run.update(ask);
+  expect(await replayOpenRuns(space.client, next)).toBe(1);
+});
+
+test("a sender's extra member pauses no run of unchanged code", async () => {
+  const fields = z.object({ amountCents: z.number().optional() });
+  const flow = workflow(
+    'order',
+    '1.0.0',
+    async (ctx, input: object) => {
+      await signal('paid', { schema: fields })();
+      await ctx.step('reserve', () => null, { input, fields });
+      ctx.on(ask, () => null);
+      await signal('end')();
+    },
+    SAFE,
+  );
+
+  const space = await testNamespace();
+  await begin(space, flow as Release);
+  expect(await replayOpenRuns(space.client, flow)).toBe(1);
+});
+
+test('an older version only warns beside safe defaults', async () => {
+  const [space, place] = [await testNamespace(), 'the message paid'];
+  const run = await begin(space, release('amount', place));
+
+  const next = release('amountCents', place, { ...SAFE, also: ['1.0.0'] }, '1.1.0');
+  expect(await replayOpenRuns(space.client, next)).toBe(1);
+  await serve(space, next);
+  await run.update(ask);
 });

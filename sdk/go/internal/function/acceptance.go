@@ -17,7 +17,7 @@ const (
 
 // changedOperation is an entry of `changedArguments`.
 type changedOperation struct {
-	Operation int      `json:"operation"`
+	Operation int      `json:"operation,omitempty"`
 	Name      string   `json:"name,omitempty"`
 	Fields    []string `json:"fields,omitempty"`
 	Digest    string   `json:"digest"`
@@ -59,6 +59,10 @@ func (j *journal) checkArguments(now, recorded *Event) error {
 	}
 
 	entry := changedOperation{Operation: now.ID, Name: now.Name, Digest: digestOf(now.ID, changes)}
+	return j.noteChange(entry.withFields(changes), func() error { return j.mismatch(now, recorded) })
+}
+
+func (j *journal) noteChange(entry changedOperation, describe func() error) error {
 	for _, digest := range j.accepted {
 		if digest == entry.Digest {
 			return nil
@@ -66,9 +70,9 @@ func (j *journal) checkArguments(now, recorded *Event) error {
 	}
 
 	if j.changed == nil {
-		j.changed = &changedArguments{first: j.mismatch(now, recorded)}
+		j.changed = &changedArguments{first: describe()}
 	}
-	j.changed.Operations = append(j.changed.Operations, entry.withFields(changes))
+	j.changed.Operations = append(j.changed.Operations, entry)
 	if len(j.changed.Operations) == changedOperationsMax {
 		return j.changed
 	}
@@ -86,4 +90,51 @@ func (entry changedOperation) withFields(changes []*change) changedOperation {
 		entry = longer
 	}
 	return entry
+}
+
+// foundRename is a probable rename that an operator can accept.
+type foundRename struct {
+	entry changedOperation
+	err   error
+}
+
+// entry must keep the formula of its digest, because open runs hold them.
+func (r rename) entry(subject string) changedOperation {
+	sum := sha256.Sum256(marshal([]any{subject, r.prefix, r.lost, r.gained}))
+	bare := changedOperation{Digest: fmt.Sprintf("%.8x", sum)}
+
+	named := changedOperation{Name: subject, Fields: []string{r.prefix + r.lost[0]}, Digest: bare.Digest}
+	if len(marshal(named)) > changedEntryBytesMax {
+		return bare
+	}
+	return named
+}
+
+// knowRename notes a rename as one that needs no further report, and returns whether it is new.
+func (j *journal) knowRename(digest string) (isNew bool) {
+	if j.knownRenames == nil {
+		j.knownRenames = map[string]bool{}
+	}
+	isNew, j.knownRenames[digest] = !j.knownRenames[digest], true
+	return isNew
+}
+
+func (j *journal) takeNewRenames() (taken []foundRename) {
+	for _, each := range j.execution.foundRenames {
+		if j.knowRename(each.entry.Digest) {
+			taken = append(taken, each)
+		}
+	}
+	j.execution.foundRenames = nil
+	return taken
+}
+
+// checkRenames notes the renames of a replay that are not accepted.
+func (j *journal) checkRenames() error {
+	for _, each := range j.takeNewRenames() {
+		if err := j.noteChange(each.entry, func() error { return each.err }); err != nil {
+			return err
+		}
+	}
+	return nil
 }

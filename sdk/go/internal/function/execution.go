@@ -28,6 +28,7 @@ type Execution struct {
 	definition *Definition
 	options    *Options
 	onMisuse   func(*defect) // called by the other goroutine, if it is set
+	behaviour  behaviour
 
 	inputs chan *Event   // closed to discard the execution
 	idle   chan struct{} // has room for one value, so the function never waits for the journal
@@ -44,6 +45,8 @@ type Execution struct {
 	state      json.RawMessage // nil if it has not changed
 	uncaught   uncaught
 	rejections int
+	// foundRenames are those that the journal has yet to take, if a rename pauses the run.
+	foundRenames []foundRename
 
 	operations
 	mailbox

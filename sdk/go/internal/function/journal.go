@@ -38,6 +38,8 @@ type journal struct {
 
 	accepted []string          // the digests of the changed arguments that an operator has accepted
 	changed  *changedArguments // the others, or nil
+
+	knownRenames map[string]bool // by digest
 }
 
 // draft is a turn that is being written.
@@ -47,6 +49,7 @@ type draft struct {
 	signals  []string
 	state    json.RawMessage
 	uncaught uncaught
+	memo     memo
 }
 
 // accept notes that the cluster has accepted the next turn.
@@ -93,6 +96,9 @@ func (j *journal) next(inputs []*Event, isOwn bool) ([]byte, error) {
 		}
 
 		d.addInput(input, isOwn)
+		for _, each := range j.takeNewRenames() {
+			d.memo.ExtraMembers = append(d.memo.ExtraMembers, each.entry.Digest)
+		}
 		d.signals, d.state = e.signalTypes(), e.state
 		j.pack(&d)
 		if j.gainedAt > j.turn {
@@ -179,6 +185,9 @@ func (j *journal) text(d *draft) []byte {
 	}
 	if len(j.unsent) > 0 {
 		text = append(text, `,"more":true`...)
+	}
+	if d.memo.ExtraMembers != nil {
+		text = fmt.Appendf(text, `,"memo":%s`, marshal(d.memo))
 	}
 	if d.uncaught != 0 {
 		text = fmt.Appendf(text, `,"uncaught":%d`, int(d.uncaught))

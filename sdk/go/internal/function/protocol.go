@@ -83,6 +83,13 @@ type Turn struct {
 	Events []*Event
 	More   bool
 	Rules  int
+	Memo   memo
+}
+
+// memo is what the SDK stores with a turn for its own replays.
+type memo struct {
+	// ExtraMembers has the digests of what looked like a rename on arrival, so under the same code.
+	ExtraMembers []string `json:"extraMembers"`
 }
 
 // Failure is the error of an operation whose retries are over.

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 	"time"
 
 	"pawl.example/pawl"
@@ -18,6 +19,7 @@ import (
 type Definition struct {
 	Name, Version string
 	Also          []string
+	Defaults      string
 	Source        string // the line that has registered it
 	Document      func(namespace, version string) ([]byte, error)
 	Body          func(e *Execution, input json.RawMessage) (output any, err error)
@@ -31,6 +33,7 @@ type Registry struct {
 
 	connection pawl.Connection
 	served     map[string]servedVersion // by step type
+	behaviours sync.Map                 // those of the deployed versions in Also, by step type
 }
 
 type servedVersion struct {
@@ -117,19 +120,74 @@ func (r *Registry) Deploy(ctx context.Context, namespace string) error {
 	defer client.Close()
 
 	for _, each := range r.Definitions {
-		text, err := each.Document(namespace, each.Version)
-		if err != nil {
-			return err
-		}
-		existing, err := fetch(ctx, client, each.Name, "/versions/"+url.QueryEscape(each.Version))
-		if err == nil && !isSameData(existing.Definition, text) {
-			_, err = client.Deploy(ctx, text)
-		}
-		if err != nil {
+		if err := deploy(ctx, client, each, namespace); err != nil {
 			return err
 		}
 	}
+	if err := r.ReadBehaviours(ctx, client); err != nil {
+		return err
+	}
 	return r.checkLatest(ctx, client)
+}
+
+const safeOption = `Defaults: "safe"`
+
+func deploy(ctx context.Context, client *pawl.Client, d *Definition, namespace string) error {
+	text, err := d.Document(namespace, d.Version)
+	if err != nil {
+		return err
+	}
+	existing, err := fetch(ctx, client, d.Name, "/versions/"+url.QueryEscape(d.Version))
+	if err != nil || isSameData(existing.Definition, text) {
+		return err
+	}
+
+	_, err = client.Deploy(ctx, text)
+	if failure := (*pawl.Error)(nil); errors.As(err, &failure) {
+		failure.Message += remedyOf(failure, d, existing)
+	}
+	return err
+}
+
+// remedyOf returns what the cluster's rejection of a definition means in Go.
+func remedyOf(failure *pawl.Error, d *Definition, existing deployed) string {
+	switch reason := failure.Reason(); {
+	case reason == "safe-defaults-required":
+		return "; in Go, set " + safeOption + " in the workflow.Function"
+	case reason == "version-exists" && storedDefaults(existing.Definition) != d.Defaults:
+		return "; adding or removing " + safeOption + " needs a new version"
+	case d.Defaults != "" && (failure.Code == "VERSION" || reason == "definition-rejected"):
+		// A release before 0.8.0 knows no such argument, and rejects it like any other mistake.
+		return "; note that " + safeOption + " needs pawl 0.8.0 at cluster version 16"
+	default:
+		return ""
+	}
+}
+
+// ReadBehaviours gives each version in Also the behaviour with which it was deployed.
+func (r *Registry) ReadBehaviours(ctx context.Context, client *pawl.Client) error {
+	for stepType, each := range r.served {
+		if each.version == each.definition.Version {
+			continue
+		}
+
+		found, err := fetch(ctx, client, each.definition.Name, "/versions/"+url.QueryEscape(each.version))
+		if err != nil {
+			return err
+		}
+		if found.Version != "" {
+			r.behaviours.Store(stepType, behaviourOf(storedDefaults(found.Definition)))
+		}
+	}
+	return nil
+}
+
+// behaviourOf returns that of the code, unless ReadBehaviours has found another.
+func (r *Registry) behaviourOf(stepType string) behaviour {
+	if stored, isDeployed := r.behaviours.Load(stepType); isDeployed {
+		return stored.(behaviour)
+	}
+	return behaviourOf(r.served[stepType].definition.Defaults)
 }
 
 // checkLatest warns if a start by name gets a version that this worker does not serve.

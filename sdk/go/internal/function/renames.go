@@ -197,20 +197,24 @@ func Receive[Value any](e *Execution, subject string, data json.RawMessage) (Val
 	return value, err
 }
 
-// CheckReceived looks for renames in a value that a replay has decoded.
+// CheckReceived looks for renames in a decoded value. Outside a replay, a finding is a sender's extra
+// member, which only an incident must exclude.
 func (e *Execution) CheckReceived(subject string, value any, data json.RawMessage) {
-	if e.isReplaying.Load() {
+	if e.isReplaying.Load() || e.behaviour.pausesAtRename {
 		e.noteRenames(renamesInReceived(value, data), e.source, subject)
 	}
 }
 
-// noteRenames lets the replay continue, because a correct release can look like a rename. The same
-// rename usually shows in many runs and operations, and only the first is named.
+// noteRenames names only the first of the many runs and operations that usually show a rename.
 func (e *Execution) noteRenames(found []rename, source, subject string) {
 	for _, each := range found {
 		title := fmt.Sprintf("%s has probably renamed %s to %s", e.definition.Name,
 			strings.Join(each.lost, ", "), strings.Join(each.gained, ", "))
-		if _, isKnown := e.options.warnings.LoadOrStore(title, true); !isKnown {
+		if e.behaviour.pausesAtRename {
+			err := defectAt(source, "%s in %s: %v, and accepting continues the run without that value; "+
+				"restore the field, and retry", title, subject, each)
+			e.foundRenames = append(e.foundRenames, foundRename{each.entry(subject), err})
+		} else if _, isKnown := e.options.warnings.LoadOrStore(title, true); !isKnown {
 			e.options.Logf("pawl: %s: %s: %s in workflow %q: %v; the run continues without that value; "+
 				"keep the old field until its runs have finished", title, source, subject, e.WorkflowID, each)
 		}

@@ -29,12 +29,18 @@ func (j *journal) replay(turns []Turn) error {
 			return errRules
 		}
 
+		for _, digest := range turn.Memo.ExtraMembers {
+			j.knowRename(digest)
+		}
 		for _, event := range turn.Events {
 			replay := j.replayCommand
 			if event.Command == "" {
 				replay = j.replayInput
 			}
 			if err := replay(event); err != nil {
+				return err
+			}
+			if err := j.checkRenames(); err != nil {
 				return err
 			}
 		}

@@ -6,6 +6,7 @@ import { isRecord } from '../values.js';
 import { WorkflowCodeError } from './errors.js';
 import type { Difference } from './fields.js';
 import type { Command, Json } from './protocol.js';
+import type { Rename } from './renames.js';
 
 const OPERATIONS_MAX = 64;
 const FIELDS_MAX = 8;
@@ -27,7 +28,7 @@ function cut(text: string): string {
   return start === text ? text : `${start}...`;
 }
 
-function clauseOf({ path, now, recorded }: Difference): string {
+export function clauseOf({ path, now, recorded }: Difference): string {
   const values = `is now ${cut(canonical(now))}, but was ${cut(canonical(recorded))}`;
   return path && `; the field ${cut(path)} ${values}`;
 }
@@ -38,24 +39,48 @@ export function digestOf({ id }: Command, found: Difference[]): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
+export interface FoundRename {
+  subject: string;
+  fields: string[];
+  digest: string;
+  message: string;
+}
+
+/** Open runs hold these digests, so the formula must not change. */
+export function renameDigest(subject: string, { prefix, lost, gained }: Rename): string {
+  const text = canonical([subject, prefix, lost, gained]);
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
+
 export class Changes {
   readonly #message: string;
   readonly #entries: Json[] = [];
   readonly #paths = new Set<string>();
   #needsSchema = false;
 
-  constructor(message: string, first: Difference) {
-    this.#message = message + clauseOf(first);
+  constructor(message: string) {
+    this.#message = message;
   }
 
   /** Notes a change. Those that one incident cannot hold are left to the next. */
   add({ id, command, name = command }: Command, found: Difference[], digest: string): void {
+    this.#append(
+      { operation: id, name, digest },
+      found.map(({ path }) => path),
+    );
+  }
+
+  addRename({ subject, fields, digest }: FoundRename): void {
+    this.#append({ name: cut(subject), digest }, fields);
+  }
+
+  #append(identity: Json, paths: string[]): void {
     if (this.#entries.length === OPERATIONS_MAX) return;
 
-    const fields = found.slice(0, FIELDS_MAX).flatMap(({ path }) => cut(path) || []);
+    const fields = paths.slice(0, FIELDS_MAX).flatMap((path) => cut(path) || []);
     for (const path of fields) this.#paths.add(path);
 
-    const entry = { operation: id, name, fields, digest };
+    const entry = { ...identity, fields };
     while (fields.length > 0 && Buffer.byteLength(stringify(entry)) > ENTRY_BYTES_MAX) fields.pop();
     this.#entries.push(entry);
   }

@@ -144,7 +144,9 @@ function commit(): void {
 function continueWith(input: unknown, options?: { unwind?: boolean }): Promise<never> {
   const { execution, isHandler, isInShield } = Scope.current('ctx.continueWith');
   if (isHandler) throw new TypeError('call ctx.continueWith from the function, not from a handler');
-  if (isInShield && !options?.unwind) {
+
+  const unwind = options?.unwind ?? execution.behaviour.unwind;
+  if (isInShield && !unwind) {
     // The run would wait for the shield forever. A `throw` would enter the function's error path.
     execution.noteDefect(new TypeError('call ctx.continueWith after ctx.shield, not inside it'));
   }
@@ -157,7 +159,7 @@ function continueWith(input: unknown, options?: { unwind?: boolean }): Promise<n
     );
   }
   const value = isLate ? (input as () => unknown) : () => input;
-  return execution.conclusion.continueWith(value, options?.unwind);
+  return execution.conclusion.continueWith(value, unwind);
 }
 
 /** Gives a function its operations, and values that are the same in every replay. */
@@ -203,8 +205,8 @@ export class Context {
    * waiting signals. A function is called at that point, and returns the input.
    *
    * With `unwind: true`, the result rejects with a `ContinuedError`, and the run waits for the
-   * function's `finally` blocks. With `false`, it never settles. Omitting the option acts as
-   * `false`, with a warning.
+   * function's `finally` blocks. With `false`, it never settles. The default is `true` with
+   * `defaults: 'safe'`, and otherwise `false`, with a warning.
    */
   readonly continueWith = continueWith;
   readonly #execution: Execution;

@@ -7,7 +7,10 @@ import { segment } from '../connection.js';
 import { PawlError } from '../errors.js';
 import { parse } from '../json.js';
 import type { Schemas } from '../types.js';
-import { typeOf } from './workflow.js';
+import { type Behaviour, behaviourOf, storedDefaults } from './behaviour.js';
+import { type AnyFunction, typeOf } from './workflow.js';
+
+const OPTION = "defaults: 'safe'";
 
 interface Deployable {
   readonly name: string;
@@ -19,7 +22,7 @@ export async function fetchDefinition(
   client: BaseClient,
   name: string,
   version: string | undefined,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ): Promise<Schemas['Definition'] | undefined> {
   const path = `definitions/${segment(name)}${version ? `/versions/${segment(version)}` : ''}`;
   try {
@@ -30,16 +33,63 @@ export async function fetchDefinition(
   }
 }
 
+function remedyOf(error: PawlError, isSafe: boolean): string | undefined {
+  if (error.reason === 'safe-defaults-required') {
+    return `in TypeScript, pass { ${OPTION} } to workflow, after the function`;
+  }
+
+  // A release before 0.8.0 knows no such argument, and rejects it like any other mistake.
+  if (isSafe && (error.code === 'VERSION' || error.reason === 'definition-rejected')) {
+    return `note that ${OPTION} needs pawl 0.8.0 at cluster version 16`;
+  }
+  return undefined;
+}
+
 /** Needs the permission `deploy` only if the cluster does not have this definition yet. */
 export async function deploy(
   client: BaseClient,
-  workflow: Deployable,
+  workflow: AnyFunction,
   namespace: string,
   signal: AbortSignal,
 ): Promise<void> {
+  const {
+    name,
+    version,
+    '~function': { defaults },
+  } = workflow;
   const text = workflow.definition(namespace);
-  const deployed = await fetchDefinition(client, workflow.name, workflow.version, signal);
-  if (!isDeepStrictEqual(deployed?.definition, parse(text))) await client.deploy(text, { signal });
+  const deployed = await fetchDefinition(client, name, version, signal);
+  if (isDeepStrictEqual(deployed?.definition, parse(text))) return;
+
+  if (deployed && storedDefaults(deployed.definition) !== defaults) {
+    throw new PawlError(
+      `${name} ${version} is already deployed ${defaults ? 'without' : 'with'} ${OPTION}; ` +
+        'nothing was changed; raise the version',
+      { code: 'EXISTS' },
+    );
+  }
+
+  try {
+    await client.deploy(text, { signal });
+  } catch (error) {
+    const remedy = error instanceof PawlError && remedyOf(error, defaults !== undefined);
+    if (remedy) error.message += `; ${remedy}`;
+    throw error;
+  }
+}
+
+/** Returns the behaviour of a served version. One that is not deployed has that of the code. */
+export async function deployedBehaviour(
+  client: BaseClient,
+  workflow: AnyFunction,
+  version: string,
+  signal?: AbortSignal,
+): Promise<Behaviour> {
+  const isOlder = typeOf(workflow.name, version) !== typeOf(workflow.name, workflow.version);
+  const deployed = isOlder && (await fetchDefinition(client, workflow.name, version, signal));
+  return behaviourOf(
+    deployed ? storedDefaults(deployed.definition) : workflow['~function'].defaults,
+  );
 }
 
 /** Warns if a start by name gets a version that this worker does not serve. */

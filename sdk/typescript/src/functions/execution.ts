@@ -5,6 +5,8 @@ import type { Logger } from '../caller.js';
 import { messageOf, nameOf, type Problem, RejectedError } from '../errors.js';
 import type { Warnings } from '../values.js';
 import type { Schema, WorkerHandler } from '../worker/step.js';
+import { type Behaviour, behaviourOf } from './behaviour.js';
+import { type FoundRename, renameDigest } from './changes.js';
 import { Conclusion } from './conclusion.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
@@ -77,6 +79,9 @@ export class Execution {
   readonly workflow: AnyFunction;
   readonly version: string;
   readonly warnings: Warnings;
+  readonly behaviour: Behaviour;
+  /** The renames that the journal has yet to take, if a rename pauses the run. */
+  readonly foundRenames: FoundRename[] = [];
   readonly mailbox = new Mailbox();
   readonly conclusion = new Conclusion(this);
   readonly unrecorded = new Unrecorded(() => this.#checkConditions());
@@ -114,7 +119,13 @@ export class Execution {
   #isInTurn = false;
   #defect: WorkflowCodeError | undefined;
 
-  constructor(workflow: AnyFunction, version: string, warnings: Warnings) {
+  constructor(
+    workflow: AnyFunction,
+    version: string,
+    warnings: Warnings,
+    behaviour = behaviourOf(workflow['~function'].defaults),
+  ) {
+    this.behaviour = behaviour;
     this.workflow = workflow;
     this.version = version;
     this.warnings = warnings;
@@ -358,15 +369,30 @@ export class Execution {
     if (message && !this.isReplaying) this.warnings.addAlways(`run ${this.runId}`, message);
   }
 
-  /**
-   * A correct release can look like a rename, so the replay continues. The same rename usually shows
-   * in many runs and operations, and only the first is named.
-   */
+  /** Outside a replay, a finding is a sender's extra member, which only an incident must exclude. */
+  get looksForRenames(): boolean {
+    return this.isReplaying || this.behaviour.pausesAtRename === true;
+  }
+
+  /** The same rename usually shows in many runs and operations, and only the first is named. */
   noteRenames(found: Rename[], subject: string, source = this.workflow['~function'].source): void {
     for (const rename of found) {
-      const { lost, gained } = rename;
+      const { prefix, lost, gained } = rename;
+      const title = `${this.workflow.name} has probably renamed ${lost.join(', ')} to ${gained.join(', ')}`;
+      if (this.behaviour.pausesAtRename) {
+        this.foundRenames.push({
+          subject,
+          fields: lost.map((name) => prefix + name),
+          digest: renameDigest(subject, rename),
+          message:
+            `${source}: ${title} in ${subject}: ${describeRename(rename)}, and accepting ` +
+            'continues the run without that value',
+        });
+        continue;
+      }
+
       this.warnings.add(
-        `${this.workflow.name} has probably renamed ${lost.join(', ')} to ${gained.join(', ')}`,
+        title,
         `${source}: ${subject} in workflow ${this.#workflowId}: ${describeRename(rename)}; the run ` +
           'continues without that value; keep the old field until its runs have finished',
       );
@@ -505,7 +531,7 @@ export class Execution {
     if (!receiver.schema) this.conclusion.unchecked = type;
     const result = parsed(receiver.schema, data);
     if ('value' in result) {
-      const fields = this.isReplaying ? fieldsOfValidator(receiver.schema) : undefined;
+      const fields = this.looksForRenames ? fieldsOfValidator(receiver.schema) : undefined;
       if (fields) {
         this.noteRenames(renames(result.value, data, fields, 'received'), `the message ${type}`);
       }

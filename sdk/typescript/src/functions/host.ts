@@ -4,6 +4,7 @@ import { invalid, StepError } from '../errors.js';
 import { Warnings } from '../values.js';
 import { type Ending, failed, unexpected } from '../worker/step.js';
 import type { TurnMarker } from '../worker/watchdog.js';
+import type { Behaviour } from './behaviour.js';
 import { WorkflowCodeError } from './errors.js';
 import { Execution, type Inline } from './execution.js';
 import { Journal, type TurnText } from './journal.js';
@@ -56,6 +57,8 @@ export class FunctionHost {
   marker: TurnMarker | undefined;
   /** Asks for a turn step of a run, unless it has taken a turn since the one with this fence. */
   wake: ((run: string, fence: string, defect: WorkflowCodeError) => void) | undefined;
+  /** That of each version in `also`, by step type, once the worker has read the definitions. */
+  readonly olderBehaviours = new Map<string, Behaviour>();
   readonly #functions = new Map<string, [AnyFunction, version: string]>();
   readonly #cacheSize: number;
   readonly #logger: Logger;
@@ -303,7 +306,8 @@ export class FunctionHost {
     if (journal?.turn === turn && journal.fence !== (fence ?? journal.fence)) journal = undefined;
     if (!journal) {
       const [workflow, version] = this.#functions.get(assigned.type) as [AnyFunction, string];
-      journal = new Journal(new Execution(workflow, version, this.#warnings));
+      const behaviour = this.olderBehaviours.get(assigned.type);
+      journal = new Journal(new Execution(workflow, version, this.#warnings, behaviour));
       journal.execution.onDefect = this.#noteDefect.bind(this, assigned.run, journal);
       journal.execution.served = this.#served;
       journal.execution.logger = this.#logger;

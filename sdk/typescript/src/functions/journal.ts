@@ -1,7 +1,7 @@
 /** Turns an execution's inputs and commands into turns, and replays recorded turns. */
 import { stringify } from '../json.js';
 import { isCompatible } from '../values.js';
-import { Changes, digestOf } from './changes.js';
+import { Changes, clauseOf, digestOf, type FoundRename } from './changes.js';
 import { Uncaught } from './conclusion.js';
 import { WorkflowCodeError } from './errors.js';
 import type { Execution } from './execution.js';
@@ -106,6 +106,8 @@ export class Journal {
   #signals: string | undefined = '[]';
   #state: string | undefined;
   #changes: Changes | undefined;
+  /** The digests of the renames that need no further report. */
+  readonly #knownRenames = new Set<string>();
 
   constructor(execution: Execution) {
     this.execution = execution;
@@ -147,7 +149,7 @@ export class Journal {
 
   async #repeat(turns: readonly Turn[], accepted: string[]): Promise<void> {
     this.execution.isReplaying = true;
-    for (const { number, fence, events, more, rules = 1 } of turns) {
+    for (const { number, fence, events, more, memo, rules = 1 } of turns) {
       if (number !== this.turn + 1) {
         throw new WorkflowCodeError(`the history is missing turn ${this.turn + 1}`);
       }
@@ -156,8 +158,9 @@ export class Journal {
       }
       if (number === 1) this.execution.rules = rules;
 
+      for (const digest of memo?.extraMembers ?? []) this.#knownRenames.add(digest);
       for (const event of events) {
-        if (isInput(event)) await this.#replayInput(event);
+        if (isInput(event)) await this.#replayInput(event, accepted);
         else this.#match(event, accepted);
       }
       if (!more && this.hasUnsent) throw this.#mismatch(this.#commands[this.#sent], undefined);
@@ -239,11 +242,13 @@ export class Journal {
   /** Moves commands into a turn while it has room. The first command always fits. */
   #send(events: string[], room: { commands: number; bytes: number }): void {
     while (this.hasUnsent && room.commands > 0) {
-      const text = stringify(this.#commands[this.#sent]);
+      const command = this.#commands[this.#sent] as Command;
+      const text = stringify(command);
       room.bytes -= Buffer.byteLength(text);
       if (room.bytes < 0 && room.commands < COMMANDS_MAX) return;
       room.commands--;
       events.push(text);
+      this.#checkFields(command, command); // The function can pass on a sender's extra member.
       this.#shift();
     }
   }
@@ -286,11 +291,15 @@ export class Journal {
     if (this.hasUnsent) text += ',"more":true';
     if (uncaught !== undefined) text += `,"uncaught":${uncaught}`;
 
+    // What looks like a rename on arrival is recorded, so that unchanged code replays it.
+    const extraMembers = this.#takeNewRenames().map(({ digest }) => digest);
+    if (extraMembers.length > 0) text += `,"memo":${JSON.stringify({ extraMembers })}`;
+
     [this.#signals, this.#state] = [signals, state];
     return `${text}}`;
   }
 
-  async #replayInput(input: Input): Promise<void> {
+  async #replayInput(input: Input, accepted: string[]): Promise<void> {
     if (this.hasUnsent && !this.#overtakes(input)) {
       throw this.#mismatch(this.#commands[this.#sent], undefined);
     }
@@ -308,22 +317,41 @@ export class Journal {
         `the function no longer catches the error of operation ${error.id}`,
       );
     }
+    this.#reportRenames(accepted);
+  }
+
+  #checkFields(now: Command, recorded: Command): void {
+    const fields = this.execution.operations.get(now.id ?? 0)?.options.fields;
+    if (!fields || !this.execution.looksForRenames) return;
+
+    const renamed = renames(now.arguments, recorded.arguments, fields, 'passed');
+    this.execution.noteRenames(renamed, `the arguments of ${now.name ?? now.command}`, now.source);
+  }
+
+  #takeNewRenames(): FoundRename[] {
+    const taken: FoundRename[] = [];
+    for (const each of this.execution.foundRenames.splice(0)) {
+      if (!this.#knownRenames.has(each.digest)) taken.push(each);
+      this.#knownRenames.add(each.digest);
+    }
+    return taken;
+  }
+
+  #reportRenames(accepted: string[]): void {
+    for (const each of this.#takeNewRenames()) {
+      if (accepted.includes(each.digest)) continue;
+      (this.#changes ??= new Changes(each.message)).addRename(each);
+    }
   }
 
   #match(recorded: Command, accepted: string[]): void {
     const now = this.#shift();
     if (!now || !isSameCommand(now, recorded)) throw this.#mismatch(now, recorded);
 
-    const fields = this.execution.operations.get(now.id ?? 0)?.options.fields;
-    if (fields) {
-      const renamed = renames(now.arguments, recorded.arguments, fields, 'passed');
-      this.execution.noteRenames(
-        renamed,
-        `the arguments of ${now.name ?? now.command}`,
-        now.source,
-      );
-    }
+    this.#checkFields(now, recorded);
+    this.#reportRenames(accepted);
 
+    const fields = this.execution.operations.get(now.id ?? 0)?.options.fields;
     const found = changesOf(now, recorded, fields);
     if (!found[0]) return;
 
@@ -331,7 +359,7 @@ export class Journal {
     if (accepted.includes(digest)) return;
 
     const message = this.#located(now.source ?? recorded.source, contrast(now, recorded));
-    (this.#changes ??= new Changes(message, found[0])).add(now, found, digest);
+    (this.#changes ??= new Changes(message + clauseOf(found[0]))).add(now, found, digest);
     if (!fields) this.#changes.noteUntyped(now, found);
   }
 

@@ -5,6 +5,8 @@ import type { AnyWorkflow } from '../frozen/declarations.js';
 import { replay as replayWithUses } from '../frozen/testing.js';
 import type { Schemas } from '../types.js';
 import { Warnings } from '../values.js';
+import type { Behaviour } from './behaviour.js';
+import { deployedBehaviour } from './deployment.js';
 import { WorkflowCodeError } from './errors.js';
 import { Execution } from './execution.js';
 import { Journal } from './journal.js';
@@ -66,6 +68,7 @@ export async function replayOpenRuns(
   const warnings = new Warnings(console);
   let count = 0;
   for (const name of new Set(functions.map((each) => each.name))) {
+    const behaviours = new Map<string, Behaviour>();
     const query = `definition = ${JSON.stringify(name)} and status in (running, waiting, paused)`;
     for await (const { workflowId, run, version } of client.search(query)) {
       const workflow = functions.find((each) => serves(each, typeOf(name, version)));
@@ -79,9 +82,14 @@ export async function replayOpenRuns(
       const recording = await recordingOf(client, workflowId, run);
       if (!recording) continue;
 
+      if ('~function' in workflow && !behaviours.has(version)) {
+        behaviours.set(version, await deployedBehaviour(client, workflow, version));
+      }
+
+      const behaviour = behaviours.get(version);
       const replay =
         '~function' in workflow
-          ? replayTurns(new Execution(workflow, version, warnings), recording)
+          ? replayTurns(new Execution(workflow, version, warnings, behaviour), recording)
           : replayWithUses(workflow, recording.history);
       await replay.catch((cause: Error) => {
         throw new WorkflowCodeError(`workflow ${workflowId}: ${cause.message}`, { cause });

@@ -20,6 +20,8 @@ export type Schedule<Input> = ({ cron: string; timeZone?: string } | { everyMs: 
 type ErrorClass = abstract new (...parameters: never[]) => Error;
 
 export interface WorkflowOptions<Input = unknown> {
+  /** Set it in every function. One that is deployed without it needs a new version for that. */
+  defaults?: 'safe';
   /** Older versions whose runs the function also serves. */
   also?: readonly string[];
   schedule?: Schedule<Input>;
@@ -36,6 +38,7 @@ export interface WorkflowOptions<Input = unknown> {
 interface Internals {
   readonly body: (ctx: Context, input: never) => PromiseLike<unknown>;
   readonly versions: readonly string[];
+  readonly defaults: 'safe' | undefined;
   readonly failOn: readonly ErrorClass[];
   readonly calls: readonly AnyStep[];
   readonly source: string;
@@ -77,7 +80,7 @@ function callOf({ type, '~step': { options } }: AnyStep): Json {
 }
 
 function generate(document: Json, options: WorkflowOptions): Json {
-  const { schedule, calls = [], secrets = [], cleanUpMs } = options;
+  const { schedule, calls = [], secrets = [], cleanUpMs, defaults } = options;
   const { cron, timeZone, everyMs } = (schedule ?? {}) as Json & { everyMs?: number };
   const details = schedule && {
     timeZone,
@@ -86,7 +89,11 @@ function generate(document: Json, options: WorkflowOptions): Json {
     input: checked('the input of the schedule', schedule.input) ?? undefined,
   };
   const named = calls.map((each): [string, Json] => [each['~step'].name, callOf(each)]);
-  const settings = { cleanUpMs, calls: named.length > 0 ? Object.fromEntries(named) : undefined };
+  const settings = {
+    defaults,
+    cleanUpMs,
+    calls: named.length > 0 ? Object.fromEntries(named) : undefined,
+  };
   const unlessEmpty = (members: Json | undefined): Json | undefined =>
     Object.values(members ?? {}).some((value) => value !== undefined) ? members : undefined;
 
@@ -143,7 +150,11 @@ export function workflow<Input, Output>(
         "only the deprecated workflow of 'pawl-sdk' takes uses",
     );
   }
-  const { also = [], failOn = [], calls = [] } = options;
+  const { also = [], failOn = [], calls = [], defaults } = options;
+  if (defaults !== undefined && defaults !== 'safe') {
+    throw invalid(`defaults of ${name} must be 'safe', not ${stringify(defaults)}`);
+  }
+
   const names = new Set(calls.map((each) => each?.['~step']?.name));
   if (names.size < calls.length || names.has(undefined as never)) {
     throw invalid(`the calls of ${name} must be declared steps with different names`);
@@ -152,6 +163,7 @@ export function workflow<Input, Output>(
   return new WorkflowFunction(name, version, options, {
     body: body as Internals['body'],
     versions: [version, ...also],
+    defaults,
     failOn,
     calls,
     source: callerOf(workflow),

@@ -7,7 +7,7 @@ import type { AnyWorkflow } from '../frozen/declarations.js';
 import { Host } from '../frozen/host.js';
 import { resolveConnection } from '../connection.js';
 import { invalid, PawlError } from '../errors.js';
-import { checkLatest, deploy } from '../functions/deployment.js';
+import { checkLatest, deploy, deployedBehaviour } from '../functions/deployment.js';
 import { FunctionHost } from '../functions/host.js';
 import {
   type AnyStep,
@@ -15,7 +15,7 @@ import {
   withCheckedResult,
   withHandlers,
 } from '../functions/steps.js';
-import type { AnyFunction } from '../functions/workflow.js';
+import { type AnyFunction, typeOf } from '../functions/workflow.js';
 import { Client } from '../node/client.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
@@ -270,6 +270,13 @@ export class Worker {
     const client = new Client(this.#options);
     try {
       for (const each of this.#functions) await deploy(client, each, namespace, signal);
+      for (const each of this.#functions) {
+        for (const version of each['~function'].versions.slice(1)) {
+          const behaviour = await deployedBehaviour(client, each, version, signal);
+          this.#functionHost.olderBehaviours.set(typeOf(each.name, version), behaviour);
+        }
+      }
+
       await this.#host.deploy(namespace, isServed, signal);
       for (const each of new Map(this.#functions.map((each) => [each.name, each])).values()) {
         await checkLatest(client, each, isServed, this.#options.logger ?? console, signal);

@@ -7,6 +7,7 @@ from typing import Any
 
 from pawl._declared.operations import Json, WorkflowCodeError
 from pawl._values.differences import ABSENT, Difference
+from pawl._values.renames import Rename
 
 _OPERATIONS_MAX = 64
 _FIELDS_MAX = 8
@@ -32,6 +33,12 @@ def _shown(value: Any) -> str:
     return "absent" if value is ABSENT else _cut(json.dumps(value, ensure_ascii=False))
 
 
+def rename_digest(subject: str, rename: Rename) -> str:
+    """Open runs hold these digests, so the formula must not change."""
+    text = json.dumps([subject, rename.prefix, rename.lost, rename.gained])
+    return hashlib.sha256(text.encode()).hexdigest()[:16]
+
+
 class Changes:
     """`accepted` has the digests of the changes that an operator has accepted for this run."""
 
@@ -53,10 +60,21 @@ class Changes:
             field = f"; the field {_cut(path)} is now {_shown(now)}, but was {_shown(recorded)}"
             self._message = message + field if path else message
 
-        paths = [_cut(each.path) for each in found[:_FIELDS_MAX] if each.path]
+        self._append({"operation": command["id"], "name": command["name"], "digest": digest},
+                     [each.path for each in found])
+
+    def add_rename(self, subject: str, rename: Rename, message: str) -> None:
+        digest = rename_digest(subject, rename)
+        if digest in self._accepted or len(self._entries) == _OPERATIONS_MAX:
+            return
+
+        self._message = self._message or message
+        self._append({"name": _cut(subject), "digest": digest},
+                     [rename.prefix + name for name in rename.lost])
+
+    def _append(self, entry: Json, fields: Sequence[str]) -> None:
+        paths = entry["fields"] = [_cut(path) for path in fields[:_FIELDS_MAX] if path]
         self._paths |= dict.fromkeys(paths)
-        entry = {"operation": command["id"], "name": command["name"], "fields": paths,
-                 "digest": digest}
         while paths and len(json.dumps(entry)) > _ENTRY_BYTES_MAX:
             paths.pop()
 

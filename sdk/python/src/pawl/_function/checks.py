@@ -11,7 +11,7 @@ from pawl._declared.operations import Operation
 from pawl._function.inline import Inline
 from pawl._function.losers import Work
 from pawl._logs import log
-from pawl._values.losses import certain_losses
+from pawl._values.losses import SECRET_REMEDY, certain_losses, masked_secrets
 
 _SHOWN_OPERATIONS_MAX = 10
 
@@ -34,6 +34,15 @@ def check_losses(operation: Operation[Any]) -> None:
     has_handler = isinstance(declaration, Inline) or getattr(declaration, "handler", None)
     if has_handler and (loss := _certain_loss(declaration._result_type)):
         raise ValueError(f"{operation.name} has not run, because in its result, {loss}")
+
+
+def check_secrets(operation: Operation[Any]) -> None:
+    """Raise ValueError if an operation would receive asterisks in place of a secret."""
+    if isinstance(operation.declaration, Inline):  # A closure receives the value itself.
+        return
+    if path := next(masked_secrets(operation.value, operation.arguments, "value"), None):
+        raise ValueError(f"{operation.name} has not run, because it would receive asterisks for "
+                         f"the secret {path}; {SECRET_REMEDY}")
 
 
 def _has_effect(operation: Operation[Any]) -> bool:

@@ -54,6 +54,7 @@ class Function(Definition[Input, Output]):
         version: str, also: Sequence[str], schedule: Schedule | None,
         fail_on: Sequence[type[Exception]], calls: Sequence[DeclaredStep[Any, Any]],
         secrets: Sequence[str], clean_up: Duration | None,
+        defaults: Literal["safe"] | None = None,
     ) -> None:
         super().__init__(name)
         signature, inner = inspect.signature(function), inspect.unwrap(function)
@@ -61,6 +62,8 @@ class Function(Definition[Input, Output]):
             raise TypeError(f"the function {name!r} must be an `async def` of (ctx, input)")
         if isinstance(also, str) or isinstance(secrets, str):
             raise TypeError(f"also and secrets of the function {name!r} must be lists")
+        if defaults not in (None, "safe"):
+            raise ValueError(f'defaults of the function {name!r} must be "safe", not {defaults!r}')
 
         self.version = self._start_version = version
         self.function = function
@@ -70,6 +73,7 @@ class Function(Definition[Input, Output]):
         self._calls = {step.name: step for step in calls}
         self._secrets = sorted(secrets)
         self._clean_up = clean_up
+        self._defaults = defaults
         self._source = source_line(inner.__code__.co_filename, inner.__code__.co_firstlineno)
         if len(self._calls) < len(calls):
             raise ValueError(f"two calls of {name!r} have the same name; pass name= to one")
@@ -86,7 +90,7 @@ class Function(Definition[Input, Output]):
         for call in calls.values():
             call.pop("timeout", None)  # Each command has its own.
         clean_up_ms = None if self._clean_up is None else milliseconds(self._clean_up)
-        arguments = given(calls=calls or None, cleanUpMs=clean_up_ms)
+        arguments = given(calls=calls or None, cleanUpMs=clean_up_ms, defaults=self._defaults)
 
         settings: Json = {"defaults": "safe"}
         timing = None
@@ -118,8 +122,11 @@ def function(
     name: str, version: str, *, also: Sequence[str] = (), schedule: Schedule | None = None,
     fail_on: Sequence[type[Exception]] = (), calls: Sequence[DeclaredStep[Any, Any]] = (),
     secrets: Sequence[str] = (), clean_up: Duration | None = None,
+    defaults: Literal["safe"] | None = None,
 ) -> _Decorator:
     """Declare an `async def` function as a workflow.
+
+    Pass `defaults="safe"`. A function that is deployed without it needs a new version for that.
 
     The function also serves the runs of the older versions in `also`. The exceptions in `fail_on`
     fail the run, as StepError does; any other pauses it with an incident. `calls` lists the steps
@@ -129,5 +136,5 @@ def function(
     """
     return functools.partial(
         Function, name=name, version=version, also=also, schedule=schedule, fail_on=fail_on,
-        calls=calls, secrets=secrets, clean_up=clean_up,
+        calls=calls, secrets=secrets, clean_up=clean_up, defaults=defaults,
     )

@@ -6,8 +6,9 @@ from collections.abc import Callable, Container, Iterable, Sequence
 from typing import Any, NamedTuple
 
 from pawl._declared.delivery import Warnings
-from pawl._declared.operations import Json, WorkflowCodeError
-from pawl._function.changes import Changes
+from pawl._declared.operations import Json, WorkflowCodeError, given
+from pawl._function.behaviour import Behaviour, behaviour_of
+from pawl._function.changes import Changes, rename_digest
 from pawl._function.commands import shown
 from pawl._function.declaration import Function
 from pawl._function.errors import Uncaught, defect
@@ -38,6 +39,7 @@ class Execution:
     def __init__(
         self, function: Function[Any, Any], version: str, warnings: Warnings,
         check_served: Callable[[Any], None] = lambda _step: None,
+        behaviour: Behaviour | None = None,
     ) -> None:
         self.number = 0
         self.fence = ""
@@ -47,7 +49,9 @@ class Execution:
         self._name = function.name
         self._source = function._source
         self._warnings = warnings
-        self._program = Program(function, version, warnings, check_served)
+        self._program = Program(function, version, warnings, check_served,
+                                behaviour or behaviour_of(function._defaults))
+        self._known_renames: set[str] = set()  # the digests that need no further report
         self._operations = self._program.operations
         self.unrecorded = self._program.loop.unrecorded
         self._recorded: Json = {}  # `signals` and `state`, as it has sent them
@@ -102,12 +106,14 @@ class Execution:
             if not self._program.accepts(input):
                 continue
             before = self._members() if input["input"] == "error" else {}
+            _, subject = self._place_of(input)
             try:
                 has_gained = self._deliver(input, turn.number)
             except Uncaught as uncaught:
                 self.is_usable, members = False, before | {"uncaught": uncaught.id}
                 break
             turn.events.append({key: input[key] for key in _NAMES_OF_INPUT if key in input})
+            self._note_extra_members(turn, subject)
             self._add_commands(turn)
             if has_gained:
                 break
@@ -124,8 +130,9 @@ class Execution:
     def _close_turn(self, turn: "_Turn", members: Json | None, fence: str) -> Json:
         if members is None:
             members = self._members() | ({"more": True} if self._operations.outbox else {})
-        if defaults := self._program.defaults.take_unrecorded():
-            members["memo"] = {"defaults": defaults}
+        if memo := given(defaults=self._program.defaults.take_unrecorded() or None,
+                         extraMembers=turn.extra_members or None):
+            members["memo"] = memo
         if turn.number == 1 and self._program.rules > Rules.FIRST:
             members["rules"] = int(self._program.rules)
         if "oversizedState" in members:
@@ -203,11 +210,12 @@ class Execution:
             self._took_last_turn = False
             if self.number == 1:
                 self._follow_rules(turn.get("rules", Rules.FIRST))
+            self._known_renames.update((turn.get("memo") or {}).get("extraMembers", ()))
             for event in turn["events"]:
                 if "command" in event:
                     self._repeat_command(event, changes)
                 else:
-                    self._repeat_input(event)
+                    self._repeat_input(event, changes)
             if not turn.get("more"):
                 self._check_sent()
             self._recorded = {}
@@ -219,49 +227,62 @@ class Execution:
                                     "SDK does not know; upgrade the SDK, and retry")
         self._program.rules = Rules(rules)
 
-    def _repeat_input(self, input: Json) -> None:
+    def _repeat_input(self, input: Json, changes: Changes) -> None:
         if not self._discards_commands(input):
             self._check_sent()
         if not self._program.accepts(input):
             subject = input.get("type") or f"operation {input.get('id')}"
             raise self._mismatch(None, f"no longer waits for {subject}")
 
-        place = self._place_of(input)
+        source, subject = self._place_of(input)
         try:
             self._deliver(input, self.number)
         except Uncaught as uncaught:
             message = f"no longer catches the error of operation {uncaught.id}"
             raise self._mismatch(None, message) from None
 
-        self._note_renames(self._program.renames, place)
+        self._note_renames(self._program.renames, source, subject, changes)
         self._program.renames.clear()
 
-    def _place_of(self, input: Json) -> str:
+    def _place_of(self, input: Json) -> tuple[str, str]:
+        """Return the source line that reads an input, and a name for the input."""
         entry = self._operations.open.get(input.get("id", 0))
         if entry and entry.operation:
-            return f"{entry.operation.source}: the result of {entry.operation.name}"
+            return entry.operation.source, f"the result of {entry.operation.name}"
         subject = f"the message {input['type']}" if input["input"] == "signal" else "the input"
-        return f"{self._source}: {subject}"
+        return self._source, subject
 
-    def _note_renames(self, found: Iterable[Rename], place: str) -> None:
-        """A correct release can look like a rename, so the replay continues.
+    def _note_extra_members(self, turn: "_Turn", subject: str) -> None:
+        """Record what looks like a rename on arrival, so that unchanged code replays it."""
+        for rename in self._program.renames:
+            if (digest := rename_digest(subject, rename)) not in self._known_renames:
+                self._known_renames.add(digest)
+                turn.extra_members.append(digest)
+        self._program.renames.clear()
 
-        The same rename usually shows in many runs and operations, and only the first is named.
-        """
+    def _note_renames(
+        self, found: Iterable[Rename], source: str, subject: str, changes: Changes
+    ) -> None:
+        """The same rename usually shows in many operations, and only the first is named."""
         for rename in found:
             lost, gained = ", ".join(rename.lost), ", ".join(rename.gained)
-            self._warnings.add(
-                f"{self._name} has probably renamed {lost} to {gained}",
-                f"{place} in workflow {self._workflow_id!r}: {rename}; the run continues without "
-                "that value; keep the old field until its runs have finished",
-            )
+            title = f"{self._name} has probably renamed {lost} to {gained}"
+            if not self._program.behaviour.pauses_at_rename:
+                self._warnings.add(
+                    title, f"{source}: {subject} in workflow {self._workflow_id!r}: {rename}; the "
+                    "run continues without that value; keep the old field until its runs have "
+                    "finished")
+            elif (digest := rename_digest(subject, rename)) not in self._known_renames:
+                self._known_renames.add(digest)
+                changes.add_rename(subject, rename, f"{source}: {title} in {subject}: {rename}, "
+                                   "and accepting continues the run without that value")
 
     def _repeat_command(self, recorded: Json, changes: Changes) -> None:
         issued = self._operations.outbox.popleft() if self._operations.outbox else None
         found = issued.compare(recorded, self._program.rules) if issued else None
         if issued and found is not None and "arguments" in issued.members:
-            place = f"{issued.members['source']}: the arguments of {issued.members['name']}"
-            self._note_renames(issued.renames(recorded), place)
+            subject = f"the arguments of {issued.members['name']}"
+            self._note_renames(issued.renames(recorded), issued.members["source"], subject, changes)
         if found == []:
             return
 
@@ -291,6 +312,7 @@ class _Turn:
         self.number = number
         self.previous = previous
         self.events: list[Json] = []
+        self.extra_members: list[str] = []
         self.is_full = False
         self._commands: list[Json] = []
         self._size = 0

@@ -24,7 +24,8 @@ from pawl._declared.operations import (
 )
 from pawl._errors import Rejected, StepError
 from pawl._function.asyncio_support import Shieldable
-from pawl._function.checks import Checks, check_losses
+from pawl._function.behaviour import Behaviour
+from pawl._function.checks import Checks, check_losses, check_secrets
 from pawl._function.commands import describe
 from pawl._function.context import Context
 from pawl._function.declaration import Function
@@ -78,13 +79,14 @@ class Program:
 
     def __init__(
         self, function: Function[Any, Any], version: str, warnings: Warnings,
-        check_served: Callable[[Any], None],
+        check_served: Callable[[Any], None], behaviour: Behaviour,
     ) -> None:
         self.rules = Rules.FIRST
+        self.behaviour = behaviour
         self.checks = Checks(function.name, warnings, check_served)
         self.operations = Operations()
         self.defaults = Defaults()
-        self.renames: list[Rename] = []  # in the values of the input that is being replayed
+        self.renames: list[Rename] = []  # in the values of the current input
         self.exposed: Callable[[], object] | None = None
         self.is_replaying = False
         self.is_finished = False
@@ -507,6 +509,8 @@ class Program:
             if operation.declaration and not self.is_replaying:
                 if self.rules >= Rules.SECOND:
                     check_losses(operation)
+                if self.behaviour.rejects_masked_secrets:
+                    check_secrets(operation)
                 self.checks.check_declaration(operation)
                 if operation.target not in (Any, object):
                     self._sent(operation.value, operation.target, f"the input of {operation.name}")
@@ -664,7 +668,7 @@ class Program:
             return value
         read = functools.partial(convert, target=target, path="value")
         result = self.defaults.read(value, read, self._place)
-        if self.is_replaying:
+        if self.is_replaying or self.behaviour.pauses_at_rename:
             self.renames += renames(None, value, Origin(result, target))
         is_sorted = self.rules >= Rules.SECOND and has_sets(target)
         return with_sorted_sets(result) if is_sorted else result

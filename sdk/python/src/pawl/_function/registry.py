@@ -1,7 +1,6 @@
 """The functions and declared steps that a worker serves, and their deployment."""
 
 import functools
-import json
 import types
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -9,9 +8,10 @@ from typing import Any
 from pawl._client import Client
 from pawl._declared.declarations import DeclaredStep, check_supported
 from pawl._declared.delivery import Warnings, delivered
-from pawl._declared.versions import check_latest, fetch
-from pawl._errors import PawlError
+from pawl._declared.versions import check_latest
+from pawl._function.behaviour import Behaviour
 from pawl._function.declaration import Function
+from pawl._function.deployment import deploy, deployed_behaviour
 from pawl._function.execution import Execution
 from pawl._handlers import Handler
 from pawl._logs import log
@@ -29,6 +29,7 @@ class Registry:
         self.warnings = warnings or Warnings(functools.partial(log.warning, "%s"))
         self.functions: dict[str, tuple[Function[Any, Any], str]] = {}
         """The function and its version for each step type."""
+        self._behaviours: dict[str, Behaviour] = {}  # by step type
         self._handlers = handlers
         for step in steps:
             if not isinstance(step, DeclaredStep) or not (step.handler or step._compensation):
@@ -70,7 +71,8 @@ class Registry:
         return delivered(result, declared._result_type, subject, self.warnings)
 
     def execution(self, type: str) -> Execution:
-        return Execution(*self.functions[type], self.warnings, self._check_served)
+        return Execution(*self.functions[type], self.warnings, self._check_served,
+                         self._behaviours.get(type))
 
     def _check_served(self, step: object) -> None:
         if not isinstance(step, DeclaredStep):
@@ -89,16 +91,8 @@ class Registry:
             return
         with connect() as client:
             for function in self.own_functions():
-                name, version = function.name, function.version
-                text = function.definition(client.namespace)
-                deployed = fetch(client, name, version)
-                if deployed is None:
-                    client.deploy(text)
-                elif deployed["definition"] != json.loads(text):
-                    raise PawlError(
-                        f"{name} {version} is already deployed with another schedule, other calls "
-                        "or as another kind of workflow; nothing was changed; raise the version",
-                        code="CONFLICT",
-                    )
+                deploy(client, function)
+            for type, (function, version) in self.functions.items():
+                self._behaviours[type] = deployed_behaviour(client, function, version)
             for function in {each.name: each for each in self.own_functions()}.values():
                 check_latest(client, function.name, function.version, self.functions)

@@ -10,7 +10,9 @@ from pawl._code.testing import replay as replay_with_uses
 from pawl._code.workflow import WorkflowFunction
 from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Json, WorkflowCodeError
+from pawl._function.behaviour import Behaviour
 from pawl._function.declaration import Function
+from pawl._function.deployment import deployed_behaviour
 from pawl._function.execution import Execution
 from pawl._function.testing import runtime_warnings
 
@@ -25,15 +27,16 @@ def turns_of(history: Iterable[Mapping[str, Any]]) -> list[Json]:
 
 def replay_turns(
     function: Function[Any, Any], version: str, turns: Sequence[Json], accepted: Sequence[str] = (),
-    warnings: Warnings | None = None,
+    warnings: Warnings | None = None, behaviour: Behaviour | None = None,
 ) -> None:
-    execution = Execution(function, version, warnings or runtime_warnings())
+    execution = Execution(function, version, warnings or runtime_warnings(), behaviour=behaviour)
     with contextlib.closing(execution):
         execution.replay(turns, accepted)
 
 
 def _replay_run(
-    client: Client, function: _AnyFunction, found: Mapping[str, Any], warnings: Warnings
+    client: Client, function: _AnyFunction, found: Mapping[str, Any], warnings: Warnings,
+    behaviours: dict[str, Behaviour],
 ) -> None:
     handle = client.workflow(found["workflowId"], run=found["run"])
     history = handle.history()
@@ -48,7 +51,11 @@ def _replay_run(
     turns = turns_of(history)
     shown: Mapping[str, Any] = handle.show() if turns else {}
     accepted = shown.get("acceptedArguments", ())
-    return replay_turns(function, found["version"], turns, accepted, warnings)
+
+    version = found["version"]
+    if version not in behaviours:
+        behaviours[version] = deployed_behaviour(client, function, version)
+    return replay_turns(function, version, turns, accepted, warnings, behaviours[version])
 
 
 def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
@@ -63,6 +70,7 @@ def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
 
     count, problems, warnings = 0, [], runtime_warnings()
     for name in dict.fromkeys(each.name for each in functions):
+        behaviours: dict[str, Behaviour] = {}  # by version
         for found in client.search(_OPEN_RUNS.format(json.dumps(name))):
             count += 1
             version = found["version"]
@@ -70,7 +78,7 @@ def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
                 if not (function := served.get((name, version.partition("+")[0]))):
                     raise WorkflowCodeError(f"no function serves {name} {version}; list that "
                                             "version in also=, or keep its function")
-                _replay_run(client, function, found, warnings)
+                _replay_run(client, function, found, warnings, behaviours)
             except WorkflowCodeError as error:
                 problems.append(f"workflow {found['workflowId']!r}: {error}")
 

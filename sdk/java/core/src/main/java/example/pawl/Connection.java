@@ -1,6 +1,8 @@
 package example.pawl;
 
+import example.pawl.internal.Defaults;
 import example.pawl.internal.Json;
+import example.pawl.internal.codec.MappedCodec;
 import java.net.http.HttpClient;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,8 +47,19 @@ public record Connection(
     private final Map<String, String> headers = new HashMap<>();
     private @Nullable HttpClient httpClient;
     private JsonCodec codec = Json.CODEC;
+    private boolean hasSafeDefaults;
 
     private Builder() {}
+
+    /**
+     * Pass "safe". Handlers and clients then keep offsets, private fields, type IDs and the order
+     * of sets. They send a BigDecimal to a function with its scale, and to YAML as a number.
+     */
+    public Builder defaults(String value) {
+      Defaults.requireSafe(value);
+      hasSafeDefaults = true;
+      return this;
+    }
 
     /** Sets one gateway, or several separated by commas for failover. The default is PAWL_URL. */
     public Builder url(@Nullable String value) {
@@ -115,7 +128,7 @@ public record Connection(
           sslContext,
           Map.copyOf(headers),
           httpClient,
-          codec);
+          hasSafeDefaults ? MappedCodec.inMode(codec, MappedCodec.Mode.SAFE) : codec);
     }
   }
 }

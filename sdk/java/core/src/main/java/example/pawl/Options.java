@@ -2,6 +2,8 @@ package example.pawl;
 
 import example.pawl.internal.Json;
 import example.pawl.internal.Request;
+import example.pawl.internal.codec.ForFunction;
+import example.pawl.internal.codec.MappedCodec;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +46,14 @@ public abstract class Options<S extends Options<S>> {
   /** Returns a new request body with the members that are set. */
   final Map<String, Object> body(JsonCodec codec) {
     Map<String, Object> body = new HashMap<>(members);
-    payloads.forEach((name, value) -> body.put(name, Json.embed(codec, value)));
+    payloads.forEach((name, value) -> body.put(name, embed(codec, value)));
     return body;
+  }
+
+  private static Object embed(JsonCodec codec, @Nullable Object payload) {
+    return payload instanceof ForFunction marked
+        ? Json.embed(MappedCodec.forFunction(codec), marked.value())
+        : Json.embed(codec, payload);
   }
 
   final Request applyTo(Request request) {

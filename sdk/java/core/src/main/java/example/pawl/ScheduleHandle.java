@@ -4,6 +4,7 @@ import example.pawl.function.Schedule;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Request;
+import example.pawl.internal.codec.MappedCodec;
 import example.pawl.internal.function.Values;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class ScheduleHandle<O extends @Nullable Object> {
    * @throws PawlException INVALID if the input does not have the type of the definition
    */
   public Api.Schedule set(Schedule schedule) {
-    byte[] settings = schedule.toJson(caller.codec());
+    byte[] settings = schedule.toJson(MappedCodec.forInputOf(definition, caller.codec()));
     try {
       Values.decode(caller.codec(), Values.parse(settings).get("input"), definition.inputType());
     } catch (IOException e) {

@@ -9,6 +9,8 @@ import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
 import example.pawl.internal.Pacer;
 import example.pawl.internal.Request;
+import example.pawl.internal.codec.ForFunction;
+import example.pawl.internal.codec.MappedCodec;
 import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -57,7 +59,7 @@ public final class Workflow<O extends @Nullable Object> {
     body.put("definition", definition.name());
     body.computeIfAbsent("version", name -> definition.version());
     if (input != null) {
-      body.put("input", Json.embed(codec, input));
+      body.put("input", Json.embed(MappedCodec.forInputOf(definition, codec), input));
     }
     return body;
   }
@@ -272,7 +274,8 @@ public final class Workflow<O extends @Nullable Object> {
    */
   public <T extends @Nullable Object, R extends @Nullable Object> R update(
       UpdateType<T, R> update, T data, UpdateOptions options) {
-    Request request = signalRequest("signal-and-wait", new Event(update.name()).data(data));
+    Request request =
+        signalRequest("signal-and-wait", new Event(update.name()).data(new ForFunction(data)));
     return awaitReply(options.applyTo(request), update.replyType(), options.timeout);
   }
 
@@ -291,7 +294,10 @@ public final class Workflow<O extends @Nullable Object> {
           UpdateOptions options) {
     Request request =
         withStart(
-            options.body(caller.codec()), definition, input, new Event(update.name()).data(data));
+            options.body(caller.codec()),
+            definition,
+            input,
+            new Event(update.name()).data(new ForFunction(data)));
     return awaitReply(options.applyTo(request), update.replyType(), options.timeout);
   }
 

@@ -2,9 +2,12 @@ package example.pawl;
 
 import static example.pawl.FunctionTest.ADD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import example.pawl.function.FunctionOptions;
 import example.pawl.function.SignalType;
+import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowContext;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.test.PawlTest;
@@ -116,5 +119,79 @@ class FunctionRenameTest {
           }
           assertOneWarning(place);
         });
+  }
+
+  private static final FunctionOptions SAFE = new FunctionOptions().defaults("safe");
+
+  private static WorkflowFunction<Before, Void> before(FunctionOptions options) {
+    return new WorkflowFunction<>(
+        "order", "1.0.0", (ctx, input) -> order(ctx, LOAD, PAID, SALE), options) {};
+  }
+
+  /** It has renamed the field in every place. */
+  private static WorkflowFunction<After, Void> after(String version, FunctionOptions options) {
+    var load = new StepType<Object, After>("load") {};
+    var paid = new SignalType<After>("paid") {};
+    return new WorkflowFunction<>(
+        "order", version, (ctx, input) -> order(ctx, load, paid, new Unrelated(0)), options) {};
+  }
+
+  /** Returns a run that has passed every place, and has no worker. */
+  private static Workflow<Void> begin(TestNamespace namespace, WorkflowFunction<?, ?> function) {
+    Worker worker = serve(namespace, function);
+    try (worker) {
+      Workflow<Void> run = namespace.client().start(before(SAFE), SALE);
+      run.signal(PAID.with(SALE));
+      run.update(ADD, 0);
+      return run;
+    }
+  }
+
+  private static void assertContains(Exception error, String part) {
+    assertTrue(error.getMessage().contains(part), error::getMessage);
+  }
+
+  @Test
+  void safeDefaultsPauseTheRunUntilAnOperatorAccepts(TestNamespace namespace) {
+    var run = begin(namespace, before(SAFE));
+    var next = after("1.0.0", SAFE);
+    String message = "order has probably renamed amount to amountCents in the input";
+    var replayed =
+        assertThrows(
+            WorkflowCodeException.class, () -> Replay.openRuns(namespace.connection(), next));
+    assertContains(replayed, message);
+    assertContains(replayed, "4 operations");
+
+    Worker worker = serve(namespace, next);
+    try (worker) {
+      run.signal(new Event("add").data(0));
+      assertContains(assertThrows(PawlException.class, run::result), message);
+
+      run.retry(new ControlOptions().acceptArguments(true));
+      run.update(ADD, 0);
+    }
+    assertEquals(1, Replay.openRuns(namespace.connection(), next));
+  }
+
+  @Test
+  void anExtraMemberOfASenderPausesNoRunOfUnchangedCode(TestNamespace namespace) {
+    begin(namespace, after("1.0.0", SAFE));
+    assertEquals(1, Replay.openRuns(namespace.connection(), after("1.0.0", SAFE)));
+  }
+
+  @Test
+  void onlyANewVersionGainsSafeDefaults(TestNamespace namespace, Worker same) {
+    var run = begin(namespace, before(new FunctionOptions()));
+    assertContains(
+        assertThrows(PawlException.class, same.register(before(SAFE))::start),
+        "without defaults(\"safe\"); it was not changed; raise the version");
+
+    var next = after("1.1.0", SAFE.also("1.0.0"));
+    assertEquals(1, Replay.openRuns(namespace.connection(), next));
+    Worker worker = serve(namespace, next);
+    try (worker) {
+      run.update(ADD, 0);
+    }
+    assertThrows(IllegalArgumentException.class, () -> SAFE.defaults("save"));
   }
 }

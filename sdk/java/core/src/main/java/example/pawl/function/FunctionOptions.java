@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.StepType;
+import example.pawl.internal.Defaults;
 import example.pawl.internal.function.Behaviour;
 import example.pawl.internal.function.Values;
 import java.time.Duration;
@@ -23,6 +24,7 @@ public final class FunctionOptions {
   private Map<String, JsonNode> calls = Map.of();
   private List<String> secrets = List.of();
   private List<Behaviour> behaviours = List.of();
+  private boolean hasSafeDefaults;
   private @Nullable Schedule schedule;
   private @Nullable Long cleanUpMs;
 
@@ -35,6 +37,7 @@ public final class FunctionOptions {
     copy.calls = calls;
     copy.secrets = secrets;
     copy.behaviours = behaviours;
+    copy.hasSafeDefaults = hasSafeDefaults;
     copy.schedule = schedule;
     copy.cleanUpMs = cleanUpMs;
 
@@ -44,6 +47,15 @@ public final class FunctionOptions {
 
   private static <T> List<T> joined(List<? extends T> first, List<? extends T> second) {
     return Stream.<T>concat(first.stream(), second.stream()).toList();
+  }
+
+  /**
+   * Pass "safe" in every function. It includes {@link #exactValues} and {@link #lastingCancel}. It
+   * needs a new version; those in {@link #also} are not affected.
+   */
+  public FunctionOptions defaults(String value) {
+    Defaults.requireSafe(value);
+    return with(copy -> copy.hasSafeDefaults = true);
   }
 
   /** Adds older versions whose runs the same code serves. See {@link WorkflowContext#version}. */
@@ -104,7 +116,7 @@ public final class FunctionOptions {
   }
 
   Set<Behaviour> behaviours() {
-    return Set.copyOf(behaviours);
+    return hasSafeDefaults ? Behaviour.SAFE : Set.copyOf(behaviours);
   }
 
   List<String> versions(String own) {
@@ -135,6 +147,9 @@ public final class FunctionOptions {
 
     ObjectNode task =
         root.putArray("do").addObject().putObject("function").put("call", "pawl.code");
+    if (hasSafeDefaults) {
+      task.withObject("/with").put("defaults", Defaults.SAFE);
+    }
     if (!calls.isEmpty()) {
       task.withObject("/with").putObject("calls").setAll(calls);
     }

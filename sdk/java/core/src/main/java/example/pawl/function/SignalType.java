@@ -3,6 +3,7 @@ package example.pawl.function;
 import example.pawl.Event;
 import example.pawl.Workflow;
 import example.pawl.internal.Json;
+import example.pawl.internal.codec.ForFunction;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,6 @@ public abstract class SignalType<T extends @Nullable Object> {
 
   /** Returns a message for {@link Workflow#signal} or {@link Workflow#signalWithStart}. */
   public final Event with(T data) {
-    return new Event(name).data(data);
+    return new Event(name).data(new ForFunction(data));
   }
 }

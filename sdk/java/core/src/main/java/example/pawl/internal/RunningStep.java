@@ -38,7 +38,12 @@ public final class RunningStep implements Step {
 
   /** Returns the codec of the worker that runs a handler on this thread, or else the default. */
   public static JsonCodec currentCodec() {
-    return CURRENT.get() instanceof RunningStep step ? step.session.gateways.codec : Json.CODEC;
+    return CURRENT.get() instanceof RunningStep step ? step.ownCodec() : Json.CODEC;
+  }
+
+  /** Returns the codec for values that return to the handler, such as its checkpoints. */
+  private JsonCodec ownCodec() {
+    return MappedCodec.forFunction(session.gateways.codec);
   }
 
   /** Returns the time that the step had when it arrived, or {@code Long.MAX_VALUE}. */
@@ -136,12 +141,13 @@ public final class RunningStep implements Step {
 
   @Override
   public Step withInput(@Nullable Object value) {
-    return new RunningStep(session, task, Json.encode(session.gateways.codec, "the input", value));
+    return new RunningStep(session, task, Json.encode(ownCodec(), "the input", value));
   }
 
   @Override
   public void progress(@Nullable Object value) {
-    task.progress.set(checked("the progress value", value, PROGRESS_BYTES_MAX));
+    task.progress.set(
+        checked(session.gateways.codec, "the progress value", value, PROGRESS_BYTES_MAX));
   }
 
   @Override
@@ -153,8 +159,7 @@ public final class RunningStep implements Step {
   public <T> Optional<T> checkpoint(Class<T> type) {
     try {
       byte[] saved = task.step.checkpoint;
-      return Optional.ofNullable(
-          saved == null ? null : type.cast(session.gateways.codec.read(saved, type)));
+      return Optional.ofNullable(saved == null ? null : type.cast(ownCodec().read(saved, type)));
     } catch (IOException e) {
       throw Failures.invalid("the checkpoint does not match the type", e);
     }
@@ -162,7 +167,7 @@ public final class RunningStep implements Step {
 
   @Override
   public void save(@Nullable Object value) {
-    Object json = Json.raw(checked("the checkpoint", value, CHECKPOINT_BYTES_MAX));
+    Object json = Json.raw(checked(ownCodec(), "the checkpoint", value, CHECKPOINT_BYTES_MAX));
     try {
       session.save(
           Map.of(
@@ -184,8 +189,9 @@ public final class RunningStep implements Step {
     }
   }
 
-  private byte[] checked(String what, @Nullable Object value, int bytesMax) {
-    byte[] json = Json.encode(session.gateways.codec, what, value);
+  private static byte[] checked(
+      JsonCodec codec, String what, @Nullable Object value, int bytesMax) {
+    byte[] json = Json.encode(codec, what, value);
     if (json.length > bytesMax) {
       throw new PawlException(
           "LIMIT",

@@ -1,7 +1,9 @@
 package example.pawl.internal;
 
+import example.pawl.JsonCodec;
 import example.pawl.Step;
 import example.pawl.internal.Task.End;
+import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -225,7 +227,7 @@ final class Tasks {
     } catch (FunctionTask.NotStartedException e) {
       end = End.RETURNED;
     } catch (Throwable e) { // An Error also fails only its step.
-      task.value = Json.write(Failures.problemOf(e, session.gateways.codec));
+      task.value = Json.write(Failures.problemOf(e, codecFor(task)));
       if (task.cancelled == null) {
         task.logFailure(e);
       }
@@ -246,7 +248,7 @@ final class Tasks {
     if (task.isDetached) {
       return End.DETACHED;
     }
-    task.value = encode(output);
+    task.value = encode(output, codecFor(task));
     carrying.incrementAndGet();
     try {
       function.carryTurn();
@@ -256,10 +258,15 @@ final class Tasks {
     return End.COMPLETED;
   }
 
-  private byte[] encode(@Nullable Object output) {
+  private JsonCodec codecFor(Task task) {
+    JsonCodec codec = session.gateways.codec;
+    return task.step.operation == 0 ? codec : MappedCodec.forFunction(codec);
+  }
+
+  private byte[] encode(@Nullable Object output, JsonCodec codec) {
     byte[] json;
     try {
-      json = session.gateways.codec.write(output);
+      json = codec.write(output);
     } catch (IOException | RuntimeException | StackOverflowError e) {
       throw Failures.undeliverable(
           "the handler's result cannot be serialised: " + Failures.messageOf(e));

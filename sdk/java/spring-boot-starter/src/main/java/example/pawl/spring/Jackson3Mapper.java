@@ -84,25 +84,28 @@ record Jackson3Mapper(JsonMapper mapper) implements Mapper {
   }
 
   @Override
-  public Mapper exact() {
+  public Mapper exact(Reader reader) {
     SimpleModule module =
         new SimpleModule("pawl-exact")
             .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
             .setSerializerModifier(new TypeIds());
-    return new Jackson3Mapper(
+    JsonMapper.Builder builder =
         tolerantBuilder()
             .addModule(module)
             .changeDefaultVisibility(
                 rules -> rules.withFieldVisibility(JsonAutoDetect.Visibility.ANY))
             .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
-            .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+            .configure(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID, reader == Reader.FUNCTION)
             .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
             .disable(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
-            .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .withConfigOverride(
-                BigDecimal.class,
-                decimals -> decimals.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING)))
-            .build());
+            .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
+
+    if (reader == Reader.FUNCTION) {
+      builder.withConfigOverride(
+          BigDecimal.class,
+          decimals -> decimals.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING)));
+    }
+    return new Jackson3Mapper(builder.build());
   }
 
   /** Describes a class. Jackson 3 shows its serializers only to a value that it is writing. */

@@ -74,7 +74,12 @@ public class PawlAutoConfiguration {
         .getBeanProvider(ConnectionCustomizer.class)
         .orderedStream()
         .forEach(customizer -> customizer.customize(builder));
-    if (context.getBean(ValueProperties.class).exactValues()) {
+
+    ValueProperties values = context.getBean(ValueProperties.class);
+    String defaults = values.defaults();
+    if (StringUtils.hasText(defaults)) {
+      builder.defaults(defaults);
+    } else if (values.exactValues()) {
       builder.codec(MappedCodec.inMode(builder.build().codec(), MappedCodec.Mode.EXACT));
     }
     return builder.build();

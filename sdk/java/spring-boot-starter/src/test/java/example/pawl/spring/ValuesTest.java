@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import example.pawl.Client;
 import example.pawl.Connection;
+import example.pawl.Definition;
 import example.pawl.Event;
 import example.pawl.JsonCodec;
 import example.pawl.StepType;
@@ -195,6 +196,36 @@ class ValuesTest {
 
   @Test
   void aNewVersionHasExactValuesWhileAnOldRunReplays() {
+    checkNewVersion("pawl.exact-values=true", new FunctionOptions().exactValues());
+  }
+
+  @Test
+  void safeDefaultsIncludeExactValues() {
+    checkNewVersion("pawl.defaults=safe", new FunctionOptions().defaults("safe"));
+  }
+
+  @Test
+  void safeDefaultsSendNumbersAndOffsetsToYaml(TestNamespace namespace) {
+    namespace.deploy(
+        """
+        document: { dsl: 1.0.3, namespace: default, name: types, version: 1.0.0 }
+        do:
+          - load:
+              call: load
+              output:
+                as: '[($workflow.input.total | type), (.total | type), .issued, .account.cents]'
+        """);
+
+    Connection safe = connect("pawl.defaults=safe");
+    try (Worker worker = workerOf(safe);
+        Client client = new Client(safe)) {
+      worker.start();
+      assertThat(client.start(new Definition<Invoice, List<String>>("types") {}, INVOICE).result())
+          .containsExactly("number", "number", "2027-03-31T21:30:00-04:00", "7");
+    }
+  }
+
+  private void checkNewVersion(String property, FunctionOptions options) {
     Connection plain = connect();
     var old = billing("1.0.0", new FunctionOptions());
     try (Worker worker = workerOf(plain);
@@ -211,10 +242,10 @@ class ValuesTest {
             "slots loses the order")) {
       assertThat(lines).filteredOn(line -> line.contains(loss)).as(loss).hasSize(1);
     }
-    assertThat(lines).anyMatch(line -> line.contains("set FunctionOptions.exactValues"));
+    assertThat(lines).anyMatch(line -> line.contains("pawl.defaults=safe"));
 
-    Connection exact = connect("pawl.exact-values=true");
-    var next = billing("2.0.0", new FunctionOptions().exactValues().also("1.0.0"));
+    Connection exact = connect(property);
+    var next = billing("2.0.0", options.also("1.0.0"));
     assertThat(Replay.openRuns(exact, next)).isEqualTo(1);
     try (Worker worker = workerOf(exact);
         Client client = new Client(exact)) {

@@ -1,6 +1,7 @@
 package example.pawl.test;
 
 import example.pawl.Client;
+import example.pawl.Connection;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import example.pawl.Worker;
@@ -62,6 +63,11 @@ final class PawlExtension implements ParameterResolver, AfterEachCallback, After
 
   static JsonCodec codecOf(Class<?> testClass) {
     for (Class<?> type = testClass; type != null; type = type.getEnclosingClass()) {
+      String defaults =
+          AnnotationSupport.findAnnotation(type, PawlTest.class).map(PawlTest::defaults).orElse("");
+      if (!defaults.isEmpty()) {
+        return Connection.builder().defaults(defaults).build().codec();
+      }
       if (AnnotationSupport.isAnnotated(type, ExactValues.class)) {
         return JacksonCodec.exact();
       }

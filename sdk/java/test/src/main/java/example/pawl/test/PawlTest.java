@@ -18,4 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(PawlExtension.class)
-public @interface PawlTest {}
+public @interface PawlTest {
+  /** Pass "safe", which gives the parameters {@link example.pawl.Connection.Builder#defaults}. */
+  String defaults() default "";
+}

@@ -13,6 +13,7 @@ import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Baggage;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
+import example.pawl.internal.codec.MappedCodec;
 import example.pawl.internal.function.Code;
 import example.pawl.internal.function.Values;
 import java.io.IOException;
@@ -172,7 +173,7 @@ public final class Sandbox implements AutoCloseable {
     ObjectNode members =
         Values.object()
             .put("definition", definition.name())
-            .set("input", Values.encode(codec, input));
+            .set("input", Values.encode(MappedCodec.forInputOf(definition, codec), input));
     return definition.version() == null ? members : members.put("version", definition.version());
   }
 

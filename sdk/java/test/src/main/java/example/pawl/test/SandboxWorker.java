@@ -8,6 +8,7 @@ import example.pawl.PawlException;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Baggage;
 import example.pawl.internal.Failures;
+import example.pawl.internal.codec.MappedCodec;
 import example.pawl.internal.function.Deadline;
 import example.pawl.internal.function.Defects;
 import example.pawl.internal.function.Execution;
@@ -90,7 +91,7 @@ final class SandboxWorker implements AutoCloseable {
     report(
         step,
         "failed",
-        Values.object().set("error", Values.tree(Failures.problemOf(error, codec))));
+        Values.object().set("error", Values.tree(Failures.problemOf(error, codecFor(step)))));
   }
 
   private void serveTurn(JsonNode step) throws InterruptedException {
@@ -163,6 +164,10 @@ final class SandboxWorker implements AutoCloseable {
     return new SandboxAttempt(step, attempt, () -> mock.handler().handle(input, attempt));
   }
 
+  private JsonCodec codecFor(JsonNode step) {
+    return step.path("operation").asLong() == 0 ? codec : MappedCodec.forFunction(codec);
+  }
+
   private void resume(SandboxAttempt attempt) throws InterruptedException {
     boolean hasEnded = attempt.resume(engine.nowMs());
     if (attempt.step.lastSaved() != null && !attempt.step.isCancelled()) {
@@ -182,7 +187,9 @@ final class SandboxWorker implements AutoCloseable {
       report(step, "detached", Values.object());
     } else {
       report(
-          step, "completed", Values.object().set("output", Values.encode(codec, attempt.output)));
+          step,
+          "completed",
+          Values.object().set("output", Values.encode(codecFor(step), attempt.output)));
     }
   }
 

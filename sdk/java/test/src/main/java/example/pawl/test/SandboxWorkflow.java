@@ -9,6 +9,7 @@ import example.pawl.Workflow;
 import example.pawl.function.SignalType;
 import example.pawl.function.StateType;
 import example.pawl.function.UpdateType;
+import example.pawl.internal.codec.ForFunction;
 import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;
 import java.util.Set;
@@ -121,7 +122,10 @@ public final class SandboxWorkflow<O extends @Nullable Object> {
       UpdateType<?, R> update, @Nullable Object data, ObjectNode start) {
     ObjectNode sent =
         (ObjectNode)
-            box.run(signalOf(new Event(update.name()).data(data)).put("reply", true).setAll(start));
+            box.run(
+                signalOf(new Event(update.name()).data(new ForFunction(data)))
+                    .put("reply", true)
+                    .setAll(start));
     JsonNode read = Simulator.request("reply").setAll(sent.retain("run", "id", "source"));
     JsonNode answer = box.await(this, read, each -> each.path("replied").asBoolean());
     return Sandbox.decode(box.codec, answer.get("reply"), update.replyType());

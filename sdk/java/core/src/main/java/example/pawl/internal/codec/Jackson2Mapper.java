@@ -90,7 +90,7 @@ public record Jackson2Mapper(ObjectMapper mapper, boolean isTolerant) implements
   }
 
   @Override
-  public Mapper exact() {
+  public Mapper exact(Reader reader) {
     SimpleModule module =
         new SimpleModule("pawl-exact")
             .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
@@ -100,14 +100,16 @@ public record Jackson2Mapper(ObjectMapper mapper, boolean isTolerant) implements
             .copy()
             .registerModule(module)
             .setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
-            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .configure(SerializationFeature.WRITE_DATES_WITH_ZONE_ID, reader == Reader.FUNCTION)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
             .disable(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
 
     // The cluster stores a number by its value, so only a string has a scale.
-    copy.configOverride(BigDecimal.class)
-        .setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+    if (reader == Reader.FUNCTION) {
+      copy.configOverride(BigDecimal.class)
+          .setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+    }
     return new Jackson2Mapper(copy, true);
   }
 

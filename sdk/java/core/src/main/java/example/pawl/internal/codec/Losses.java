@@ -114,9 +114,8 @@ final class Losses {
       // and its expressions would compare the exact codec's BigDecimal as text.
       String remedy =
           codec.mode() == MappedCodec.Mode.TOLERANT
-              ? "to keep it, set FunctionOptions.exactValues in a new version of each function, and"
-                  + " connect with JacksonCodec.exact() or pawl.exact-values=true unless YAML calls"
-                  + " a handler of the same worker"
+              ? "to keep it, set defaults(\"safe\") on the connection, or pawl.defaults=safe, and"
+                  + " in the FunctionOptions of a new version of each function"
               : loss.remedy + "; exact values suit only data that no YAML definition reads";
       Failures.LOG.log(Level.WARNING, place + " " + loss.text + "; " + remedy);
     }

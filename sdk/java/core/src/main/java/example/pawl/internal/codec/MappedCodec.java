@@ -1,7 +1,9 @@
 package example.pawl.internal.codec;
 
+import example.pawl.Definition;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
+import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Numbers;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -23,7 +25,14 @@ public class MappedCodec implements JsonCodec {
   public enum Mode {
     PLAIN,
     TOLERANT,
-    EXACT
+    EXACT,
+
+    /**
+     * That of a connection with safe defaults. A definition may read what it writes, so it is EXACT
+     * except that it writes numbers, and times without the name of their zone. For a value that a
+     * function reads, {@link MappedCodec#forFunction} leads to EXACT.
+     */
+    SAFE
   }
 
   private record Family(Mapper plain, Map<Mode, MappedCodec> variants, Losses losses) {}
@@ -46,7 +55,8 @@ public class MappedCodec implements JsonCodec {
         switch (mode) {
           case PLAIN -> family.plain();
           case TOLERANT -> family.plain().tolerant();
-          case EXACT -> family.plain().exact();
+          case EXACT -> family.plain().exact(Mapper.Reader.FUNCTION);
+          case SAFE -> family.plain().exact(Mapper.Reader.DEFINITION);
         };
   }
 
@@ -68,6 +78,18 @@ public class MappedCodec implements JsonCodec {
     return unwrap(codec) instanceof MappedCodec mapped && mapped.mode == Mode.PLAIN
         ? mapped.variant(Mode.TOLERANT)
         : codec;
+  }
+
+  /** Returns the codec for a value that no expression of a definition reads. */
+  public static JsonCodec forFunction(JsonCodec codec) {
+    return unwrap(codec) instanceof MappedCodec mapped && mapped.mode == Mode.SAFE
+        ? mapped.variant(Mode.EXACT)
+        : codec;
+  }
+
+  /** Returns the codec for the input of a definition, which may be declared as a function. */
+  public static JsonCodec forInputOf(Definition<?, ?> definition, JsonCodec codec) {
+    return definition instanceof WorkflowFunction ? forFunction(codec) : codec;
   }
 
   MappedCodec variant(Mode wanted) {

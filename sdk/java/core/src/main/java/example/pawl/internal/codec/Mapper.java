@@ -38,6 +38,15 @@ public interface Mapper extends JsonCodec {
   /** Returns a variant that also reads an object with an unknown member, or without a field. */
   Mapper tolerant();
 
-  /** Returns a tolerant variant that keeps offsets, zones, scales, fields, type IDs and order. */
-  Mapper exact();
+  /** The receiver of a value. An expression would compare the string of a number as text. */
+  enum Reader {
+    FUNCTION,
+    DEFINITION
+  }
+
+  /**
+   * Returns a tolerant variant that keeps offsets, fields, type IDs and order. For a function, it
+   * also keeps zones and scales.
+   */
+  Mapper exact(Reader reader);
 }

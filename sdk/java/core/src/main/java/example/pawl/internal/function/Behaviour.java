@@ -3,10 +3,12 @@ package example.pawl.internal.function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
+import example.pawl.internal.Defaults;
 import example.pawl.internal.codec.MappedCodec;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An option that changes how a function replays. The definition of each version records its own, so
@@ -14,13 +16,19 @@ import java.util.stream.Stream;
  */
 public enum Behaviour {
   EXACT_VALUES("exactValues"),
-  LASTING_CANCEL("lastingCancel");
+  LASTING_CANCEL("lastingCancel"),
+  /** A replay that finds a probable rename opens an incident, instead of logging a warning. */
+  PAUSE_AT_RENAME(null);
+
+  /** What {@code defaults("safe")} means for a function. */
+  public static final Set<Behaviour> SAFE = Set.of(EXACT_VALUES, LASTING_CANCEL, PAUSE_AT_RENAME);
 
   private static final String SETTINGS = "/document/metadata/java";
 
-  private final String key;
+  /** The name of its own option, if it has one. */
+  private final @Nullable String key;
 
-  Behaviour(String key) {
+  Behaviour(@Nullable String key) {
     this.key = key;
   }
 
@@ -28,9 +36,19 @@ public enum Behaviour {
     definition.withObject(SETTINGS).put(key, true);
   }
 
+  /** Returns whether a definition, which can also be of another kind, has safe defaults. */
+  static boolean isSafe(JsonNode definition) {
+    JsonNode task = definition.at("/do/0/function");
+    return task.path("call").asText().equals("pawl.code")
+        && task.at("/with/defaults").asText().equals(Defaults.SAFE);
+  }
+
   static Set<Behaviour> of(JsonNode definition) {
+    if (isSafe(definition)) {
+      return SAFE;
+    }
     return Stream.of(values())
-        .filter(each -> definition.at(SETTINGS).path(each.key).asBoolean())
+        .filter(each -> each.key != null && definition.at(SETTINGS).path(each.key).asBoolean())
         .collect(Collectors.toSet());
   }
 

@@ -61,23 +61,31 @@ final class ChangedArguments {
   /** Records the differences of a command, unless they are accepted. Throws at the limit. */
   void note(JsonNode command, List<Comparison.Difference> differences, String description) {
     long id = command.path("id").asLong();
-    String digest = digestOf(id, differences);
+    ObjectNode entry = Values.object().put("operation", id);
+    List<String> paths = differences.stream().map(Comparison.Difference::path).toList();
+    add(entry, command.path("name").asText(), digestOf(id, differences), paths, description);
+  }
+
+  /** Records a probable rename, unless it is accepted. Throws at the limit. */
+  void note(Renames.Found found) {
+    Renames.Rename rename = found.rename();
+    List<String> paths = rename.lost().stream().map(name -> rename.prefix() + name).toList();
+    add(Values.object(), found.subject(), found.digest(), paths, found.description());
+  }
+
+  private void add(
+      ObjectNode entry, String name, String digest, List<String> paths, String description) {
     if (accepted.contains(digest)) {
       return;
     }
 
     first = changes.isEmpty() ? description : first;
-    ArrayNode fields =
-        changes
-            .addObject()
-            .put("operation", id)
-            .put("name", Failures.cut(command.path("name").asText(), NAME_BYTES_MAX))
-            .put("digest", digest)
-            .putArray("fields");
-    differences.stream()
-        .filter(each -> !each.path().isEmpty())
+    changes.add(entry.put("name", Failures.cut(name, NAME_BYTES_MAX)).put("digest", digest));
+    ArrayNode fields = entry.putArray("fields");
+    paths.stream()
+        .filter(path -> !path.isEmpty())
         .limit(FIELDS_MAX)
-        .forEach(each -> fields.add(Failures.cut(each.path(), NAME_BYTES_MAX)));
+        .forEach(path -> fields.add(Failures.cut(path, NAME_BYTES_MAX)));
     if (changes.size() == OPERATIONS_MAX) {
       throwIfAny();
     }
@@ -108,7 +116,10 @@ final class ChangedArguments {
     List<Object> parts = new ArrayList<>(List.of(id));
     differences.forEach(
         each -> parts.add(List.of(each.path(), canonical(each.now(), each.source()))));
+    return digestOf(parts);
+  }
 
+  static String digestOf(List<Object> parts) {
     try {
       return HexFormat.of()
           .formatHex(

@@ -42,7 +42,9 @@ public record Code(
 
   public JsonNode definition(String namespace, String version, JsonCodec codec) {
     ObjectNode root = document.apply(Behaviour.codecOf(behaviours, codec));
-    behaviours.stream().sorted().forEach(each -> each.addTo(root));
+    if (!Behaviour.isSafe(root)) {
+      behaviours.stream().sorted().forEach(each -> each.addTo(root));
+    }
     root.withObject("/document")
         .put("namespace", namespace)
         .put("name", name)

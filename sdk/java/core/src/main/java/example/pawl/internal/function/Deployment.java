@@ -1,6 +1,7 @@
 package example.pawl.internal.function;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;
 import example.pawl.Outcome;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Deploys the missing versions of a worker's functions, and compares the others with the code. */
 public final class Deployment {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final String OPTION = "defaults(\"safe\")";
 
   private Deployment() {}
 
@@ -26,15 +28,13 @@ public final class Deployment {
         JsonNode wanted = code.definition(client.namespace(), code.version(), connection.codec());
         JsonNode deployed = fetch(client, code, "/versions/" + Request.segment(code.version()));
         if (deployed == null) {
-          client.deploy(wanted.toString());
+          deployNew(client, wanted);
         } else if (!Comparison.isEqual(wanted, deployed.path("definition"))) {
           throw new PawlException(
               "CONFLICT",
-              code.name()
-                  + " "
-                  + code.version()
-                  + " is already deployed with other options, or as another kind of workflow; it"
-                  + " was not changed; raise the version",
+              "%s %s is already deployed %s; it was not changed; raise the version"
+                  .formatted(
+                      code.name(), code.version(), contrast(deployed.path("definition"), wanted)),
               Outcome.NONE,
               false,
               null);
@@ -43,6 +43,41 @@ public final class Deployment {
       registry.functions().forEach(code -> checkLatest(client, code, registry));
       readOlderVersions(client, registry);
     }
+  }
+
+  private static String contrast(JsonNode deployed, JsonNode wanted) {
+    if (Behaviour.isSafe(deployed) == Behaviour.isSafe(wanted)) {
+      return "with other options, or as another kind of workflow";
+    }
+    return (Behaviour.isSafe(deployed) ? "with " : "without ") + OPTION;
+  }
+
+  private static void deployNew(Client client, JsonNode definition) {
+    try {
+      client.deploy(definition.toString());
+    } catch (PawlException e) {
+      String remedy = remedyOf(e, Behaviour.isSafe(definition));
+      Api.Problem response = e.response();
+      if (remedy == null || response == null) {
+        throw e;
+      }
+      var details = new PawlException.Details(e.idempotencyKey(), e.retryAfter(), response);
+      throw new PawlException(
+          e.code(), response.detail() + "; " + remedy, e.outcome(), e.isRetryable(), null, details);
+    }
+  }
+
+  private static @Nullable String remedyOf(PawlException error, boolean isSafe) {
+    if (error.reason().equals("safe-defaults-required")) {
+      return "in Java, pass new FunctionOptions()." + OPTION + " to the WorkflowFunction";
+    }
+
+    // A release before 0.8.0 knows no such argument, and rejects it like any other mistake.
+    if (isSafe
+        && (error.code().equals("VERSION") || error.reason().equals("definition-rejected"))) {
+      return "note that " + OPTION + " needs pawl 0.8.0 at cluster version 16";
+    }
+    return null;
   }
 
   /** Gives the versions in FunctionOptions.also the behaviour with which they were deployed. */

@@ -1,5 +1,6 @@
 package example.pawl.internal.function;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -9,6 +10,7 @@ import example.pawl.internal.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -31,6 +33,7 @@ public final class Execution implements AutoCloseable {
   private static final int TURN_BYTES_MAX = 900_000;
   private static final int STATE_BYTES_MAX = 16_384;
   private static final List<String> INPUT_IDENTITY = List.of("input", "id", "signal", "at");
+  private static final JsonPointer EXTRA_MEMBERS = JsonPointer.compile("/memo/extraMembers");
 
   /** Selects what a replay compares. */
   public enum Checks {
@@ -44,6 +47,10 @@ public final class Execution implements AutoCloseable {
   private final Comparison comparison;
   private final ChangedArguments changed;
   private final Deque<Command> outbox;
+
+  /** The digests of the renames that need no further report. */
+  private final Set<String> knownRenames = new HashSet<>();
+
   private long number;
   private String fence = "";
   private boolean isSpent;
@@ -160,6 +167,9 @@ public final class Execution implements AutoCloseable {
       }
       ObjectNode event = draft.events.addObject();
       INPUT_IDENTITY.stream().filter(input::has).forEach(key -> event.set(key, input.get(key)));
+
+      // What looks like a rename on arrival is recorded, so that unchanged code replays it.
+      takeNewRenames().forEach(each -> draft.turn.withArray(EXTRA_MEMBERS).add(each.digest()));
       draft.collect();
     }
 
@@ -178,6 +188,17 @@ public final class Execution implements AutoCloseable {
     if (!wanted.containsAll(program.wantedSignals())) {
       gainedAt = number + 1;
     }
+  }
+
+  private List<Renames.Found> takeNewRenames() {
+    List<Renames.Found> taken = new ArrayList<>();
+    for (Renames.Found each : program.foundRenames) {
+      if (knownRenames.add(each.digest())) {
+        taken.add(each);
+      }
+    }
+    program.foundRenames.clear();
+    return taken;
   }
 
   /** A new turn. It has nothing of an input that was not delivered completely. */
@@ -257,6 +278,7 @@ public final class Execution implements AutoCloseable {
         requireRules(turn.path("rules").asInt(1));
       }
 
+      turn.at(EXTRA_MEMBERS).forEach(digest -> knownRenames.add(digest.asText()));
       JsonNode events = turn.path("events");
       for (int i = 0; i < events.size(); i++) {
         ObjectNode event = (ObjectNode) events.get(i);
@@ -265,6 +287,7 @@ public final class Execution implements AutoCloseable {
         } else {
           repeatInput(marked(event, events.path(i + 1)), patience);
         }
+        takeNewRenames().forEach(changed::note);
       }
       if (!turn.path("more").asBoolean()) {
         checkCommands();

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Type;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,9 @@ public final class Program {
   private long order;
   private boolean isReplaying;
   private boolean isFinished;
+
+  /** The renames that the execution has yet to take, if a rename pauses the run. */
+  final List<Renames.Found> foundRenames = new ArrayList<>();
 
   private boolean hasExposed;
   private @Nullable Object exposed;
@@ -290,7 +294,9 @@ public final class Program {
   public <T extends @Nullable Object> T receive(
       String subject, JsonCodec reader, @Nullable JsonNode json, Type type) throws IOException {
     T value = Values.decode(reader, json, type);
-    if (isReplaying && json != null && type != Object.class) {
+
+    // Outside a replay, a finding is a sender's extra member, which only an incident must exclude.
+    if ((isReplaying || has(Behaviour.PAUSE_AT_RENAME)) && json != null && type != Object.class) {
       List<Renames.Rename> found = Renames.inReceived(reader, Values.parsed(json), value);
       if (!found.isEmpty()) {
         String caller = Defects.caller();
@@ -300,10 +306,7 @@ public final class Program {
     return value;
   }
 
-  /**
-   * Lets the replay continue, because a correct release can look like a rename. The same rename
-   * usually shows in many runs and operations, and only the first is named.
-   */
+  /** The same rename usually shows in many runs and operations, and only the first is named. */
   void noteRenames(List<Renames.Rename> found, String source, String subject) {
     for (Renames.Rename rename : found) {
       String title =
@@ -312,7 +315,12 @@ public final class Program {
                   code().name(),
                   String.join(", ", rename.lost()),
                   String.join(", ", rename.gained()));
-      if (served.isNewWarning("rename", title)) {
+      if (has(Behaviour.PAUSE_AT_RENAME)) {
+        String description =
+            "%s: %s in %s: %s, and accepting continues the run without that value"
+                .formatted(source, title, subject, rename.describe());
+        foundRenames.add(new Renames.Found(subject, rename, description));
+      } else if (served.isNewWarning("rename", title)) {
         Failures.LOG.log(
             Level.WARNING,
             "%s: %s: %s in workflow %s: %s; the run continues without that value; keep the old field until its runs have finished"

@@ -42,6 +42,15 @@ final class Renames {
     }
   }
 
+  /** A rename in the input, a result, a message or arguments, which the subject names. */
+  record Found(String subject, Rename rename, String description) {
+    /** Open runs depend on this formula. */
+    String digest() {
+      return ChangedArguments.digestOf(
+          List.of(subject, rename.prefix(), rename.lost(), rename.gained()));
+    }
+  }
+
   private final JsonCodec codec;
   private final List<Rename> found = new ArrayList<>();
 

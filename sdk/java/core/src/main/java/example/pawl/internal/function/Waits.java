@@ -203,8 +203,8 @@ public final class Waits {
         start.source(),
         "the function has caught its cancel, and still starts "
             + start.name()
-            + "; set FunctionOptions.lastingCancel in a new version, and wrap any clean-up in"
-            + " ctx.shield");
+            + "; set FunctionOptions.defaults(\"safe\"), which includes lastingCancel, in a new"
+            + " version, and wrap any clean-up in ctx.shield");
   }
 
   public boolean isCancelled() {
