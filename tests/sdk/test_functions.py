@@ -11,6 +11,7 @@ from cluster import ROOT, SHIPPED, wait_until
 from code_programs import HERE, Programs
 from gateway import token_of
 from named_services import connect, serve
+from required_defaults import check_accepted
 
 PYTEST = (sys.executable, '-B', '-m', 'pytest', '-p', 'no:cacheprovider', '-o', 'addopts=',
           '-Werror::RuntimeWarning')
@@ -122,6 +123,16 @@ def test_the_guide(test, programs):
     check = test.spawn('check', [*PYTEST, test.path('changed.py'), '-k', 'open_runs'],
                        programs.environment)
     assert check.wait() == 1 and 'now issues payment.charge(6)' in check.log()
+
+
+def test_a_new_project_accepts_the_functions_of_the_guide_and_billing(test, programs):
+    guide = '\n'.join([*blocks(GUIDE, 'python'), *blocks(RULES, 'python')])
+    modules = test.write('guide.py', guide), f'{ROOT}/examples/billing/billing.py'
+    script = ('import pawl, runpy, sys\n'
+              'for each in (v for path in sys.argv[1:] for v in runpy.run_path(path).values()):\n'
+              '    if isinstance(each, pawl.Function): print(each.definition())')
+    printed = finished(test, programs.environment, sys.executable, '-c', script, *modules)
+    check_accepted(test, printed, guide.count('@pawl.function') + 1)
 
 
 def test_the_guide_calls_a_named_service(test):

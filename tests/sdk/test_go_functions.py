@@ -6,6 +6,7 @@ import re
 from cluster import ROOT, wait_until
 from code_programs import Programs
 from gateway import token_of
+from required_defaults import check_accepted
 
 MODULE = f'''module example
 go 1.19
@@ -22,7 +23,7 @@ import "pawl.example/pawl/workflow/workflowtest"
 func start[I, O any](t *testing.T, code func(*workflow.Context, I) (O, error), input I) (
     *workflowtest.Sandbox, *workflowtest.Run[O],
 ) {
-    worker, f := newWorker(), workflow.Function[I, O]{Name: "f", Version: "1.0.0"}
+    worker, f := newWorker(), workflow.Function[I, O]{Name: "f", Version: "1.0.0", Defaults: "safe"}
     f.Handle(worker, code)
     report.Handle(worker, runReport)
     welcome.Handle(worker, runWelcome)
@@ -117,6 +118,9 @@ def test_the_guide(test):
                       + blocks('go', 'reference/go-functions.md'))
     test.write('go.mod', MODULE)
     test.write('order.go', first)
+    functions = re.findall(r'(\w+) += workflow\.Function\[', ''.join([first, *others]))
+    others += [f'func init() {{ text, _ := {each}.Definition("default"); println(string(text)) }}'
+               for each in functions]
     test.write('guide_test.go', GUIDE_TESTS + re.sub(r'(?m)^import .*', '', '\n'.join(others)))
     run('go build -o order')
 
@@ -124,4 +128,6 @@ def test_the_guide(test):
     test.spawn('worker', [test.path('order')], environment | {'PAWL_TOKEN': token})
     wait_until('the definition', lambda: 'version' in programs.get('definitions/order'))
     assert '"paid 20"' in run(blocks('sh')[0])
-    assert run('go test -v').count('--- PASS') == 4
+    printed = run('go test -v')
+    assert printed.count('--- PASS') == 4
+    check_accepted(test, printed, 4)

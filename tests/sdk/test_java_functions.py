@@ -8,6 +8,7 @@ import pytest
 from cluster import ROOT, wait_until
 from code_programs import Programs
 from gateway import token_of
+from required_defaults import check_accepted
 
 QUICK_START = ('-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC')
 JUNIT = ('junit/jupiter/junit-jupiter-api/5.*/*.jar', 'opentest4j/opentest4j/*/*.jar',
@@ -40,7 +41,13 @@ static class Checks {
     return String.join(" ", box.calls().stream().map(Sandbox.StepCall::type).toList());
   }
 
-  public static void main(String[] args) {
+  public static void main(String[] args) throws IllegalAccessException {
+    for (var field : Orders.class.getDeclaredFields()) {
+      if (field.get(null) instanceof WorkflowFunction<?, ?> function) {
+        System.out.println(function.definition("default"));
+      }
+    }
+
     new Orders().anOrderExpires();
     new Orders().aLowBidIsRejected();
     new Orders().theOpenRunsReplay();
@@ -129,4 +136,4 @@ def test_the_guide(test):
 
     programs.post('workflows', definition='order', workflowId='open', input=5)
     wait_until('the timer', lambda: 'wait-started' in str(programs.history('open')))
-    run(programs.environment, 'java', 'Orders$Checks')
+    check_accepted(test, run(programs.environment, 'java', 'Orders$Checks'), 4)

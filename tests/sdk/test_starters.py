@@ -79,7 +79,7 @@ def test_the_starters_choose_the_options_that_a_new_program_should_have():
 
     for folder in ('tutorial', *(f'starter/{language}-code' for language in TWO_PASSED)):
         assert re.search('(?i)attempt_?timeout', sources(folder)), folder
-    assert 'JacksonCodec.exact()' in sources('starter/java-code')
+    assert 'Connection.builder().defaults("safe")' in sources('starter/java-code')
 
     # An expression would compare an exact amount, which is a string, as text.
     assert not re.search('(?i)exact', sources('starter/java'))

@@ -6,6 +6,7 @@ import re
 from cluster import ROOT, wait_until
 from code_programs import Programs
 from gateway import token_of
+from required_defaults import check_accepted
 
 SDK = f'{ROOT}/sdk/typescript'
 # What the guide says about its examples, beyond the tests that it shows.
@@ -96,6 +97,8 @@ def test_the_guide(test):
     (modules / 'pawl-sdk').symlink_to(SDK)
     (modules / 'zod').symlink_to(f'{SDK}/node_modules/zod')
     text = re.sub(r'(?m)^await new Worker.*', '', '\n'.join([*blocks('ts'), GUIDE_TESTS]))
+    functions = re.findall(r'const (\w+) = workflow\(', text)
+    text += ''.join(f'console.log({each}.definition());\n' for each in functions)
     sources = [test.write('order.mts', blocks('ts')[0]), test.write('guide.mts', text),
                test.write('changed.mts', text.replace('charge(total)', 'charge(total + 1)'))]
     run(f'{SDK}/node_modules/.bin/tsc', '--strict', '--skipLibCheck', '--module', 'nodenext',
@@ -108,6 +111,8 @@ def test_the_guide(test):
 
     programs.post('workflows', definition='order', workflowId='open', input=5)
     wait_until('the timer', lambda: 'wait-started' in str(programs.history('open')))
-    assert re.search(r'pass 6\n.*fail 0', run('node', test.path('guide.mjs')))
+    printed = run('node', test.path('guide.mjs'))
+    assert re.search(r'pass 6\n.*fail 0', printed)
     checked = run('node', '--test-name-pattern=open runs', test.path('changed.mjs'), code=1)
     assert 'now does payment.charge(6)' in checked
+    check_accepted(test, printed, text.count('= workflow('))

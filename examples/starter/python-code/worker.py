@@ -48,7 +48,7 @@ approved = pawl.signal("approved")
 
 
 # The function is replayed, so effects and clocks belong in steps.
-@pawl.function("order", "1.0.0")
+@pawl.function("order", "1.0.0", defaults="safe")
 async def order(ctx: pawl.Context, cart: dict[str, Any]) -> dict[str, Any]:
     await reserve(cart["item"])
     await charge(cart["amount"])

@@ -45,21 +45,26 @@ export const steps = [reserve, charge, ship];
 export const approved = signal('approved');
 
 // The function is replayed, so effects and clocks belong in steps.
-export const order = workflow('order', '1.0.0', async (ctx, cart: Cart) => {
-  await reserve(cart.item);
-  await charge(cart.amount);
-  if (cart.amount > 40 && (await approved({ timeoutMs: 2 * 86_400_000 })) === undefined) {
-    await ctx.compensate();
-    return { expired: true };
-  }
+export const order = workflow(
+  'order',
+  '1.0.0',
+  async (ctx, cart: Cart) => {
+    await reserve(cart.item);
+    await charge(cart.amount);
+    if (cart.amount > 40 && (await approved({ timeoutMs: 2 * 86_400_000 })) === undefined) {
+      await ctx.compensate();
+      return { expired: true };
+    }
 
-  // The point of no return: a cancel waits for the shipment, which makes the order final.
-  return await ctx.shield(async () => {
-    const shipment = await ship(cart.address);
-    ctx.commit();
-    return shipment;
-  });
-});
+    // The point of no return: a cancel waits for the shipment, which makes the order final.
+    return await ctx.shield(async () => {
+      const shipment = await ship(cart.address);
+      ctx.commit();
+      return shipment;
+    });
+  },
+  { defaults: 'safe' },
+);
 
 export function createWorker(options?: WorkerOptions): Worker {
   return new Worker({ ...options, workflows: [order], steps });

@@ -1,7 +1,6 @@
 package app;
 
 import example.pawl.Connection;
-import example.pawl.JacksonCodec;
 import example.pawl.Step;
 import example.pawl.StepType;
 import example.pawl.Worker;
@@ -36,7 +35,7 @@ public final class Orders {
   static final SignalType<Void> APPROVED = new SignalType<>("approved") {};
 
   // Amounts and dates arrive unchanged, and no catch block can defeat a cancel.
-  static final FunctionOptions OPTIONS = new FunctionOptions().exactValues().lastingCancel();
+  static final FunctionOptions OPTIONS = new FunctionOptions().defaults("safe");
   static final WorkflowFunction<Cart, Shipment> ORDER =
       new WorkflowFunction<>("order", "1.0.0", Orders::order, OPTIONS) {};
 
@@ -98,7 +97,7 @@ public final class Orders {
     System.out.println("serving; press Ctrl-C to stop");
 
     // The connection reads PAWL_URL and PAWL_TOKEN. Pass it to your clients too.
-    Connection connection = Connection.builder().codec(JacksonCodec.exact()).build();
+    Connection connection = Connection.builder().defaults("safe").build();
     register(Worker.builder().connection(connection).build()).run();
   }
 }

@@ -5,15 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import example.pawl.Client;
 import example.pawl.Worker;
-import example.pawl.test.ExactValues;
 import example.pawl.test.PawlTest;
 import example.pawl.test.Sandbox;
 import java.math.BigDecimal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@PawlTest
-@ExactValues
+@PawlTest(defaults = "safe")
 class OrdersTest {
   static Orders.Cart cart(int amount) {
     return new Orders.Cart("book", BigDecimal.valueOf(amount), "1 Main St");
