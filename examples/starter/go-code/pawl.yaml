@@ -1,3 +1,6 @@
+# The cluster rejects a workflow without safe defaults.
+defaults: safe
+
 # The worker deploys its workflows. Add resources such as SQL or mail to the namespace.
 namespaces:
   default: {}
