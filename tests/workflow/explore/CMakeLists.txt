@@ -19,6 +19,7 @@ endfunction()
 
 set(common reject,doubt,lose,late,timeout,cancel,retry,pause)
 set(few doubt,cancel,retry)
+set(cheap "!(fn-*)") # the contents other than the functions that catch errors
 
 # The gate. These are too slow for the sanitizers.
 explore(wrapped "heavy;plain" --depth 1 */*/*)
@@ -26,14 +27,15 @@ explore(pairs "heavy;plain" --depth 2 */* "*/@(child|saga)/@(once|commit)"
   "*/@(timeout|retry|catch|tidy|pause|wipe)/steps")
 explore(triples "heavy;plain" --depth 3 safe/commit
   --only ${common} */* "*/@(child|saga|timeout|retry)/@(once|commit)")
-explore(long "heavy;plain" --depth 6 --only ${few} */*)
+explore(long "heavy;plain" --depth 6 --only ${few} "*/${cheap}")
+explore(yields "heavy;plain" --depth 3 --only yield,reject,cancel,retry */*)
 
 # The release part `explore`.
-explore(release_nested search --depth 1 --every 13 */*/*/*)
-explore(release_pairs search --depth 2 "*/!(sweep|loop|batch|jump)/*")
-explore(release_pairs_sampled search --depth 2 --every 5 "*/!(batch)/*")
+explore(release_nested search --depth 1 --every 13 "*/*/*/${cheap}")
+explore(release_pairs search --depth 2 "*/!(sweep|loop|batch|jump)/${cheap}")
+explore(release_pairs_sampled search --depth 2 --every 5 "*/!(batch)/${cheap}")
 explore(release_deep search --depth 3 safe/steps plain/once
-  --only ${common} "*/!(batch|loop|jump)/@(once|commit|function)" --depth 4 */*)
+  --only ${common} "*/!(batch|loop|jump)/@(once|commit|function)" --depth 4 "*/${cheap}")
 explore(release_children search
   --depth 4 --only reject,pause,retry,cancel */mixed/steps
   --depth 3 --only reject,cancel,fork plain/wipe/sweep/child/steps

@@ -8,11 +8,11 @@
 #include "workflow/rows/derived/branch_state.h"
 
 static const char *const action_names[ACTION_KIND_COUNT] = {
-    "complete", "timer", "signal",  "deliver",    "resume", "repair",  "reject",
-    "outage",   "doubt", "accept",  "garble",     "lose",   "detach",  "late",
-    "timeout",  "delay", "early",   "quarantine", "choice", "cancel",  "terminate",
-    "pause",    "retry", "repeat",  "new-key",    "skip",   "give-up", "settle",
-    "set",      "move",  "migrate", "fork",       "delete", "discard"};
+    "complete",  "timer",   "signal", "deliver", "resume",     "repair", "reject",
+    "outage",    "doubt",   "accept", "garble",  "yield",      "lose",   "detach",
+    "late",      "timeout", "delay",  "early",   "quarantine", "choice", "cancel",
+    "terminate", "pause",   "retry",  "repeat",  "new-key",    "skip",   "give-up",
+    "settle",    "set",     "move",   "migrate", "fork",       "delete", "discard"};
 
 /* How an attempt ends: what its service has done, and what its worker reports. */
 static const struct ending_of_attempt {
@@ -37,13 +37,14 @@ static const struct ending_of_attempt {
     [ACTION_GARBLE] = {HAPPENED,
                        .outcome = REPORT_FAILED,
                        {.title = BYTES_INITIAL(REPORT_UNDELIVERABLE), .is_final = true}},
+    [ACTION_YIELD] = {MAYBE, .outcome = REPORT_HANDED_OVER},
     [ACTION_DETACH] = {MAYBE, .outcome = REPORT_DETACHED},
     [ACTION_LATE] = {HAPPENED, .outcome = REPORT_COMPLETED},
 };
 
 bool action_kinds_parse(const char *list, uint64_t *kinds_out)
 {
-    *kinds_out = strcmp(list, "all") == 0 ? ACTIONS_DISTURBING : 0;
+    *kinds_out = strcmp(list, "all") == 0 ? ACTIONS_DEFAULT : 0;
     if (*kinds_out != 0)
         return true;
 

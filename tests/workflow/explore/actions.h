@@ -20,6 +20,7 @@ enum action_kind {
     ACTION_DOUBT,  /* a failure that may have had an effect */
     ACTION_ACCEPT, /* a failure after the effect */
     ACTION_GARBLE, /* a result that cannot be delivered */
+    ACTION_YIELD,  /* a worker that shuts down hands over a step that it has begun */
     ACTION_LOSE,   /* the lease ends */
     ACTION_DETACH,
     ACTION_LATE, /* a lost or revoked attempt reports success */
@@ -53,6 +54,8 @@ enum action_kind {
 /* Sets of kinds have a bit for each. */
 #define ACTIONS_FREE       (((uint64_t)1 << ACTION_REJECT) - 1)
 #define ACTIONS_DISTURBING (((uint64_t)1 << ACTION_KIND_COUNT) - 1 - ACTIONS_FREE)
+/* `yield` differs little from `lose`, so only the searches that name it pay for it. */
+#define ACTIONS_DEFAULT (ACTIONS_DISTURBING & ~((uint64_t)1 << ACTION_YIELD))
 
 /* Reads names of disturbances, such as "doubt,cancel". Returns false if one is unknown. */
 bool action_kinds_parse(const char *list, uint64_t *kinds_out);

@@ -4,7 +4,7 @@
  *   work, item  The name of the work, and the item of the loop around it.
  *   is          Its traits, as words.
  *   protects    The letters of earlier work, of this item or of none, that may remain once this
- *               work has happened. With the trait `commits`, that work must remain.
+ *               work has happened. Unless this work is compensable, that work must remain.
  *
  * An attempt without a certain outcome leaves MAYBE, which stands for both outcomes until a later
  * attempt, a late report or an operator's look-up decides. */

@@ -149,7 +149,7 @@ static bool option_set(struct options *options, const char *name, char *value)
 
 int main(int argc, char **argv)
 {
-    struct options options = {.bounds = {2, ACTIONS_DISTURBING}, .stride = 1};
+    struct options options = {.bounds = {2, ACTIONS_DEFAULT}, .stride = 1};
     size_t violation_count = 0;
     if (argc == 2 && strcmp(argv[1], "--mutants") == 0)
         return !mutants_kill();

@@ -1,14 +1,16 @@
-/* The worker of a scripted function. The function awaits the operations of its script in order. It
- * leaves the error of an operation uncaught, and answers a cancel as the SDKs do. */
+/* The worker of a scripted function. The function awaits the operations of its script as its style
+ * says (shapes.h), and answers a cancel as the SDKs do. It finds its place in the run's header. */
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 
 #include "proto/messages/fence_text.h"
 #include "proto/text/json.h"
-#include "tests/workflow/explore/state.h"
+#include "tests/workflow/explore/oracle.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/code/code_row.h"
+
+enum { COMPENSATE_ID = 9 }; /* after the operations of any script */
 
 /* Appends JSON that is written with single quotes. */
 __attribute__((format(printf, 2, 3))) static void json_add(struct buffer *out, const char *format,
@@ -27,12 +29,12 @@ __attribute__((format(printf, 2, 3))) static void json_add(struct buffer *out, c
 static void operation_add(struct buffer *out, const char *command, uint32_t id, int item)
 {
     if (command == NULL) {
-        json_add(out, "{'command': 'return', 'value': {}}");
+        json_add(out, ", {'command': 'return', 'value': {}}");
         return;
     }
 
     const int before_item = (int)strcspn(command, "~");
-    json_add(out, "{'id': %u, %.*s%d%s}", id, before_item, command, item,
+    json_add(out, ", {'id': %u, %.*s%d%s}", id, before_item, command, item,
              command + before_item + 1);
 }
 
@@ -41,13 +43,27 @@ static void cancel_add(struct buffer *out, const struct code_row *code)
     const struct code_operation *operations = code->operations.elements;
     json_add(out, "{'input': 'cancel'}, ");
     for (size_t i = 0; i < code->operations.count; i++)
-        if (operations[i].state == OPERATION_OPEN)
+        if (operations[i].state == OPERATION_OPEN || operations[i].state == OPERATION_DEFERRED)
             json_add(out, "{'command': 'cancel', 'id': %u}, ", operations[i].id);
     json_add(out, "{'command': 'return', 'value': {}}");
 }
 
+/* Adds what follows the result of the operation `id`, or the start if that is 0. */
+static void sequel_add(struct buffer *out, const struct shape *shape, const struct code_row *code,
+                       uint32_t id, int item)
+{
+    if (shape->style != FUNCTION_GATHERS) {
+        operation_add(out, shape->script[id], id + 1, item);
+    } else if (id == 0) {
+        for (uint32_t i = 0; shape->script[i] != NULL; i++)
+            operation_add(out, shape->script[i], i + 1, item);
+    } else if (code->operations.count == 1) {
+        operation_add(out, NULL, 0, item);
+    }
+}
+
 /* Each turn consumes one input, and the engine offers the others again. */
-static void turn_write(struct buffer *out, const char *const *script, const struct run_row *row,
+static void turn_write(struct buffer *out, const struct shape *shape, const struct run_row *row,
                        struct bytes input, int item)
 {
     const struct code_row *code = run_code(row);
@@ -60,19 +76,37 @@ static void turn_write(struct buffer *out, const char *const *script, const stru
 
     json_add(out, "{'number': %u, 'previous': '%s', %s'events': [", code->turn_count + 1, previous,
              code->turn_count == 0 ? "'rules': 2, " : "");
-    if (bytes_equal(kind, BYTES_LITERAL("error"))) {
+
+    const bool is_error = bytes_equal(kind, BYTES_LITERAL("error"));
+    if (is_error && (shape->style == FUNCTION_AWAITS || id == COMPENSATE_ID)) {
         json_add(out, "], 'uncaught': %d}", (int)id);
         return;
     }
 
     if (bytes_equal(kind, BYTES_LITERAL("cancel"))) {
         cancel_add(out, code);
-    } else {
-        json_add(out, id == 0 ? "{'input': 'start'}, " : "{'input': 'result', 'id': %d}, ",
-                 (int)id);
-        operation_add(out, script[id], (uint32_t)id + 1, item);
+        json_add(out, "]}");
+        return;
     }
+
+    json_add(out, id == 0 ? "{'input': '%.*s'}" : "{'input': '%.*s', 'id': %d}", TEXT_OF(kind),
+             (int)id);
+    const bool has_caught = operation_find(code, COMPENSATE_ID) != NULL;
+    if (id == COMPENSATE_ID)
+        operation_add(out, NULL, 0, item);
+    else if (is_error && !has_caught)
+        json_add(out, ", {'id': %d, 'command': 'compensate'}", COMPENSATE_ID);
+    else if (!has_caught)
+        sequel_add(out, shape, code, (uint32_t)id, item);
     json_add(out, "]}");
+}
+
+static bool is_end_of_compensate(struct bytes input)
+{
+    int64_t id = 0;
+    (void)value_integer(value_map_part(input, BYTES_LITERAL("id")), &id);
+    return id == COMPENSATE_ID &&
+           bytes_equal(value_map_string(input, BYTES_LITERAL("input")), BYTES_LITERAL("result"));
 }
 
 void function_turn(struct state *state, const struct msg_handout *handout)
@@ -93,7 +127,9 @@ void function_turn(struct state *state, const struct msg_handout *handout)
             &item);
         state->books.runs[run].item = (uint8_t)item;
 
-        turn_write(&text, state->stage->shape->script, &row, input, (int)item);
+        if (is_end_of_compensate(input))
+            oracle_judge_compensated(state, run);
+        turn_write(&text, state->stage->shape, &row, input, (int)item);
         const enum pawl_error error = json_read(buffer_bytes(&text), NULL, &turn, NULL);
         assert(error == PAWL_OK);
     }

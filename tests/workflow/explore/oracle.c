@@ -93,8 +93,15 @@ static void compensation_judge(const struct state *state, const struct work *wor
         if ((later->traits & TRAIT_COMMITS) != 0 && protects(later, work))
             work_fail(state, work, "reversed: a committing step may have made the work final");
 
-        const bool is_next =
-            work->name[0] == 'a' && later->name[0] == 'b' && work->item == later->item;
+        /* A `try` can store the compensation again, and another branch may have claimed it. */
+        const struct shape *shape = state->stage->shape;
+        if ((later->traits & TRAIT_COMPENSABLE) == 0 && protects(later, work) &&
+            !shape->has_retry && shape->remainder != LEAVES_ANY_PART)
+            work_fail(state, work, "reversed: the run has committed the work");
+
+        const bool is_next = work->name[0] == 'a' && later->name[0] == 'b' &&
+                             work->item == later->item &&
+                             state->stage->shape->style != FUNCTION_GATHERS;
         if (is_next && state->stage->shape->remainder != LEAVES_ANY_PART &&
             later->forward.is_acknowledged && (later->traits & TRAIT_COMPENSABLE) != 0 &&
             later->undo.key[0] == '\0' && work->undo.key[0] == '\0' && work->excuses == 0 && is_own)
@@ -127,6 +134,20 @@ void oracle_judge_revocation(const struct state *state, const struct work *work,
     if (calls == &work->undo && !state->books.is_forced && !run->is_stopped &&
         run->parent == NO_RUN)
         work_fail(state, work, "needless: a compensation is interrupted");
+}
+
+void oracle_judge_compensated(const struct state *state, uint8_t run)
+{
+    const struct books *books = &state->books;
+    FOR_EACH_WORK (work, books) {
+        const uint8_t owner = work->forward.run;
+        const bool is_covered = owner == run || books->runs[owner].parent == run;
+        const bool remains = calls_are_open(&work->forward) ||
+                             (work->forward.effect == HAPPENED && work->undo.effect != HAPPENED &&
+                              (work->forward.is_acknowledged || work->forward.has_failed_late));
+        if (is_covered && remains && work->excuses == 0 && !books->is_steered)
+            work_fail(state, work, "skipped: a `compensate` has ended without reversing the work");
+    }
 }
 
 /* ---- finished runs ---- */

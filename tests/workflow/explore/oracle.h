@@ -9,6 +9,8 @@
  *             compensation or, for an at-most-once step, its doubt. Work is compensated once.
  *   merged    No key stands for two pieces of work.
  *   reversed  No work is compensated that a committing step protects, if that may have happened.
+ *             Nor is work that a `pawl.commit` has kept.
+ *   skipped   A function's `compensate` ends after the earlier work, and has reversed it.
  *   phantom   No work is compensated that has not happened, or that nobody has decided about.
  *   order     The later work of a sequence is compensated first.
  *   held      A paused, cancelled or terminated run starts no work.
@@ -30,6 +32,9 @@ void oracle_judge_assignment(const struct state *state, const struct work *work,
                              const struct msg_handout *handout);
 void oracle_judge_revocation(const struct state *state, const struct work *work,
                              const struct calls *calls);
+
+/* Judges a function that learns of the end of its `compensate`. All of its work is compensable. */
+void oracle_judge_compensated(const struct state *state, uint8_t run);
 
 /* `is_idle`: nothing more happens without an operator or a timeout. */
 void oracle_judge_state(struct state *state, bool is_idle);

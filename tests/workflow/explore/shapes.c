@@ -91,11 +91,20 @@ static const struct wrapper {
 #define SCRIPTED_STEP(work)                                                                        \
     "'command': 'step', 'name': '" work "', 'type': 'work', 'compensate': 'undo', "                \
     "'arguments': {'work': '" work "', 'item': ~, 'is': 'safe compensable'}"
+#define SCRIPTED_ONCE(work)                                                                        \
+    "'command': 'step', 'name': '" work "', 'type': 'work', 'compensate': 'undo', "                \
+    "'atMostOnce': true, 'arguments': {'work': '" work                                             \
+    "', 'item': ~, 'is': 'safe compensable once'}"
+#define SCRIPTED_CHILD "'command': 'child', 'workflow': 'part', 'arguments': {'item': ~}"
+static const char *const once_script[] = {SCRIPTED_STEP("a"), SCRIPTED_ONCE("b"), NULL};
+static const char *const child_script[] = {SCRIPTED_CHILD, SCRIPTED_STEP("b"), NULL};
 static const char *const script[] = {SCRIPTED_STEP("a"), SCRIPTED_STEP("b"), NULL};
 
 static const struct content {
     const char *name, *text, *use;
     bool has_signals, is_function;
+    const char *const *script; /* of a function that catches errors */
+    enum function_style style;
 } contents[] = {
     /* clang-format off */
     {"steps", .text = SAGA("a") SAGA("b")},
@@ -110,13 +119,16 @@ static const struct content {
     {"keep", .text =
         STEP("a", "compensable", "^a", UNDO("a", ""))
         TASK("keep", "call: pawl.commit")
-        PLAIN("b")},
+        STEP("b", "", "^a", "")},
     {"signal", .has_signals = true, .text =
         SAGA("a")
         TASK("hear", "listen: { to: { one: { with: { type: go } } } }")
         TASK("answer", "call: pawl.reply, with: {}")
         PLAIN("b")},
     {"kinds", .use = OTHER_KINDS_USE, .text = SAGA("a") OTHER_KINDS PLAIN("b")},
+    {"fn-catch", .script = once_script, .style = FUNCTION_CATCHES, .text = RUN("fn", "")},
+    {"fn-child", .script = child_script, .style = FUNCTION_CATCHES, .text = RUN("fn", "")},
+    {"fn-gather", .script = script, .style = FUNCTION_GATHERS, .text = RUN("fn", "")},
     {"function", .is_function = true, .text = RUN("fn", "")},
     /* clang-format on */
 };
@@ -261,6 +273,23 @@ static void definition_write(struct shape *shape, struct place place, bool compe
     }
 }
 
+/* Adds a function that catches errors, and the workflow `part` if it has that child. */
+static void catching_write(struct shape *shape, const struct content *content)
+{
+    append(source_start(shape, "fn", FIRST_VERSION, true, false),
+           "do: [ " TASK("function", "call: pawl.code") "]\n");
+    shape->retries_child |= shape->has_retry;
+    shape->script = content->script;
+    shape->style = content->style;
+    if (shape->remainder < LEAVES_ALL_OR_NOTHING)
+        shape->remainder = LEAVES_ALL_OR_NOTHING;
+
+    const struct place place = {.item = "$workflow.input.item", .is_safe = true};
+    if (content->script == child_script)
+        text_expand("do: [ " SAGA("a") "]\n", place,
+                    source_start(shape, "part", FIRST_VERSION, true, false));
+}
+
 static void sources_write(struct shape *shape, const struct layers *layers)
 {
     struct place place = {layers, .item = "null", shape->is_safe, .commit_covers_p = true};
@@ -287,6 +316,8 @@ static void sources_write(struct shape *shape, const struct layers *layers)
     } else if (layers->content->use != NULL) {
         append(source_start(shape, "idle", FIRST_VERSION, true, false),
                "do: [ " TASK("nothing", "set: { n: 0 }") "]\n");
+    } else if (layers->content->script != NULL) {
+        catching_write(shape, layers->content);
     }
 }
 

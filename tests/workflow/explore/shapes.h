@@ -18,6 +18,12 @@ enum { WRAPPERS_MAX = 4, SHAPE_NAME_BYTES = 96 };
 /* The work of the content that a completed run leaves. Of several wrappers, the highest counts. */
 enum remainder { LEAVES_ALL, LEAVES_ALL_OR_NOTHING, LEAVES_NOTHING, LEAVES_ANY_PART };
 
+enum function_style {
+    FUNCTION_AWAITS,  /* each operation in turn, and leaves an error uncaught */
+    FUNCTION_CATCHES, /* an error, awaits a `compensate`, and returns */
+    FUNCTION_GATHERS, /* all operations at once, and catches the first error in the same way */
+};
+
 struct shape {
     char name[SHAPE_NAME_BYTES];
     struct buffer sources[2 * (WRAPPERS_MAX + 2)]; /* to deploy; the run starts `d0` */
@@ -31,8 +37,9 @@ struct shape {
     bool retries_child;   /* such a `try` contains a child, which repeats its work (P22) */
     bool has_signals;
 
-    /* Of the content `function`: its operations in their order, as the members of a command. */
+    /* Of a function: its operations in their order, as the members of a command. */
     const char *const *script;
+    enum function_style style;
 };
 
 /* Returns how many shapes have that many wrappers. */
