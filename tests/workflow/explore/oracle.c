@@ -83,8 +83,12 @@ static void compensation_judge(const struct state *state, const struct work *wor
 
     const bool is_undecided = work->forward.effect == MAYBE && (work->traits & TRAIT_EAGER) == 0 &&
                               (work->excuses & MAY_BE_UNLISTED) == 0;
-    if ((work->forward.effect == NOT_HAPPENED && work->undo.key[0] == '\0' && is_own) ||
-        is_undecided)
+
+    /* A look-up can overtake the dispatch of a compensation that is meant for a doubt. */
+    const bool is_overtaken =
+        (work->traits & TRAIT_EAGER) != 0 && state->delivery == DELIVERY_PENDING;
+    const bool is_absent = work->forward.effect == NOT_HAPPENED && !is_overtaken;
+    if ((is_absent && work->undo.key[0] == '\0' && is_own) || is_undecided)
         work_fail(state, work, "phantom: the work may not have happened");
 
     FOR_EACH_WORK (later, &state->books) {
