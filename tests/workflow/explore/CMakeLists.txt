@@ -34,7 +34,8 @@ explore(yields "heavy;plain" --depth 3 --only yield,reject,cancel,retry */*)
 explore(release_nested search --depth 1 --every 13 "*/*/*/${cheap}")
 explore(release_pairs search --depth 2 "*/!(sweep|loop|batch|jump)/${cheap}")
 explore(release_pairs_sampled search --depth 2 --every 5 "*/!(batch)/${cheap}")
-explore(release_deep search --depth 3 safe/steps plain/once
+explore(release_triples search --depth 3 "*/@(steps|once|eager|result|commit|signal|kinds)")
+explore(release_deep search --depth 3
   --only ${common} "*/!(batch|loop|jump)/@(once|commit|function)" --depth 4 "*/${cheap}")
 explore(release_children search
   --depth 4 --only reject,pause,retry,cancel */mixed/steps
