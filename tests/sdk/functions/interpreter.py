@@ -204,7 +204,7 @@ def send(message):
 class Driver:
     """Stands in for the session of a worker, around the SDK's own host."""
 
-    save = None
+    save = wake = None
 
     def __init__(self):
         self._reports, self._undecided = queue.SimpleQueue(), {}
