@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "programs/cli/process/broker.h"
+#include "programs/cli/process/descendants.h"
 #include "programs/cli/process/filter.h"
 #include "programs/cli/process/fork.h"
 #include "programs/cli/process/pawld.h"
@@ -211,7 +212,7 @@ enum pawl_error child_start(struct child *child, const struct launch *launch,
     return PAWL_OK;
 }
 
-/* Signals the other processes of a session, and returns whether it has any. */
+/* Signals the other processes of a session, and returns whether any of them still runs. */
 static bool session_signal(pid_t session, int number)
 {
     bool has_members = false;
@@ -221,7 +222,7 @@ static bool session_signal(pid_t session, int number)
 
     for (const struct dirent *entry; (entry = readdir(processes)) != NULL;) {
         const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10), group = getpgid(pid);
-        if (group > 1 && pid != session && getsid(pid) == session)
+        if (group > 1 && pid != session && getsid(pid) == session && !process_is_zombie(pid))
             has_members |= kill(-group, number) == 0;
     }
     closedir(processes);

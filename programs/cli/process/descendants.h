@@ -11,6 +11,8 @@
 
 /* Returns 0 for a process that has gone. */
 pid_t process_parent(pid_t pid);
+/* An orphan stays a zombie forever in a container whose first process reaps none. */
+bool process_is_zombie(pid_t pid);
 bool descendants_contain(pid_t ancestor, pid_t pid);
 /* Returns false, and sends nothing, unless `pid` is a descendant. Needs Linux 5.1. */
 bool descendant_signal(pid_t ancestor, pid_t pid, int number);

@@ -15,6 +15,7 @@ import pytest
 from cluster import wait_until
 from confinement import Container
 from machines import Machine, Site, webhook
+from orphans import ADOPTING_ORPHANS
 
 HERE = Path(__file__).parent
 LANDLOCK_VERSION = ctypes.CDLL(None).syscall(444, None, None, 1)
@@ -140,11 +141,13 @@ def test_the_directory_of_an_attempt_is_removed(test: Any) -> None:
 
 
 def start_with_mount(test: Any, machine: Machine, mount: str) -> None:
-    """Runs the machine in a mount namespace of its own, after the command `mount`."""
+    """Runs the machine in a mount namespace of its own, after the command `mount`. Nothing reaps
+    its orphans, as in some containers."""
     if subprocess.run(['unshare', '-rm', 'true'], check=False).returncode != 0:
         pytest.skip('needs a mount namespace')
     test.environment['PATH'] = '/usr/bin:/bin'
-    machine.start(within=['unshare', '-rm', 'sh', '-c', f'{mount} && exec "$@"', 'sh']).wait_ready()
+    machine.start(within=[*ADOPTING_ORPHANS, 'unshare', '-rm', 'sh', '-c',
+                          f'{mount} && exec "$@"', 'sh']).wait_ready()
 
 
 def run_shell(machine: Machine, name: str, command: str) -> Any:

@@ -1,17 +1,9 @@
 """scripts/cluster, which the demo and the benchmarks use."""
 import os
 import subprocess
-import sys
 
 from cluster import ROOT
-
-# Adopts orphans as a container's first process does, but reaps only its own child.
-WITHOUT_REAPING = """
-import ctypes, subprocess, sys
-PR_SET_CHILD_SUBREAPER = 36
-assert ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0
-sys.exit(subprocess.call(sys.argv[1:]))
-"""
+from orphans import ADOPTING_ORPHANS
 
 
 def _script(test, *words):
@@ -56,7 +48,7 @@ def test_a_killed_node_that_stays_a_zombie_counts_as_gone(test):
         scripts/cluster down "$0"
     """
     ended = subprocess.run(
-        [sys.executable, '-c', WITHOUT_REAPING, 'bash', '-ec', commands, test.path('c')],
-        cwd=ROOT, capture_output=True, text=True, env=test.environment, timeout=120, check=True)
+        [*ADOPTING_ORPHANS, 'timeout', '120', 'bash', '-ec', commands, test.path('c')],
+        cwd=ROOT, capture_output=True, text=True, env=test.environment, check=True)
 
     assert ended.stdout.splitlines()[1:] == ['1', 'State:\tZ (zombie)', '1']
