@@ -27,6 +27,7 @@ STAMPED = (
     'tests/bench/sdk/java/pom.xml',
     'examples/shop/notification/pom.xml',
     'examples/sdk/java.md',
+    'packaging/launcher/pawl',
     'packaging/helm/pawl/Chart.yaml',
 )
 
