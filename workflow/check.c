@@ -302,7 +302,8 @@ static void check_undoing(struct check *check, const struct undoing *undoing)
         return;
     assert(count > 0);
     for (size_t i = count; i-- > 0;)
-        if (undos[i].is_commit) { /* an operator decides about it before anything runs */
+        if (undos[i].is_commit || check->definition->tasks[undos[i].task]->commits_workflow) {
+            /* An operator or a child decides about it before anything runs. */
             assert(undoing->undo == undos[i].number);
             return;
         }
@@ -472,7 +473,8 @@ static void check_tokens(struct check *check)
             check_apart(check, &tokens[k], &tokens[i]);
     }
     assert((check->row.status == RUN_PAUSED) ==
-           (is_stopped || check->row.is_held || check->row.is_quarantined));
+           (is_stopped || run_is_paused_by_operator(&check->row) || check->row.is_quarantined));
+    assert(!check->row.is_cancel_deferred || (check->row.is_held && !check->row.is_irrevocable));
 }
 
 /* The run has its workflow ID, or is in the list of queued runs behind the one that has. */

@@ -137,6 +137,7 @@ enum {
     LEVEL_HELD_STEPS = 16,         /* a step's own task records its wait behind limits */
     LEVEL_CHECKED_VALUES = 16,     /* the engine warns of values, and finds lost keys */
     LEVEL_FAMILY_REPAIRS = 16,     /* repairs heed grandchildren, and the work of other branches */
+    LEVEL_WORKFLOW_COMMITS = 16,   /* `commit: workflow` */
     RELEASE_LEVEL = 16,
 };
 

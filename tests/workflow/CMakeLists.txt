@@ -92,6 +92,8 @@ pawl_test(workflow_drain_test SOURCES recovery/drain_test.c recovery/steps.c sup
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_commit_test SOURCES recovery/commit_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_irrevocable_test SOURCES recovery/irrevocable_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_outcomes_test SOURCES recovery/outcomes_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_position_test SOURCES recovery/position_test.c recovery/steps.c support/driver.c
@@ -306,12 +308,15 @@ add_test(NAME workflow_repair_effects_test
          COMMAND workflow_repair_test --effects --seeds ${random_seeds})
 add_test(NAME workflow_random_safe_test
          COMMAND workflow_random_test --safe --options --seeds ${options_seeds})
+add_test(NAME workflow_random_irrevocable_test
+         COMMAND workflow_random_test --safe --irrevocable --migrating --seeds ${options_seeds})
 add_test(NAME workflow_random_safe_migrating_test
          COMMAND workflow_random_test --safe --batches --migrating --seeds ${options_seeds})
 set_tests_properties(workflow_repair_batches_test workflow_random_batches_test
   workflow_repair_effects_test workflow_repair_blocks_test
   workflow_repair_families_test workflow_random_safe_test workflow_random_safe_migrating_test
-  workflow_random_migrating_batches_test PROPERTIES LABELS random TIMEOUT 1800)
+  workflow_random_irrevocable_test workflow_random_migrating_batches_test
+  PROPERTIES LABELS random TIMEOUT 1800)
 pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys orphan-retried
   step-not-retried error-not-stopped scope-not-drained outcome-unnamed
   loss-noted harmless-calls

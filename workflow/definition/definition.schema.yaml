@@ -698,7 +698,7 @@ $defs:
         type: boolean
       commit:
         description: A cancel waits for the step, and its success makes the earlier work final.
-        type: boolean
+        enum: [true, false, workflow]
       attemptTimeout:
         description: The limit for each attempt, counted from its dispatch to a worker.
         $ref: '#/$defs/duration'

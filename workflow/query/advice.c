@@ -7,6 +7,7 @@
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/repair/link.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
@@ -191,6 +192,28 @@ static enum pawl_error command_probe(struct adviser *adviser, enum control_act a
                             probe_out);
 }
 
+enum pawl_error advice_cancel_check(struct adviser *adviser)
+{
+    const struct run_row *row = &adviser->run->row;
+    const struct token_row *tokens = row->tokens.elements;
+    const struct run run = {.definition = adviser->definition};
+    if (!run_status_is_open(row->status))
+        return PAWL_OK;
+
+    adviser->omits_cancel = row->is_irrevocable || row->is_cancel_deferred;
+    for (size_t i = 0; i < row->tokens.count && !adviser->omits_cancel; i++) {
+        const struct step_row *step = &tokens[i].awaited;
+        if (!step->is_child || !step_is_running(step) || !wf_step_commits_workflow(&run, step))
+            continue;
+
+        struct control_probe cancel; /* which looks at the child */
+        TRY(command_probe(adviser, CONTROL_CANCEL, bytes_of(NULL, 0), &cancel));
+        adviser->omits_cancel = cancel.is_rejected;
+        break;
+    }
+    return PAWL_OK;
+}
+
 /* The failed task suggests the advice, but another branch, a child or a parent can rule it out. */
 static enum pawl_error rescue_confirm(struct adviser *adviser, struct wait *wait)
 {
@@ -331,7 +354,8 @@ enum pawl_error advice_for_incident(struct adviser *adviser, const struct token_
     TRY(command_probe(adviser, CONTROL_RETRY, wait->place, &retry));
     TRY(command_probe(adviser, CONTROL_SKIP, wait->place, &skip));
     wait->accepted = (retry.is_rejected ? 0 : ACCEPTS_RETRY) |
-                     (skip.is_rejected ? 0 : ACCEPTS_SKIP) | ACCEPTS_CANCEL;
+                     (skip.is_rejected ? 0 : ACCEPTS_SKIP) |
+                     (adviser->omits_cancel ? 0 : ACCEPTS_CANCEL);
     wait->obstacle = retry.reason;
     wait->obstacle_reason = retry.reason_name;
     wait->help = is_doubtful ? HELP_NAMED : retry.fails_again ? HELP_DATA : HELP_OTHER;

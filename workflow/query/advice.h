@@ -10,6 +10,7 @@ struct adviser {
     const struct query_run *run;
     const struct definition *definition;
     size_t retry_count, incident_count; /* of calls to advice_for_retry */
+    bool omits_cancel;                  /* it would be too late, or one is waiting already */
 };
 
 /* Fills in the advice for a failed run. `wait->task` is the task of its error. */
@@ -30,5 +31,7 @@ uint32_t advice_undo_count(const struct adviser *adviser, const struct token_row
 /* The same for a token that an uncaught error has stopped. */
 MUST_USE enum pawl_error advice_for_incident(struct adviser *adviser, const struct token_row *token,
                                              struct wait *wait);
+/* Sets `omits_cancel`, before any other advice. */
+MUST_USE enum pawl_error advice_cancel_check(struct adviser *adviser);
 
 #endif

@@ -230,7 +230,7 @@ static void exits_add(struct choices *choices, bool may_have_effect)
     if (code != NULL && code->phase == CODE_CLEANING_UP)
         return;
 
-    if ((choices->accepted & ACCEPTS_CANCEL) != 0)
+    if ((choices->accepted & ACCEPTS_CANCEL) != 0 && !choices->plan->adviser->omits_cancel)
         add(choices, (struct repair){.operation = "cancel"});
     if (branch_state_of(choices->plan->token).tag == BRANCH_FAILED && !may_have_effect)
         add(choices, (struct repair){.operation = "give-up",

@@ -126,7 +126,7 @@ static enum pawl_error step_plan(struct repair_plan *plan, bool can_retry)
                                          .needs = "output",
                                          .effect = EFFECT_DONE,
                                          .key = plan->keys[0]});
-        if (!run_is_cleaning_up(&plan->adviser->run->row))
+        if (!run_is_cleaning_up(&plan->adviser->run->row) && !plan->adviser->omits_cancel)
             repair_add(plan, (struct repair){.operation = "cancel", .when = "always"});
         return PAWL_OK;
     }
@@ -303,7 +303,8 @@ static enum pawl_error accepted_plan(struct repair_plan *plan, const struct task
                                          .needs = "output",
                                          .incident = plan->token->incident});
     }
-    repair_add(plan, (struct repair){.operation = "cancel", .when = "always"});
+    if (!plan->adviser->omits_cancel)
+        repair_add(plan, (struct repair){.operation = "cancel", .when = "always"});
     return PAWL_OK;
 }
 

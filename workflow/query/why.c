@@ -483,6 +483,10 @@ static void drain_tell(struct search *search)
                      : scope == 1                              ? "it ends"
                                                                : "the winning branch continues";
     }
+    if (row->is_cancel_deferred) {
+        count = 1;
+        sequel = "it goes forward if it has passed its point of no return, or else is cancelled";
+    }
     if (sequel == NULL)
         return;
     struct wait *wait = wait_add(search, WAIT_FOR_DRAIN);
@@ -510,7 +514,13 @@ static enum pawl_error response_tell(struct search *search, const struct token_r
 
 static enum pawl_error state_tell(struct search *search, const struct token_row *token)
 {
-    switch (branch_state_of(token).tag) {
+    const struct branch_state state = branch_state_of(token);
+    const bool is_held =
+        state.tag == BRANCH_PARKED || (state.tag == BRANCH_CALLING && state.is_held);
+    if (search->run->row.is_cancel_deferred && is_held) /* drain_tell has told why */
+        return PAWL_OK;
+
+    switch (state.tag) {
     case BRANCH_BACKOFF:
         return backoff_tell(search, token);
     case BRANCH_FAILED: {
@@ -727,7 +737,9 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
                               query->diag));
     TRY(wf_operations_describe(search.definition, &run->row, query->arena));
     search.adviser = (struct adviser){.query = query, .run = run, .definition = search.definition};
-    if (run->row.is_held)
+    TRY(advice_cancel_check(&search.adviser));
+
+    if (run_is_paused_by_operator(&run->row))
         (void)wait_add(&search, WAIT_FOR_RESUME);
     if (run->row.status == RUN_FAULTED)
         TRY(failure_tell(&search));

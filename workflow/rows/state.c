@@ -398,6 +398,8 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, commit_count, 77, FIELD_U32),
     FIELD(struct run_row, has_committed, 78, FIELD_BOOL),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
+    FIELD(struct run_row, is_irrevocable, 91, FIELD_BOOL),
+    FIELD(struct run_row, is_cancel_deferred, 92, FIELD_BOOL),
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
     FIELD(struct run_row, baggage, 110, FIELD_STRING),
     FIELD(struct run_row, parent_workflow_id, 111, FIELD_STRING),
@@ -559,6 +561,7 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, notes_before, 25, FIELD_U32),
     FIELD(struct errand, note_count, 26, FIELD_U32),
     FIELD(struct errand, has_committed, 30, FIELD_BOOL),
+    FIELD(struct errand, is_irrevocable, 31, FIELD_BOOL),
     FIELD(struct errand, baggage, 35, FIELD_STRING),
     FIELD(struct errand, workflow_id, 36, FIELD_STRING),
 };

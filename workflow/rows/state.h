@@ -433,6 +433,8 @@ struct run_row {
     struct list arrivals;       /* struct pending_event, in the order in which they came */
     uint32_t commit_count;      /* of its committing steps that have taken effect */
     bool has_committed;         /* it or a child has made work final; from LEVEL_COMMITTING_STEPS */
+    bool is_irrevocable;        /* a step with `commit: workflow` has taken effect */
+    bool is_cancel_deferred;    /* with `is_held`; see run/execute/deferred_cancel.h */
     bool has_taken;             /* events: which, TABLE_TAKEN says */
     bool is_scheduled;          /* it has begun by itself */
     uint8_t priority;           /* 0: the usual one */
@@ -451,6 +453,11 @@ struct run_row {
     struct bytes changed_attributes; /* a map, see attribute.h; empty: none were changed */
     struct list code;                /* one struct code_row if it follows a function; else empty */
 };
+
+static inline bool run_is_paused_by_operator(const struct run_row *run)
+{
+    return run->is_held && !run->is_cancel_deferred;
+}
 
 static inline bool run_is_queued(const struct run_row *run)
 {
@@ -572,6 +579,7 @@ struct errand {
     struct bytes child_id;        /* START: the workflow ID that its parent has chosen, if any */
     uint8_t status;               /* REPORT: enum run_status, how it has ended */
     bool has_committed;           /* REPORT: as in its header */
+    bool is_irrevocable;          /* likewise; only such a child reports RUN_RUNNING */
     bool leaves_undos;            /* REPORT: what it has done could be undone */
     bool leaves_work;             /* REPORT: some of it cannot be compensated */
     bool repeats;                 /* RETRY: as in struct msg_control */

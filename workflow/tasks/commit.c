@@ -44,6 +44,22 @@ static enum pawl_error conflict_reject(struct compile *compile, struct bytes nod
                         "'commit' excludes '%s': %s", key, why);
 }
 
+static enum pawl_error value_read(struct compile *compile, struct bytes node, struct task *task,
+                                  bool *commits_out)
+{
+    struct bytes word;
+    if (!value_string(node, &word))
+        return node_want_bool(compile, node, "commit", commits_out);
+    if (!bytes_equal(word, BYTES_LITERAL("workflow")))
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, INVALID_VALUE, named_string("key", "commit")),
+                            "'commit' must be true, false or 'workflow'");
+
+    compile_need_level(compile, LEVEL_WORKFLOW_COMMITS);
+    *commits_out = task->commits_workflow = true;
+    return PAWL_OK;
+}
+
 enum pawl_error commit_option_read(struct compile *compile, struct bytes options, bool is_step,
                                    struct task *task)
 {
@@ -51,12 +67,16 @@ enum pawl_error commit_option_read(struct compile *compile, struct bytes options
     bool commits = false;
     if (!node_get(options, "commit", &node))
         return PAWL_OK;
-    TRY(node_want_bool(compile, node, "commit", &commits));
+    TRY(value_read(compile, node, task, &commits));
     compile_need_level(compile, LEVEL_COMMITTING_STEPS); /* an older node rejects `false` too */
     if (!commits)
         return PAWL_OK;
 
-    if (!is_step)
+    if (task->awaits_child && !task->commits_workflow)
+        return compile_fail(compile, node, PAWL_E_INVALID,
+                            FINDING(compile, INVALID_VALUE, named_string("key", "commit")),
+                            "the call of a child can have only 'commit: workflow'");
+    if (!is_step && !task->awaits_child)
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, MISPLACED_KEY, named_string("key", "commit")),
                             "'commit' applies only to a step whose result a worker reports; set it "
@@ -76,7 +96,8 @@ enum pawl_error commit_option_read(struct compile *compile, struct bytes options
         return conflict_reject(compile, node, "harmless", "compensations depend on its outcome");
 
     task->is_commit = task->is_committing_step = true;
-    scope_default(compile, task);
+    if (!task->commits_workflow)
+        scope_default(compile, task);
     return PAWL_OK;
 }
 

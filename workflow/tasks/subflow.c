@@ -87,6 +87,14 @@ static enum pawl_error subflow_read(struct compile *compile, struct bytes node, 
     return PAWL_OK;
 }
 
+static enum pawl_error metadata_read(struct compile *compile, struct bytes node, struct task *task)
+{
+    static const struct key_rule rules[] = {{"commit", NULL}, {NULL, NULL}};
+    TRY(node_want_keys(compile, node, "metadata.pawl of a child's call", rules));
+    compile_need_level(compile, LEVEL_WORKFLOW_COMMITS); /* an older node rejects even {} */
+    return commit_option_read(compile, node, false, task);
+}
+
 /* It goes its own way. */
 static enum pawl_error subflow_detach(struct decide *decide, struct run *run, struct token *token,
                                       const struct task *task, struct bytes type,
@@ -154,6 +162,7 @@ const struct task_kind task_subflow = {
     .effect = KIND_ACTS,
     .level = LEVEL_CHILDREN,
     .read = subflow_read,
+    .read_metadata = metadata_read,
     .run = subflow_run,
     .resume = subflow_resume,
     .check = subflow_check,

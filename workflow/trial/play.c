@@ -10,6 +10,7 @@
 
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/engine.h"
@@ -553,7 +554,15 @@ static enum pawl_error cancel(struct play *play)
                                           .act = CONTROL_CANCEL}};
     play->now_us = play->cancel_us;
     play->cancel_us = UINT64_MAX;
-    return decide(play, &command);
+
+    /* A cancel that is too late is an outcome of the scenario, and no error in it. */
+    const enum pawl_error error = decide(play, &command);
+    const struct reason too_late = REASON(CANCEL_TOO_LATE);
+    if (error != PAWL_E_CONFLICT || !bytes_equal(play->decision.reason.name, too_late.name))
+        return error;
+
+    *play->diag = (struct pawl_diag){.text = ""};
+    return PAWL_OK;
 }
 
 static enum pawl_error turn(struct play *play)

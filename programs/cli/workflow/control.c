@@ -92,6 +92,9 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
     const struct bytes limit = value_map_string(answer, BYTES_LITERAL("limitAt"));
     const struct bytes version = value_map_string(answer, BYTES_LITERAL("version"));
     const int64_t to_undo = number_of(answer, "toUndo"), draining = number_of(answer, "draining");
+    const struct bytes warning = value_map_part(answer, BYTES_LITERAL("warning"));
+    const bool is_deferred = bytes_equal(value_map_string(warning, BYTES_LITERAL("reason")),
+                                         BYTES_LITERAL("cancel-deferred"));
     if (value_map_string(answer, BYTES_LITERAL("from")).size > 0) {
         told_fork(answer);
         return;
@@ -100,7 +103,9 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
     printf(" is %.*s", (int)status.size, (const char *)status.data);
     if (version.size > 0)
         printf(", on version %.*s", (int)version.size, (const char *)version.data);
-    if (draining > 0)
+    if (is_deferred)
+        printf(", and waits for the outcome of its committing step");
+    else if (draining > 0)
         printf(is_cancel ? ", and finishes after %lld running %s"
                          : ", and waits for %lld running %s",
                (long long)draining,

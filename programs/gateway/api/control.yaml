@@ -451,7 +451,8 @@ components:
           type: string
           description: >-
             `unknown-argument`, `arguments-computed`, `step-accepted`, `not-compensated`,
-            `attempt-started`, `fields-not-computed`, `repeats-step` or `child-given-up`.
+            `attempt-started`, `fields-not-computed`, `repeats-step`, `child-given-up` or
+            `cancel-deferred`.
         message: {type: string}
     ChildWorkflow:
       type: object

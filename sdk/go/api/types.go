@@ -897,7 +897,8 @@ type SetRequest struct {
 type SetWarning struct {
 	Message string `json:"message"`
 	// "unknown-argument", "arguments-computed", "step-accepted", "not-compensated",
-	// "attempt-started", "fields-not-computed", "repeats-step" or "child-given-up".
+	// "attempt-started", "fields-not-computed", "repeats-step", "child-given-up" or
+	// "cancel-deferred".
 	Reason string `json:"reason"`
 }
 

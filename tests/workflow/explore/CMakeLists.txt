@@ -24,7 +24,8 @@ set(cheap "!(fn-*)") # the contents other than the functions that catch errors
 # The gate. These are too slow for the sanitizers.
 explore(wrapped "heavy;plain" --depth 1 */*/*)
 explore(pairs "heavy;plain" --depth 2 */* "*/@(child|saga)/@(once|commit)"
-  "*/@(timeout|retry|catch|tidy|pause|wipe)/steps")
+  "*/@(timeout|retry|catch|tidy|pause|wipe)/steps" "safe/@(child|extend|fork|saga)/final"
+  safe/fork/extend/final)
 explore(triples "heavy;plain" --depth 3 safe/commit
   --only ${common} */* "*/@(child|saga|timeout|retry)/@(once|commit)")
 explore(long "heavy;plain" --depth 6 --only ${few} "*/${cheap}")

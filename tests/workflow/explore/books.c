@@ -49,8 +49,8 @@ static void text_copy(char *out, size_t capacity, struct bytes text)
 
 struct work books_describe(const struct msg_handout *handout)
 {
-    static const char *const traits[] = {"safe", "compensable", "eager",
-                                         "once", "harmless",    "commits"};
+    static const char *const traits[] = {"safe",     "compensable", "eager",      "once",
+                                         "harmless", "commits",     "irrevocable"};
     struct work work = {.item = 0};
     struct bytes arguments = handout->input;
     int64_t item = 0;
@@ -144,7 +144,8 @@ uint64_t books_fingerprint(const struct books *books)
     const uint8_t flags[] = {books->is_troubled, books->is_forced, books->is_steered};
     uint64_t sum = fingerprint_text(0, bytes_of(flags, sizeof flags));
     for (const struct known_run *run = books->runs; run < books->runs + books->run_count; run++) {
-        const uint8_t facts[] = {run->parent, run->heir, run->is_stopped, run->is_fully_inherited};
+        const uint8_t facts[] = {run->parent, run->heir, run->is_stopped, run->is_cancel_last,
+                                 run->is_fully_inherited};
         sum = fingerprint_text(sum, bytes_of(facts, sizeof facts));
     }
 

@@ -24,6 +24,7 @@ enum trait {
     TRAIT_ONCE = 8,
     TRAIT_HARMLESS = 16,
     TRAIT_COMMITS = 32,
+    TRAIT_IRREVOCABLE = 64, /* once it has happened, its run goes forward */
 };
 
 /* What an operator has taken upon themselves by a command. */
@@ -68,6 +69,7 @@ struct known_run {
     bool was_suspended;      /* it has failed or was quarantined */
     uint8_t item;            /* of a function, from its input */
     bool is_stopped;         /* a pause, a cancel or a termination was acknowledged */
+    bool is_cancel_last;     /* the last of those was a cancel, which can come too late */
     bool is_fully_inherited; /* its heir has continued after all of its compensable work */
 };
 

@@ -109,8 +109,8 @@ static int census_print(void)
         char name[SHAPE_NAME_BYTES];
         struct shape shape;
         shape_name(1, i, name);
-        if (!shape_init(&shape, name))
-            return 2;
+        if (!shape_init(&shape, name)) /* not every content fits into `extend` */
+            continue;
 
         kinds_print(&shape);
         if (strcmp(name, "safe/child/signal") == 0)

@@ -344,8 +344,10 @@ bool operator_apply(struct state *state, const struct action *action)
     if (control.effect != EFFECT_UNSTATED)
         look_up(state, action);
     if (control.act == CONTROL_PAUSE || control.act == CONTROL_RESUME ||
-        control.act == CONTROL_TERMINATE || control.act == CONTROL_CANCEL)
+        control.act == CONTROL_TERMINATE || control.act == CONTROL_CANCEL) {
         run->is_stopped = control.act != CONTROL_RESUME;
+        run->is_cancel_last = control.act == CONTROL_CANCEL;
+    }
 
     const bool is_accepted =
         state_decide(state, (struct command){.kind = CMD_CONTROL, .control = control});

@@ -40,12 +40,34 @@ void oracle_judge_rejection(const struct state *state, const struct command *com
         state_fail(state, "broken: %s", decision->diag.text);
 }
 
+/* Returns whether the step is the point of no return of the run: its own, or that of a descendant
+ * that protects `p`. */
+static bool is_point_of(const struct books *books, const struct work *work, uint8_t run)
+{
+    if ((work->traits & TRAIT_IRREVOCABLE) == 0)
+        return false;
+
+    uint8_t owner = work->forward.run;
+    while (owner != run && owner != NO_RUN && strchr(work->protects, 'p') != NULL)
+        owner = books->runs[owner].parent;
+    return owner == run;
+}
+
+static bool has_passed_point(const struct books *books, uint8_t run)
+{
+    FOR_EACH_WORK (work, books)
+        if (is_point_of(books, work, run) && work->forward.effect == HAPPENED)
+            return true;
+    return false;
+}
+
 /* The end of a parent stops its child as soon as the message arrives. An operator can still
  * continue a child that has failed. */
 static bool is_held(const struct state *state, uint8_t run)
 {
     const struct known_run *runs = state->books.runs, *known = &runs[run];
-    return known->is_stopped ||
+    const bool is_too_late = known->is_cancel_last && has_passed_point(&state->books, run);
+    return (known->is_stopped && !is_too_late) ||
            (known->parent != NO_RUN && runs[known->parent].status == RUN_TERMINATED &&
             !known->was_suspended && state->delivery == DELIVERY_PROMPT);
 }
@@ -92,7 +114,9 @@ static void compensation_judge(const struct state *state, const struct work *wor
         work_fail(state, work, "phantom: the work may not have happened");
 
     FOR_EACH_WORK (later, &state->books) {
-        if (later <= work || later->forward.run != work->forward.run || later->excuses != 0)
+        const bool is_same_saga = later->forward.run == work->forward.run ||
+                                  is_point_of(&state->books, later, work->forward.run);
+        if (later <= work || !is_same_saga || later->excuses != 0)
             continue;
         if ((later->traits & TRAIT_COMMITS) != 0 && protects(later, work))
             work_fail(state, work, "reversed: a committing step may have made the work final");
@@ -244,6 +268,10 @@ static bool is_unwanted(const struct state *state, const struct work *work)
     FOR_EACH_WORK (later, books)
         if (protects(later, work))
             return false;
+
+    /* The work that another branch has completed before the point of no return is final too. */
+    if (work->name[0] == 'x' && has_passed_point(books, work->forward.run))
+        return false;
     if (is_cancelled(books, work->forward.run))
         return true;
 
@@ -295,6 +323,12 @@ static void ending_judge(struct state *state)
     FOR_EACH_WORK (work, books)
         if (may_remain(work))
             remaining_judge(state, work, listings[work - books->works]);
+
+    FOR_EACH_WORK (work, books)
+        for (uint8_t run = 0; run < books->run_count && !books->is_forced; run++)
+            if (work->forward.is_acknowledged && is_point_of(books, work, run) &&
+                books->runs[run].status == RUN_CANCELLED && !books->runs[run].was_suspended)
+                work_fail(state, work, "omitted: a run was cancelled after its point of no return");
 
     if (!is_completed_as_written(books) || shape->remainder != LEAVES_ALL)
         return;

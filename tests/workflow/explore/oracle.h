@@ -4,7 +4,8 @@
  *   missed    Work that may remain calls an operator if pawl never acknowledged it, if its
  *             compensation has started, if its run or an ancestor was cancelled, or if the shape
  *             does not allow a completed run to leave it.
- *   omitted   A completed run has done all the work that its shape requires.
+ *   omitted   A completed run has done all the work that its shape requires. A run that has
+ *             passed its point of no return is not cancelled, unless it has failed.
  *   twice     No work remains under two keys. No key is sent again after its success, its
  *             compensation or, for an at-most-once step, its doubt. Work is compensated once.
  *   merged    No key stands for two pieces of work.
@@ -13,7 +14,7 @@
  *   skipped   A function's `compensate` ends after the earlier work, and has reversed it.
  *   phantom   No work is compensated that has not happened, or that nobody has decided about.
  *   order     The later work of a sequence is compensated first.
- *   held      A paused, cancelled or terminated run starts no work.
+ *   held      A paused, cancelled or terminated run starts no work, unless a cancel came too late.
  *   needless  Work that is harmless or certainly gone calls nobody. Safe defaults revoke no
  *             compensable step and fail no run by themselves, and survive an outage.
  *   stuck     An open run waits for something, or a run has an incident. The repairs of `why` are

@@ -7,7 +7,8 @@
  *
  *   @  the tasks that a wrapper contains    ~  an expression for the current item, or null
  *   #  a digit that makes a name unique     ^  "p" if a commit here covers that work
- *   &  "safe" under `defaults: safe`        %  the definition of the child */
+ *   &  "safe" under `defaults: safe`        %  the definition of the child
+ *   !  "p" if `commit: workflow` here covers that work */
 #define TASK(name, body) "{ " name ": { " body " } }, "
 #define WITH(work, traits, protects)                                                               \
     "with: { work: " work ", item: '${ ~ }', is: '& " traits "', protects: '" protects "' }"
@@ -27,10 +28,11 @@
     TASK("for#", "for: { in: '${ " items " }' }, do: [ " tasks " ]" rest)
 #define COMPENSATE TASK("back#", "call: pawl.compensate")
 #define RAISE      TASK("no#", "raise: { error: { type: 'https://example.com/no', status: 400 } }")
-#define RUN(name, rest)                                                                            \
-    TASK("child#", "run: { workflow: { namespace: test, name: " name ", version: latest, "         \
-                   "input: { item: '${ ~ }' } }" rest " }")
-#define ROUND(number) "set: { n: 0 }, export: { as: '{ round: " number " }' }"
+#define RUN_BODY(name, rest)                                                                       \
+    "run: { workflow: { namespace: test, name: " name ", version: latest, "                        \
+    "input: { item: '${ ~ }' } }" rest " }"
+#define RUN(name, rest) TASK("child#", RUN_BODY(name, rest))
+#define ROUND(number)   "set: { n: 0 }, export: { as: '{ round: " number " }' }"
 
 enum definition_start { SAME_DEFINITION, CHILD, OPPOSITE_CHILD, COMPENSATING_CHILD };
 
@@ -39,7 +41,7 @@ static const struct wrapper {
     enum remainder remainder;
     enum definition_start starts;
     const char *item; /* of a loop */
-    bool limits_commit, retries, replaces_retries;
+    bool limits_commit, extends_commit, retries, replaces_retries;
 } wrappers[] = {
     {"timeout", .text = TASK("timeout#", "do: [ @ ], timeout: { after: PT1M }")},
     {"saga", TRY("@", "{ do: [ " COMPENSATE " ] }"), .remainder = LEAVES_ALL_OR_NOTHING},
@@ -69,6 +71,8 @@ static const struct wrapper {
     {"child", RUN("%", ""), .starts = CHILD},
     {"mixed", RUN("%", ""), .starts = OPPOSITE_CHILD},
     {"tidy", RUN("%", ""), .starts = COMPENSATING_CHILD},
+    {"extend", TASK("child#", RUN_BODY("%", "") OPTIONS("commit: workflow")), .starts = CHILD,
+     .extends_commit = true},
 };
 
 /* The kinds of task that leave no work. Those that nothing answers lose a race against a wait. */
@@ -102,7 +106,7 @@ static const char *const script[] = {SCRIPTED_STEP("a"), SCRIPTED_STEP("b"), NUL
 
 static const struct content {
     const char *name, *text, *use;
-    bool has_signals, is_function;
+    bool has_signals, is_function, is_irrevocable;
     const char *const *script; /* of a function that catches errors */
     enum function_style style;
 } contents[] = {
@@ -116,6 +120,8 @@ static const struct content {
         STEP("a", "compensable", "", UNDO("a", ", id: '${ $output.id }'"))
         PLAIN("b")},
     {"commit", .text = SAGA("a") STEP("b", "commits", "^a", "commit: true")},
+    {"final", .is_irrevocable = true, .text =
+        SAGA("a") STEP("b", "commits irrevocable", "!a", "commit: workflow")},
     {"keep", .text =
         STEP("a", "compensable", "^a", UNDO("a", ""))
         TASK("keep", "call: pawl.commit")
@@ -192,7 +198,7 @@ struct place {
     const struct layers *layers;
     unsigned depth; /* of the layer that is being written */
     const char *item;
-    bool is_safe, commit_covers_p;
+    bool is_safe, commit_covers_p, workflow_covers_p;
 };
 
 static void append(struct buffer *out, const char *text)
@@ -216,6 +222,7 @@ static struct place place_inside(struct place place)
         place.item = "$workflow.input.item";
     place.is_safe ^= wrapper->starts == OPPOSITE_CHILD;
     place.commit_covers_p &= !wrapper->limits_commit && wrapper->starts == SAME_DEFINITION;
+    place.workflow_covers_p &= wrapper->extends_commit || wrapper->starts == SAME_DEFINITION;
     return place;
 }
 
@@ -236,6 +243,8 @@ static void text_expand(const char *text, struct place place, struct buffer *out
             append(out, place.is_safe ? "safe" : "");
         else if (*text == '^')
             append(out, place.commit_covers_p ? "p" : "");
+        else if (*text == '!')
+            append(out, place.workflow_covers_p ? "p" : "");
         else
             buffer_append(out, text, 1);
 }
@@ -292,7 +301,8 @@ static void catching_write(struct shape *shape, const struct content *content)
 
 static void sources_write(struct shape *shape, const struct layers *layers)
 {
-    struct place place = {layers, .item = "null", shape->is_safe, .commit_covers_p = true};
+    struct place place = {layers, .item = "null", shape->is_safe, .commit_covers_p = true,
+                          .workflow_covers_p = true};
     definition_write(shape, place, false);
     while (place.depth < layers->count) {
         const struct wrapper *wrapper = layers->wrappers[place.depth];
@@ -321,6 +331,21 @@ static void sources_write(struct shape *shape, const struct layers *layers)
     }
 }
 
+/* The call of a child commits when it completes, but the books know only steps. So such a child
+ * must be one that cannot complete without its irrevocable step. */
+static bool extensions_are_known(const struct layers *layers)
+{
+    bool ends_irrevocable = layers->content->is_irrevocable;
+    for (unsigned i = layers->count; i-- > 0;) {
+        const struct wrapper *wrapper = layers->wrappers[i];
+        if (wrapper->extends_commit && !ends_irrevocable)
+            return false;
+        ends_irrevocable &= wrapper->remainder == LEAVES_ALL &&
+                            (wrapper->extends_commit || wrapper->starts == SAME_DEFINITION);
+    }
+    return true;
+}
+
 bool shape_init(struct shape *shape, const char *name)
 {
     struct layers layers = {.count = 0};
@@ -336,6 +361,9 @@ bool shape_init(struct shape *shape, const char *name)
             return false;
         shape->has_items |= layers.wrappers[i]->item != NULL;
     }
+
+    if (!extensions_are_known(&layers))
+        return false;
 
     shape->has_signals = layers.content->has_signals;
     sources_write(shape, &layers);

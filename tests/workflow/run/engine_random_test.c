@@ -2,11 +2,12 @@
  * world.h), and a model of what has been promised (play.h).
  *
  *   workflow_random_test [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating]
- *                        [--batches] [--options] [--signals] [--safe]
+ *                        [--batches] [--options] [--signals] [--safe] [--irrevocable]
  *
  * With --options definitions have more of pawl's additions (see author.h).
  * With --signals they also reply, and clients send signals with start or wait for a reply.
  * With --safe most definitions have `defaults: safe`.
+ * With --irrevocable too, their committing steps have `commit: workflow`.
  * With --migrating runs come to other versions all the time, whatever they are doing.
  * With a mutant the test succeeds when some seed finds it. */
 #include <inttypes.h>
@@ -183,6 +184,8 @@ static bool plan_read(struct plan *plan, int argc, char **argv)
             author_adds_replies = true;
         else if (strcmp(argv[i], "--safe") == 0)
             author_adds_defaults = true;
+        else if (strcmp(argv[i], "--irrevocable") == 0)
+            author_commit = "commit: workflow";
         else if (strcmp(argv[i], "--shared") == 0)
             author_shares_contexts = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)

@@ -5,6 +5,7 @@
 
 #include "proto/base/random.h"
 
+const char *author_commit = "commit: true";
 bool author_adds_options, author_adds_replies, author_adds_defaults;
 
 struct author {
@@ -116,7 +117,7 @@ static void call_write(struct author *author)
     say(author, " }");
     if (!chance(author, 50)) {
         if (author_adds_defaults && type == 0)
-            say(author, ", metadata: { pawl: { " AUTHOR_COMMIT " } }");
+            say(author, ", metadata: { pawl: { %s } }", author_commit);
         return;
     }
     say(author, ", metadata: { pawl: { compensate: { call: u%u, with: { o: ", type);

@@ -31,6 +31,6 @@ void author_write_batches(const char *name, const char *version, uint64_t *rando
                           uint64_t *changes, struct buffer *out);
 
 /* Some steps have this option together with `defaults: safe`, and a deployment may reject it. */
-#define AUTHOR_COMMIT "commit: true"
+extern const char *author_commit;
 
 #endif

@@ -93,6 +93,15 @@ static bool fork_check(struct play *play, const struct msg_handout *fresh)
     return true;
 }
 
+static bool is_irrevocable(struct play *play, struct id128 run)
+{
+    struct arena arena = {.limit = 0};
+    struct run_row row;
+    const bool is_so = play_header(play, &arena, run, &row) && row.is_irrevocable;
+    arena_done(&arena);
+    return is_so;
+}
+
 static bool handout_check(struct play *play, size_t at)
 {
     const struct msg_handout *fresh = &play->world.handouts[at].handout;
@@ -101,7 +110,8 @@ static bool handout_check(struct play *play, size_t at)
     const struct controlled *controlled = play_controlled(play, fresh->run);
     if (controlled != NULL && controlled->is_paused)
         return play_fail(play, "a paused run has begun a step");
-    if (controlled != NULL && controlled->is_cancelled && !is_undo(fresh))
+    if (controlled != NULL && controlled->is_cancelled && !is_undo(fresh) &&
+        !is_irrevocable(play, fresh->run))
         return play_fail(play, "a cancelled run has begun something new");
     for (size_t i = 0; i < at; i++) {
         const struct msg_handout *old = &play->world.handouts[i].handout;

@@ -217,8 +217,8 @@ static void version_deploy(struct play *play, const char *name, const char *vers
                               .deploy = {.source = buffer_bytes(&text)}};
     const struct decision *decision = play_decide(play, &command);
     if (decision->rejection != PAWL_OK) {
-        const size_t size = strlen(AUTHOR_COMMIT);
-        for (uint8_t *at; (at = memmem(text.data, text.size, AUTHOR_COMMIT, size)) != NULL;)
+        const size_t size = strlen(author_commit);
+        for (uint8_t *at; (at = memmem(text.data, text.size, author_commit, size)) != NULL;)
             memset(at, ' ', size);
         decision = play_decide(play, &command);
     }

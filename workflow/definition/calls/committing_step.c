@@ -62,10 +62,87 @@ static struct reason bypassed(const struct compile *compile, const struct task *
                    named_text("otherTask", other->name));
 }
 
+static bool is_race(const struct task *task)
+{
+    return task->kind->has_branches &&
+           value_map_is_true(value_map_part(task->source, BYTES_LITERAL("fork")),
+                             BYTES_LITERAL("compete"));
+}
+
+/* Returns a task whose `then` leads from the step, or from behind it, back before it, or NULL. */
+static const struct task *jump_find(const struct compile *compile, const struct task *step)
+{
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        const struct flow *caught = task_flow_caught(task);
+        if (task->last < step->index)
+            continue;
+        if (caught->kind == FLOW_TASK && caught->task <= step->index)
+            return task;
+
+        struct way_on way;
+        for (uint32_t number = 0; task_way(task, number, &way); number++)
+            if (way.flow->kind == FLOW_TASK && way.flow->task <= step->index)
+                return task;
+    }
+    return NULL;
+}
+
+/* Returns another step that commits the workflow, in a later branch of the fork, or NULL. */
+static const struct task *rival_find(const struct compile *compile, const struct task *fork,
+                                     const struct task *branch)
+{
+    for (uint32_t i = branch->last + 1; fork->kind->has_branches && i <= fork->last; i++)
+        if (compile->tasks[i]->commits_workflow)
+            return compile->tasks[i];
+    return NULL;
+}
+
+static enum pawl_error misplaced_reject(const struct compile *compile, const struct task *step,
+                                        const struct task *other, const char *why)
+{
+    return compile_fail(compile, node_key(task_options(step), "commit"), PAWL_E_INVALID,
+                        FINDING(compile, COMMIT_MISPLACED, named_text("task", step->name),
+                                named_text("otherTask", other->name)),
+                        "'%.*s' is the point of no return of the workflow, but '%.*s' %s",
+                        TEXT_OF(step->name), TEXT_OF(other->name), why);
+}
+
+/* A run passes its point of no return once, and then goes forward from there. */
+static enum pawl_error workflow_commit_check(const struct compile *compile, const struct task *step)
+{
+    for (const struct task *inner = step; inner->owner != 0; inner = compile->tasks[inner->owner]) {
+        const struct task *around = compile->tasks[inner->owner];
+        const struct task *rival = rival_find(compile, around, inner);
+        if (around->kind->has_rounds)
+            return misplaced_reject(compile, step, around,
+                                    "repeats it; use 'commit: true' for the work of one iteration");
+        if (is_race(around))
+            return misplaced_reject(compile, step, around,
+                                    "is a race that it can lose; move it behind the race");
+        if (rival != NULL)
+            return misplaced_reject(compile, step, rival,
+                                    "is another one in a parallel branch; keep only one of them");
+        if (step->awaits_child && repeats(around) &&
+            (around->asks_person || around->catch_spec->first == 0 ||
+             step->index < around->catch_spec->first))
+            return misplaced_reject(compile, step, around,
+                                    "would start a second child; retry inside the child instead");
+    }
+
+    const struct task *jump = jump_find(compile, step);
+    return jump != NULL ? misplaced_reject(compile, step, jump,
+                                           "jumps back before it; move it behind that loop")
+                        : PAWL_OK;
+}
+
 /* Functions and extensions are compiled at each use, so the owners include their tasks. */
 static enum pawl_error place_check(const struct compile *compile, const struct task *step)
 {
     const struct bytes node = node_key(task_options(step), "commit");
+    if (step->commits_workflow)
+        TRY(workflow_commit_check(compile, step));
+
     for (uint32_t i = step->owner; i != 0; i = compile->tasks[i]->owner) {
         const struct task *around = compile->tasks[i];
         if (around->compensation != NULL)
@@ -117,7 +194,7 @@ enum pawl_error empty_commits_find(struct compile *compile)
 {
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *step = compile->tasks[i];
-        if (!step->is_committing_step ||
+        if (!step->is_committing_step || step->commits_workflow ||
             compensable_find(compile, step, 1, compile->task_count - 1) != NULL)
             continue;
 

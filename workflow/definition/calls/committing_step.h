@@ -1,4 +1,4 @@
-/* Checks the place of each step that has `commit: true`. */
+/* Checks the place of each step that has the option `commit`. */
 #ifndef PAWL_WORKFLOW_DEFINITION_CALLS_COMMITTING_STEP_H
 #define PAWL_WORKFLOW_DEFINITION_CALLS_COMMITTING_STEP_H
 

@@ -91,7 +91,8 @@ struct task {
     bool has_scope; /* of a compensation or a commit: only what was done inside task `scope` */
     bool is_scope_a_round;   /* and only in its current round */
     bool is_commit;          /* a call of pawl.commit, or a committing step */
-    bool is_committing_step; /* it has `commit: true` */
+    bool is_committing_step; /* it has `commit: true` or `commit: workflow` */
+    bool commits_workflow;   /* the latter, which the call of a child can have too */
     bool is_human;           /* a call of pawl.human */
     bool is_operation;       /* a lane of pawl.code runs its own copy (run/decision/operations.h) */
     bool is_batch;           /* a `for` with options in metadata.pawl */
@@ -121,6 +122,12 @@ static inline const struct flow *task_flow_caught(const struct task *task)
 static inline bool task_copies_context(const struct task *task)
 {
     return (task->kind->has_branches && !task->shares_context) || task->concurrency > 0;
+}
+
+static inline bool commit_is_same(const struct task *one, const struct task *other)
+{
+    return one->is_committing_step == other->is_committing_step &&
+           one->commits_workflow == other->commits_workflow;
 }
 
 /* Whether it is a `try` that can run its list again, under the same idempotency keys. */

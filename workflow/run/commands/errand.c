@@ -51,6 +51,9 @@ static struct msg_fault fault_of(const struct errand *errand)
     }
     if (errand->status == RUN_CANCELLED)
         return cancelled;
+    if (errand->status == RUN_COMPLETED) /* the next attempt of the compensation recalls it */
+        return (struct msg_fault){.type = problem_of(PROBLEM_RUNTIME).type,
+                                  .detail = BYTES_LITERAL("the workflow has completed instead")};
     return (struct msg_fault){.type = problem_of(PROBLEM_RUNTIME).type,
                               .detail = errand->value.size > 0 ? errand->value : terminated,
                               .is_final = errand->status == RUN_TERMINATED};
@@ -111,14 +114,19 @@ static enum pawl_error report_take(struct decide *decide, const struct errand *e
     const struct parent *parent = &errand->parent;
     const struct step_row *step;
     TRY(awaited_find(decide, parent, &step));
-    if (step == NULL)
+    if (step == NULL || (errand->status == RUN_RUNNING && !step->is_undo))
         return PAWL_OK;
-    const bool is_done = errand->status == (step->is_undo ? RUN_CANCELLED : RUN_COMPLETED);
+
+    /* There is nothing to compensate in an irrevocable child, however it continues. */
+    const bool is_done = step->is_undo ? errand->status == RUN_CANCELLED || errand->is_irrevocable
+                                       : errand->status == RUN_COMPLETED;
     struct command report = {.kind = CMD_STEP_REPORT,
                              .session = errand->child,
                              .leaves_undos = errand->leaves_undos,
                              .leaves_work = errand->leaves_work,
                              .has_committed = errand->has_committed,
+                             .is_irrevocable = errand->is_irrevocable,
+                             .is_terminated = errand->status == RUN_TERMINATED,
                              .report = {.run = parent->run,
                                         .step = parent->step,
                                         .fence = parent->fence,
@@ -132,7 +140,7 @@ static enum pawl_error report_take(struct decide *decide, const struct errand *e
     TRY(doubt_drop(decide, errand, fault));
     if (!step->is_undo)
         TRY(effect_add(decide, errand, fault));
-    fault->is_final |= fault->effect != EFFECT_UNSTATED;
+    fault->is_final |= fault->effect != EFFECT_UNSTATED || errand->is_irrevocable;
     return wf_decide_instead(decide, &report, wf_report);
 }
 
@@ -286,7 +294,8 @@ static enum pawl_error end_take(struct decide *decide, const struct errand *erra
     if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && !run_status_is_open(run.row.status)))
         return PAWL_OK;
     TRY(error);
-    run.row.parent.step = 0;
+    if (errand->parent.step == 0) /* else the parent's own cancel is deferred until the report */
+        run.row.parent.step = 0;
     return child_end(decide, &run,
                      errand->kind == ERRAND_TERMINATE ? CONTROL_TERMINATE : CONTROL_CANCEL,
                      &is_refused);
@@ -345,6 +354,8 @@ static enum pawl_error undo_take(struct decide *decide, const struct errand *err
         return undo_missed(decide, errand);
     TRY(error);
     run.row.parent = errand->parent;
+    if (run_status_is_open(run.row.status) && run.row.is_irrevocable)
+        return undo_answer(decide, &run, RUN_RUNNING, NULL);
     return run_status_is_open(run.row.status) ? child_end(decide, &run, CONTROL_CANCEL, &is_refused)
                                               : undo_closed(decide, &run);
 }

@@ -221,6 +221,7 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
         else if (wf_token_state(token).tag == BRANCH_FAILED)
             TRY(wf_halt_timeout_stop(decide, run, token));
     run->row.is_held = true;
+    run->row.is_cancel_deferred = false; /* it was a cancel of the original run */
     TRY(wf_unpause(decide, run));
     return wf_advance(decide, run);
 }

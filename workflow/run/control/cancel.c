@@ -6,6 +6,7 @@
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/deferred_cancel.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"
@@ -53,6 +54,15 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 {
     const struct token *ending = wf_ending_token(run);
     const bool can_settle = decide->context->level >= LEVEL_EFFECTS;
+
+    /* A run that fails does not go forward, so a cancel reverses what it has done since. */
+    if (ending == NULL && !run->is_reopened && !run->row.is_cancelling) {
+        TRY(wf_cancel_check(decide, run));
+        TRY(wf_cancel_defer(decide, run));
+        if (run->row.is_cancel_deferred)
+            return PAWL_OK;
+    }
+
     if (can_settle && ending != NULL && wf_undo_undecided(run, ending) != NULL)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
                          "the run is compensating and has an open incident about an unknown "

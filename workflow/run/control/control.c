@@ -223,7 +223,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
     time_pair_pack(out, "limitAt", limit_us(run));
 
     pack_optional_unsigned(out, "children", run->told_count);
-    pack_optional_unsigned(out, "draining", wf_draining_count(run));
+    pack_optional_unsigned(out, "draining",
+                           run->row.is_cancel_deferred ? 1 : wf_draining_count(run));
     pack_optional_flag(out, "committed",
                        decide->command->control.act == CONTROL_CANCEL && run->row.has_committed);
     pack_optional_unsigned(out, "unknownOutcomes", unknown);

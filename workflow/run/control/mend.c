@@ -11,6 +11,7 @@
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/compensate.h"
+#include "workflow/run/execute/deferred_cancel.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/family.h"
@@ -19,6 +20,7 @@
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/repair/arguments.h"
 #include "workflow/run/state/fault.h"
@@ -264,6 +266,11 @@ static enum pawl_error halted_retry(struct decide *decide, struct run *run, stru
 
 enum pawl_error wf_token_retry(struct decide *decide, struct run *run, struct token *token)
 {
+    if (run->row.is_cancel_deferred && wf_token_is_undecided(run, token))
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
+                         "the run was cancelled, so its committing step is not sent again; nothing "
+                         "was changed; find out whether it happened, and settle it");
+
     const struct branch_state state = wf_token_state(token);
     TRY(wf_incident_resolve(decide, run, token));
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
@@ -440,6 +447,11 @@ static enum pawl_error step_drop(struct decide *decide, struct run *run, struct 
         TRY(former_keep(decide, run, token, &step));
     else
         TRY(wf_step_withdraw(decide, run, token, &step));
+
+    /* The child may have committed, and only its compensation asks about that before a refund. */
+    if (!id128_is_none(child) && wf_step_commits_workflow(run, &step) && !run->row.is_irrevocable)
+        TRY(wf_undo_capture_child(decide, run, token, &step));
+
     step.ready_us = 0;
     wf_step_become(&step, STEP_ABANDONED);
     TRY(wf_step_put(decide, run, token, &step));

@@ -323,7 +323,7 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
         return meet(migration, IS_BEGUN, frame->task);
     const bool may_have_effect =
         step->outcome >= OUTCOME_UNKNOWN || step->losses > 0 || step->was_handed_over;
-    if (is_step && may_have_effect && from->is_committing_step != to->is_committing_step)
+    if (is_step && may_have_effect && !commit_is_same(from, to))
         return meet(migration, HAS_OTHER_COMMIT, frame->task);
     if (is_begun && entry != to->index)
         return meet(migration, IS_ELSEWHERE, frame->task);
@@ -555,7 +555,8 @@ static enum pawl_error all_check(struct migration *migration)
         if (migration->tasks.there[run->undos[i].task] == 0)
             TRY(meet(migration, IS_MISSING, run->undos[i].task));
         else if (run->undos[i].is_commit &&
-                 !counterpart(migration, run->undos[i].task)->is_committing_step)
+                 !commit_is_same(run->definition->tasks[run->undos[i].task],
+                                 counterpart(migration, run->undos[i].task)))
             TRY(meet(migration, HAS_OTHER_COMMIT, run->undos[i].task));
     TRY(loops_check(migration));
     if (migration->met_count == 0 && migration->tasks.is_by_block)

@@ -13,8 +13,18 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/throttle/id_queue.h"
 
+static enum pawl_error deferred_cancel_check(struct decide *decide, const struct run *run)
+{
+    if (!run->row.is_cancel_deferred)
+        return PAWL_OK;
+    return wf_reject(decide, PAWL_E_CONFLICT, REASON(CANCEL_DEFERRED),
+                     "a cancel holds the run until the outcome of its committing step is known; "
+                     "nothing was changed");
+}
+
 enum pawl_error wf_pause(struct decide *decide, struct run *run)
 {
+    TRY(deferred_cancel_check(decide, run));
     if (run->row.is_held)
         return PAWL_OK;
     run->row.is_held = true;
@@ -40,6 +50,7 @@ static bool has_continued(const struct decide *decide, const struct run *run,
 enum pawl_error wf_unpause(struct decide *decide, struct run *run)
 {
     const bool can_settle = decide->context->level >= LEVEL_EFFECTS;
+    TRY(deferred_cancel_check(decide, run));
     if (can_settle && !run->row.is_held && run->tokens != NULL &&
         wf_undo_undecided(run, run->tokens) != NULL)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),

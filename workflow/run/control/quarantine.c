@@ -174,7 +174,8 @@ static struct token *revoked_find(const struct run *run)
 /* A run that an operator has paused stays paused after a retry. */
 static enum pawl_error run_lift(struct decide *decide, struct run *run)
 {
-    const bool stays_paused = run->row.is_held && decide->command->control.act == CONTROL_RETRY;
+    const bool stays_paused = run->row.is_cancel_deferred ||
+                              (run->row.is_held && decide->command->control.act == CONTROL_RETRY);
     TRY(quarantine_end(decide, run));
     TRY(wf_run_define(decide, run));
     run->row.is_held = true; /* no step is dispatched before all losses are known */

@@ -166,6 +166,7 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
     replay->command = (struct command){.kind = CMD_STEP_REPORT,
                                        .session = event->session,
                                        .leaves_undos = step->is_child && was_captured(lived),
+                                       .is_irrevocable = step->is_child && event->detail.size > 0,
                                        .report = report};
     step->is_finished_by_key = event->fence.index == 0 && !step->is_child;
     replay->decide->finished_by = event->by;
@@ -443,6 +444,9 @@ static enum pawl_error live(struct replay *replay, const struct lived *lived,
 {
     if (lived->is_continuation)
         return continuation_again(replay);
+    if (replay->run->row.is_cancel_deferred) /* any input can end that hold */
+        TRY(resume_prepare(replay, lived));
+
     switch (lived->event->kind) {
     case EV_WORKFLOW_STARTED:
         return start_again(replay, lived, start);

@@ -91,6 +91,8 @@ struct command {
     bool leaves_undos;    /* CMD_STEP_REPORT, of a child: what it has done can be undone */
     bool leaves_work;     /* likewise: some of it cannot be compensated */
     bool has_committed;   /* likewise: a commit has made some of it final */
+    bool is_irrevocable;  /* likewise: it has passed its point of no return */
+    bool is_terminated;   /* likewise: it was terminated, or cannot continue */
     bool is_excused;      /* CMD_STEP_REPORT: see FATE_EXCUSED in proto/chaos/chaos_note.h */
     bool is_for_one_run;  /* CMD_DISPATCH: it dispatches at most one step */
     /* CMD_START: the starter, if it is not the client of this decision. */

@@ -18,6 +18,7 @@
 #include "workflow/run/eval/output_filter.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/deadlines.h"
+#include "workflow/run/execute/deferred_cancel.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
@@ -297,6 +298,11 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     const struct task *task = wf_run_task(run, wf_token_top(token));
     uint32_t number;
     struct bytes output = {NULL, 0};
+    if (task->index == 0 && run->row.is_cancel_deferred && !run->row.is_irrevocable) {
+        wf_move_park(token); /* the run must not complete after a cancel that was in time */
+        return PAWL_OK;
+    }
+
     if (run->tokens->next != NULL) {
         if (task->kind->has_branches || task->until != NULL)
             TRY(wf_drain_before_move(decide, run, token, token->frame_count));
@@ -478,6 +484,8 @@ enum pawl_error wf_advance(struct decide *decide, struct run *run)
         }
         if (has_drain)
             TRY(wf_drain_step(decide, run, &has_drain));
+        if (!has_drain && run->row.is_cancel_deferred)
+            TRY(wf_deferred_cancel_step(decide, run, &has_drain));
         if (!has_drain && run->row.code.count > 0 && run->tokens != NULL)
             TRY(run->definition->tasks[CODE_FUNCTION]->kind->proceed(decide, run, &has_drain));
     }

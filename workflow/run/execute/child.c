@@ -30,6 +30,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/paging/page_in.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
@@ -561,6 +562,16 @@ enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
     return errand_send(decide, run, step->session, &errand);
 }
 
+enum pawl_error wf_child_ask_to_cancel(struct decide *decide, struct run *run,
+                                       const struct token *token)
+{
+    const struct step_row *step = &token->row.awaited;
+    struct errand errand = errand_of(decide, run, ERRAND_CANCEL, step->session);
+    errand.type = step->type;
+    errand.parent.step = token->row.step;
+    return run->reliving != NULL ? PAWL_OK : errand_send(decide, run, step->session, &errand);
+}
+
 enum pawl_error wf_child_leave(struct decide *decide, struct run *run, const struct token *token,
                                const struct step_row *step)
 {
@@ -576,6 +587,8 @@ enum pawl_error wf_child_leave(struct decide *decide, struct run *run, const str
         TRY(capture_recall(decide, run, token, step, &leaves_undos));
     else
         TRY(wf_children_have_work(decide, run->id, &(struct list){&place, 1}, &leaves_undos));
+    if (wf_step_commits_workflow(run, step)) /* its compensation is the pending commit */
+        leaves_undos |= child.is_irrevocable || run_status_is_open(child.status);
     return leaves_undos && wf_undo_of_child(run, step->session) == 0
                ? wf_undo_capture_child(decide, run, token, step)
                : PAWL_OK;
@@ -631,6 +644,7 @@ enum pawl_error wf_child_report(struct decide *decide, struct run *run, enum run
     errand.value = value;
     errand.leaves_work = decide->context->level >= LEVEL_OUTCOMES && wf_work_may_last(&run->row);
     errand.has_committed = run->row.has_committed;
+    errand.is_irrevocable = run->row.is_irrevocable;
     errand.leaves_undos = run->undo_count > 0;
     if (!errand.leaves_undos)
         TRY(wf_children_have_work(decide, run->id, &run->failed, &errand.leaves_undos));

@@ -45,6 +45,9 @@ MUST_USE enum pawl_error wf_child_withdraw(struct decide *decide, struct run *ru
  * child has begun to undo. */
 MUST_USE enum pawl_error wf_child_skip(struct decide *decide, struct run *run,
                                        const struct step_row *step);
+/* Cancels the token's child, but keeps waiting for its report. */
+MUST_USE enum pawl_error wf_child_ask_to_cancel(struct decide *decide, struct run *run,
+                                                const struct token *token);
 /* A child had the step when the run failed, and has not been given it again. */
 static inline bool wf_child_is_former(const struct step_row *step)
 {

@@ -295,13 +295,15 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     if (run->row.arrivals.count > 0 && (status == RUN_COMPLETED || status == RUN_FAULTED))
         TRY(wf_successor_plan(decide, run, status));
     TRY(arrivals_drop(decide, run, status));
-    if (run->failed.count == 0 && (status != RUN_COMPLETED || run->row.parent.step == 0)) {
+    const bool can_be_recalled =
+        status == RUN_COMPLETED && run->row.parent.step != 0 && !run->row.is_irrevocable;
+    if (run->failed.count == 0 && !can_be_recalled) {
         if (run->undo_count > 0)
             wf_work_lasts(run);
         TRY(wf_undos_drop(decide, run));
     }
     run->row.status = (uint8_t)status;
-    run->row.is_held = run->row.is_cancelling = false;
+    run->row.is_held = run->row.is_cancelling = run->row.is_cancel_deferred = false;
     if (run->row.code.count > 0) /* after a retry, the function catches errors again */
         run_code(&run->row)->is_given_up = false;
     run->row.ended_us = decide->context->now_us;

@@ -100,7 +100,8 @@ static enum pawl_error step_requeue(struct decide *decide, struct run *run, stru
                                     struct step_row *step)
 {
     TRY(wf_step_offer(decide, run, token, step));
-    const bool may_end = branch_is_in_drain(&token->row) || code_holds_step(&run->row, step);
+    const bool may_end = branch_is_in_drain(&token->row) || code_holds_step(&run->row, step) ||
+                         run->row.is_cancel_deferred;
     return may_end ? wf_advance(decide, run) : PAWL_OK;
 }
 

@@ -29,6 +29,7 @@
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/http_step.h"
 #include "workflow/run/recovery/lost_attempt.h"
+#include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
@@ -177,9 +178,31 @@ static struct journal_event event_of(const struct decide *decide, const struct s
 static enum pawl_error child_undo_keep(struct decide *decide, struct run *run,
                                        const struct token *token, const struct step_row *step)
 {
-    return decide->command->leaves_undos && !WF_MUTANT(CHILD_KEPT)
+    /* Only the child's compensation asks before a refund, and a terminated child cannot say. */
+    const bool is_in_doubt = decide->command->is_terminated && !run->row.is_irrevocable &&
+                             wf_step_commits_workflow(run, step);
+    return (decide->command->leaves_undos || is_in_doubt) && !WF_MUTANT(CHILD_KEPT)
                ? wf_undo_capture_child(decide, run, token, step)
                : PAWL_OK;
+}
+
+/* Commits if the report calls for that. The event's detail tells a replay. */
+static enum pawl_error report_commit(struct decide *decide, struct run *run,
+                                     const struct token *token, const struct step_row *step,
+                                     struct journal_event *event)
+{
+    const bool is_irrevocable = decide->command->is_irrevocable;
+    uint32_t count;
+    if (step->is_undo && is_irrevocable &&
+        wf_undo_task(run, token->row.undoing.undo)->commits_workflow)
+        TRY(wf_commit_child(decide, run, token, &count));
+    else if (wf_step_commits(run, step) && (event->kind == EV_STEP_COMPLETED || is_irrevocable))
+        TRY(wf_commit_step(decide, run, token, step, &count));
+    else
+        return PAWL_OK;
+
+    event->detail = wf_text(decide, "%u " DETAIL_COUNT_COMMITTED, count);
+    return PAWL_OK;
 }
 
 static enum pawl_error report_completed(struct decide *decide, struct run *run, struct token *token,
@@ -202,18 +225,16 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
     }
     if (run->row.checkpoints.count > 0)
         TRY(wf_checkpoint_delete(decide, run, event.step));
+    TRY(report_commit(decide, run, token, step, &event));
     if (step->is_undo) {
         TRY(wf_journal(decide, run, &event));
         return wf_undo_completed(decide, run, token);
     }
-    if (wf_step_commits(run, step)) {
-        uint32_t count;
-        TRY(wf_commit_step(decide, run, token, step, &count));
-        event.detail = wf_text(decide, "%u " DETAIL_COUNT_COMMITTED, count);
-    }
     TRY(wf_value_receive(decide, run, output, &event.value_number));
     TRY(wf_journal(decide, run, &event));
     wf_token_resume(token, event.value_number);
+    if (wf_step_commits(run, step)) /* a child's work is final too */
+        return PAWL_OK;
     const enum pawl_error error = child_undo_keep(decide, run, token, step);
     return error == PAWL_E_EXPRESSION ? wf_fault_raise(decide, run, token) : error;
 }
@@ -261,6 +282,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
         wf_attempt_rule_out(step);
     TRY(step_end(decide, run, token, step, STEP_FAILED));
     decide->is_step_ruled_out = wf_attempts_are_ruled_out(step);
+    TRY(report_commit(decide, run, token, step, &event));
     TRY(wf_journal(decide, run, &event));
     if (step->is_undo)
         return wf_undo_failed(decide, run, token);
@@ -275,6 +297,13 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
         TRY(wf_fault_replace(decide, &fault));
     else
         TRY(error);
+
+    /* The cancel has come first, so no `catch` sees the error. */
+    if (run->row.is_cancel_deferred && !run->row.is_irrevocable &&
+        wf_step_commits_workflow(run, step) && !branch_is_in_drain(&token->row)) {
+        wf_step_shelve(token, fault.step);
+        return PAWL_OK;
+    }
 
     /* An at-most-once step is retried only on its worker's word that nothing happened. */
     bool is_retried = false;

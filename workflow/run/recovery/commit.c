@@ -38,16 +38,35 @@ static bool covers(const struct run *run, const struct pending_undo *commit,
            bytes_have_prefix(pending->item, commit->item);
 }
 
+/* A branch that has started to reverse its own work finishes that. Any compensation whose scope
+ * includes the committing task has been waiting for it. */
+static bool is_being_reversed(const struct run *run, const struct pending_undo *commit,
+                              const struct pending_undo *pending)
+{
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct undoing *undoing = &token->row.undoing;
+        const struct task *scope = run->definition->tasks[undoing->scope];
+        if (undoing->is_on && undoing->has_scope &&
+            (commit->task < scope->index || commit->task > scope->last) &&
+            wf_undo_is_inside(run, token, undoing, pending))
+            return true;
+    }
+    return false;
+}
+
 /* `commit` is a copy, because a stored one discards itself. */
 static enum pawl_error commit_apply(struct decide *decide, struct run *run,
                                     struct pending_undo commit, uint32_t *count_out)
 {
-    assert(run->definition->tasks[commit.task]->is_committing_step);
+    const struct task *task = run->definition->tasks[commit.task];
+    assert(task->is_committing_step);
 
     *count_out = 0;
     for (size_t i = run->undo_count; i-- > 0;) {
         const struct pending_undo *pending = &run->undos[i];
         if (!covers(run, &commit, pending) || (WF_MUTANT(COMMIT_OMITTED) && !pending->is_commit))
+            continue;
+        if (task->commits_workflow && is_being_reversed(run, &commit, pending))
             continue;
 
         *count_out += !pending->is_commit;
@@ -56,6 +75,7 @@ static enum pawl_error commit_apply(struct decide *decide, struct run *run,
 
     run->row.commit_count++;
     run->row.has_committed = true;
+    run->row.is_irrevocable |= task->commits_workflow;
     wf_work_lasts(run);
     return PAWL_OK;
 }
@@ -73,6 +93,26 @@ enum pawl_error wf_commit_step(struct decide *decide, struct run *run, const str
         .item = wf_item_path(token, wf_item_depth(run, token), &buffer),
         .commit_mark = wf_scope_mark(token, run->definition->tasks[step->task])};
     return commit_apply(decide, run, commit, count_out);
+}
+
+enum pawl_error wf_commit_child(struct decide *decide, struct run *run, const struct token *token,
+                                uint32_t *count_out)
+{
+    const uint32_t number = token->row.undoing.undo;
+    const struct task *task = wf_undo_task(run, number);
+    assert(task->commits_workflow && task->awaits_child);
+
+    const struct pending_undo commit = {.number = number - 1, .task = task->index};
+    return commit_apply(decide, run, commit, count_out);
+}
+
+bool wf_workflow_commit_is_pending(const struct run *run, const struct task *task)
+{
+    for (const struct pending_undo *each = run->undos; each < run->undos + run->undo_count; each++)
+        if (each->is_commit && run->definition->tasks[each->task]->commits_workflow &&
+            each->task >= task->index && each->task <= task->last)
+            return true;
+    return false;
 }
 
 enum pawl_error wf_commit_defer(struct decide *decide, struct run *run, const struct token *token,
@@ -118,7 +158,9 @@ const struct pending_undo *wf_commit_blocking(const struct run *run, const struc
 {
     for (size_t i = run->undo_count; i-- > 0;) {
         const struct pending_undo *pending = &run->undos[i];
-        if (pending->is_commit && wf_undo_is_inside(run, token, &token->row.undoing, pending))
+        const bool is_commit =
+            pending->is_commit || run->definition->tasks[pending->task]->commits_workflow;
+        if (is_commit && wf_undo_is_inside(run, token, &token->row.undoing, pending))
             return pending;
     }
     return NULL;

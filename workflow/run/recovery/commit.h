@@ -9,6 +9,11 @@
  * compensation, it survives a `catch` and a failure, and `settle` confirms or discards it. Unlike
  * the others, it is asked about first.
  *
+ * With `commit: workflow`, the scope is the whole run, which becomes *irrevocable*: it rejects a
+ * cancel (execute/deferred_cancel.h). The call of a child can have that value too. If the run gives
+ * up such a child, the child's compensation serves as the pending commit: it runs first, and the
+ * child answers whether it has become irrevocable.
+ *
  * Invariant: no compensation starts while a committing step that covers it may have taken effect.
  * definition/calls/committing_step.h rejects the definitions that could get around that. */
 #ifndef PAWL_WORKFLOW_RUN_RECOVERY_COMMIT_H
@@ -23,6 +28,16 @@ static inline bool wf_step_commits(const struct run *run, const struct step_row 
            run->definition->tasks[step->task]->is_committing_step;
 }
 
+static inline bool wf_step_commits_workflow(const struct run *run, const struct step_row *step)
+{
+    return wf_step_commits(run, step) && run->definition->tasks[step->task]->commits_workflow;
+}
+
+/* Returns whether a step with `commit: workflow` in the task, or the task itself, is in doubt. */
+bool wf_workflow_commit_is_pending(const struct run *run, const struct task *task);
+/* Commits for the child that the token compensates, which has turned out to be irrevocable. */
+MUST_USE enum pawl_error wf_commit_child(struct decide *decide, struct run *run,
+                                         const struct token *token, uint32_t *count_out);
 /* Returns the newest compensation from before the current visit of the task's scope, or 0. */
 uint32_t wf_scope_mark(const struct token *token, const struct task *task);
 /* Commits for the token's step, which has taken effect. Counts the discarded compensations. */

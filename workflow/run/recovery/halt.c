@@ -109,12 +109,25 @@ enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run, st
     return PAWL_OK;
 }
 
+enum pawl_error wf_halt_between_attempts(struct decide *decide, struct run *run,
+                                         struct token *token)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    struct bytes detail;
+    assert(frame->phase == PHASE_RETRY);
+
+    TRY(wf_value_add(decide, run, decide->fault.value, &frame->error)); /* for a give-up */
+    TRY(wf_fault_describe(decide, task->name, decide->fault.problem.detail, &detail));
+    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
+    return wf_run_pause(decide, run, token, "fault", task->pointer, detail);
+}
+
 enum pawl_error wf_halt_repetition(struct decide *decide, struct run *run, struct token *token,
                                    bool *is_stopped_out)
 {
     struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
-    struct bytes detail;
     assert(frame->phase == PHASE_RETRY);
 
     *is_stopped_out = frame->unrepeatable_count > 0 &&
@@ -125,10 +138,7 @@ enum pawl_error wf_halt_repetition(struct decide *decide, struct run *run, struc
     (void)wf_fault(decide, PROBLEM_RUNTIME,
                    "its next attempt would repeat a step that may have taken effect");
     TRY(wf_fault_pack(decide, task->pointer));
-    TRY(wf_value_add(decide, run, decide->fault.value, &frame->error)); /* for a give-up */
-    TRY(wf_fault_describe(decide, task->name, decide->fault.problem.detail, &detail));
-    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
-    return wf_run_pause(decide, run, token, "fault", task->pointer, detail);
+    return wf_halt_between_attempts(decide, run, token);
 }
 
 enum pawl_error wf_halt_fault_get(struct decide *decide, struct run *run, const struct token *token)

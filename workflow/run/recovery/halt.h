@@ -26,5 +26,8 @@ MUST_USE enum pawl_error wf_halt_repetition(struct decide *decide, struct run *r
 /* Sets decide->fault to the error that the token has kept. */
 MUST_USE enum pawl_error wf_halt_fault_get(struct decide *decide, struct run *run,
                                            const struct token *token);
+/* Stops a `try` that waits for its next attempt, with an incident about decide->fault. */
+MUST_USE enum pawl_error wf_halt_between_attempts(struct decide *decide, struct run *run,
+                                                  struct token *token);
 
 #endif

@@ -1,0 +1,317 @@
+/* A step with `commit: workflow` is the point of no return of the whole run. */
+#include "proto/messages/peer_messages.h"
+#include "tests/workflow/recovery/steps.h"
+
+#define FINAL    "metadata: { pawl: { commit: workflow } }"
+#define SHIP     TASK("ship", "call: work, " FINAL)
+#define REST     TASK("rest", "wait: P9D")
+#define ORDER    SAFE DO(SAGA("charge") SHIP WORK("invoice"))
+#define DELIVERY SAFE_HEAD("c", "1.0.0") DO(SAGA("reserve") SHIP WORK("track"))
+#define DELIVER(more)                                                                              \
+    TASK("deliver", "run: { workflow: { namespace: test, name: c, version: latest } }, " more FINAL)
+#define FAMILY SAFE DO(SAGA("charge") DELIVER("") WORK("invoice"))
+
+static void order_start(const char *source)
+{
+    steps_start(source);
+    step_complete("/charge/");
+    (void)steps_dispatched();
+}
+
+static void family_start(const char *parent, const char *child)
+{
+    driver_deploy(child);
+    order_start(parent);
+    step_complete("/reserve/");
+    DISPATCHED("ship");
+}
+
+static void ship_fail(uint8_t effect)
+{
+    const struct msg_report report = {.outcome = REPORT_FAILED,
+                                      .fault = {.status = 503, .effect = effect}};
+    assert_int_equal(step_report("/ship/", report), PAWL_OK);
+}
+
+static void cancel_defer(void)
+{
+    ACCEPTED(CONTROL_CANCEL);
+    const struct bytes warning = value_map_part(driven.decision.answer, BYTES_LITERAL("warning"));
+    assert_true(bytes_equal(value_map_string(warning, BYTES_LITERAL("reason")),
+                            BYTES_LITERAL("cancel-deferred")));
+    DISPATCHED("");
+}
+
+static void forward_check(void)
+{
+    DISPATCHED("invoice");
+    REJECTED("too late", CONTROL_CANCEL);
+    step_complete("/invoice/");
+    DISPATCHED("");
+    SHOWS("[.status, .committed, .unknownOutcomes]", "[\"completed\",true,null]");
+}
+
+static void refund_check(void)
+{
+    DISPATCHED("-charge");
+    step_complete("/charge/");
+    SHOWS("[.status, .committed, .unknownOutcomes]", "[\"cancelled\",null,null]");
+}
+
+static void test_a_late_cancel_lets_the_run_finish(void **state)
+{
+    (void)state;
+    order_start(ORDER);
+    cancel_defer();
+    STATUS("running");
+    SAYS("goes forward if it has passed its point of no return");
+    REJECTED("a cancel holds the run", CONTROL_PAUSE);
+    REJECTED("a cancel holds the run", CONTROL_RESUME);
+
+    step_complete("/ship/");
+    forward_check();
+}
+
+static void test_a_branch_commits_the_whole_run(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(SAGA("charge") FORK(SHIP BLOCK("tell", WORK("mail") WORK("text")))
+                            WORK("invoice")));
+    cancel_defer();
+    step_complete("/mail/");
+    DISPATCHED("");
+
+    step_complete("/ship/");
+    DISPATCHED("text");
+    step_complete("/text/");
+    forward_check();
+}
+
+static void test_a_failed_step_lets_the_cancel_through(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(SAGA("charge") GUARD(SHIP, "")));
+    cancel_defer();
+    ship_fail(EFFECT_NONE);
+    refund_check();
+}
+
+static void test_a_queued_step_defers_nothing(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(SAGA("charge") TASK("ship", "call: unserved, " FINAL)));
+    ACCEPTED(CONTROL_CANCEL);
+    refund_check();
+}
+
+static void test_terminate_still_ends_the_run(void **state)
+{
+    (void)state;
+    order_start(ORDER);
+    step_complete("/ship/");
+    ACCEPTED(CONTROL_TERMINATE);
+    STATUS("terminated");
+}
+
+static void doubt_raise(void **state)
+{
+    order_start(ORDER);
+    if (steps_position(state) == 0)
+        ship_fail(EFFECT_UNKNOWN);
+    cancel_defer();
+    if (steps_position(state) == 1)
+        ship_fail(EFFECT_UNKNOWN);
+    if (steps_position(state) == 2)
+        step_lose("/ship/");
+
+    driver_advance_ms(60000);
+    DISPATCHED("");
+    INCIDENTS("fault");
+    REJECTED("settle it", CONTROL_RETRY);
+}
+
+static void test_a_doubt_that_has_happened_goes_forward(void **state)
+{
+    doubt_raise(state);
+    ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE, .output = value_empty_map);
+    forward_check();
+}
+
+static void test_a_doubt_that_has_not_happened_is_refunded(void **state)
+{
+    doubt_raise(state);
+    ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_NONE);
+    refund_check();
+}
+
+static void test_a_doubt_stops_a_retry_policy(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(SAGA("charge") GUARD(SHIP, "retry: { delay: PT1S }") WORK("invoice")));
+    ship_fail(EFFECT_UNKNOWN);
+    cancel_defer();
+    driver_advance_ms(60000);
+    DISPATCHED("");
+
+    ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE);
+    ACCEPTED(CONTROL_SKIP);
+    forward_check();
+}
+
+static void test_an_error_reverses_only_later_work(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(GUARD(SAGA("charge") FORK(BLOCK("send", SHIP SAGA("bonus") RAISE) REST),
+                              "do: [ " COMPENSATE " ]")));
+    step_complete("/ship/");
+    step_complete("/bonus/");
+    step_complete("/bonus/");
+    DISPATCHED("bonus -bonus");
+    STATUS("completed");
+}
+
+static void test_a_failed_run_can_reverse_its_later_work(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(SAGA("charge") SHIP SAGA("bonus") RAISE));
+    step_complete("/ship/");
+    step_complete("/bonus/");
+    STATUS("faulted");
+
+    ACCEPTED(CONTROL_CANCEL);
+    step_complete("/bonus/");
+    DISPATCHED("bonus -bonus");
+    STATUS("cancelled");
+}
+
+static void test_a_branch_finishes_its_own_compensation(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(
+        SAGA("charge") FORK(SHIP GUARD(SAGA("room") SAGA("car") RAISE, "do: [ " COMPENSATE " ]"))));
+    step_complete("/room/");
+    step_complete("/car/");
+    DISPATCHED("car -car");
+
+    step_complete("/ship/");
+    step_complete("/car/");
+    DISPATCHED("-room");
+}
+
+static void test_a_parent_extends_the_protection(void **state)
+{
+    family_start(FAMILY, DELIVERY);
+    if (steps_position(state) == 0)
+        ACCEPTED(CONTROL_CANCEL);
+    step_complete("/ship/");
+    DISPATCHED("track");
+    if (steps_position(state) < 2)
+        REJECTED("too late", CONTROL_CANCEL);
+
+    step_complete("/track/");
+    forward_check();
+}
+
+static void test_a_cancelled_child_lets_its_parent_refund(void **state)
+{
+    (void)state;
+    family_start(FAMILY, DELIVERY);
+    ACCEPTED(CONTROL_CANCEL);
+    ship_fail(EFFECT_NONE);
+    DISPATCHED("-reserve");
+    step_complete("/reserve/");
+    refund_check();
+}
+
+static void test_a_child_that_fails_later_has_committed(void **state)
+{
+    (void)state;
+    family_start(SAFE DO(GUARD(SAGA("charge") DELIVER(""), "do: [ " COMPENSATE " ]")),
+                 SAFE_HEAD("c", "1.0.0") DO(SAGA("reserve") SHIP RAISE));
+    step_complete("/ship/");
+    DISPATCHED("");
+    SHOWS("[.status, .committed]", "[\"completed\",true]");
+}
+
+static void test_a_catch_asks_the_child_that_it_has_given_up(void **state)
+{
+    family_start(SAFE DO(GUARD(SAGA("charge") DELIVER("timeout: { after: PT9S }, "),
+                               "do: [ " COMPENSATE " ]")),
+                 DELIVERY);
+    driver_advance_ms(9000);
+    DISPATCHED("");
+
+    if (steps_position(state) == 0) {
+        ship_fail(EFFECT_NONE);
+        step_complete("/reserve/");
+        DISPATCHED("-reserve -charge");
+        return;
+    }
+    step_complete("/ship/");
+    DISPATCHED("track");
+    SHOWS("[.status, .committed]", "[\"completed\",true]");
+}
+
+static void test_another_parent_is_cancelled_without_waiting(void **state)
+{
+    family_start(SAFE DO(SAGA("charge") CHILD("deliver", "c")), DELIVERY);
+    if (steps_position(state) == 0)
+        ACCEPTED(CONTROL_CANCEL);
+    step_complete("/ship/");
+    if (steps_position(state) != 0)
+        ACCEPTED(CONTROL_CANCEL);
+
+    step_complete("/charge/");
+    DISPATCHED("track -charge");
+    STATUS("cancelled");
+    step_complete("/track/");
+    DISPATCHED("");
+}
+
+static void test_unclear_combinations_are_rejected(void **state)
+{
+    (void)state;
+    driver_assert_rejected(SAFE DO(RACE(SHIP REST)), "a race that it can lose");
+    driver_assert_rejected(SAFE DO(TASK("each", "for: { in: .items }, do: [ " SHIP " ]")),
+                           "repeats it");
+    driver_assert_rejected(SAFE DO(BLOCK("a", SHIP) TASK("b", "if: .again, set: {n: 1}, then: a")),
+                           "jumps back");
+    driver_assert_rejected(SAFE DO(FORK(SHIP DELIVER(""))), "parallel branch");
+    driver_assert_rejected(SAFE DO(GUARD(DELIVER(""), "retry: {}")), "child");
+    driver_assert_rejected(PLAIN DO(DELIVER("")), "needs 'defaults: safe'");
+    driver_assert_rejected(SAFE DO(TASK("a", "call: work, metadata: { pawl: { commit: all } }")),
+                           "true, false or 'workflow'");
+    driver_assert_rejected(
+        SAFE DO(TASK("a", "run: { workflow: { namespace: test, name: c, version: latest } }, "
+                          "metadata: { pawl: { commit: true } }")),
+        "only 'commit: workflow'");
+
+    driven.level = LEVEL_WORKFLOW_COMMITS - 1;
+    driver_assert_rejected(ORDER, "not all nodes support");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(test_a_late_cancel_lets_the_run_finish),
+        CASE(test_a_branch_commits_the_whole_run),
+        CASE(test_a_failed_step_lets_the_cancel_through),
+        CASE(test_a_queued_step_defers_nothing),
+        CASE(test_terminate_still_ends_the_run),
+        AT_EACH_POSITION(test_a_doubt_that_has_happened_goes_forward),
+        AT_EACH_POSITION(test_a_doubt_that_has_not_happened_is_refunded),
+        CASE(test_a_doubt_stops_a_retry_policy),
+        CASE(test_an_error_reverses_only_later_work),
+        CASE(test_a_failed_run_can_reverse_its_later_work),
+        CASE(test_a_branch_finishes_its_own_compensation),
+        AT_EACH_POSITION(test_a_parent_extends_the_protection),
+        CASE(test_a_cancelled_child_lets_its_parent_refund),
+        CASE(test_a_child_that_fails_later_has_committed),
+        AT(test_a_catch_asks_the_child_that_it_has_given_up, 0),
+        AT(test_a_catch_asks_the_child_that_it_has_given_up, 1),
+        AT(test_another_parent_is_cancelled_without_waiting, 0),
+        AT(test_another_parent_is_cancelled_without_waiting, 1),
+        CASE(test_unclear_combinations_are_rejected),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,160 @@
+#include "workflow/run/execute/deferred_cancel.h"
+
+#include <assert.h>
+
+#include "proto/reasons/reasons.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/events/coming.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/execute/drain.h"
+#include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/commit.h"
+#include "workflow/run/recovery/halt.h"
+#include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
+
+static bool is_at_step(const struct run *run, const struct token *token)
+{
+    const struct step_row *step = &token->row.awaited;
+    return step_state_of(step) != STEP_NONE && wf_step_commits_workflow(run, step);
+}
+
+static bool is_between_attempts(const struct token *token)
+{
+    const struct branch_state state = wf_token_state(token);
+    return state.tag == BRANCH_RETRYING ||
+           (state.tag == BRANCH_STOPPED && state.cause == STOP_IN_TRY);
+}
+
+/* A step that has lost its worker has no pending commit until it is revoked. */
+static bool has_unlisted_doubt(const struct step_row *step)
+{
+    return !step->is_child && step_state_of(step) != STEP_SHELVED &&
+           wf_step_outcome(step) == OUTCOME_UNKNOWN;
+}
+
+bool wf_token_is_undecided(const struct run *run, const struct token *token)
+{
+    const struct step_row *step = &token->row.awaited;
+    if (run->row.is_irrevocable || token->row.undoing.is_on)
+        return false;
+    if (is_at_step(run, token) && step_is_running(step))
+        return true;
+
+    /* An error or `then: end` ends a frozen token, so it has no way forward. */
+    if (branch_is_in_drain(&token->row) || !(is_at_step(run, token) || is_between_attempts(token)))
+        return false;
+    return wf_workflow_commit_is_pending(run, wf_run_task(run, wf_token_top(token))) ||
+           (is_at_step(run, token) && has_unlisted_doubt(step));
+}
+
+static struct token *undecided_find(const struct run *run)
+{
+    struct token *token = run->tokens;
+    while (token != NULL && !wf_token_is_undecided(run, token))
+        token = token->next;
+    return token;
+}
+
+/* A child reports only when it finishes, so its header has the news first. */
+static enum pawl_error child_is_irrevocable(struct decide *decide, const struct run *run,
+                                            const struct token *token, bool *is_so_out)
+{
+    const struct step_row *step = &token->row.awaited;
+    struct run_row child;
+    struct id128 id;
+    *is_so_out = false;
+    if (!is_at_step(run, token) || !step->is_child || id128_is_none(step->session) ||
+        run->reliving != NULL)
+        return PAWL_OK;
+
+    const enum pawl_error error = find_child(&decide->changes, run->id, step->session, &id, &child);
+    *is_so_out = error == PAWL_OK && child.is_irrevocable;
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+enum pawl_error wf_cancel_check(struct decide *decide, const struct run *run)
+{
+    bool is_too_late = run->row.is_irrevocable;
+    for (const struct token *token = run->tokens; token != NULL && !is_too_late;
+         token = token->next)
+        if (wf_token_is_undecided(run, token))
+            TRY(child_is_irrevocable(decide, run, token, &is_too_late));
+    if (!is_too_late)
+        return PAWL_OK;
+
+    return wf_reject(decide, PAWL_E_CONFLICT, REASON(CANCEL_TOO_LATE),
+                     "the cancel is too late: the run has passed its point of no return, and goes "
+                     "forward; nothing was changed; terminate ends it without compensation");
+}
+
+enum pawl_error wf_cancel_defer(struct decide *decide, struct run *run)
+{
+    const struct token *undecided = undecided_find(run);
+    if (undecided == NULL)
+        return PAWL_OK;
+
+    run->warning.reason = "cancel-deferred";
+    run->warning.message =
+        wf_text(decide,
+                "the cancel depends on '%.*s': if that task passes the point of no return, the "
+                "cancel is too late, and the run goes forward",
+                TEXT_OF(wf_run_task(run, wf_token_top(undecided))->name));
+
+    run->row.is_held = run->row.is_cancel_deferred = true;
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        TRY(wf_step_hold(decide, run, token));
+
+    /* A repeated cancel is passed on too, because the child may have rejected the first. */
+    return undecided->row.awaited.is_child ? wf_child_ask_to_cancel(decide, run, undecided)
+                                           : PAWL_OK;
+}
+
+static enum pawl_error doubt_ask(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    TRY(wf_step_revoke(decide, run, token));
+
+    (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN,
+                   "the run was cancelled, but may have passed its point of no return; settle the "
+                   "step: the effect done goes forward, and none compensates the earlier work");
+    decide->fault.is_final = true;
+    TRY(wf_fault_pack(decide, task->pointer));
+    if (is_at_step(run, token))
+        return wf_halt_with_incident(decide, run, token, decide->fault.problem.detail);
+    return wf_halt_between_attempts(decide, run, token);
+}
+
+static enum pawl_error hold_release(struct decide *decide, struct run *run)
+{
+    for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
+         token = token->next)
+        TRY(wf_token_continue(decide, run, token));
+    return wf_coming_expect(decide, run);
+}
+
+enum pawl_error wf_deferred_cancel_step(struct decide *decide, struct run *run, bool *has_moved_out)
+{
+    assert(run->row.is_cancel_deferred && run->row.is_held);
+
+    struct token *token = undecided_find(run);
+    *has_moved_out = token == NULL;
+    if (token != NULL)
+        return step_is_running(&token->row.awaited) || token_row_has_incident(&token->row)
+                   ? PAWL_OK
+                   : doubt_ask(decide, run, token);
+
+    run->row.is_held = run->row.is_cancel_deferred = false;
+    if (!run->row.is_irrevocable && wf_ending_token(run) == NULL) {
+        run->discarded_signal_count = (uint32_t)run->row.arrivals.count;
+        return wf_drain_and_cancel(decide, run);
+    }
+
+    /* A parent that compensates must not wait for the remaining tasks. */
+    if (run->row.is_irrevocable && run->row.parent.step != 0 && run->reliving == NULL)
+        TRY(wf_child_report(decide, run, RUN_RUNNING, bytes_of(NULL, 0)));
+    return hold_release(decide, run);
+}
