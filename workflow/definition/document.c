@@ -447,6 +447,7 @@ enum pawl_error compile_document(struct compile *compile)
         TRY(repeated_writes_find(compile));
         TRY(missed_failures_find(compile));
         TRY(empty_commits_find(compile));
+        TRY(narrow_commits_find(compile));
         TRY(sql_calls_check(compile));
     }
     if (!is_code && (compile->findings == NULL || compile->findings->error_count == 0))

@@ -178,6 +178,7 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, is_counted, 14, FIELD_BOOL),
     FIELD(struct pending_undo, is_commit, 20, FIELD_BOOL),
     FIELD(struct pending_undo, commit_mark, 21, FIELD_U32),
+    FIELD(struct pending_undo, precedes_commit, 22, FIELD_BOOL),
 };
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);

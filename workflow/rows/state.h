@@ -309,7 +309,8 @@ struct pending_undo {
     bool is_partial;    /* with `is_unknown`: a step of its function is known to have completed */
     bool is_in_doubt;   /* it was interrupted after an attempt that may have taken effect */
     bool is_counted;    /* its work was abandoned, and the list of unknown outcomes was full */
-    bool was_started;   /* not stored: in this decision, or in the history that a fork replays */
+    bool precedes_commit; /* see run/warnings/narrow_commit.h */
+    bool was_started;     /* not stored: in this decision, or in the history that a fork replays */
 
     /* It compensates nothing, but stands for a committing step in doubt (run/recovery/commit.h). */
     bool is_commit;

@@ -267,7 +267,8 @@ static void commit_print(const struct session *session)
 
     value.data = pawl_answer_msgpack(shown, &value.size);
     if (value_map_is_true(value, BYTES_LITERAL("committed")))
-        puts("the cancel was too late for the work that it has committed, which stays in place");
+        puts("the cancel was too late for the work that it has committed; its history shows what "
+             "was compensated or dropped");
     pawl_answer_free(shown);
 }
 

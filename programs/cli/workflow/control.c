@@ -125,7 +125,8 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
         printf("; %s", hint);
     putchar('\n');
     if (value_map_is_true(answer, BYTES_LITERAL("committed")))
-        puts("the cancel is too late for the work that it has committed, which stays in place");
+        puts(
+            "the cancel is too late for the work that it has committed, but compensates any other");
     if (value_map_is_true(answer, BYTES_LITERAL("dataUnchecked")))
         puts("its data was not checked against that version, because the check is too complex");
     if (number_of(answer, "renewedCompensations") > 0)

@@ -1,4 +1,6 @@
 /* A step with `commit: true` is the point of no return of a saga. */
+#include <stdio.h>
+
 #include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
@@ -413,6 +415,72 @@ static void test_unsafe_combinations_are_rejected(void **state)
     driver_assert_rejected(ORDER, "not all nodes support");
 }
 
+static void warnings_check(const char *part, const char *count)
+{
+    char program[160];
+    (void)snprintf(program, sizeof program,
+                   "[.. | .warning? | strings | select(contains(\"%s\"))] | length", part);
+    assert_string_equal(driver_history("w", program), count);
+}
+
+static void test_a_refund_outside_the_scope_warns(void **state)
+{
+    if (steps_position(state) == 0) {
+        order_start(SAFE DO(SAGA("charge") FORK(SHIP REST)));
+    } else {
+        driver_deploy(SAFE_HEAD("c", "1.0.0") DO(SHIP));
+        order_start(steps_position(state) == 1 ? SAFE DO(SAGA("charge") CHILD("send", "c"))
+                                               : SAFE DO(SAGA("charge") CHILD("send", "c") REST));
+    }
+    if (steps_position(state) < 2)
+        ACCEPTED(CONTROL_CANCEL);
+    step_complete("/ship/");
+    if (steps_position(state) == 2)
+        ACCEPTED(CONTROL_CANCEL);
+
+    DISPATCHED("-charge");
+    warnings_check("although a later step has committed", "1");
+}
+
+static void test_a_dropped_step_warns(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(SAGA("charge") SHIP WORK("invoice")));
+    ACCEPTED(CONTROL_CANCEL);
+    step_complete("/ship/");
+    warnings_check("'invoice' does not run", "1");
+}
+
+static void test_siblings_and_harmless_steps_give_no_warning(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(FORK(SAGA("charge") SHIP)
+                            TASK("log", "call: work, metadata: { pawl: { harmless: true } }")));
+    ACCEPTED(CONTROL_CANCEL);
+    step_complete("/ship/");
+    DISPATCHED("-charge");
+    warnings_check("commit", "0");
+}
+
+static bool deployment_warns(const char *source)
+{
+    driver_deploy(source);
+    const struct bytes answer = driven.decision.answer;
+    return memmem(answer.data, answer.size, "commit-too-narrow", 17) != NULL;
+}
+
+static void test_a_deployment_warns_of_a_committing_child(void **state)
+{
+    (void)state;
+    driver_deploy(SAFE_HEAD("c", "1.0.0") DO(SAGA("hold") SHIP));
+    driver_deploy(SAFE_HEAD("d", "1.0.0") DO(SAGA("hold")));
+
+    assert_true(deployment_warns(SAFE DO(SAGA("charge") CHILD("send", "c"))));
+    assert_false(deployment_warns(NEXT DO(SAGA("charge") CHILD("send", "d"))));
+    assert_false(
+        deployment_warns(SAFE_HEAD("w", "3.0.0") DO(FORK(SAGA("charge") CHILD("send", "c")))));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -442,6 +510,10 @@ int main(void)
         AT_EACH_POSITION(test_a_migration_keeps_the_doubt),
         CASE(test_a_fork_does_not_refund_committed_work),
         CASE(test_a_fork_needs_the_doubt_settled),
+        AT_EACH_POSITION(test_a_refund_outside_the_scope_warns),
+        CASE(test_a_dropped_step_warns),
+        CASE(test_siblings_and_harmless_steps_give_no_warning),
+        CASE(test_a_deployment_warns_of_a_committing_child),
         CASE(test_unsafe_combinations_are_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

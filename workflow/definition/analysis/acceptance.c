@@ -180,7 +180,8 @@ const char *run_acceptance_name(enum run_acceptance acceptance)
 {
     static const char *const names[] = {[ACCEPT_MISSING_VALUE] = "missing-value",
                                         [ACCEPT_UNESCAPED_TEXT] = "unescaped-text",
-                                        [ACCEPT_STRING_ORDER] = "string-order"};
+                                        [ACCEPT_STRING_ORDER] = "string-order",
+                                        [ACCEPT_COMMIT_TOO_NARROW] = "commit-too-narrow"};
     return names[acceptance];
 }
 
@@ -285,6 +286,14 @@ static void run_acceptances_mark(const struct compile *compile, bool *is_used)
                 (undo != NULL && may_warn(search.wanted, undo->type, undo->with)))
                 (void)acceptance_search_run(&search, task);
         }
+
+    /* Only a run knows whether a child has committed. */
+    search.wanted = ACCEPT_COMMIT_TOO_NARROW;
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        if (task->compensation != NULL || task->awaits_child)
+            (void)source_accepts(&search, task->source);
+    }
 
     search.wanted = ACCEPT_STRING_ORDER;
     for (size_t i = 0; i < compile->site_count; i++) {

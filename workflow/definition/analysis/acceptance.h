@@ -13,8 +13,13 @@
  * or matches nothing. Call it after all other checks. Returns PAWL_OK or PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error acceptances_apply(struct compile *compile);
 
-/* The warnings that a run gives. Lint gives the last two as well, where it can tell. */
-enum run_acceptance { ACCEPT_MISSING_VALUE, ACCEPT_UNESCAPED_TEXT, ACCEPT_STRING_ORDER };
+/* The warnings that a run gives. Lint gives the last three as well, where it can tell. */
+enum run_acceptance {
+    ACCEPT_MISSING_VALUE,
+    ACCEPT_UNESCAPED_TEXT,
+    ACCEPT_STRING_ORDER,
+    ACCEPT_COMMIT_TOO_NARROW,
+};
 
 const char *run_acceptance_name(enum run_acceptance acceptance);
 /* Returns whether the task, or a reusable task that it calls as its step, accepts the warning. */

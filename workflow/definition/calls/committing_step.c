@@ -1,6 +1,7 @@
 #include "workflow/definition/calls/committing_step.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/calls/reads.h"
 
 static bool contains(const struct task *outer, uint32_t index)
 {
@@ -206,6 +207,114 @@ enum pawl_error empty_commits_find(struct compile *compile)
                          "'%.*s' commits only its own %s, which has no compensation, so a cancel "
                          "still reverses the work outside it; move the step next to that work",
                          TEXT_OF(step->name), scope));
+        compile_mark_code(compile);
+    }
+    return PAWL_OK;
+}
+
+/* ---- work around a step with `commit: true` ---- */
+
+static const struct task *common_owner(struct task *const *tasks, uint32_t one, uint32_t other)
+{
+    const struct task *owner = tasks[tasks[one]->owner];
+    while (owner->index != 0 && !contains(owner, other))
+        owner = tasks[owner->owner];
+    return owner;
+}
+
+static bool is_in_loop(struct task *const *tasks, const struct task *task)
+{
+    while (task->index != 0 && !task->kind->has_rounds)
+        task = tasks[task->owner];
+    return task->index != 0;
+}
+
+bool task_precedes(struct task *const *tasks, uint32_t earlier, uint32_t later)
+{
+    return tasks[earlier]->last < later && !common_owner(tasks, earlier, later)->kind->has_branches;
+}
+
+bool tasks_share_loop(struct task *const *tasks, uint32_t one, uint32_t other)
+{
+    return is_in_loop(tasks, common_owner(tasks, one, other));
+}
+
+static bool has_effect(const struct task *task)
+{
+    const struct bytes arguments = value_map_part(task->source, BYTES_LITERAL("with"));
+    if (workflow_run_by(task).size > 0)
+        return true;
+    return task->call_type.size > 0 && !task->is_harmless && !task->is_human &&
+           !step_is_read(task->call_type, arguments);
+}
+
+/* A `catch` is no part of the way forward. */
+static bool is_in_catch(struct task *const *tasks, const struct task *task, const struct task *step)
+{
+    for (uint32_t i = task->owner; i != 0; i = tasks[i]->owner) {
+        const struct catch_spec *spec = tasks[i]->catch_spec;
+        if (spec != NULL && spec->first != 0 && task->index >= spec->first &&
+            (step->index < spec->first || step->index > tasks[i]->last))
+            return true;
+    }
+    return false;
+}
+
+const struct task *dropped_step_find(struct task *const *tasks, const struct task *step,
+                                     uint32_t first)
+{
+    if (!step->is_committing_step || step->commits_workflow || step->flow.kind == FLOW_END ||
+        is_in_loop(tasks, step))
+        return NULL;
+
+    for (uint32_t i = first; i <= tasks[0]->last; i++)
+        if (has_effect(tasks[i]) && task_precedes(tasks, step->index, i) &&
+            !is_in_catch(tasks, tasks[i], step))
+            return tasks[i];
+    return NULL;
+}
+
+static bool is_committed_by(struct task *const *tasks, uint32_t work, const struct task *step)
+{
+    for (uint32_t i = work + 1; i <= step->index; i++)
+        if (tasks[i]->is_commit && (!tasks[i]->has_scope || contains(tasks[tasks[i]->scope], work)))
+            return true;
+    return false;
+}
+
+const struct task *uncommitted_work_find(struct task *const *tasks, const struct task *step)
+{
+    for (uint32_t i = 1; i < step->index; i++)
+        if (tasks[i]->compensation != NULL && task_precedes(tasks, i, step->index) &&
+            !is_committed_by(tasks, i, step))
+            return tasks[i];
+    return NULL;
+}
+
+enum pawl_error narrow_commits_find(struct compile *compile)
+{
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        const struct task *step = compile->tasks[i];
+        if (!step->is_committing_step)
+            continue;
+
+        /* empty_commits_find has already warned of a scope without work. */
+        const bool has_work = compensable_find(compile, step, 1, compile->task_count - 1) != NULL;
+        const struct task *reversed = has_work ? uncommitted_work_find(compile->tasks, step) : NULL;
+        const struct task *other =
+            reversed != NULL ? reversed : dropped_step_find(compile->tasks, step, i + 1);
+        if (other == NULL)
+            continue;
+
+        TRY(compile_warn(compile, step->name,
+                         FINDING(compile, COMMIT_TOO_NARROW, named_text("task", step->name),
+                                 named_text("otherTask", other->name)),
+                         "after '%.*s' has committed, a cancel still %s '%.*s'; %s",
+                         TEXT_OF(step->name), reversed != NULL ? "compensates" : "drops",
+                         TEXT_OF(other->name),
+                         is_in_loop(compile->tasks, step)
+                             ? "a loop cannot contain 'commit: workflow', so commit that work first"
+                             : "use 'commit: workflow'"));
         compile_mark_code(compile);
     }
     return PAWL_OK;

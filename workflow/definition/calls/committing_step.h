@@ -9,5 +9,17 @@
 MUST_USE enum pawl_error bypassed_commits_reject(struct compile *compile);
 /* Warns of each such step whose scope has no compensation. */
 MUST_USE enum pawl_error empty_commits_find(struct compile *compile);
+/* Warns if a cancel can reverse work before a step with `commit: true`, or drop a step after it. */
+MUST_USE enum pawl_error narrow_commits_find(struct compile *compile);
+
+/* Returns whether a run that performs both tasks finishes `earlier` before it starts `later`. */
+bool task_precedes(struct task *const *tasks, uint32_t earlier, uint32_t later);
+bool tasks_share_loop(struct task *const *tasks, uint32_t one, uint32_t other);
+/* Returns a task before `step` whose compensation is still pending after it, or NULL. */
+const struct task *uncommitted_work_find(struct task *const *tasks, const struct task *step);
+/* Returns a task with an effect, from index `first` on, that follows `step` if that has
+ * `commit: true` outside a loop. Otherwise returns NULL. */
+const struct task *dropped_step_find(struct task *const *tasks, const struct task *step,
+                                     uint32_t first);
 
 #endif

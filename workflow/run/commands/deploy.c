@@ -17,6 +17,7 @@
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
+#include "workflow/run/commands/child_commits.h"
 
 static void warning_pack(const struct decide *decide, struct buffer *buffer,
                          const struct definition_warning *warning)
@@ -93,7 +94,14 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
     struct bytes more = {NULL, 0}; /* warnings that only a cluster can give */
     size_t begin = buffer->size, count;
     const struct definition_warning *warnings = definition_warnings(definition, &count);
+    struct definition_warning narrow;
+    TRY(wf_child_commits_check(decide, definition, &narrow));
+
     uint32_t more_count = unserved_pack(decide, definition, buffer);
+    if (narrow.diag.text[0] != '\0') {
+        warning_pack(decide, buffer, &narrow);
+        more_count++;
+    }
     TRY(dissents_pack(decide, definition, buffer, &more_count));
     if (is_withdrawn) {
         warning_pack(decide, buffer,

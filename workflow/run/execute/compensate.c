@@ -25,6 +25,7 @@
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/warnings/narrow_commit.h"
 
 /* A replay learns only afterwards that a resumed step got a new child. Returns whether the record
  * shows that, and also the compensation of the child that the step still names. */
@@ -183,6 +184,7 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
     if (undo.error.size > 0)
         return wf_capture_demand(decide, run, token, &undo);
     TRY(wf_undo_key_renew(decide, run, token, pending));
+    TRY(wf_reversal_warn(decide, run, pending));
     run->undos[pending - run->undos].was_started = true;
     struct step_row step = {.task = undo.task,
                             .pointer = undo.pointer,

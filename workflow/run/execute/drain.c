@@ -20,6 +20,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/throttle/id_queue.h"
+#include "workflow/run/warnings/narrow_commit.h"
 
 #define DRAIN_US ((uint64_t)600000000) /* for a step without any timeout */
 
@@ -133,6 +134,7 @@ static enum pawl_error cancel_finish(struct decide *decide, struct run *run)
 {
     assert(run->row.is_cancelling);
 
+    TRY(wf_dropped_step_warn(decide, run));
     TRY(wf_run_unwind(decide, run));
     run->row.is_cancelling = false;
     if (run->row.code.count > 0 && clean_up_begin(decide, run))

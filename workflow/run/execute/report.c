@@ -33,6 +33,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/narrow_commit.h"
 #include "workflow/run/warnings/warning.h"
 
 static const struct msg_report *report_of(const struct decide *decide)
@@ -316,6 +317,11 @@ enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct to
                                struct step_row *step)
 {
     run->row.has_committed |= decide->command->has_committed;
+    if (decide->command->has_committed) { /* the row of a compensation may name another version */
+        const struct task *call = step->is_undo ? wf_undo_task(run, token->row.undoing.undo)
+                                                : wf_run_task(run, wf_token_top(token));
+        wf_narrow_commit_note(decide, run, call->index, bytes_of(NULL, 0));
+    }
     if (decide->command->leaves_work)
         wf_work_lasts(run);
     TRY(report_of(decide)->outcome == REPORT_COMPLETED ? report_completed(decide, run, token, step)

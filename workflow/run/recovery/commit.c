@@ -6,6 +6,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/warnings/narrow_commit.h"
 
 uint32_t wf_scope_mark(const struct token *token, const struct task *task)
 {
@@ -72,6 +73,9 @@ static enum pawl_error commit_apply(struct decide *decide, struct run *run,
         *count_out += !pending->is_commit;
         TRY(wf_undo_drop(decide, run, pending->number));
     }
+
+    if (!task->commits_workflow)
+        wf_narrow_commit_note(decide, run, commit.task, commit.item);
 
     run->row.commit_count++;
     run->row.has_committed = true;

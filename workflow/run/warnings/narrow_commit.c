@@ -1,0 +1,63 @@
+#include "workflow/run/warnings/narrow_commit.h"
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/calls/committing_step.h"
+#include "workflow/definition/read/node.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/warnings/warning.h"
+
+void wf_narrow_commit_note(const struct decide *decide, struct run *run, uint32_t committed,
+                           struct bytes item)
+{
+    struct task *const *tasks = run->definition->tasks;
+    if (decide->context->level < LEVEL_WORKFLOW_COMMITS || run->definition->is_code)
+        return;
+
+    for (struct pending_undo *each = run->undos; each < run->undos + run->undo_count; each++)
+        each->precedes_commit |= !each->is_commit && bytes_have_prefix(item, each->item) &&
+                                 task_precedes(tasks, each->task, committed) &&
+                                 !tasks_share_loop(tasks, each->task, committed);
+}
+
+enum pawl_error wf_reversal_warn(struct decide *decide, struct run *run,
+                                 const struct pending_undo *pending)
+{
+    if (!pending->precedes_commit)
+        return PAWL_OK;
+    return wf_warn(decide, run, run->definition->tasks[pending->task], ACCEPT_COMMIT_TOO_NARROW,
+                   BYTES_LITERAL("this work is compensated although a later step has committed; "
+                                 "give that step, and any call of a child around it, "
+                                 "'commit: workflow'"));
+}
+
+/* Returns the first task that the token has certainly not started. */
+static uint32_t unstarted_index(const struct run *run, const struct token *token)
+{
+    if (branch_parked_move(&token->row) == MOVE_ENTER)
+        return token->row.task;
+    return token->frame_count > 0 ? wf_run_task(run, wf_token_top(token))->last + 1 : UINT32_MAX;
+}
+
+enum pawl_error wf_dropped_step_warn(struct decide *decide, struct run *run)
+{
+    struct task *const *tasks = run->definition->tasks;
+    if (run->row.commit_count == 0 || run->row.is_irrevocable || run->definition->is_code)
+        return PAWL_OK;
+
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const uint32_t first = unstarted_index(run, token);
+        for (uint32_t i = 1; i < first && i < run->definition->task_count; i++) {
+            const struct task *dropped = dropped_step_find(tasks, tasks[i], first);
+            if (dropped == NULL)
+                continue;
+
+            const struct bytes text =
+                wf_text(decide,
+                        "the cancel came after the commit, and '%.*s' does not run; to finish the "
+                        "run instead, use 'commit: workflow'",
+                        TEXT_OF(dropped->name));
+            return wf_warn(decide, run, tasks[i], ACCEPT_COMMIT_TOO_NARROW, text);
+        }
+    }
+    return PAWL_OK;
+}
