@@ -14,6 +14,7 @@
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/recovery/commit.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/token.h"
 
@@ -302,7 +303,7 @@ static void check_undoing(struct check *check, const struct undoing *undoing)
         return;
     assert(count > 0);
     for (size_t i = count; i-- > 0;)
-        if (undos[i].is_commit || check->definition->tasks[undos[i].task]->commits_workflow) {
+        if (undos[i].is_commit || wf_undo_commits_workflow(check->definition, &undos[i])) {
             /* An operator or a child decides about it before anything runs. */
             assert(undoing->undo == undos[i].number);
             return;

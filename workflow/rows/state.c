@@ -108,6 +108,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, attempt_timer, 102, FIELD_U32),
     FIELD(struct step_row, may_repeat_child, 103, FIELD_BOOL),
     FIELD(struct step_row, argument_notes, 124, FIELD_BINARY),
+    FIELD(struct step_row, commits_workflow, 125, FIELD_BOOL),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);
@@ -179,6 +180,7 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, is_commit, 20, FIELD_BOOL),
     FIELD(struct pending_undo, commit_mark, 21, FIELD_U32),
     FIELD(struct pending_undo, precedes_commit, 22, FIELD_BOOL),
+    FIELD(struct pending_undo, commits_workflow, 23, FIELD_BOOL),
 };
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);
@@ -251,6 +253,7 @@ static const struct field operation_fields[] = {
     FIELD(struct code_operation, is_harmless, 27, FIELD_BOOL),
     FIELD(struct code_operation, attempt_timeout_us, 28, FIELD_U64),
     FIELD(struct code_operation, frees_slot, 29, FIELD_BOOL),
+    FIELD(struct code_operation, commits_workflow, 30, FIELD_BOOL),
 };
 static const struct schema schema_operation =
     SCHEMA("operation", struct code_operation, operation_fields);
@@ -401,6 +404,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
     FIELD(struct run_row, is_irrevocable, 91, FIELD_BOOL),
     FIELD(struct run_row, is_cancel_deferred, 92, FIELD_BOOL),
+    FIELD(struct run_row, was_irrevocable, 93, FIELD_BOOL),
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
     FIELD(struct run_row, baggage, 110, FIELD_STRING),
     FIELD(struct run_row, parent_workflow_id, 111, FIELD_STRING),

@@ -184,6 +184,7 @@ struct step_row {
     uint8_t empty_segment;     /* see run/arguments/argument_check.h */
     uint8_t nature;            /* enum step_nature */
     bool is_workless;          /* its child has failed without leaving any work */
+    bool commits_workflow;     /* only of a function, whose steps share a task */
     bool may_repeat_child;     /* its next dispatch may repeat the work of its child */
     struct task_name name;     /* of its task */
     struct bytes human;        /* struct human_task, encoded, while it has rows in the inbox */
@@ -314,7 +315,8 @@ struct pending_undo {
 
     /* It compensates nothing, but stands for a committing step in doubt (run/recovery/commit.h). */
     bool is_commit;
-    uint32_t commit_mark; /* the commit covers compensations with higher numbers */
+    bool commits_workflow; /* as in the step that it stands for */
+    uint32_t commit_mark;  /* the commit covers compensations with higher numbers */
 };
 
 /* The run that has started another one with a step, if it waits for its end. */
@@ -435,6 +437,7 @@ struct run_row {
     uint32_t commit_count;      /* of its committing steps that have taken effect */
     bool has_committed;         /* it or a child has made work final; from LEVEL_COMMITTING_STEPS */
     bool is_irrevocable;        /* a step with `commit: workflow` has taken effect */
+    bool was_irrevocable;       /* a run that it continues was */
     bool is_cancel_deferred;    /* with `is_held`; see run/execute/deferred_cancel.h */
     bool has_taken;             /* events: which, TABLE_TAKEN says */
     bool is_scheduled;          /* it has begun by itself */
@@ -458,6 +461,12 @@ struct run_row {
 static inline bool run_is_paused_by_operator(const struct run_row *run)
 {
     return run->is_held && !run->is_cancel_deferred;
+}
+
+/* A continuation can be cancelled again, but its parent must still not reverse earlier work. */
+static inline bool run_commits_parent(const struct run_row *child)
+{
+    return child->is_irrevocable || child->was_irrevocable;
 }
 
 static inline bool run_is_queued(const struct run_row *run)
@@ -814,7 +823,7 @@ struct code_operation {
     uint32_t id;
     uint32_t task; /* enum code_task, or one of the `calls` */
     uint8_t state;
-    bool is_at_most_once, is_harmless, compensates_unknown, is_detached;
+    bool is_at_most_once, is_harmless, commits_workflow, compensates_unknown, is_detached;
     struct bytes name, source;
     struct bytes type; /* of the step, event or signal; the definition of a child */
     union {

@@ -269,6 +269,7 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(connector_step_check(decide, run, token,
                                  (struct computed_arguments){task, task->spec, arguments, flaws},
                                  &step));
+    step.commits_workflow = task->is_operation && task->commits_workflow;
     step.attempt_timeout_us = task->attempt_timeout_us;
     step.has_callback = task->callback_secret.size > 0;
     if (task->is_harmless)

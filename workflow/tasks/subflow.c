@@ -121,7 +121,8 @@ static enum pawl_error subflow_run(struct decide *decide, struct run *run, struc
                                    const struct task *task)
 {
     const struct subflow *subflow = task->spec;
-    struct step_row step = {.is_child = true};
+    struct step_row step = {.is_child = true,
+                            .commits_workflow = task->is_operation && task->commits_workflow};
     struct place place;
     struct bytes input;
     bool is_stopped = false;

@@ -104,6 +104,13 @@ static const char *const once_script[] = {SCRIPTED_STEP("a"), SCRIPTED_ONCE("b")
 static const char *const child_script[] = {SCRIPTED_CHILD, SCRIPTED_STEP("b"), NULL};
 static const char *const script[] = {SCRIPTED_STEP("a"), SCRIPTED_STEP("b"), NULL};
 
+/* A function is a child here, whose call does not extend the protection. */
+static const char *const final_script[] = {
+    SCRIPTED_STEP("a"),
+    "'command': 'step', 'name': 'b', 'type': 'work', 'commit': 'workflow', "
+    "'arguments': {'work': 'b', 'item': ~, 'is': 'safe commits irrevocable', 'protects': 'a'}",
+    NULL};
+
 static const struct content {
     const char *name, *text, *use;
     bool has_signals, is_function, is_irrevocable;
@@ -136,6 +143,7 @@ static const struct content {
     {"fn-child", .script = child_script, .style = FUNCTION_CATCHES, .text = RUN("fn", "")},
     {"fn-gather", .script = script, .style = FUNCTION_GATHERS, .text = RUN("fn", "")},
     {"function", .is_function = true, .text = RUN("fn", "")},
+    {"finalfn", .is_function = true, .is_irrevocable = true, .text = RUN("fn", "")},
     /* clang-format on */
 };
 
@@ -322,7 +330,7 @@ static void sources_write(struct shape *shape, const struct layers *layers)
         append(source_start(shape, "fn", FIRST_VERSION, true, false),
                "do: [ " TASK("function", "call: pawl.code") "]\n");
         shape->retries_child |= shape->has_retry;
-        shape->script = script;
+        shape->script = layers->content->is_irrevocable ? final_script : script;
     } else if (layers->content->use != NULL) {
         append(source_start(shape, "idle", FIRST_VERSION, true, false),
                "do: [ " TASK("nothing", "set: { n: 0 }") "]\n");
@@ -335,7 +343,7 @@ static void sources_write(struct shape *shape, const struct layers *layers)
  * must be one that cannot complete without its irrevocable step. */
 static bool extensions_are_known(const struct layers *layers)
 {
-    bool ends_irrevocable = layers->content->is_irrevocable;
+    bool ends_irrevocable = layers->content->is_irrevocable && !layers->content->is_function;
     for (unsigned i = layers->count; i-- > 0;) {
         const struct wrapper *wrapper = layers->wrappers[i];
         if (wrapper->extends_commit && !ends_irrevocable)

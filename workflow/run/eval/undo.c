@@ -397,7 +397,9 @@ enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
     TRY(wf_name_get(decide, run, task, &undo.name));
     if (step->attempt > 1)
         TRY(wf_undo_drop(decide, run, wf_undo_of_child(run, step->session)));
-    return undo_add(decide, run, token, &undo);
+    TRY(undo_add(decide, run, token, &undo));
+    run->undos[run->undo_count - 1].commits_workflow = step->commits_workflow;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_undo_capture_unknown(struct decide *decide, struct run *run, struct token *token)

@@ -484,10 +484,10 @@ enum pawl_error wf_advance(struct decide *decide, struct run *run)
         }
         if (has_drain)
             TRY(wf_drain_step(decide, run, &has_drain));
-        if (!has_drain && run->row.is_cancel_deferred)
-            TRY(wf_deferred_cancel_step(decide, run, &has_drain));
         if (!has_drain && run->row.code.count > 0 && run->tokens != NULL)
             TRY(run->definition->tasks[CODE_FUNCTION]->kind->proceed(decide, run, &has_drain));
+        if (!has_drain && run->row.is_cancel_deferred)
+            TRY(wf_deferred_cancel_step(decide, run, &has_drain));
     }
     return run->has_resolved || run->is_reopened ? wf_deadlines_restart(decide, run) : PAWL_OK;
 }

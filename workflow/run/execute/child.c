@@ -588,7 +588,7 @@ enum pawl_error wf_child_leave(struct decide *decide, struct run *run, const str
     else
         TRY(wf_children_have_work(decide, run->id, &(struct list){&place, 1}, &leaves_undos));
     if (wf_step_commits_workflow(run, step)) /* its compensation is the pending commit */
-        leaves_undos |= child.is_irrevocable || run_status_is_open(child.status);
+        leaves_undos |= run_commits_parent(&child) || run_status_is_open(child.status);
     return leaves_undos && wf_undo_of_child(run, step->session) == 0
                ? wf_undo_capture_child(decide, run, token, step)
                : PAWL_OK;
@@ -644,7 +644,7 @@ enum pawl_error wf_child_report(struct decide *decide, struct run *run, enum run
     errand.value = value;
     errand.leaves_work = decide->context->level >= LEVEL_OUTCOMES && wf_work_may_last(&run->row);
     errand.has_committed = run->row.has_committed;
-    errand.is_irrevocable = run->row.is_irrevocable;
+    errand.is_irrevocable = run_commits_parent(&run->row);
     errand.leaves_undos = run->undo_count > 0;
     if (!errand.leaves_undos)
         TRY(wf_children_have_work(decide, run->id, &run->failed, &errand.leaves_undos));

@@ -47,7 +47,7 @@ bool wf_token_is_undecided(const struct run *run, const struct token *token)
     /* An error or `then: end` ends a frozen token, so it has no way forward. */
     if (branch_is_in_drain(&token->row) || !(is_at_step(run, token) || is_between_attempts(token)))
         return false;
-    return wf_workflow_commit_is_pending(run, wf_run_task(run, wf_token_top(token))) ||
+    return wf_workflow_commit_is_pending(run, token) ||
            (is_at_step(run, token) && has_unlisted_doubt(step));
 }
 
@@ -72,7 +72,7 @@ static enum pawl_error child_is_irrevocable(struct decide *decide, const struct 
         return PAWL_OK;
 
     const enum pawl_error error = find_child(&decide->changes, run->id, step->session, &id, &child);
-    *is_so_out = error == PAWL_OK && child.is_irrevocable;
+    *is_so_out = error == PAWL_OK && run_commits_parent(&child);
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
@@ -105,12 +105,14 @@ enum pawl_error wf_cancel_defer(struct decide *decide, struct run *run)
                 TEXT_OF(wf_run_task(run, wf_token_top(undecided))->name));
 
     run->row.is_held = run->row.is_cancel_deferred = true;
-    for (struct token *token = run->tokens; token != NULL; token = token->next)
+    for (struct token *token = run->tokens; token != NULL; token = token->next) {
         TRY(wf_step_hold(decide, run, token));
 
-    /* A repeated cancel is passed on too, because the child may have rejected the first. */
-    return undecided->row.awaited.is_child ? wf_child_ask_to_cancel(decide, run, undecided)
-                                           : PAWL_OK;
+        /* A repeated cancel is passed on too, because the child may have rejected the first. */
+        if (token->row.awaited.is_child && wf_token_is_undecided(run, token))
+            TRY(wf_child_ask_to_cancel(decide, run, token));
+    }
+    return PAWL_OK;
 }
 
 static enum pawl_error doubt_ask(struct decide *decide, struct run *run, struct token *token)
@@ -140,18 +142,17 @@ enum pawl_error wf_deferred_cancel_step(struct decide *decide, struct run *run, 
 {
     assert(run->row.is_cancel_deferred && run->row.is_held);
 
-    struct token *token = undecided_find(run);
-    *has_moved_out = token == NULL;
-    if (token != NULL)
-        return step_is_running(&token->row.awaited) || token_row_has_incident(&token->row)
-                   ? PAWL_OK
-                   : doubt_ask(decide, run, token);
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        if (wf_token_is_undecided(run, token) && !step_is_running(&token->row.awaited) &&
+            !token_row_has_incident(&token->row))
+            TRY(doubt_ask(decide, run, token));
+    *has_moved_out = undecided_find(run) == NULL;
+    if (!*has_moved_out)
+        return PAWL_OK;
 
     run->row.is_held = run->row.is_cancel_deferred = false;
-    if (!run->row.is_irrevocable && wf_ending_token(run) == NULL) {
-        run->discarded_signal_count = (uint32_t)run->row.arrivals.count;
-        return wf_drain_and_cancel(decide, run);
-    }
+    if (!run->row.is_irrevocable && wf_ending_token(run) == NULL)
+        return wf_cancel_start(decide, run);
 
     /* A parent that compensates must not wait for the remaining tasks. */
     if (run->row.is_irrevocable && run->row.parent.step != 0 && run->reliving == NULL)

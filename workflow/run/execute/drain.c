@@ -218,3 +218,49 @@ enum pawl_error wf_drain_and_cancel(struct decide *decide, struct run *run)
     }
     return wf_drain_start(decide, run, run->tokens, 1, DETAIL_DRAIN_CANCEL);
 }
+
+/* A run that has failed, or drains before it fails, has already interrupted its operations. */
+static bool can_notify_function(const struct run *run)
+{
+    return run_has_rules_2(&run->row) && run_code(&run->row)->phase == CODE_RUNNING &&
+           !run->is_reopened && run->tokens->frame_count > 1 &&
+           !branch_is_in_drain(&run->tokens->row);
+}
+
+/* Makes the cancel an input of the function, which decides which operations end. Until then, none
+ * of them starts a step. */
+static enum pawl_error function_notify(struct decide *decide, struct run *run)
+{
+    struct code_row *code = run_code(&run->row);
+    struct token *first = run->tokens;
+    code->phase = CODE_CLEANING_UP;
+    code->cancelled_us = decide->context->now_us;
+    code->is_holding = true;
+    code->is_cancel_first = token_row_has_incident(&first->row);
+
+    /* A turn step that exists already does not have the cancel among its inputs. */
+    TRY(wf_token_interrupt(decide, run, first));
+    while (first->frame_count > 2)
+        TRY(wf_frame_pop(decide, run, first));
+    wf_token_wait(first, BRANCH_LISTENING);
+    TRY(wf_timeouts_stop(decide, run, first));
+
+    for (struct token *token = first->next; token != NULL; token = token->next) {
+        if (branch_parked_move(&token->row) == MOVE_ENTER)
+            TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
+        const struct step_row *step = &token->row.awaited;
+        if (!step->is_undo) {
+            run->told_count += step->is_child && step_is_running(step); /* the answer counts them */
+            TRY(wf_step_hold(decide, run, token));
+        }
+        TRY(wf_token_continue(decide, run, token)); /* a cancel also ends a pause */
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_cancel_start(struct decide *decide, struct run *run)
+{
+    run->discarded_signal_count = (uint32_t)run->row.arrivals.count;
+    return can_notify_function(run) ? function_notify(decide, run)
+                                    : wf_drain_and_cancel(decide, run);
+}

@@ -10,6 +10,8 @@
 MUST_USE enum pawl_error wf_drain_step(struct decide *decide, struct run *run, bool *has_moved_out);
 /* Cancels the run, after a drain if it needs one. */
 MUST_USE enum pawl_error wf_drain_and_cancel(struct decide *decide, struct run *run);
+/* The same, but a function that follows rules 2 is notified instead, and ends the run itself. */
+MUST_USE enum pawl_error wf_cancel_start(struct decide *decide, struct run *run);
 /* Does what has become due while the token was paused, halted or frozen. */
 MUST_USE enum pawl_error wf_token_continue(struct decide *decide, struct run *run,
                                            struct token *token);

@@ -194,8 +194,7 @@ static enum pawl_error report_commit(struct decide *decide, struct run *run,
 {
     const bool is_irrevocable = decide->command->is_irrevocable;
     uint32_t count;
-    if (step->is_undo && is_irrevocable &&
-        wf_undo_task(run, token->row.undoing.undo)->commits_workflow)
+    if (step->is_undo && is_irrevocable && wf_asks_committing_child(run, token))
         TRY(wf_commit_child(decide, run, token, &count));
     else if (wf_step_commits(run, step) && (event->kind == EV_STEP_COMPLETED || is_irrevocable))
         TRY(wf_commit_step(decide, run, token, step, &count));
@@ -299,9 +298,11 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     else
         TRY(error);
 
-    /* The cancel has come first, so no `catch` sees the error. */
+    /* The cancel has come first, so no `catch` sees the error. A function ends its operations
+     * itself, and can have the error unless the outcome is in doubt. */
     if (run->row.is_cancel_deferred && !run->row.is_irrevocable &&
-        wf_step_commits_workflow(run, step) && !branch_is_in_drain(&token->row)) {
+        wf_step_commits_workflow(run, step) && !branch_is_in_drain(&token->row) &&
+        (!run->definition->is_code || wf_workflow_commit_is_pending(run, token))) {
         wf_step_shelve(token, fault.step);
         return PAWL_OK;
     }

@@ -52,8 +52,8 @@ static bool are_lanes_independent(const struct run_row *row)
     const struct code_row *code = run_code(row);
     const struct token_row *first = row->tokens.elements;
     if (!run_status_is_open(row->status) || !run_has_rules_2(row) || row->is_cancelling ||
-        code->phase != CODE_RUNNING || code->ending != ENDING_NONE || code->is_given_up ||
-        first->frames.count < 2 || branch_is_in_drain(first))
+        row->is_cancel_deferred || code->phase != CODE_RUNNING || code->ending != ENDING_NONE ||
+        code->is_given_up || first->frames.count < 2 || branch_is_in_drain(first))
         return false;
 
     const struct code_operation *operations = code->operations.elements;

@@ -33,6 +33,8 @@ static bool covers(const struct run *run, const struct pending_undo *commit,
     /* An earlier attempt of a `try` around the scope may have left the same step in doubt. */
     if (is_commit_of(pending, commit->task, commit->visit))
         return true;
+    if (wf_undo_commits_workflow(run->definition, commit))
+        return pending->number <= commit->number;
 
     return pending->number > commit->commit_mark && pending->number <= commit->number &&
            pending->task >= scope->index && pending->task <= scope->last &&
@@ -59,27 +61,27 @@ static bool is_being_reversed(const struct run *run, const struct pending_undo *
 static enum pawl_error commit_apply(struct decide *decide, struct run *run,
                                     struct pending_undo commit, uint32_t *count_out)
 {
-    const struct task *task = run->definition->tasks[commit.task];
-    assert(task->is_committing_step);
+    const bool commits_workflow = wf_undo_commits_workflow(run->definition, &commit);
+    assert(commits_workflow || run->definition->tasks[commit.task]->is_committing_step);
 
     *count_out = 0;
     for (size_t i = run->undo_count; i-- > 0;) {
         const struct pending_undo *pending = &run->undos[i];
         if (!covers(run, &commit, pending) || (WF_MUTANT(COMMIT_OMITTED) && !pending->is_commit))
             continue;
-        if (task->commits_workflow && is_being_reversed(run, &commit, pending))
+        if (commits_workflow && is_being_reversed(run, &commit, pending))
             continue;
 
         *count_out += !pending->is_commit;
         TRY(wf_undo_drop(decide, run, pending->number));
     }
 
-    if (!task->commits_workflow)
+    if (!commits_workflow)
         wf_narrow_commit_note(decide, run, commit.task, commit.item);
 
     run->row.commit_count++;
     run->row.has_committed = true;
-    run->row.is_irrevocable |= task->commits_workflow;
+    run->row.is_irrevocable |= commits_workflow;
     wf_work_lasts(run);
     return PAWL_OK;
 }
@@ -94,28 +96,46 @@ enum pawl_error wf_commit_step(struct decide *decide, struct run *run, const str
         .number = run->row.undo_last,
         .task = step->task,
         .visit = step->visit,
+        .commits_workflow = step->commits_workflow,
         .item = wf_item_path(token, wf_item_depth(run, token), &buffer),
         .commit_mark = wf_scope_mark(token, run->definition->tasks[step->task])};
     return commit_apply(decide, run, commit, count_out);
+}
+
+bool wf_asks_committing_child(const struct run *run, const struct token *token)
+{
+    for (const struct pending_undo *each = run->undos; each < run->undos + run->undo_count; each++)
+        if (each->number == token->row.undoing.undo)
+            return !each->is_commit && wf_undo_commits_workflow(run->definition, each);
+    return false;
 }
 
 enum pawl_error wf_commit_child(struct decide *decide, struct run *run, const struct token *token,
                                 uint32_t *count_out)
 {
     const uint32_t number = token->row.undoing.undo;
-    const struct task *task = wf_undo_task(run, number);
-    assert(task->commits_workflow && task->awaits_child);
+    assert(wf_asks_committing_child(run, token));
 
-    const struct pending_undo commit = {.number = number - 1, .task = task->index};
+    const struct pending_undo commit = {
+        .number = number - 1, .task = wf_undo_task(run, number)->index, .commits_workflow = true};
     return commit_apply(decide, run, commit, count_out);
 }
 
-bool wf_workflow_commit_is_pending(const struct run *run, const struct task *task)
+bool wf_workflow_commit_is_pending(const struct run *run, const struct token *token)
 {
-    for (const struct pending_undo *each = run->undos; each < run->undos + run->undo_count; each++)
-        if (each->is_commit && run->definition->tasks[each->task]->commits_workflow &&
-            each->task >= task->index && each->task <= task->last)
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    struct item_buffer buffer;
+    const struct bytes item = wf_item_path(token, wf_item_depth(run, token), &buffer);
+
+    for (const struct pending_undo *each = run->undos; each < run->undos + run->undo_count;
+         each++) {
+        /* Each operation of a function is an item. */
+        const bool is_here = run->definition->is_code
+                                 ? bytes_equal(each->item, item)
+                                 : each->task >= task->index && each->task <= task->last;
+        if (is_here && each->is_commit && wf_undo_commits_workflow(run->definition, each))
             return true;
+    }
     return false;
 }
 
@@ -140,6 +160,7 @@ enum pawl_error wf_commit_defer(struct decide *decide, struct run *run, const st
 
     struct pending_undo *commit = &run->undos[run->undo_count - 1];
     commit->is_commit = commit->is_unknown = true;
+    commit->commits_workflow = step->commits_workflow;
     commit->commit_mark = wf_scope_mark(token, run->definition->tasks[step->task]);
     return PAWL_OK;
 }
@@ -163,7 +184,7 @@ const struct pending_undo *wf_commit_blocking(const struct run *run, const struc
     for (size_t i = run->undo_count; i-- > 0;) {
         const struct pending_undo *pending = &run->undos[i];
         const bool is_commit =
-            pending->is_commit || run->definition->tasks[pending->task]->commits_workflow;
+            pending->is_commit || wf_undo_commits_workflow(run->definition, pending);
         if (is_commit && wf_undo_is_inside(run, token, &token->row.undoing, pending))
             return pending;
     }

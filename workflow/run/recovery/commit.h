@@ -25,16 +25,25 @@
 static inline bool wf_step_commits(const struct run *run, const struct step_row *step)
 {
     return run->definition != NULL && !step->is_undo &&
-           run->definition->tasks[step->task]->is_committing_step;
+           (step->commits_workflow || run->definition->tasks[step->task]->is_committing_step);
 }
 
 static inline bool wf_step_commits_workflow(const struct run *run, const struct step_row *step)
 {
-    return wf_step_commits(run, step) && run->definition->tasks[step->task]->commits_workflow;
+    return wf_step_commits(run, step) &&
+           (step->commits_workflow || run->definition->tasks[step->task]->commits_workflow);
 }
 
-/* Returns whether a step with `commit: workflow` in the task, or the task itself, is in doubt. */
-bool wf_workflow_commit_is_pending(const struct run *run, const struct task *task);
+static inline bool wf_undo_commits_workflow(const struct definition *definition,
+                                            const struct pending_undo *pending)
+{
+    return pending->commits_workflow || definition->tasks[pending->task]->commits_workflow;
+}
+
+/* Returns whether a step with `commit: workflow` is in doubt at the token's task, or inside it. */
+bool wf_workflow_commit_is_pending(const struct run *run, const struct token *token);
+/* Returns whether the token compensates a child whose call has `commit: workflow`. */
+bool wf_asks_committing_child(const struct run *run, const struct token *token);
 /* Commits for the child that the token compensates, which has turned out to be irrevocable. */
 MUST_USE enum pawl_error wf_commit_child(struct decide *decide, struct run *run,
                                          const struct token *token, uint32_t *count_out);

@@ -43,6 +43,7 @@ enum member {
     MEMBER_RETRY,
     MEMBER_AT_MOST_ONCE,
     MEMBER_HARMLESS,
+    MEMBER_COMMIT,
     MEMBER_COMPENSATE,
     MEMBER_COMPENSATE_UNKNOWN,
     MEMBER_UNTIL,
@@ -80,6 +81,7 @@ static const struct {
     [MEMBER_RETRY] = {BYTES_INITIAL("retry"), VALUE_MAP},
     [MEMBER_AT_MOST_ONCE] = {BYTES_INITIAL("atMostOnce"), VALUE_BOOL},
     [MEMBER_HARMLESS] = {BYTES_INITIAL("harmless"), VALUE_BOOL},
+    [MEMBER_COMMIT] = {BYTES_INITIAL("commit"), VALUE_STRING},
     [MEMBER_COMPENSATE] = {BYTES_INITIAL("compensate"), VALUE_STRING},
     [MEMBER_COMPENSATE_UNKNOWN] = {BYTES_INITIAL("compensateUnknown"), VALUE_BOOL},
     [MEMBER_UNTIL] = {BYTES_INITIAL("until"), VALUE_INTEGER},
@@ -103,7 +105,8 @@ static const struct {
 #define HAS(name) (1u << MEMBER_##name)
 #define LABELS    (HAS(NAME) | HAS(SOURCE))
 #define STEP_OPTIONS                                                                               \
-    (HAS(TYPE) | HAS(AT_MOST_ONCE) | HAS(HARMLESS) | HAS(COMPENSATE) | HAS(COMPENSATE_UNKNOWN))
+    (HAS(TYPE) | HAS(AT_MOST_ONCE) | HAS(HARMLESS) | HAS(COMMIT) | HAS(COMPENSATE) |               \
+     HAS(COMPENSATE_UNKNOWN))
 
 static const struct command_rule {
     const char *name;
@@ -118,7 +121,7 @@ static const struct command_rule {
     [COMMAND_HUMAN] = {"human", CODE_HUMAN, HAS(ID) | HAS(ARGUMENTS), LABELS},
     [COMMAND_CHILD] = {"child", CODE_CHILD, HAS(ID) | HAS(WORKFLOW),
                        LABELS | HAS(VERSION) | HAS(ARGUMENTS) | HAS(DETACH) | HAS(TIMEOUT) |
-                           HAS(WORKFLOW_ID)},
+                           HAS(COMMIT) | HAS(WORKFLOW_ID)},
     [COMMAND_SIGNAL] = {"signal", CODE_SIGNAL, HAS(ID) | HAS(WORKFLOW_ID) | HAS(TYPE),
                         LABELS | HAS(ARGUMENTS)},
     [COMMAND_COMPENSATE] = {"compensate", CODE_COMPENSATE, HAS(ID), LABELS},
@@ -310,6 +313,21 @@ static enum pawl_error call_find(struct decide *decide, const struct run *run,
                             TEXT_OF(run->row.version), TEXT_OF(name));
 }
 
+static enum pawl_error commit_read(struct decide *decide, const struct members *members,
+                                   struct code_operation *operation)
+{
+    operation->commits_workflow = (members->given & HAS(COMMIT)) != 0;
+    if (!operation->commits_workflow)
+        return PAWL_OK;
+
+    TRY(level_check(decide, members, MEMBER_COMMIT, LEVEL_WORKFLOW_COMMITS));
+    if (!bytes_equal(text_of(members, MEMBER_COMMIT), BYTES_LITERAL("workflow")))
+        return code_turn_reject(decide, "'commit' can only be 'workflow'");
+    if ((members->given & HAS(COMPENSATE)) != 0 || operation->is_harmless || operation->is_detached)
+        return code_turn_reject(decide, "'commit' excludes 'compensate', 'harmless' and 'detach'");
+    return PAWL_OK;
+}
+
 static enum pawl_error step_read(struct decide *decide, const struct run *run,
                                  const struct members *members, struct code_command *command)
 {
@@ -335,6 +353,8 @@ static enum pawl_error step_read(struct decide *decide, const struct run *run,
     if (operation->is_harmless && (operation->is_at_most_once || operation->compensation.size > 0))
         return code_turn_reject(decide,
                                 "a step with 'compensate' or 'atMostOnce' cannot be 'harmless'");
+
+    TRY(commit_read(decide, members, operation));
 
     command->is_inline = (members->given & HAS(TYPE)) == 0;
     if (!command->is_inline)
@@ -446,6 +466,7 @@ static enum pawl_error child_read(struct decide *decide, const struct run *run,
     operation->type = name;
     operation->version = text_of(members, MEMBER_VERSION);
     operation->is_detached = flag_of(members, MEMBER_DETACH);
+    TRY(commit_read(decide, members, operation));
 
     /* The two characters would let the name select another namespace or version. */
     if (!step_type_is_valid(name) || memchr(name.data, '/', name.size) != NULL ||

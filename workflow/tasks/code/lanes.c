@@ -216,7 +216,8 @@ bool code_lanes_may_capture(const struct code_row *code, uint32_t id)
 {
     const struct code_operation *operations = code->operations.elements;
     for (size_t i = 0; i < code->operations.count && operations[i].id < id; i++)
-        if (operation_has_lane(&operations[i]) && operations[i].own_task->compensation != NULL)
+        if (operation_has_lane(&operations[i]) && (operations[i].own_task->compensation != NULL ||
+                                                   operations[i].own_task->commits_workflow))
             return true;
     return false;
 }

@@ -388,6 +388,9 @@ enum pawl_error code_describe(const struct definition *definition, struct code_o
     if (operation->attempt_timeout_us != 0)
         own->attempt_timeout_us = operation->attempt_timeout_us;
 
+    if (operation->commits_workflow)
+        own->is_commit = own->is_committing_step = own->commits_workflow = true;
+
     if (operation->task == CODE_STEP)
         TRY(step_describe(operation, arena, own));
     else if (operation->task == CODE_LISTEN)
