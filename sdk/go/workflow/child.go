@@ -18,6 +18,8 @@ type Child[Input, Output any] struct {
 	Name string
 	// Timeout limits the time for which the parent waits.
 	Timeout time.Duration
+	// Commit, with [CommitWorkflow], makes the child's point of no return that of its parent too.
+	Commit CommitScope
 
 	_ struct{}
 }
@@ -40,6 +42,10 @@ func (c Child[Input, Output]) Start(ctx *Context, input Input) *Future[Output] {
 // Detach starts an independent workflow. Wait for the future, which has the workflow's ID.
 func (c Child[Input, Output]) Detach(ctx *Context, input Input) *Future[string] {
 	future := start[string](ctx, func(e *function.Execution) *function.Future {
+		if c.Commit != "" {
+			e.Abort("the child %s commits, so it cannot be detached", c.Definition)
+		}
+
 		command := c.command(e, input)
 		command.Detach = true
 		return e.Start(command, function.Handling{})
@@ -61,10 +67,13 @@ func (c Child[Input, Output]) command(e *function.Execution, input Input) *funct
 	if c.Timeout < 0 {
 		e.Abort("the child %s has a negative Timeout", c.Name)
 	}
+	if !c.Commit.isValid() {
+		e.Abort("the Commit of %s can only be CommitWorkflow", c.Name)
+	}
 
 	return e.WithArguments(&function.Event{
 		Command:  "child",
 		Identity: function.Identity{Name: c.Name, Workflow: c.Definition, WorkflowID: c.WorkflowID},
-		Version:  c.Version, TimeoutMs: milliseconds(c.Timeout),
+		Version:  c.Version, TimeoutMs: milliseconds(c.Timeout), Commit: string(c.Commit),
 	}, "the input", &input)
 }

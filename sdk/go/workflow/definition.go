@@ -88,7 +88,7 @@ func (f Function[Input, Output]) document(namespace, version string) ([]byte, er
 
 // call returns the step as a member of `calls`.
 func (d stepDescription) call() object {
-	settings := object{"atMostOnce": d.atMostOnce, "harmless": d.harmless}
+	settings := object{"atMostOnce": d.atMostOnce, "harmless": d.harmless, "commit": d.commit}
 	if d.compensateUnknown {
 		settings["compensateOn"] = []string{"completed", "unknown"}
 	}

@@ -30,6 +30,9 @@ type Step[Input, Output any] struct {
 	// Harmless declares that it does not matter whether the step has run, as for a read. An unknown
 	// outcome then needs no operator. Such a step cannot have AtMostOnce or Compensate.
 	Harmless bool
+	// Commit marks the point of no return with [CommitWorkflow]. Such a step cannot have Compensate or
+	// Harmless.
+	Commit CommitScope
 	// Compensate is the step that reverses this one. It can have a Retry and Arguments only if this
 	// step is in [Function.Calls].
 	Compensate StepFor[Completed[Input, Output]]
@@ -46,6 +49,14 @@ type Step[Input, Output any] struct {
 
 	_ struct{} // requires field names, so that later releases can add fields
 }
+
+// CommitScope says which work the success of a step or a child makes final. The default is none.
+type CommitScope string
+
+// CommitWorkflow makes all earlier work of the run final. A cancel then comes too late.
+const CommitWorkflow CommitScope = "workflow"
+
+func (s CommitScope) isValid() bool { return s == "" || s == CommitWorkflow }
 
 // Completed is the input of a compensation. Output is the zero value if the outcome is unknown.
 type Completed[Input, Output any] struct {
@@ -87,6 +98,7 @@ type stepDescription struct {
 	timeout, attemptTimeout       time.Duration
 	atMostOnce, compensateUnknown bool
 	harmless                      bool
+	commit                        CommitScope
 	compensation                  AnyStep
 	arguments                     map[string]any
 }
@@ -98,7 +110,7 @@ func (s Step[Input, Output]) describe() stepDescription {
 	d := stepDescription{
 		name: s.Name, stepType: s.Type, retry: s.Retry, timeout: s.Timeout, harmless: s.Harmless,
 		atMostOnce: s.AtMostOnce, compensateUnknown: s.CompensateUnknown, arguments: s.Arguments,
-		attemptTimeout: s.AttemptTimeout,
+		attemptTimeout: s.AttemptTimeout, commit: s.Commit,
 	}
 	if d.name == "" {
 		d.name = nameOf(s.Type)
@@ -144,6 +156,10 @@ func (d stepDescription) check() error {
 		return fmt.Errorf("the Retry of %s has a negative value, or a Factor below 1", d.name)
 	case d.harmless && (d.atMostOnce || d.compensation != nil):
 		return fmt.Errorf("the step %s is Harmless, so it cannot have Compensate or AtMostOnce", d.name)
+	case !d.commit.isValid():
+		return fmt.Errorf("the Commit of %s can only be CommitWorkflow", d.name)
+	case d.commit != "" && (d.harmless || d.compensation != nil):
+		return fmt.Errorf("the step %s commits, so it cannot have Compensate or Harmless", d.name)
 	case d.compensation == nil && d.compensateUnknown:
 		return fmt.Errorf("the step %s has CompensateUnknown, but no Compensate", d.name)
 	case d.compensation == nil:
@@ -152,7 +168,8 @@ func (d stepDescription) check() error {
 
 	other := d.compensation.describe()
 	hasTimeout := other.timeout != 0 || other.attemptTimeout != 0
-	if hasTimeout || other.atMostOnce || other.harmless || other.compensation != nil {
+	if hasTimeout || other.atMostOnce || other.harmless || other.commit != "" ||
+		other.compensation != nil {
 		return fmt.Errorf("the compensation of %s can have only Retry and Arguments", d.name)
 	}
 	return other.check()
@@ -185,6 +202,7 @@ func (d stepDescription) command(ctx *Context) *function.Event {
 	}
 	command.Type, command.AtMostOnce, command.Harmless = d.stepType, d.atMostOnce, d.harmless
 	command.Compensate, command.CompensateUnknown = other.stepType, d.compensateUnknown
+	command.Commit = string(d.commit)
 	return command
 }
 

@@ -31,13 +31,14 @@ function joined(scope) {
 
 /** Each takes an instruction and its frame: `ctx`, `notes`, the named `scopes`, and `index`. */
 const instructions = {
-  step({ label, compensate, harmless, inline, bare, waitForStop, pauseOnError }, { ctx }) {
+  step({ label, compensate, harmless, commit, inline, bare, waitForStop, pauseOnError }, { ctx }) {
     const options = {
       retry: { retries: 2, delayMs: 1000 },
       compensate: compensate ? undo : undefined,
       waitForStopMs: waitForStop ? STOP_MS : undefined,
       pauseOnError,
       harmless,
+      commit: commit ? 'workflow' : undefined,
     };
     if (!inline) return pawl.step('work', options)(label);
     if (bare) return ctx.step('work', () => label, options);
@@ -51,7 +52,8 @@ const instructions = {
     notes.push((await pawl.event('happened')({ subject: key }, timeoutOf(timeoutMs))) ?? 'timeout');
   },
   send: ({ id, type, data }, { ctx }) => ctx.signal(id, type, data),
-  child: ({ do: block, id, detach }) => pawl.child('program', { id, wait: !detach })(block),
+  child: ({ do: block, id, detach, commit }) =>
+    pawl.child('program', { id, wait: !detach, commit: commit ? 'workflow' : undefined })(block),
   compensate: (_, { ctx }) => ctx.compensate(),
   commit: (_, { ctx }) => ctx.commit(),
   note: ({ label }, { notes }) => void notes.push(label),

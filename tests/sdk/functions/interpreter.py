@@ -52,6 +52,7 @@ class Frame:
         options = {'retry': pawl.Retry(retries=2, delay=1)}
         for flag, option in (('compensate', {'compensate': 'undo'}),
                              ('harmless', {'harmless': True}),
+                             ('commit', {'commit': 'workflow'}),
                              ('waitForStop', {'wait_for_stop': 60}),
                              ('pauseOnError', {'pause_on_error': True})):
             options |= option if it.get(flag) else {}
@@ -77,6 +78,7 @@ class Frame:
 
     def do_child(self, it):
         chosen = {'id': it['id']} if 'id' in it else {}
+        chosen |= {'commit': 'workflow'} if it.get('commit') else {}
         return pawl.child('program', wait=not it.get('detach'), **chosen)(it['do'])
 
     def do_compensate(self, _):

@@ -116,6 +116,31 @@ def test_an_interrupted_step_is_a_note_only_if_it_is_harmless(play, interruption
 
 
 @pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_a_cancel_during_a_committing_step_comes_too_late(play, language):
+    charge = step('charge', compensate=True)
+    ship = step('slow', commit=True)
+    for shipment in ship, ship | {'inline': True}, op('child', ship, commit=True):
+        run = play(language, Scenario([charge, shipment, step('invoice')], None, CANCEL),
+                   Fault.EVICTION)
+        assert (run.outcome.status, run.outcome.listed) == ('completed', []), shipment
+        assert run.outcome.effects == ['charge', 'slow', 'invoice'], shipment
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_a_continuation_can_be_cancelled_again(play, language):
+    rest = op('continue', step('next', compensate=True), sleep(HOUR))
+    run = play(language, Scenario([step('ship', commit=True), rest], None, CANCEL))
+    assert (run.outcome.status, run.outcome.effects) == ('cancelled', ['ship', 'next', 'undo next'])
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_a_committing_step_with_a_compensation_is_rejected_by_the_sdk(play, language):
+    run = play(language, Scenario([step('a', commit=True, compensate=True)], None))
+    assert (run.outcome.status, run.outcome.effects) == ('paused', [])
+    assert 'cannot have compensate' in str(run.history).lower()
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
 def test_a_harmless_step_with_a_compensation_is_rejected_by_the_sdk(play, language):
     run = play(language, Scenario([step('a', harmless=True, compensate=True)], None))
     assert (run.outcome.status, run.outcome.effects) == ('paused', [])

@@ -40,6 +40,7 @@ type Event struct {
 	CompensateUnknown bool            `json:"compensateUnknown,omitempty"`
 	AtMostOnce        bool            `json:"atMostOnce,omitempty"`
 	Harmless          bool            `json:"harmless,omitempty"`
+	Commit            string          `json:"commit,omitempty"`
 	Detach            bool            `json:"detach,omitempty"`
 	Version           string          `json:"version,omitempty"`
 	Values            json.RawMessage `json:"values,omitempty"`

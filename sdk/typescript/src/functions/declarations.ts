@@ -74,6 +74,8 @@ export interface ChildOptions {
   /** The schema of the input, whose properties can then be added and removed while runs are open. */
   fields?: Fields;
   timeoutMs?: number;
+  /** Makes the child's point of no return that of its parent too. */
+  commit?: 'workflow';
 }
 
 /** A wait has few calls, so each gets its own line. A replay sends no command and needs none. */
@@ -190,6 +192,9 @@ export function child(
   if (id !== undefined && (typeof id !== 'string' || id === '')) {
     throw invalid(`the id of the child ${name} must be a string that is not empty`);
   }
+  if (![undefined, 'workflow'].includes(options.commit) || (options.commit && !wait)) {
+    throw invalid(`commit of the child ${name} can only be 'workflow', and excludes wait: false`);
+  }
   const timeoutMs =
     options.timeoutMs === undefined ? undefined : milliseconds(options.timeoutMs, 1);
   const members = {
@@ -197,6 +202,7 @@ export function child(
     version,
     workflowId: id,
     detach: !wait || undefined,
+    commit: options.commit,
     timeoutMs,
   };
   const read = (output: unknown): unknown =>

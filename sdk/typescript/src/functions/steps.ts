@@ -39,6 +39,8 @@ export interface InlineStepOptions {
   atMostOnce?: boolean;
   /** It does not matter whether the step has run, so an unknown outcome needs no operator. */
   harmless?: boolean;
+  /** The point of no return: its success makes the earlier work final, and a cancel too late. */
+  commit?: 'workflow';
   /** The step that reverses this one. It receives `{ input, output }`. */
   compensate?: AnyStep;
   /** Also compensates a step that may have taken effect. Its `output` is then null. */
@@ -112,6 +114,7 @@ export function membersOf(name: string, options: InlineStepOptions): Json {
     attemptTimeoutMs,
     atMostOnce: options.atMostOnce || undefined,
     harmless: options.harmless || undefined,
+    commit: options.commit,
     compensate: options.compensate?.type,
     compensateUnknown: options.compensateUnknown || undefined,
   };
@@ -152,12 +155,19 @@ export function checkOptions(name: string, options: InlineStepOptions): void {
   if (options.harmless && (compensate || options.atMostOnce)) {
     throw invalid(`the step ${name} is harmless, so it cannot have compensate or atMostOnce`);
   }
+  if (![undefined, 'workflow'].includes(options.commit)) {
+    throw invalid(`commit of the step ${name} can only be 'workflow'`);
+  }
+  if (options.commit && (compensate || options.harmless)) {
+    throw invalid(`the step ${name} commits, so it cannot have compensate or harmless`);
+  }
 
   if (!compensate) return;
   const other = compensate['~step']?.options;
   if (
     !other ||
     other.harmless ||
+    other.commit ||
     other.attemptTimeoutMs ||
     (other.timeoutMs ?? other.atMostOnce ?? other.compensate)
   ) {

@@ -73,8 +73,8 @@ function callOf({ type, '~step': { options } }: AnyStep): Json {
   return {
     call: type,
     with: options.arguments,
-    metadata: (atMostOnce ?? harmless ?? compensate) && {
-      pawl: { atMostOnce, harmless, compensate, compensateOn },
+    metadata: (atMostOnce ?? harmless ?? options.commit ?? compensate) && {
+      pawl: { atMostOnce, harmless, commit: options.commit, compensate, compensateOn },
     },
   };
 }

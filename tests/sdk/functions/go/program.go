@@ -18,7 +18,7 @@ type block []json.RawMessage
 type instruction struct {
 	Op, Label, Name, Type, ID, Key                string
 	Compensate, WaitForStop, PauseOnError, Detach bool
-	Harmless                                      bool
+	Harmless, Commit                              bool
 	Ms, TimeoutMs                                 int
 	Count, Size, Bytes                            int
 	Data                                          any
@@ -143,6 +143,9 @@ func (m *machine) start(in instruction) workflow.AnyFuture {
 			Type: "work", Retry: &workflow.Retry{Attempts: 3, Delay: time.Second},
 			PauseOnError: in.PauseOnError, Harmless: in.Harmless,
 		}
+		if in.Commit {
+			step.Commit = workflow.CommitWorkflow
+		}
 		if in.Compensate {
 			step.Compensate = workflow.Step[workflow.Completed[string, string], any]{Type: "undo"}
 		}
@@ -163,7 +166,11 @@ func (m *machine) start(in instruction) workflow.AnyFuture {
 		if in.Detach {
 			return program.Child().WithID(in.ID).Detach(m.ctx, in.Do)
 		}
-		return timed(in, program.Child().WithID(in.ID).Start(m.ctx, in.Do))
+		child := program.Child().WithID(in.ID)
+		if in.Commit {
+			child.Commit = workflow.CommitWorkflow
+		}
+		return timed(in, child.Start(m.ctx, in.Do))
 	}
 	log.Fatalf("%s is not an operation", in.Op) // A panic could pass for an expected incident.
 	return nil

@@ -21,7 +21,8 @@ def call_task(use: Json) -> Json:
         task["with"] = use["arguments"]
     if "timeoutMs" in use:
         task["timeout"] = {"after": {"milliseconds": use["timeoutMs"]}}
-    options = given(atMostOnce=use.get("atMostOnce"), harmless=use.get("harmless"))
+    options = given(atMostOnce=use.get("atMostOnce"), harmless=use.get("harmless"),
+                    commit=use.get("commit"))
     if other := use.get("compensate"):
         arguments = other.get("arguments", {"input": "${ $input }", "output": "${ $output }"})
         options["compensate"] = {"call": other["type"], "with": arguments}

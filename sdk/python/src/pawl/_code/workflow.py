@@ -23,7 +23,7 @@ else:
         return lambda function: function
 
 _FUNCTION_OPTIONS = {"retry", "waitForStopMs", "pauseOnError", "workflowId", "harmless",
-                     "attemptTimeoutMs"}
+                     "attemptTimeoutMs", "commit"}
 A = TypeVar("A")
 B = TypeVar("B")
 

@@ -205,6 +205,7 @@ class InlineOptions(typing.TypedDict, total=False):
     wait_for_stop: Duration | None
     pause_on_error: bool
     harmless: bool
+    commit: typing.Literal["workflow"] | None
 
 
 class _StepOptions(InlineOptions, total=False):
@@ -226,7 +227,7 @@ def step(
     at_most_once: bool = False, arguments: Mapping[str, Any] | None = None,
     compensate_unknown: bool = False, retry: Retry | None = None,
     wait_for_stop: Duration | None = None, pause_on_error: bool = False, harmless: bool = False,
-    attempt_timeout: Duration | None = None,
+    attempt_timeout: Duration | None = None, commit: typing.Literal["workflow"] | None = None,
 ) -> DeclaredStep[Any, Any]:
     """Declare a step. Any worker can serve one that has no handler.
 
@@ -243,6 +244,9 @@ def step(
 
     Declare a step `harmless` if it does not matter whether it has run, as for a read. An unknown
     outcome of such a step is only a note, and needs no operator.
+
+    `commit="workflow"` marks the point of no return. Once the step has succeeded, nothing reverses
+    the earlier work, and a cancel comes too late.
     """
     if retry and retries is not None:
         raise ValueError(f"the step {name_of(type)!r} has both retry and retries; keep one")
@@ -258,9 +262,11 @@ def step(
     if harmless and (compensate or at_most_once):
         raise ValueError(f"the step {name_of(type)!r} is harmless, so it cannot have compensate or "
                          "at_most_once")
+    _check_commit(f"step {name_of(type)!r}", commit, compensate=bool(compensate), harmless=harmless)
     other = step(compensate) if isinstance(compensate, str) else compensate
     if other and other._use.keys() & {"timeoutMs", "atMostOnce", "compensate", "retry", "harmless",
-                                      "waitForStopMs", "pauseOnError", "attemptTimeoutMs"}:
+                                      "waitForStopMs", "pauseOnError", "attemptTimeoutMs",
+                                      "commit"}:
         raise ValueError(f"the compensation {other.name!r} can have only retries and arguments")
     declared: DeclaredStep[Any, Any] = DeclaredStep(
         "step", name or name_of(type), types_of(type)[1], type=name_of(type), retries=retries,
@@ -269,9 +275,17 @@ def step(
         compensateUnknown=compensate_unknown or None, retry=retry and retry._policy(),
         waitForStopMs=None if wait_for_stop is None else max(milliseconds(wait_for_stop), 1),
         pauseOnError=pause_on_error or None, harmless=harmless or None, attemptTimeoutMs=attempt_ms,
+        commit=commit,
     )
     declared._type, declared._compensation = type, other
     return declared
+
+
+def _check_commit(what: str, commit: object, **excluded: bool) -> None:
+    if commit not in (None, "workflow"):
+        raise ValueError(f"commit of the {what} can only be 'workflow'")
+    if commit and any(excluded.values()):
+        raise ValueError(f"the {what} commits, so it cannot have {' or '.join(excluded)}")
 
 
 def _timeout(timeout: Duration | None) -> Json:
@@ -482,29 +496,32 @@ class DeclaredChild(Declaration, Generic[Input, Output]):
 @overload
 def child(
     workflow: Definition[A, B], *, name: str | None = None, version: str = "latest",
-    id: str | None = None,
+    id: str | None = None, commit: typing.Literal["workflow"] | None = None,
 ) -> DeclaredChild[A, B]: ...
 
 
 @overload
 def child(
     workflow: str | Definition[Any, Any], *, name: str | None = None, version: str = "latest",
-    wait: bool = True, id: str | None = None,
+    wait: bool = True, id: str | None = None, commit: typing.Literal["workflow"] | None = None,
 ) -> DeclaredChild[Any, Any]: ...
 
 
 def child(
     workflow: str | Definition[Any, Any], *, name: str | None = None, version: str = "latest",
-    wait: bool = True, id: str | None = None,
+    wait: bool = True, id: str | None = None, commit: typing.Literal["workflow"] | None = None,
 ) -> DeclaredChild[Any, Any]:
     """Declare a child workflow. Without `wait`, it is independent.
 
     Starting an independent child returns its workflow ID, or None in a `pawl.workflow`. `id`
     chooses that ID; if an open run has it, the call raises StepFailed with the status 409.
+
+    With `commit="workflow"`, the child's point of no return is that of its parent too.
     """
+    _check_commit(f"child {name_of(workflow)!r}", commit, **{"wait=False": not wait})
     declared: DeclaredChild[Any, Any] = DeclaredChild(
         "child", name or name_of(workflow), types_of(workflow)[1] if wait else types.NoneType,
-        workflow=name_of(workflow), version=version, wait=wait, workflowId=id,
+        workflow=name_of(workflow), version=version, wait=wait, workflowId=id, commit=commit,
     )
     declared._workflow = workflow
     return declared

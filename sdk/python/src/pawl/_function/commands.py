@@ -79,7 +79,7 @@ def _step(operation: Operation[Any], use: Json, calls: Container[str], rules: Ru
         command["arguments"] = operation.arguments
     return command | given(atMostOnce=use.get("atMostOnce"), compensate=compensation.get("type"),
                            compensateUnknown=use.get("compensateUnknown"),
-                           harmless=use.get("harmless"))
+                           harmless=use.get("harmless"), commit=use.get("commit"))
 
 
 def describe(
@@ -98,7 +98,7 @@ def describe(
             version = None if use["version"] == "latest" else use["version"]
             command = {"command": "child", "workflow": use["workflow"], "arguments": arguments}
             command |= given(version=version, detach=not use["wait"] or None,
-                             workflowId=use.get("workflowId"))
+                             workflowId=use.get("workflowId"), commit=use.get("commit"))
         case "event", _:
             command = {"command": "listen", "type": use["type"],
                        "correlate": arguments["correlate"]}

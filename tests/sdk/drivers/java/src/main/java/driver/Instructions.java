@@ -141,6 +141,7 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
     StepOptions options = new StepOptions();
     options = it.path("compensate").asBoolean() ? options.compensate(UNDO) : options;
     options = it.path("harmless").asBoolean() ? options.harmless() : options;
+    options = it.path("commit").asBoolean() ? options.commitWorkflow() : options;
     options =
         it.path("waitForStop").asBoolean() ? options.waitForStop(Duration.ofMinutes(1)) : options;
     return it.path("pauseOnError").asBoolean() ? options.pauseOnError() : options;
@@ -149,6 +150,7 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
   private WorkflowFuture<?> child(JsonNode it) {
     ChildOptions options =
         it.has("id") ? new ChildOptions().workflowId(text(it, "id")) : new ChildOptions();
+    options = it.path("commit").asBoolean() ? options.commitWorkflow() : options;
     return it.path("detach").asBoolean()
         ? ctx.detach(PROGRAM, it.get("do"), options)
         : ctx.child(PROGRAM, it.get("do"), options);

@@ -26,6 +26,11 @@ public final class ChildOptions {
     return new ChildOptions(members.deepCopy().put("version", value));
   }
 
+  /** Makes the child's point of no return that of its parent too. */
+  public ChildOptions commitWorkflow() {
+    return new ChildOptions(members.deepCopy().put("commit", "workflow"));
+  }
+
   /** Fails the child if it takes longer than this. */
   public ChildOptions timeout(Duration value) {
     return new ChildOptions(

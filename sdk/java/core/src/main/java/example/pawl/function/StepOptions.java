@@ -23,6 +23,9 @@ public final class StepOptions {
     if (members.has("harmless") && (members.has("compensate") || members.has("atMostOnce"))) {
       throw new IllegalArgumentException("a harmless step cannot have compensate or atMostOnce");
     }
+    if (members.has("commit") && (members.has("compensate") || members.has("harmless"))) {
+      throw new IllegalArgumentException("a step that commits cannot have compensate or harmless");
+    }
     this.members = members;
   }
 
@@ -65,6 +68,14 @@ public final class StepOptions {
    */
   public StepOptions harmless() {
     return new StepOptions(members.deepCopy().put("harmless", true));
+  }
+
+  /**
+   * Marks the point of no return. Once the step has succeeded, nothing reverses the earlier work,
+   * and a cancel comes too late.
+   */
+  public StepOptions commitWorkflow() {
+    return new StepOptions(members.deepCopy().put("commit", "workflow"));
   }
 
   /**
@@ -146,6 +157,7 @@ public final class StepOptions {
               "attemptTimeoutMs",
               "atMostOnce",
               "harmless",
+              "commit",
               "compensate",
               "compensateUnknown")
           .put("type", step.name());
@@ -160,7 +172,7 @@ public final class StepOptions {
   /** Returns the task that describes the step in the definition. */
   JsonNode task(StepType<?, ?> step) {
     ObjectNode task = members.deepCopy().retain("with").put("call", step.name());
-    ObjectNode settings = members.deepCopy().retain("atMostOnce", "harmless");
+    ObjectNode settings = members.deepCopy().retain("atMostOnce", "harmless", "commit");
     if (members.has("compensate")) {
       JsonNode template =
           members.hasNonNull("compensateWith")
