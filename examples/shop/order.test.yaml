@@ -44,4 +44,4 @@ scenarios:
     steps:
       shipping.book: { after: PT1M, output: { trackingId: t-1 } }
     cancel: { after: PT30S }
-    expect: { compensations: [], took: PT1M }
+    expect: { status: completed, compensations: [], took: PT1M }

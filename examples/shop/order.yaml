@@ -127,7 +127,7 @@ do:
             with:
               orderId: ${ $workflow.input.orderId }
               address: ${ $workflow.input.address }
-            metadata: { pawl: { commit: true } }
+            metadata: { pawl: { commit: workflow } }
         - notify:
             try:
               - send:

@@ -29,5 +29,6 @@ scenarios:
       ship: { after: PT1M }
     cancel: { after: PT30S }
     expect:
+      status: completed
       compensations: []
       took: PT1M

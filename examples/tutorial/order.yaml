@@ -31,4 +31,4 @@ do:
   - ship:
       call: ship
       with: { address: '${ $workflow.input.address }' }
-      metadata: { pawl: { commit: true } }
+      metadata: { pawl: { commit: workflow } }

@@ -38,7 +38,8 @@ var (
 	reserve = workflow.Step[string, workflow.None]{Type: "reserve", Compensate: release}
 	release = workflow.Step[Reservation, workflow.None]{Type: "release"}
 	refund  = workflow.Step[Payment, workflow.None]{Type: "refund"}
-	ship    = workflow.Step[string, Receipt]{Type: "ship"}
+	// The point of no return: a cancel waits for the shipment, which makes the order final.
+	ship = workflow.Step[string, Receipt]{Type: "ship", Commit: workflow.CommitWorkflow}
 
 	// An attempt that hangs is retried. The wait for a free worker does not count.
 	charge = workflow.Step[float64, string]{
@@ -64,15 +65,7 @@ func runOrder(ctx *workflow.Context, cart Cart) (Receipt, error) {
 		}
 	}
 
-	// The point of no return: a cancel waits for the shipment, which makes the order final.
-	var receipt Receipt
-	err := ctx.Shield(func() (err error) {
-		if receipt, err = ship.Start(ctx, cart.Address).Get(); err == nil {
-			ctx.Commit()
-		}
-		return err
-	})
-	return receipt, err
+	return ship.Start(ctx, cart.Address).Get()
 }
 
 // payments stands in for the bank, which charges once for each key.

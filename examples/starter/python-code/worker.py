@@ -38,7 +38,8 @@ def charge(step: pawl.Step[float]) -> str:
     return key
 
 
-@pawl.step("ship", attempt_timeout=30)
+# The point of no return: a cancel waits for the shipment, which makes the order final.
+@pawl.step("ship", attempt_timeout=30, commit="workflow")
 def ship(step: pawl.Step[str]) -> dict[str, str]:
     record(step)
     return {"shippedTo": step.input}
@@ -56,13 +57,7 @@ async def order(ctx: pawl.Context, cart: dict[str, Any]) -> dict[str, Any]:
         await ctx.compensate()
         return {"expired": True}
 
-    # The point of no return: a cancel waits for the shipment, which makes the order final.
-    async def ship_and_commit() -> dict[str, str]:
-        shipment = await ship(cart["address"])
-        await ctx.commit()
-        return shipment
-
-    return await ctx.shield(ship_and_commit())
+    return await ship(cart["address"])
 
 
 def new_worker() -> pawl.Worker:

@@ -33,13 +33,14 @@ const charge = step(
   },
   { compensate: refund, attemptTimeoutMs },
 );
+// The point of no return: a cancel waits for the shipment, which makes the order final.
 const ship = step(
   'ship',
   (parcel: Step<string>) => {
     record(parcel);
     return { shippedTo: parcel.input };
   },
-  { attemptTimeoutMs },
+  { attemptTimeoutMs, commit: 'workflow' },
 );
 export const steps = [reserve, charge, ship];
 export const approved = signal('approved');
@@ -56,12 +57,7 @@ export const order = workflow(
       return { expired: true };
     }
 
-    // The point of no return: a cancel waits for the shipment, which makes the order final.
-    return await ctx.shield(async () => {
-      const shipment = await ship(cart.address);
-      ctx.commit();
-      return shipment;
-    });
+    return await ship(cart.address);
   },
   { defaults: 'safe' },
 );

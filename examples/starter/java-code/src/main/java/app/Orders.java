@@ -31,7 +31,9 @@ public final class Orders {
   static final StepType<BigDecimal, String> CHARGE =
       new StepType<>(
           "charge", new StepOptions().compensate(REFUND).attemptTimeout(Duration.ofMinutes(1))) {};
-  static final StepType<String, Shipment> SHIP = new StepType<>("ship") {};
+  // The point of no return: a cancel waits for the shipment, which makes the order final.
+  static final StepType<String, Shipment> SHIP =
+      new StepType<>("ship", new StepOptions().commitWorkflow()) {};
   static final SignalType<Void> APPROVED = new SignalType<>("approved") {};
 
   // Amounts and dates arrive unchanged, and no catch block can defeat a cancel.
@@ -55,13 +57,7 @@ public final class Orders {
       return new Shipment(null);
     }
 
-    // The point of no return: a cancel waits for the shipment, which makes the order final.
-    return ctx.shield(
-        () -> {
-          Shipment shipment = ctx.start(SHIP, cart.address()).get();
-          ctx.commit();
-          return shipment;
-        });
+    return ctx.start(SHIP, cart.address()).get();
   }
 
   static Void log(Object input, Step step) {
