@@ -126,6 +126,8 @@ test('a late report settles its step', async ({ page, cluster }) => {
   await page.goto(workflowUrl('outcomes', 'late'));
   await expect(why(page)).toContainText('Effect: Unknown');
 
+  // Without an operator's change, the report would answer the incident by itself.
+  await cluster.api('POST', `${API}/workflows/late/set`, { variables: { seen: true } });
   const report = { outcome: 'completed', run: step?.run, step: step?.step, fence: step?.fence };
   await cluster.api('POST', `${worker}/reports`, { reports: [{ ...report, output: 'r-4711' }] });
   await page.reload();

@@ -131,6 +131,7 @@ enum {
     LEVEL_RESUMED_CHILDREN = 15,   /* a resume stops at a child whose work it would repeat */
     LEVEL_CHILD_LINKS = 16,        /* no batch continues a child that its parent has given up */
     LEVEL_FUNCTION_WAKES = 16,     /* a worker asks for a turn step, to report a defect */
+    LEVEL_KNOWN_ANSWERS = 16,      /* a worker's report can answer an incident */
     LEVEL_SAFE_FUNCTIONS = 16,     /* `defaults: safe` as an argument of pawl.code */
     LEVEL_REQUIRED_DEFAULTS = 16,  /* a cluster can require `defaults: safe` */
     LEVEL_ERROR_REFERENCES = 16,   /* the type of an error can be a URN or a relative URI */

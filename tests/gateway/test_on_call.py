@@ -494,6 +494,8 @@ def test_late_reports_settle_their_steps(shop):
              'started': [step['fence'] for step in steps.values()]}
     shop.api.leaveWorker(leave, workerId=shop.worker.id)
     wait_until('the incidents', lambda: shop.found('incident = true') == set(shop.orders))
+    for order in shop.orders:  # or the reports would answer the incidents by themselves
+        shop.api.setWorkflowData({'variables': {'seen': True}}, workflowId=order)
     reports = [(steps[order], shop.book(steps[order])) for order in ('o1', 'o2', 'o3')]
     reports[2][1]['output']['receipt'] = 'x' * 100_000  # too large to be shown
     shop.worker.report_all(reports)

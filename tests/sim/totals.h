@@ -58,7 +58,7 @@
     X(WITHDRAWALS, "versions withdrawn or restored")                                               \
     X(MACHINES_FROZEN, "machines frozen")                                                          \
     X(MACHINES_CUT_OFF, "machines cut off")                                                        \
-    X(RULED_OUT, "steps ruled out by their workers")                                               \
+    X(RULED_OUT, "steps settled by their workers")                                                 \
     X(SETTLEMENTS, "steps settled")                                                                \
     X(FAMILIES_DELETED, "runs deleted with children")                                              \
     X(REASSIGNMENTS, "human tasks reassigned")                                                     \

@@ -75,6 +75,9 @@ enum wf_mutant {
     WF_MUTANT_COMMIT_UNASKED,    /* they run although such a step is in doubt */
     WF_MUTANT_SCOPE_NOT_DRAINED, /* a running step is revoked despite the setting */
     WF_MUTANT_OUTCOME_UNNAMED,   /* an unknown outcome is not recorded */
+    WF_MUTANT_ANSWER_IGNORED,    /* an incident stays although its worker has answered it */
+    WF_MUTANT_ANSWER_INVERTED,   /* a late success is settled as having had no effect */
+    WF_MUTANT_DOUBT_RULED_OUT,   /* one attempt that never started clears the doubt of all */
     WF_MUTANT_LOSS_NOTED,        /* work that has taken effect unseen is only a note */
     WF_MUTANT_HARMLESS_CALLS,    /* a harmless step is unsettled */
     WF_MUTANT_PAGED_CANCEL_LOST, /* a function's cancel misses an operation that is paged out */

@@ -103,6 +103,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, lost_index, 90, FIELD_U64),
     FIELD(struct step_row, lost_session, 91, FIELD_ID),
     FIELD(struct step_row, doubtful_count, 92, FIELD_U32),
+    FIELD(struct step_row, was_declined, 93, FIELD_BOOL),
     FIELD(struct step_row, attempt_timeout_us, 100, FIELD_U64),
     FIELD(struct step_row, attempt_due_us, 101, FIELD_U64),
     FIELD(struct step_row, attempt_timer, 102, FIELD_U32),
@@ -150,6 +151,7 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, replaced_key, 70, FIELD_STRING),
     FIELD(struct token_row, replaced_may_have_effect, 71, FIELD_BOOL),
     FIELD(struct token_row, order, 72, FIELD_U32),
+    FIELD(struct token_row, is_attended, 76, FIELD_BOOL),
 };
 SCHEMA_LOOPS(token)
 const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
@@ -402,6 +404,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, commit_count, 77, FIELD_U32),
     FIELD(struct run_row, has_committed, 78, FIELD_BOOL),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
+    FIELD(struct run_row, takes_answers, 90, FIELD_BOOL),
     FIELD(struct run_row, is_irrevocable, 91, FIELD_BOOL),
     FIELD(struct run_row, is_cancel_deferred, 92, FIELD_BOOL),
     FIELD(struct run_row, was_irrevocable, 93, FIELD_BOOL),

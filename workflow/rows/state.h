@@ -197,6 +197,7 @@ struct step_row {
     uint64_t lost_index;       /* of that attempt's fence; 0: nothing is counted */
     struct id128 lost_session; /* none once that attempt is ruled out */
     uint32_t doubtful_count;
+    bool was_declined; /* its last failure was a worker's refusal to repeat an attempt in doubt */
 
     uint32_t attempt_timer; /* only while it is out or detached, like the next; else 0 */
     uint64_t attempt_due_us;
@@ -267,6 +268,7 @@ struct token_row {
     uint32_t timer;    /* 0: it has fired while the run was paused, and counts when that goes on */
     uint32_t incident; /* that stops it; 0: none */
     bool is_postponed; /* it waits for a retry that its worker has put off for long */
+    bool is_attended;  /* an operator has acted on the run since that incident was raised */
     struct undoing undoing;
     struct halt halt;
     struct step_row awaited; /* `step` while it is ready or out; state 0: none is */
@@ -449,6 +451,7 @@ struct run_row {
     uint32_t handled_count;     /* of those; see run/recovery/handled.h */
     uint32_t note_count;        /* of the others; see derived/note.h */
     bool keeps_notes;           /* it has started at LEVEL_NOTES or later */
+    bool takes_answers;         /* it has started at LEVEL_KNOWN_ANSWERS or later */
     bool may_have_rethrown;     /* when it last finished; `handled_count` then does not apply */
     struct list checkpoints;    /* struct checkpoint, oldest first */
     uint64_t stored_bytes;      /* of its journal, values, replies and turns, without their keys */
@@ -572,6 +575,7 @@ enum errand_kind {
     ERRAND_RETRY = 6,     /* it has had the step before, and is to go on with it */
     ERRAND_DELETE = 7,    /* `value` has the run IDs of descendants of a deleted run */
     ERRAND_OUTCOMES = 8,  /* the `unknown_count` of the run `child` has changed */
+    ERRAND_ANSWER = 9,    /* to itself: a worker may have answered the incident about that step */
 };
 
 /* What one run wants of another: decided for that one as a command of its own, in the same turn. */

@@ -5,7 +5,8 @@ from cluster import SHIPPED, Test, wait_until
 from named_services import serve
 
 PAYMENT = """
-document: { dsl: '1.0.3', namespace: default, name: pay, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: pay, version: '1.0.0',
+            metadata: { pawl: { defaults: safe } } }
 do:
   - pay:
       call: api.bank
@@ -17,7 +18,7 @@ def ask(test: Test, *words: str) -> Any:
     return test.pawl_ok('-o', 'json', *words).json
 
 
-def case_a_frozen_connector_gets_no_steps_and_clears_what_it_never_sent(test: Test) -> None:
+def case_a_frozen_connector_gets_no_steps_and_what_it_never_sent_continues(test: Test) -> None:
     test.cluster(1, **SHIPPED).form()
     bank = serve(test, {'/pay': lambda _: (200, {}, {})})
     resources = test.write('resources.yaml', f'api: {{ bank: {{ url: "{bank.at("")}" }} }}')
@@ -48,10 +49,8 @@ def case_a_frozen_connector_gets_no_steps_and_clears_what_it_never_sent(test: Te
         ask(test, 'wf', 'start', 'pay', '--wait')
 
     wait_until('the doubt', lambda: ask(test, 'wf', 'show', stranded).get('unknownOutcomes'))
-    frozen.resume()
-    wait_until('its end', lambda: not ask(test, 'wf', 'show', stranded).get('unknownOutcomes'))
     assert not any(stranded in asked.body for asked in bank.asked)
 
-    ask(test, 'wf', 'retry', stranded)
-    ask(test, 'wf', 'result', stranded)
+    frozen.resume()
+    wait_until('its end', lambda: ask(test, 'wf', 'show', stranded)['status'] == 'completed')
     assert sum(stranded in asked.body for asked in bank.asked) == 1

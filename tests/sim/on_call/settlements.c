@@ -66,7 +66,7 @@ void settlements_entry(struct sim *sim, uint64_t index, const struct entry *entr
 
         const struct journal_event *events = record.events.elements;
         for (size_t k = 0; k < record.events.count; k++)
-            if (events[k].kind == EV_CONTROLLED && !settles_unbegun(&events[k]) &&
+            if (events[k].kind == EV_CONTROLLED && !settles_for_worker(&events[k]) &&
                 bytes_equal(events[k].type, BYTES_LITERAL("settle")))
                 settlement_add(sim, index, record.run, &events[k]);
     }

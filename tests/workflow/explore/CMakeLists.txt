@@ -18,6 +18,7 @@ function(explore name labels)
 endfunction()
 
 set(common reject,doubt,lose,late,timeout,cancel,retry,pause)
+set(answers lose,timeout,decline,late,deny,unbegun,cancel)
 set(few doubt,cancel,retry)
 set(cheap "!(fn-*)") # the contents other than the functions that catch errors
 
@@ -28,6 +29,8 @@ explore(pairs "heavy;plain" --depth 2 */* "*/@(child|saga)/@(once|commit)"
   safe/fork/extend/final)
 explore(triples "heavy;plain" --depth 3 safe/commit
   --only ${common} */* "*/@(child|saga|timeout|retry)/@(once|commit)")
+explore(answers "heavy;plain" --depth 3 --only ${answers} */* "*/!(batch|loop|jump)/@(once|result)"
+  "*/saga/timeout/${cheap}")
 explore(long "heavy;plain" --depth 6 --only ${few} "*/${cheap}")
 explore(yields "heavy;plain" --depth 3 --only yield,reject,cancel,retry */*)
 
@@ -38,6 +41,7 @@ explore(release_pairs_sampled search --depth 2 --every 5 "*/!(batch)/${cheap}")
 explore(release_triples search --depth 3 "*/@(steps|once|eager|result|commit|signal|kinds)")
 explore(release_deep search --depth 3
   --only ${common} "*/!(batch|loop|jump)/@(once|commit|function)" --depth 4 "*/${cheap}")
+explore(release_answers search --depth 3 --only ${answers} "*/!(batch)/${cheap}")
 explore(release_children search
   --depth 4 --only reject,pause,retry,cancel */mixed/steps
   --depth 3 --only reject,cancel,fork plain/wipe/sweep/child/steps

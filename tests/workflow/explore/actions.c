@@ -8,11 +8,11 @@
 #include "workflow/rows/derived/branch_state.h"
 
 static const char *const action_names[ACTION_KIND_COUNT] = {
-    "complete",  "timer",   "signal", "deliver", "resume",     "repair", "reject",
-    "outage",    "doubt",   "accept", "garble",  "yield",      "lose",   "detach",
-    "late",      "timeout", "delay",  "early",   "quarantine", "choice", "cancel",
-    "terminate", "pause",   "retry",  "repeat",  "new-key",    "skip",   "give-up",
-    "settle",    "set",     "move",   "migrate", "fork",       "delete", "discard"};
+    "complete",  "timer",   "signal",  "deliver", "resume",  "repair",     "reject",  "outage",
+    "doubt",     "accept",  "garble",  "yield",   "lose",    "detach",     "decline", "late",
+    "deny",      "unbegun", "timeout", "delay",   "early",   "quarantine", "choice",  "cancel",
+    "terminate", "pause",   "retry",   "repeat",  "new-key", "skip",       "give-up", "settle",
+    "set",       "move",    "migrate", "fork",    "delete",  "discard"};
 
 /* How an attempt ends: what its service has done, and what its worker reports. */
 static const struct ending_of_attempt {
@@ -39,7 +39,14 @@ static const struct ending_of_attempt {
                        {.title = BYTES_INITIAL(REPORT_UNDELIVERABLE), .is_final = true}},
     [ACTION_YIELD] = {MAYBE, .outcome = REPORT_HANDED_OVER},
     [ACTION_DETACH] = {MAYBE, .outcome = REPORT_DETACHED},
+    [ACTION_DECLINE] = {NOT_HAPPENED,
+                        .outcome = REPORT_FAILED,
+                        {.effect = EFFECT_UNKNOWN, .is_final = true}},
     [ACTION_LATE] = {HAPPENED, .outcome = REPORT_COMPLETED},
+    [ACTION_DENY] = {NOT_HAPPENED,
+                     .outcome = REPORT_FAILED,
+                     {BYTES_INITIAL("communication"), 503, .effect = EFFECT_NONE}},
+    [ACTION_UNBEGUN] = {NOT_HAPPENED, .outcome = REPORT_RETURNED},
 };
 
 bool action_kinds_parse(const char *list, uint64_t *kinds_out)
@@ -110,6 +117,14 @@ static void attempts_add(struct actions *actions, uint8_t number, bool is_undo)
         attempt_add(actions, ACTION_COMPLETE, number, is_undo);
     if (calls->lost.step != 0 && !is_undo)
         attempt_add(actions, ACTION_LATE, number, is_undo);
+    if (calls->lost.step != 0 && calls->lost.may_be_unbegun && !is_undo) {
+        attempt_add(actions, ACTION_DENY, number, is_undo);
+        attempt_add(actions, ACTION_UNBEGUN, number, is_undo);
+    }
+
+    const bool was_doubtful = calls->effect != NOT_HAPPENED || calls->is_denied_late;
+    if (calls->state == ATTEMPT_OUT && calls->newest.is_in_doubt && was_doubtful && !is_undo)
+        attempt_add(actions, ACTION_DECLINE, number, is_undo);
 
     const enum action_kind last = is_undo ? ACTION_LOSE : ACTION_DETACH;
     for (enum action_kind kind = ACTION_REJECT; kind <= last && calls->state == ATTEMPT_OUT; kind++)
@@ -229,6 +244,11 @@ static void detached_complete(struct state *state, struct calls *calls)
     }
 }
 
+static bool is_late(enum action_kind kind)
+{
+    return kind == ACTION_LATE || kind == ACTION_DENY || kind == ACTION_UNBEGUN;
+}
+
 static void report_send(struct state *state, const struct action *action, struct calls *calls,
                         struct attempt attempt)
 {
@@ -237,6 +257,7 @@ static void report_send(struct state *state, const struct action *action, struct
                                 .step = attempt.step,
                                 .fence = attempt.fence,
                                 .outcome = (uint8_t)ending->outcome,
+                                .is_unsent = action->kind == ACTION_DECLINE,
                                 .fault = ending->fault};
     if (ending->outcome == REPORT_COMPLETED)
         report.output = STEP_RESULT;
@@ -244,7 +265,7 @@ static void report_send(struct state *state, const struct action *action, struct
     calls_affect(calls, ending->effect);
 
     const struct command command = {.kind = CMD_STEP_REPORT, .session = WORKER, .report = report};
-    if (state_decide(state, command) == (action->kind == ACTION_LATE))
+    if (state_decide(state, command) == is_late(action->kind))
         state_fail(state, "broken: the wrong answer to a report: %s",
                    state->stage->decision.diag.text);
 }
@@ -253,9 +274,10 @@ static void attempt_end(struct state *state, const struct action *action)
 {
     struct work *work = &state->books.works[action->work];
     struct calls *calls = action->is_undo ? &work->undo : &work->forward;
-    if (action->kind == ACTION_LATE) {
+    if (is_late(action->kind)) {
         const struct attempt lost = calls->lost;
-        calls->lost.step = 0;
+        state->books.needs_operator |= !calls->is_lost_only_doubt;
+        calls_hear(calls, endings[action->kind].effect);
         report_send(state, action, calls, lost);
     } else if (calls->state == ATTEMPT_DETACHED) {
         detached_complete(state, calls);
@@ -321,6 +343,8 @@ bool action_apply(struct state *state, const struct action *action)
 {
     arena_reset(&state->stage->arena);
     state->books.is_troubled |= action->kind >= ACTION_REJECT && action->kind != ACTION_OUTAGE;
+    state->books.needs_operator |=
+        action->kind >= ACTION_REPAIR && ((uint64_t)ACTIONS_ANSWERED >> action->kind & 1) == 0;
     if (!action_make(state, action))
         return false;
 

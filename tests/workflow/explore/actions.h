@@ -23,7 +23,10 @@ enum action_kind {
     ACTION_YIELD,  /* a worker that shuts down hands over a step that it has begun */
     ACTION_LOSE,   /* the lease ends */
     ACTION_DETACH,
-    ACTION_LATE, /* a lost or revoked attempt reports success */
+    ACTION_DECLINE, /* a connector refuses to repeat an attempt that is in doubt */
+    ACTION_LATE,    /* a lost or revoked attempt reports success */
+    ACTION_DENY,    /* it reports a failure without effect */
+    ACTION_UNBEGUN, /* its worker states that it never started */
 
     /* Other disturbances: */
     ACTION_TIMEOUT,
@@ -56,6 +59,10 @@ enum action_kind {
 #define ACTIONS_DISTURBING (((uint64_t)1 << ACTION_KIND_COUNT) - 1 - ACTIONS_FREE)
 /* `yield` differs little from `lose`, so only the searches that name it pay for it. */
 #define ACTIONS_DEFAULT (ACTIONS_DISTURBING & ~((uint64_t)1 << ACTION_YIELD))
+
+/* The disturbances after which workers can say all that a run needs to continue. */
+#define ACTIONS_ANSWERED                                                                           \
+    (1u << ACTION_LOSE | 1u << ACTION_DECLINE | 1u << ACTION_LATE | 1u << ACTION_UNBEGUN)
 
 /* Reads names of disturbances, such as "doubt,cancel". Returns false if one is unknown. */
 bool action_kinds_parse(const char *list, uint64_t *kinds_out);

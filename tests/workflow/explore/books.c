@@ -113,15 +113,31 @@ struct work *books_assigned(struct books *books, const struct msg_handout *hando
 
 void calls_affect(struct calls *calls, enum happened effect)
 {
+    calls->is_lost_only_doubt &= effect == NOT_HAPPENED;
     if (effect > calls->effect)
         calls->effect = effect;
 }
 
 void calls_lose(struct calls *calls)
 {
+    const bool is_first_doubt = calls->effect == NOT_HAPPENED;
     calls_affect(calls, MAYBE);
-    calls->state = ATTEMPT_NONE;
+    calls->is_lost_only_doubt = is_first_doubt;
     calls->lost = calls->newest;
+    calls->lost.may_be_unbegun = calls->state == ATTEMPT_OUT;
+    calls->state = ATTEMPT_NONE;
+}
+
+void calls_hear(struct calls *calls, enum happened effect)
+{
+    assert(calls->lost.step != 0 && effect != MAYBE);
+
+    if (calls->is_lost_only_doubt && calls->effect == MAYBE)
+        calls->effect = effect;
+    calls->is_denied_late = calls->effect == NOT_HAPPENED;
+    if (effect == HAPPENED)
+        calls->late_step = calls->lost.step;
+    calls->lost.step = 0;
 }
 
 void books_excuse(struct books *books, uint8_t run, unsigned excuses)
@@ -133,15 +149,19 @@ void books_excuse(struct books *books, uint8_t run, unsigned excuses)
 
 static uint64_t calls_sum(uint64_t sum, const struct calls *calls)
 {
+    const int lost =
+        calls->lost.step == 0 ? 0 : 1 + calls->lost.may_be_unbegun + 2 * calls->is_lost_only_doubt;
     const uint8_t facts[] = {(uint8_t)calls->effect, calls->is_acknowledged, calls->has_failed_late,
-                             (uint8_t)calls->state,  calls->lost.step != 0,  calls->run};
+                             (uint8_t)calls->state,  (uint8_t)lost,          calls->run,
+                             calls->is_denied_late};
     return fingerprint_text(fingerprint_text(sum, bytes_string(calls->key)),
                             bytes_of(facts, sizeof facts));
 }
 
 uint64_t books_fingerprint(const struct books *books)
 {
-    const uint8_t flags[] = {books->is_troubled, books->is_forced, books->is_steered};
+    const uint8_t flags[] = {books->is_troubled, books->is_forced, books->is_steered,
+                             books->needs_operator};
     uint64_t sum = fingerprint_text(0, bytes_of(flags, sizeof flags));
     for (const struct known_run *run = books->runs; run < books->runs + books->run_count; run++) {
         const uint8_t facts[] = {run->parent, run->heir, run->is_stopped, run->is_cancel_last,

@@ -40,6 +40,8 @@ enum attempt_state { ATTEMPT_NONE, ATTEMPT_OUT, ATTEMPT_DETACHED };
 struct attempt {
     uint32_t step; /* 0: there is none */
     struct msg_fence fence;
+    bool is_in_doubt;    /* its assignment says that an earlier one may have had an effect */
+    bool may_be_unbegun; /* it has ended before its worker said anything */
 };
 
 /* The calls under one key: those of the work, or those of its compensation. */
@@ -52,7 +54,10 @@ struct calls {
     uint8_t run;
     enum attempt_state state; /* of the newest attempt */
     struct attempt newest;
-    struct attempt lost; /* the newest one that was lost or revoked, which can still report */
+    struct attempt lost;     /* the newest one that was lost or revoked, which can still report */
+    bool is_lost_only_doubt; /* no other attempt may have had an effect */
+    bool is_denied_late;     /* only a stale report says that it has not happened */
+    uint32_t late_step;      /* the number under which a success was reported late, or 0 */
 };
 
 struct work {
@@ -76,9 +81,10 @@ struct known_run {
 struct books {
     struct known_run runs[RUNS_MAX]; /* in the order of their starts */
     uint8_t run_count, work_count;
-    bool is_troubled; /* by anything but an outage */
-    bool is_forced;   /* a timeout, a defect or an operator may have ended what was running */
-    bool is_steered;  /* an operator has changed which tasks run */
+    bool is_troubled;    /* by anything but an outage */
+    bool needs_operator; /* something has happened that no worker's report resolves */
+    bool is_forced;      /* a timeout, a defect or an operator may have ended what was running */
+    bool is_steered;     /* an operator has changed which tasks run */
     struct work works[WORKS_MAX]; /* in the order of their first dispatch */
 };
 
@@ -99,6 +105,8 @@ struct work books_describe(const struct msg_handout *handout);
 void calls_affect(struct calls *calls, enum happened effect);
 /* Ends the newest attempt without a report. */
 void calls_lose(struct calls *calls);
+/* Records what the lost attempt has done, now that its worker has said so. */
+void calls_hear(struct calls *calls, enum happened effect);
 /* Excuses the work that the run and its descendants have done so far. */
 void books_excuse(struct books *books, uint8_t run, unsigned excuses);
 uint64_t books_fingerprint(const struct books *books);

@@ -106,9 +106,9 @@ static void compensation_judge(const struct state *state, const struct work *wor
     const bool is_undecided = work->forward.effect == MAYBE && (work->traits & TRAIT_EAGER) == 0 &&
                               (work->excuses & MAY_BE_UNLISTED) == 0;
 
-    /* A look-up can overtake the dispatch of a compensation that is meant for a doubt. */
-    const bool is_overtaken =
-        (work->traits & TRAIT_EAGER) != 0 && state->delivery == DELIVERY_PENDING;
+    /* A look-up or a late report can overtake a compensation that is meant for a doubt. */
+    const bool is_overtaken = (work->traits & TRAIT_EAGER) != 0 &&
+                              (state->delivery == DELIVERY_PENDING || work->forward.is_denied_late);
     const bool is_absent = work->forward.effect == NOT_HAPPENED && !is_overtaken;
     if ((is_absent && work->undo.key[0] == '\0' && is_own) || is_undecided)
         work_fail(state, work, "phantom: the work may not have happened");
@@ -185,6 +185,10 @@ enum listing { UNLISTED, NOTED, CALLS };
 static bool is_known_in_order(const struct state *state, const struct work *work)
 {
     if (state->books.is_forced || state->books.is_steered)
+        return false;
+
+    /* pawl cannot use such a report after every further attempt, nor during a compensation. */
+    if (work->forward.is_denied_late)
         return false;
 
     /* A `try` can send completed work again, and pawl may then doubt that attempt. */
@@ -337,21 +341,37 @@ static void ending_judge(struct state *state)
             state_fail(state, "omitted: the run has completed without all of its work");
 }
 
+static bool has_doubt(const struct books *books)
+{
+    FOR_EACH_WORK (work, books)
+        if (work->forward.effect == MAYBE || work->undo.effect == MAYBE)
+            return true;
+    return false;
+}
+
 void oracle_judge_state(struct state *state, bool is_idle)
 {
     const struct books *books = &state->books;
     const struct shape *shape = state->stage->shape;
     const struct view view = rows_view(&state->rows);
-    bool is_any_open = false, is_any_paused = false;
+    bool is_any_open = false, is_any_paused = false, has_any_failed = false;
     for (uint8_t run = 0; run < books->run_count; run++) {
         is_any_open |= run_status_is_open(books->runs[run].status);
         is_any_paused |= books->runs[run].status == RUN_PAUSED;
+        has_any_failed |= books->runs[run].status == RUN_FAULTED;
         if ((state->changed_runs >> run & 1) != 0 && books->runs[run].status != RUN_FORGOTTEN)
             wf_check(state->stage->engine, &view, books->runs[run].id);
     }
 
     if (shape->survives_outage && !books->is_troubled && is_any_paused)
         state_fail(state, "needless: an outage has stopped a run");
+
+    /* Where work can be left, a paused child may be one that its parent has given up. */
+    const bool has_stopped =
+        shape->remainder == LEAVES_ALL ? is_any_paused : books->runs[0].status == RUN_PAUSED;
+    if (shape->survives_outage && !books->needs_operator && !has_doubt(books) && !has_any_failed &&
+        has_stopped)
+        state_fail(state, "needless: a run has stopped although its workers have answered");
     if (shape->is_safe && !books->is_forced && books->runs[0].status == RUN_FAULTED)
         state_fail(state, "needless: a run with safe defaults has failed");
 

@@ -16,7 +16,8 @@
  *   order     The later work of a sequence is compensated first.
  *   held      A paused, cancelled or terminated run starts no work, unless a cancel came too late.
  *   needless  Work that is harmless or certainly gone calls nobody. Safe defaults revoke no
- *             compensable step and fail no run by themselves, and survive an outage.
+ *             compensable step and fail no run by themselves, survive an outage, and continue when
+ *             the worker of the only doubtful attempt answers.
  *   stuck     An open run waits for something, or a run has an incident. The repairs of `why` are
  *             accepted, and come to an end.
  *   broken    The engine rejects nothing for an internal reason, and accepts no stale report.

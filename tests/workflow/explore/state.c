@@ -234,7 +234,8 @@ static void assignment_follow(struct state *state, const struct msg_handout *han
                    (const char *)handout->idempotency_key.data);
     calls->state = ATTEMPT_OUT;
     calls->run = books_run(&state->books, handout->run);
-    calls->newest = (struct attempt){handout->step, handout->fence};
+    calls->newest =
+        (struct attempt){handout->step, handout->fence, .is_in_doubt = handout->is_in_doubt};
 }
 
 static void revocation_follow(struct state *state, const struct msg_fence *fence)
@@ -321,6 +322,18 @@ bool state_decide(struct state *state, struct command command)
 
 /* ---- what happens by itself ---- */
 
+/* pawl acknowledges a late success if the errand that answers an incident records a command. */
+static void answer_follow(struct state *state, const struct errand *errand)
+{
+    struct books *books = &state->books;
+    if (errand->kind != ERRAND_ANSWER || state->stage->decision.records == NULL)
+        return;
+
+    for (struct work *work = books->works; work < books->works + books->work_count; work++)
+        work->forward.is_acknowledged |= work->forward.late_step == errand->parent.step &&
+                                         work->forward.run == books_run(books, errand->parent.run);
+}
+
 static bool message_deliver(struct state *state, bool is_dry_run)
 {
     const struct row *timer;
@@ -330,9 +343,13 @@ static bool message_deliver(struct state *state, bool is_dry_run)
         if (state_timer_kind(state, timer) <= TIMER_ATTEMPT) /* firing it is an action */
             continue;
 
+        if (is_dry_run)
+            return true;
+
         const struct bytes key = arena_copy(&state->stage->arena, timer->key);
-        if (!is_dry_run)
-            (void)state_decide(state, (struct command){.kind = CMD_TIMER_FIRE, .timer_key = key});
+        const struct timer_row *row = decoded(state, &schema_timer_row, timer->value);
+        (void)state_decide(state, (struct command){.kind = CMD_TIMER_FIRE, .timer_key = key});
+        answer_follow(state, &row->errand);
         return true;
     }
     return false;

@@ -6,6 +6,7 @@
  * what a cancel does all follow from that effect. */
 #include <stdio.h>
 
+#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 enum { MOVES_MAX = 5 };
@@ -34,6 +35,7 @@ struct model {
     size_t assignment_count, begun_count;
     size_t lost_number;    /* of the assignment that can still report late, from 1 */
     enum step_effect late; /* what a late report proves */
+    bool has_late_report;  /* also if a settlement has removed it */
     enum move moves[MOVES_MAX];
     size_t move_count;
 };
@@ -127,6 +129,7 @@ static struct model after(struct model model, enum move move)
         fail();
     }
 
+    model.has_late_report |= move == COMPLETE_LATE || move == DECLINE_LATE;
     model.has_failed_in_doubt |= move <= FAIL_IN_DOUBT && model.belief == MAY_HAVE_HAPPENED;
     return model;
 }
@@ -257,7 +260,11 @@ static void sequence_check(const struct model *end)
 {
     assert_int_equal(driver_setup(NULL), 0);
     driven.misses_rows = false;
+
+    /* A newer run can also act on a late report, which the exploration judges. */
+    driven.level = end->has_late_report ? LEVEL_KNOWN_ANSWERS - 1 : RELEASE_LEVEL;
     steps_start(end->is_at_most_once ? CHARGE(", atMostOnce: true") : CHARGE(""));
+    driven.level = RELEASE_LEVEL;
 
     struct model model = model_of(end->is_at_most_once);
     for (size_t i = 0; i < end->move_count; i++) {

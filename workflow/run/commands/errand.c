@@ -15,6 +15,7 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/reports/answer.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/storage/unknown.h"
@@ -457,6 +458,8 @@ enum pawl_error wf_errand(struct decide *decide, const struct errand *errand)
         return report_take(decide, errand);
     case ERRAND_OUTCOMES:
         return outcomes_take(decide, errand);
+    case ERRAND_ANSWER:
+        return wf_answer(decide, errand);
     case ERRAND_DELETE:
         return wf_children_delete(decide, errand->value);
     }

@@ -500,6 +500,12 @@ static bool is_so(const struct decide *decide, const struct run *run, const stru
               run_status_is_open(run->row.status)));
 }
 
+void wf_incidents_attend(struct run *run)
+{
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        token->row.is_attended = run->row.takes_answers && token_row_has_incident(&token->row);
+}
+
 /* Carries out the command, unless the run is as requested. The command itself keeps the version
  * that the client has named, by which a repeated request is recognised. */
 static enum pawl_error control_apply(struct decide *decide, struct run *run, bool *is_applied_out)
@@ -510,6 +516,7 @@ static enum pawl_error control_apply(struct decide *decide, struct run *run, boo
         TRY(wf_version_resolve(decide, run->row.namespace_name, run->row.definition,
                                &resolved.control.version));
 
+    wf_incidents_attend(run);
     decide->command = &resolved;
     *is_applied_out = !is_so(decide, run, &acts[asked->control.act]);
     const enum pawl_error error = *is_applied_out ? wf_control_carry_out(decide, run) : PAWL_OK;

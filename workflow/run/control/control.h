@@ -13,6 +13,8 @@ MUST_USE enum pawl_error wf_control_again(struct decide *decide, struct run *run
 MUST_USE enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run);
 /* The same for the run that it names, which is found: all but what concerns who has sent it. */
 MUST_USE enum pawl_error wf_control_once(struct decide *decide);
+/* Leaves the run's open incidents to the operator, so that no worker's report answers them. */
+void wf_incidents_attend(struct run *run);
 /* What a dry run of a command came to. */
 struct control_probe {
     bool is_rejected;

@@ -366,6 +366,15 @@ static enum pawl_error size_check(struct decide *decide)
                      DECISION_WRITES_MAX - 1, ENTRY_BYTES_MAX >> 10);
 }
 
+/* The fork may replace a run that has stopped, which must then not continue by itself. */
+static enum pawl_error original_attend(struct decide *decide, struct id128 id)
+{
+    struct run original;
+    TRY(wf_run_load(decide, id, &original));
+    wf_incidents_attend(&original);
+    return wf_run_finish(decide, &original);
+}
+
 /* The request's answer is kept as long as the run, as that of a start is. */
 enum pawl_error wf_fork(struct decide *decide)
 {
@@ -389,6 +398,8 @@ enum pawl_error wf_fork(struct decide *decide)
     TRY(wf_quota_given(decide, old.namespace_name));
     TRY(renamed_check(decide, past.run, &old));
     TRY(run_fork(decide, &past, &old, &run, &forked));
+    if (old.takes_answers && old.status == RUN_PAUSED)
+        TRY(original_attend(decide, past.run));
     TRY(answer_make(decide, &run, &past, forked));
     request.answer = decide->decision->answer;
     TRY(wf_request_keep(decide, &request));

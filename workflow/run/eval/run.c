@@ -398,6 +398,7 @@ enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, stru
     if (number == 0)
         return PAWL_OK;
     token->row.incident = 0;
+    token->row.is_attended = false;
     run->has_resolved = true;
     TRY(changes_get_row(&decide->changes, TABLE_INCIDENT, key, &schema_incident_row, &incident));
     if (incident.is_listed)

@@ -280,6 +280,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
                         !decide->command->leaves_work && !decide->command->leaves_undos;
     if (states_no_effect(decide))
         wf_attempt_rule_out(step);
+    step->was_declined = run->row.takes_answers && report_of(decide)->is_unsent;
     TRY(step_end(decide, run, token, step, STEP_FAILED));
     decide->is_step_ruled_out = wf_attempts_are_ruled_out(step);
     TRY(report_commit(decide, run, token, step, &event));

@@ -348,6 +348,7 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
                     ? WORK_TRACKED
                     : 0,
         .keeps_notes = decide->context->level >= LEVEL_NOTES,
+        .takes_answers = decide->context->level >= LEVEL_KNOWN_ANSWERS,
         .is_scheduled = decide->command->is_scheduled,
     };
     TRY(wf_run_begin(decide, run));

@@ -8,6 +8,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/recovery/evidence.h"
 #include "workflow/run/state/visit.h"
 
 #define INCIDENT_LIMIT     "compensation-limit"
@@ -264,6 +265,7 @@ enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct to
             : "; find out: retry compensates it, and skip states that nothing happened";
     struct bytes key;
     TRY(wf_undo_work_key(decide, run, undo, &key));
+    TRY(wf_evidence_recall(decide, run, key));
 
     if (wf_undo_undecided(run, token)->is_commit)
         remedy = "; find out, then settle it: the effect done keeps the earlier work, and none "

@@ -10,11 +10,11 @@
  *   rows/derived/note.h decides whether the entry still needs an operator.
  *
  * A step that is being retried may have no entry yet, and gets one if the report shows an effect.
- * No report moves a token.
+ * No report moves a token, but reports/answer.h may use it in a later decision.
  *
  * For example, an at-most-once charge loses its lease, and the run stops with an incident. The
- * worker then reports a receipt. The run remains stopped, but the entry now has the effect `done`
- * and the receipt, with which an operator can settle the step.
+ * worker then reports a receipt. The entry now has the effect `done` and the receipt, with which
+ * the step can be settled.
  */
 #include "workflow/run/recovery/evidence.h"
 
@@ -22,6 +22,7 @@
 
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/quota.h"
+#include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/attempt.h"
 #include "workflow/run/recovery/effects.h"
@@ -89,21 +90,6 @@ static enum pawl_error retried_list(struct decide *decide, struct run *run,
     assert(token != NULL);
     TRY(wf_run_define(decide, run));
     return wf_effect_doubted(decide, run, token);
-}
-
-static enum pawl_error doubt_find(struct decide *decide, struct run *run, uint32_t number,
-                                  struct unknown_step **entry_out)
-{
-    struct list listed = {NULL, 0};
-    *entry_out = NULL;
-    if (run->row.unknown_count > 0)
-        TRY(wf_unknown_list(decide, run, &listed));
-
-    const struct unknown_step *entries = listed.elements;
-    for (size_t i = 0; i < listed.count; i++)
-        if (!entries[i].is_interrupted && wf_unknown_has_number(&entries[i], number))
-            return wf_unknown_find(decide, run, entries[i].key, entry_out);
-    return PAWL_OK;
 }
 
 static bool may_be_dispatched(const struct run *run, const struct pending_undo *pending)
@@ -192,7 +178,7 @@ enum pawl_error wf_evidence_keep(struct decide *decide, struct run *run, const s
 
     struct unknown_step *entry;
     TRY(retried_list(decide, run, token, step));
-    TRY(doubt_find(decide, run, report->step, &entry));
+    TRY(wf_unknown_doubt_find(decide, run, report->step, &entry));
     if (entry == NULL || !may_serve(decide, run, entry->type))
         return PAWL_OK;
     TRY(sole_effect_keep(decide, run, entry));
@@ -211,7 +197,33 @@ enum pawl_error wf_evidence_keep(struct decide *decide, struct run *run, const s
     late.value = event->value_number;
     late.size = (uint32_t)event->value.size;
     wf_unknown_report_set(run, entry, late);
-    return PAWL_OK;
+    return run->row.status == RUN_PAUSED ? wf_answer_schedule(decide, run, report->step) : PAWL_OK;
+}
+
+enum pawl_error wf_answer_schedule(struct decide *decide, struct run *run, uint32_t step)
+{
+    assert(step != 0 && run->reliving == NULL);
+    if (!run->row.takes_answers)
+        return PAWL_OK;
+
+    const struct timer_row timer = {.kind = TIMER_ERRAND,
+                                    .errand = {.kind = ERRAND_ANSWER,
+                                               .parent = {.run = run->id, .step = step},
+                                               .namespace_name = run->row.namespace_name}};
+    return wf_timer_row_put(decide, decide->context->now_us, run->id, ++run->row.timer_last,
+                            &timer);
+}
+
+enum pawl_error wf_evidence_recall(struct decide *decide, struct run *run, struct bytes key)
+{
+    struct unknown_step *entry = NULL;
+    if (run->row.takes_answers && run->row.unknown_count > 0 && run->reliving == NULL)
+        TRY(wf_unknown_find(decide, run, key, &entry));
+    if (entry == NULL || entry->late.effect == EFFECT_UNSTATED)
+        return PAWL_OK;
+
+    assert(entry->numbers.count > 0); /* the report has found the entry by a number */
+    return wf_answer_schedule(decide, run, *(const uint32_t *)entry->numbers.elements);
 }
 
 enum pawl_error wf_evidence_get(struct decide *decide, struct run *run, struct bytes key,

@@ -7,10 +7,14 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/recovery/evidence.h"
+#include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/state/visit.h"
 
 static bool has_retry_policy(const struct run *run, const struct token *token)
 {
@@ -92,6 +96,21 @@ enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run *run, str
     return wf_timer_clear(decide, run, &due_us, &frame->timeout_timer);
 }
 
+/* A worker can answer before the incident is raised, as while a function looks at the error. */
+static enum pawl_error answer_recall(struct decide *decide, struct run *run,
+                                     const struct token *token)
+{
+    const struct step_row *step = &token->row.awaited;
+    if (!wf_step_has_outcome(step) || run->reliving != NULL)
+        return PAWL_OK;
+    if (wf_attempts_are_ruled_out(step))
+        return wf_answer_schedule(decide, run, token->row.step);
+
+    struct bytes key;
+    TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
+    return wf_evidence_recall(decide, run, key);
+}
+
 enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run, struct token *token,
                                       struct bytes reason)
 {
@@ -106,7 +125,7 @@ enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run, st
     TRY(wf_incident_raise(decide, run, token, "fault", task->pointer, detail));
     if (!token->is_repeating) /* a retry that has got past its task is not rejected */
         run->stopped_by = stopped_by;
-    return PAWL_OK;
+    return answer_recall(decide, run, token);
 }
 
 enum pawl_error wf_halt_between_attempts(struct decide *decide, struct run *run,

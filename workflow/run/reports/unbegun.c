@@ -3,11 +3,13 @@
 #include <assert.h>
 
 #include "proto/reasons/details.h"
+#include "workflow/rows/mutant.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/settle.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/storage/unknown.h"
 
@@ -63,6 +65,8 @@ static enum pawl_error step_settle(struct decide *decide, struct run *run)
     }
     if (is_busy)
         return PAWL_E_STALE;
+    if (run->row.status == RUN_PAUSED)
+        TRY(wf_answer_schedule(decide, run, asked->report.step));
 
     const struct command settle = {.kind = CMD_CONTROL,
                                    .session = asked->session,
@@ -116,7 +120,7 @@ static enum pawl_error stale_return_take(struct decide *decide)
     step.lost_session = (struct id128){{0}}; /* so that a repeated report counts once */
     if (step_is_awaited(&step))
         TRY(statement_keep(decide, &run, &step));
-    else if (wf_attempts_are_ruled_out(&step))
+    else if (wf_attempts_are_ruled_out(&step) || WF_MUTANT(DOUBT_RULED_OUT))
         TRY(step_settle(decide, &run));
     else
         return PAWL_E_STALE;

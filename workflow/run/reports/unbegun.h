@@ -7,7 +7,8 @@
  *
  * 1. Only the session that received the assignment can rule it out.
  * 2. The settlement is an operator's `settle`, with its own record in the history, so a fork
- *    replays it. It retries nothing, and does not take back an error that the run has seen.
+ *    replays it. It does not take back an error that the run has seen. If the run has stopped at
+ *    the step, answer.h may retry it.
  * 3. A step that is no longer listed as unknown, such as a settled one, stays as it is.
  */
 #ifndef PAWL_WORKFLOW_RUN_REPORTS_UNBEGUN_H

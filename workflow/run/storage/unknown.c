@@ -237,6 +237,21 @@ enum pawl_error wf_unknown_find(struct decide *decide, struct run *run, struct b
     return PAWL_OK;
 }
 
+enum pawl_error wf_unknown_doubt_find(struct decide *decide, struct run *run, uint32_t number,
+                                      struct unknown_step **entry_out)
+{
+    *entry_out = NULL;
+    if (run->row.unknown_count == 0)
+        return PAWL_OK;
+    TRY(list_load(decide, run));
+
+    struct unknowns *list = run->unknowns;
+    for (size_t i = 0; i < list->count && *entry_out == NULL; i++)
+        if (!list->steps[i].is_interrupted && wf_unknown_has_number(&list->steps[i], number))
+            *entry_out = &list->steps[i];
+    return PAWL_OK;
+}
+
 /* A report names its step only by number, and a retry can give the key to another number. */
 enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
                                         struct unknown_step *entry, uint32_t number)

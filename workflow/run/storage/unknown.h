@@ -45,6 +45,9 @@ MUST_USE enum pawl_error wf_unknown_list(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_unknown_clear_unlisted(struct decide *decide, struct run *run);
 /* Finds whether the list has a step of the run itself, and not only children and notes. */
 MUST_USE enum pawl_error wf_unknown_has_own(struct decide *decide, struct run *run, bool *has_out);
+/* Finds the entry that lists the step with this number as unknown, or NULL. */
+MUST_USE enum pawl_error wf_unknown_doubt_find(struct decide *decide, struct run *run,
+                                               uint32_t number, struct unknown_step **entry_out);
 /* Applies an ERRAND_OUTCOMES to the parent. */
 MUST_USE enum pawl_error wf_unknown_of_child(struct decide *decide, struct run *run,
                                              const struct errand *errand);

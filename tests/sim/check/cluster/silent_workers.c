@@ -2,6 +2,7 @@
 
 #include "tests/sim/sim.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/run/reports/answer.h"
 #include "workflow/run/reports/unbegun.h"
 
 enum {
@@ -46,29 +47,31 @@ static void assignment_check(struct sim *sim, uint64_t index, const struct host 
                  (double)(decided_us - first->sent_us) / 1e6);
 }
 
-bool settles_unbegun(const struct journal_event *event)
+bool settles_for_worker(const struct journal_event *event)
 {
     return event->kind == EV_CONTROLLED &&
-           bytes_equal(event->detail, BYTES_LITERAL(UNBEGUN_REASON));
+           (bytes_equal(event->detail, BYTES_LITERAL(UNBEGUN_REASON)) ||
+            bytes_equal(event->detail, BYTES_LITERAL(LATE_REPORT_REASON)));
 }
 
 static void settlement_check(struct sim *sim, uint64_t index, const struct journal_event *event)
 {
     struct node_elements steps =
         node_elements_of(value_map_part(event->value, BYTES_LITERAL("steps")));
+    const struct bytes effect = value_map_string(event->value, BYTES_LITERAL("effect"));
 
     for (struct bytes step; node_element_next(&steps, &step);) {
         const struct bytes key = value_map_string(step, BYTES_LITERAL("key"));
         totals_count(&sim->totals, TOTAL_RULED_OUT);
-        if (books_look_up(&sim->promises.books, key))
-            sim_fail(sim, "P22", "entry %llu settles %.*s as never started, but it has happened",
-                     (unsigned long long)index, TEXT_OF(key));
+        if (books_look_up(&sim->promises.books, key) != (step_effect_parse(effect) == EFFECT_DONE))
+            sim_fail(sim, "P22", "entry %llu settles %.*s with the wrong effect %.*s",
+                     (unsigned long long)index, TEXT_OF(key), TEXT_OF(effect));
     }
 }
 
 void silent_workers_follow(struct sim *sim, uint64_t index, const struct journal_event *event)
 {
-    if (settles_unbegun(event))
+    if (settles_for_worker(event))
         settlement_check(sim, index, event);
 
     for (uint32_t i = 0; i < SIM_HOSTS_MAX && event->kind == EV_STEP_HANDED_OUT; i++)

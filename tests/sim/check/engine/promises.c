@@ -668,6 +668,9 @@ static void step_ruled_out(struct story *story, const struct journal_event *even
     struct node_elements steps =
         node_elements_of(value_map_part(event->value, BYTES_LITERAL("steps")));
 
+    if (step_effect_parse(value_map_string(event->value, BYTES_LITERAL("effect"))) != EFFECT_NONE)
+        return;
+
     for (struct bytes step; node_element_next(&steps, &step);) {
         struct bytes key = value_map_string(step, BYTES_LITERAL("compensationOf"));
         while (key.size > 0 && key.data[--key.size] != '/') /* removes the visit */
@@ -718,7 +721,7 @@ static void story_goes_on(const struct page *page, struct story *story,
     silent_workers_follow(page->sim, page->index, event);
     if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("settle"))) {
         /* Neither reopens a finished run. */
-        (settles_unbegun(event) ? step_ruled_out : step_settled)(story, event);
+        (settles_for_worker(event) ? step_ruled_out : step_settled)(story, event);
         return;
     }
     if (story->is_ended && story->is_awaited && event->kind == EV_WORKFLOW_RESUMED) {
@@ -781,7 +784,7 @@ static void past_lived(const struct page *page, struct story *story,
         step_find(story, event->step)->is_completed = true;
     else if (event->kind == EV_COMPENSATION_CAPTURED)
         undo_captured(story, event);
-    else if (settles_unbegun(event))
+    else if (settles_for_worker(event))
         step_ruled_out(story, event);
     else if (event->kind == EV_UNDO_COMPLETED && story->undo_count > 0)
         undo_remove(story, story->undo_count - 1);
