@@ -1,7 +1,7 @@
 """Measure what a killed leader, a frozen machine and a cut-off machine cost under load.
 
 For a killed leader, that is the time without acknowledgements, and until all workers are served
-again. For a machine, it is the unknown outcomes, which are compared with a service's own books."""
+again. For a machine, it is the stopped runs, which are compared with a service's own books."""
 
 import argparse
 import contextlib
@@ -30,8 +30,8 @@ STEADY_SECONDS = 12  # until events, their IDs and runs are deleted as fast as t
 SECONDS_PER_KILL = 8
 LOSSES = {'frozen': lost_machine.measure_frozen, 'cut-off': lost_machine.measure_cut_off}
 LOSS_REPORT = """\
-{name}: {while_lost[unknown]} unknown outcomes in {posts} POSTs, {while_lost[never_sent]} of them \
-never sent; after the machine's return {after_return[unknown]}, {after_return[never_sent]} never \
+{name}: {while_lost[stopped]} stopped runs in {posts} POSTs, {while_lost[never_sent]} of them \
+never sent; after the machine's return {after_return[stopped]}, {after_return[never_sent]} never \
 sent"""
 
 

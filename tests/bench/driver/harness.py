@@ -175,8 +175,8 @@ class Cluster:
     def run_json(self, *words: object) -> Any:
         return json.loads(self.run(*words))
 
-    def deploy(self, name: str, tasks: list[dict[str, Any]]) -> None:
-        document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0'}
+    def deploy(self, name: str, tasks: list[dict[str, Any]], **more: object) -> None:
+        document = dict(more, dsl='1.0.3', namespace=NAMESPACE, name=name, version='1.0.0')
         self.run(PAWL, 'def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks}))
 
     def node_memory_mb(self) -> float:

@@ -1,4 +1,4 @@
-"""Counts the unknown outcomes that one lost machine of three leaves, by a service's own books.
+"""Counts the stopped runs that one lost machine of three leaves, by a service's own books.
 
 The connectors send POSTs to a named service that has no idempotency key. A follower's machine is
 lost for longer than a lease, and then returns with the same processes."""
@@ -22,7 +22,7 @@ from figures import Figures
 from harness import NAMESPACE, ROOT, BenchError
 from served import LOOPBACK, Placement, ServedCluster, served_cluster
 
-POSTS_PER_SECOND = 20
+POSTS_PER_SECOND = 200
 SERVICE_SECONDS = 0.05
 HEALTHY_SECONDS = 3
 LOST_SECONDS = 12  # the lease is 10 s
@@ -42,7 +42,10 @@ def bank(host: str) -> Iterator[tuple[str, list[str]]]:
             self.send_response_only(204)
             self.end_headers()
 
-    with http.server.ThreadingHTTPServer((host, 0), Handler) as server:
+    class Server(http.server.ThreadingHTTPServer):
+        request_queue_size = POSTS_PER_SECOND
+
+    with Server((host, 0), Handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
             yield f'http://{host}:{server.server_port}', books
@@ -90,14 +93,14 @@ class Payer:
             self.call('workflows', {'definition': 'pay', 'workflowId': name, 'input': {'id': name}})
             self.ids.append(name)
 
-    def finished(self, name: str) -> Figures:
+    def at_rest(self, name: str) -> Figures:
         run: Figures = {}
 
-        def has_finished() -> bool:
+        def is_at_rest() -> bool:
             run.update(self.call(f'workflows/{name}'))
-            return 'finishedAt' in run
+            return bool(run['status'] != 'running')
 
-        wait_for(f'the end of {name}', has_finished)
+        wait_for(f'the end of {name}', is_at_rest)
         return run
 
     def wait_for_connectors(self) -> None:
@@ -116,8 +119,9 @@ def audit(runs: dict[str, Figures], books: list[str]) -> Figures:
     unknown = {name for name, run in runs.items() if run.get('unknownOutcomes')}
     completed = {name for name, run in runs.items() if run['status'] == 'completed'}
     return {
+        'stopped': len(runs) - len(completed),
         'unknown': len(unknown),
-        'never_sent': sum(received[name] == 0 for name in unknown),
+        'never_sent': sum(received[name] == 0 for name in runs.keys() - completed),
         'wrong': sum(
             received[name] > 1 if name in unknown else received[name] != (name in completed)
             for name in runs
@@ -139,7 +143,7 @@ def measure(
         cluster = stack.enter_context(
             served_cluster(has_statistics=False, programs=programs, placement=placement, more=more)
         )
-        cluster.deploy('pay', [{'pay': PAYMENT}])
+        cluster.deploy('pay', [{'pay': PAYMENT}], metadata={'pawl': {'defaults': 'safe'}})
         payer = Payer(cluster)
         payer.wait_for_connectors()
 
@@ -149,12 +153,12 @@ def measure(
         set_lost(cluster, victim, True)
         try:
             payer.pay(LOST_SECONDS)
-            lost = audit({name: payer.finished(name) for name in payer.ids}, books)
+            lost = audit({name: payer.at_rest(name) for name in payer.ids}, books)
         finally:
             set_lost(cluster, victim, False)
 
         payer.wait_for_connectors()
-        returned = audit({name: payer.finished(name) for name in payer.ids}, books)
+        returned = audit({name: payer.at_rest(name) for name in payer.ids}, books)
         return {'posts': len(payer.ids), 'while_lost': lost, 'after_return': returned}
 
 

@@ -82,9 +82,10 @@ def test_the_last_release_is_compared_run_by_run():
 def test_a_lost_machine_is_judged_by_the_books_of_the_service():
     runs = {'paid': {'status': 'completed'}, 'cleared': {'status': 'faulted'},
             'doubted': {'status': 'faulted', 'unknownOutcomes': 1}}
-    assert lost_machine.audit(runs, ['paid']) == {'unknown': 1, 'never_sent': 1, 'wrong': 0}
+    assert lost_machine.audit(runs, ['paid']) == {
+        'stopped': 2, 'unknown': 1, 'never_sent': 2, 'wrong': 0}
     assert lost_machine.audit(runs, ['cleared', 'doubted', 'doubted']) == {
-        'unknown': 1, 'never_sent': 0, 'wrong': 3}
+        'stopped': 2, 'unknown': 1, 'never_sent': 0, 'wrong': 3}
 
 
 def test_a_warm_up_lasts_while_the_rate_rises():
