@@ -262,9 +262,14 @@ static void excuses_grant(struct state *state, const struct action *action)
 
     /* `skip` and `retry` also answer the question whether a step has happened. */
     const bool can_answer = control->act == CONTROL_SKIP || control->act == CONTROL_RETRY;
-    if (can_answer && books->runs[action->run].status == RUN_PAUSED &&
-        has_question(state, action->run))
+    const bool answers = can_answer && books->runs[action->run].status == RUN_PAUSED &&
+                         has_question(state, action->run);
+    if (answers)
         excuses |= MAY_BE_UNLISTED;
+
+    /* That `skip` counts as the effect `none`, so a parent may run the work again. */
+    if (answers && control->act == CONTROL_SKIP)
+        excuses |= MAY_REPEAT;
 
     switch ((enum control_act)control->act) {
     case CONTROL_SKIP:
