@@ -475,7 +475,8 @@ static void check_tokens(struct check *check)
     }
     assert((check->row.status == RUN_PAUSED) ==
            (is_stopped || run_is_paused_by_operator(&check->row) || check->row.is_quarantined));
-    assert(!check->row.is_cancel_deferred || (check->row.is_held && !check->row.is_irrevocable));
+    assert(!check->row.is_cancel_deferred ||
+           (check->row.is_held && !run_is_irrevocable(&check->row)));
 }
 
 /* The run has its workflow ID, or is in the list of queued runs behind the one that has. */

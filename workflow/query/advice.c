@@ -200,7 +200,7 @@ enum pawl_error advice_cancel_check(struct adviser *adviser)
     if (!run_status_is_open(row->status))
         return PAWL_OK;
 
-    adviser->omits_cancel = row->is_irrevocable || row->is_cancel_deferred;
+    adviser->omits_cancel = run_is_irrevocable(row) || row->is_cancel_deferred;
     for (size_t i = 0; i < row->tokens.count && !adviser->omits_cancel; i++) {
         const struct step_row *step = &tokens[i].awaited;
         if (!step->is_child || !step_is_running(step) || !wf_step_commits_workflow(&run, step))

@@ -405,14 +405,15 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, has_committed, 78, FIELD_BOOL),
     FIELD(struct run_row, code, 80, FIELD_MESSAGE, .is_list = true, .schema = &schema_code_row),
     FIELD(struct run_row, takes_answers, 90, FIELD_BOOL),
-    FIELD(struct run_row, is_irrevocable, 91, FIELD_BOOL),
+    FIELD(struct run_row, no_return, 91, FIELD_U8),
     FIELD(struct run_row, is_cancel_deferred, 92, FIELD_BOOL),
-    FIELD(struct run_row, was_irrevocable, 93, FIELD_BOOL),
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
     FIELD(struct run_row, baggage, 110, FIELD_STRING),
     FIELD(struct run_row, parent_workflow_id, 111, FIELD_STRING),
     FIELD(struct run_row, warned, 124, FIELD_BINARY),
 };
+_Static_assert(sizeof run_row_fields / sizeof run_row_fields[0] <= SCHEMA_FIELDS_MAX,
+               "the codec cannot decode so many fields; group some in a message");
 SCHEMA_LOOPS(run_row)
 const struct schema schema_run_row = SCHEMA_LOOPED("instance", struct run_row, run_row);
 

@@ -402,6 +402,13 @@ struct unknown_row {
     struct list steps; /* struct unknown_step, the oldest first */
 };
 
+/* Where a run is relative to its point of no return. These values are stored. */
+enum no_return {
+    NO_RETURN_AHEAD = 0,     /* or it has none */
+    NO_RETURN_PASSED = 1,    /* a step with `commit: workflow` has taken effect */
+    NO_RETURN_INHERITED = 2, /* only a run that it continues has passed it */
+};
+
 struct run_row {
     uint8_t status;
     struct bytes namespace_name, definition, version;
@@ -438,8 +445,7 @@ struct run_row {
     struct list arrivals;       /* struct pending_event, in the order in which they came */
     uint32_t commit_count;      /* of its committing steps that have taken effect */
     bool has_committed;         /* it or a child has made work final; from LEVEL_COMMITTING_STEPS */
-    bool is_irrevocable;        /* a step with `commit: workflow` has taken effect */
-    bool was_irrevocable;       /* a run that it continues was */
+    uint8_t no_return;          /* enum no_return */
     bool is_cancel_deferred;    /* with `is_held`; see run/execute/deferred_cancel.h */
     bool has_taken;             /* events: which, TABLE_TAKEN says */
     bool is_scheduled;          /* it has begun by itself */
@@ -466,10 +472,15 @@ static inline bool run_is_paused_by_operator(const struct run_row *run)
     return run->is_held && !run->is_cancel_deferred;
 }
 
+static inline bool run_is_irrevocable(const struct run_row *run)
+{
+    return run->no_return == NO_RETURN_PASSED;
+}
+
 /* A continuation can be cancelled again, but its parent must still not reverse earlier work. */
 static inline bool run_commits_parent(const struct run_row *child)
 {
-    return child->is_irrevocable || child->was_irrevocable;
+    return child->no_return != NO_RETURN_AHEAD;
 }
 
 static inline bool run_is_queued(const struct run_row *run)

@@ -97,7 +97,7 @@ static bool is_irrevocable(struct play *play, struct id128 run)
 {
     struct arena arena = {.limit = 0};
     struct run_row row;
-    const bool is_so = play_header(play, &arena, run, &row) && row.is_irrevocable;
+    const bool is_so = play_header(play, &arena, run, &row) && run_is_irrevocable(&row);
     arena_done(&arena);
     return is_so;
 }

@@ -65,8 +65,8 @@ static void control_ask(struct play *play, const struct command *command)
         (void)play_fail(play, "a dry run has changed something");
     if (decision->rejection == PAWL_OK && decision->write_count > 0)
         controlled_follow(play, control);
-    if (control->act == CONTROL_CANCEL && before.is_irrevocable && before.status == RUN_RUNNING &&
-        before.undos.count == 0 && decision->rejection == PAWL_OK)
+    if (control->act == CONTROL_CANCEL && run_is_irrevocable(&before) &&
+        before.status == RUN_RUNNING && before.undos.count == 0 && decision->rejection == PAWL_OK)
         (void)play_fail(play, "a run has accepted a cancel after its point of no return");
     if (control->act == CONTROL_CANCEL && /* or else the last thing to undo was skipped */
         play_header(play, &arena, control->run, &after) && after.status == RUN_CANCELLED &&

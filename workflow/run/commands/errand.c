@@ -355,7 +355,7 @@ static enum pawl_error undo_take(struct decide *decide, const struct errand *err
         return undo_missed(decide, errand);
     TRY(error);
     run.row.parent = errand->parent;
-    if (run_status_is_open(run.row.status) && run.row.is_irrevocable)
+    if (run_status_is_open(run.row.status) && run_is_irrevocable(&run.row))
         return undo_answer(decide, &run, RUN_RUNNING, NULL);
     return run_status_is_open(run.row.status) ? child_end(decide, &run, CONTROL_CANCEL, &is_refused)
                                               : undo_closed(decide, &run);

@@ -449,7 +449,8 @@ static enum pawl_error step_drop(struct decide *decide, struct run *run, struct 
         TRY(wf_step_withdraw(decide, run, token, &step));
 
     /* The child may have committed, and only its compensation asks about that before a refund. */
-    if (!id128_is_none(child) && wf_step_commits_workflow(run, &step) && !run->row.is_irrevocable)
+    if (!id128_is_none(child) && wf_step_commits_workflow(run, &step) &&
+        !run_is_irrevocable(&run->row))
         TRY(wf_undo_capture_child(decide, run, token, &step));
 
     step.ready_us = 0;

@@ -61,7 +61,7 @@ static enum pawl_error run_cancel(struct decide *decide, struct run *run)
 
     struct bytes context;
     TRY(wf_value_get(decide, run, run->row.context, &context));
-    if (run->row.is_irrevocable ||
+    if (run_is_irrevocable(&run->row) ||
         (decide->context->level >= LEVEL_PROCESSES && request_is_binding(&form, context)))
         return withdrawal_reject(decide, "it has progressed too far");
 

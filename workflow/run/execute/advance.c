@@ -298,7 +298,7 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     const struct task *task = wf_run_task(run, wf_token_top(token));
     uint32_t number;
     struct bytes output = {NULL, 0};
-    if (task->index == 0 && run->row.is_cancel_deferred && !run->row.is_irrevocable) {
+    if (task->index == 0 && run->row.is_cancel_deferred && !run_is_irrevocable(&run->row)) {
         wf_move_park(token); /* the run must not complete after a cancel that was in time */
         return PAWL_OK;
     }

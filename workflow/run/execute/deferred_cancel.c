@@ -39,7 +39,7 @@ static bool has_unlisted_doubt(const struct step_row *step)
 bool wf_token_is_undecided(const struct run *run, const struct token *token)
 {
     const struct step_row *step = &token->row.awaited;
-    if (run->row.is_irrevocable || token->row.undoing.is_on)
+    if (run_is_irrevocable(&run->row) || token->row.undoing.is_on)
         return false;
     if (is_at_step(run, token) && step_is_running(step))
         return true;
@@ -78,7 +78,7 @@ static enum pawl_error child_is_irrevocable(struct decide *decide, const struct 
 
 enum pawl_error wf_cancel_check(struct decide *decide, const struct run *run)
 {
-    bool is_too_late = run->row.is_irrevocable;
+    bool is_too_late = run_is_irrevocable(&run->row);
     for (const struct token *token = run->tokens; token != NULL && !is_too_late;
          token = token->next)
         if (wf_token_is_undecided(run, token))
@@ -151,11 +151,11 @@ enum pawl_error wf_deferred_cancel_step(struct decide *decide, struct run *run, 
         return PAWL_OK;
 
     run->row.is_held = run->row.is_cancel_deferred = false;
-    if (!run->row.is_irrevocable && wf_ending_token(run) == NULL)
+    if (!run_is_irrevocable(&run->row) && wf_ending_token(run) == NULL)
         return wf_cancel_start(decide, run);
 
     /* A parent that compensates must not wait for the remaining tasks. */
-    if (run->row.is_irrevocable && run->row.parent.step != 0 && run->reliving == NULL)
+    if (run_is_irrevocable(&run->row) && run->row.parent.step != 0 && run->reliving == NULL)
         TRY(wf_child_report(decide, run, RUN_RUNNING, bytes_of(NULL, 0)));
     return hold_release(decide, run);
 }

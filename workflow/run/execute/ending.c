@@ -296,7 +296,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
         TRY(wf_successor_plan(decide, run, status));
     TRY(arrivals_drop(decide, run, status));
     const bool can_be_recalled =
-        status == RUN_COMPLETED && run->row.parent.step != 0 && !run->row.is_irrevocable;
+        status == RUN_COMPLETED && run->row.parent.step != 0 && !run_is_irrevocable(&run->row);
     if (run->failed.count == 0 && !can_be_recalled) {
         if (run->undo_count > 0)
             wf_work_lasts(run);

@@ -180,7 +180,7 @@ static enum pawl_error child_undo_keep(struct decide *decide, struct run *run,
                                        const struct token *token, const struct step_row *step)
 {
     /* Only the child's compensation asks before a refund, and a terminated child cannot say. */
-    const bool is_in_doubt = decide->command->is_terminated && !run->row.is_irrevocable &&
+    const bool is_in_doubt = decide->command->is_terminated && !run_is_irrevocable(&run->row) &&
                              wf_step_commits_workflow(run, step);
     return (decide->command->leaves_undos || is_in_doubt) && !WF_MUTANT(CHILD_KEPT)
                ? wf_undo_capture_child(decide, run, token, step)
@@ -301,7 +301,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
 
     /* The cancel has come first, so no `catch` sees the error. A function ends its operations
      * itself, and can have the error unless the outcome is in doubt. */
-    if (run->row.is_cancel_deferred && !run->row.is_irrevocable &&
+    if (run->row.is_cancel_deferred && !run_is_irrevocable(&run->row) &&
         wf_step_commits_workflow(run, step) && !branch_is_in_drain(&token->row) &&
         (!run->definition->is_code || wf_workflow_commit_is_pending(run, token))) {
         wf_step_shelve(token, fault.step);

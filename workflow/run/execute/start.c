@@ -458,7 +458,7 @@ static enum pawl_error continuation_inherit(struct decide *decide,
     run->row.parent = continued->parent;
     run->row.parent_workflow_id = continued->parent_workflow_id;
     run->row.work = continued->work;
-    run->row.was_irrevocable = run_commits_parent(continued);
+    run->row.no_return = run_commits_parent(continued) ? NO_RETURN_INHERITED : NO_RETURN_AHEAD;
     run->row.is_scheduled = continued->is_scheduled;
     run->row.started_by = continued->started_by;
     run->row.starter_subject = continued->starter_subject;

@@ -81,7 +81,8 @@ static enum pawl_error commit_apply(struct decide *decide, struct run *run,
 
     run->row.commit_count++;
     run->row.has_committed = true;
-    run->row.is_irrevocable |= commits_workflow;
+    if (commits_workflow)
+        run->row.no_return = NO_RETURN_PASSED;
     wf_work_lasts(run);
     return PAWL_OK;
 }

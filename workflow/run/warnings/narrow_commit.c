@@ -41,7 +41,7 @@ static uint32_t unstarted_index(const struct run *run, const struct token *token
 enum pawl_error wf_dropped_step_warn(struct decide *decide, struct run *run)
 {
     struct task *const *tasks = run->definition->tasks;
-    if (run->row.commit_count == 0 || run->row.is_irrevocable || run->definition->is_code)
+    if (run->row.commit_count == 0 || run_is_irrevocable(&run->row) || run->definition->is_code)
         return PAWL_OK;
 
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {
