@@ -418,6 +418,8 @@ def test_the_replay_check_counts_all_runs_and_shows_20():
 class Held:
     """Stands in for the cluster of a host. It returns turns in pages of three."""
 
+    wake = None
+
     def __init__(self):
         self.turns, self.reads = collections.defaultdict(list), []
         self._reports, self._watchers = queue.SimpleQueue(), []
