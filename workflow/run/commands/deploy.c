@@ -17,7 +17,7 @@
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
-#include "workflow/run/commands/child_commits.h"
+#include "workflow/run/records/child_commits.h"
 
 static void warning_pack(const struct decide *decide, struct buffer *buffer,
                          const struct definition_warning *warning)

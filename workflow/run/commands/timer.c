@@ -1,5 +1,6 @@
 /* Timers: rows in the order in which they are due. Whoever sets one keeps its due time and number,
  * and a row that nobody keeps any more means nothing. */
+#include "workflow/run/attempts/lease.h"
 #include "workflow/run/commands/errand.h"
 #include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/schedule.h"
@@ -10,7 +11,6 @@
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
-#include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/paging/page_in.h"

@@ -13,6 +13,8 @@
 
 #include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/run/attempts/lease.h"
+#include "workflow/run/attempts/report.h"
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/quarantine.h"
@@ -22,9 +24,7 @@
 #include "workflow/run/decision/used_zones.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
-#include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/look.h"
-#include "workflow/run/execute/report.h"
 #include "workflow/run/execute/start.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/freeze.h"

@@ -118,7 +118,7 @@ struct command {
             struct msg_fence fence;
             bool is_unbegun;     /* the session said so when it left: nothing is spent */
             bool is_handed_over; /* it may have started, but its worker left in order */
-            bool is_injected;    /* by a chaos test: see run/execute/lease.c */
+            bool is_injected;    /* by a chaos test: see run/attempts/lease.c */
         } lease;
         struct bytes type; /* by dispatch's name */
         uint64_t jump_us;  /* how far */

@@ -5,8 +5,8 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/run/attempts/lease.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/execute/lease.h"
 #include "workflow/run/state/item.h"
 
 enum pawl_error wf_items_move_check(struct decide *decide, const struct run *run,

@@ -9,7 +9,7 @@
  * 4. A chaos test injects a loss to have a step repeated. That loss uses up no limited retries, and
  * is rejected with PAWL_E_CONFLICT if a repeatable step would not be dispatched again.
  */
-#include "workflow/run/execute/lease.h"
+#include "workflow/run/attempts/lease.h"
 
 #include <assert.h>
 

@@ -1,6 +1,6 @@
 /* Finds the children of a definition that have a committing step, which only a cluster can see. */
-#ifndef PAWL_WORKFLOW_RUN_COMMANDS_CHILD_COMMITS_H
-#define PAWL_WORKFLOW_RUN_COMMANDS_CHILD_COMMITS_H
+#ifndef PAWL_WORKFLOW_RUN_RECORDS_CHILD_COMMITS_H
+#define PAWL_WORKFLOW_RUN_RECORDS_CHILD_COMMITS_H
 
 #include "workflow/run/eval/run.h"
 

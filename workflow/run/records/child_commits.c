@@ -1,4 +1,4 @@
-#include "workflow/run/commands/child_commits.h"
+#include "workflow/run/records/child_commits.h"
 
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"

@@ -2,11 +2,12 @@
  * accepted may come again, whatever has become of the step since, and gets the same answer. It is
  * known by its fence and outcome: the last one by the step's row, the failures before it by rows of
  * their own. */
-#include "workflow/run/execute/report.h"
+#include "workflow/run/attempts/report.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/reasons/details.h"
+#include "workflow/run/attempts/lease.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -17,7 +18,6 @@
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/family.h"
-#include "workflow/run/execute/lease.h"
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/paging/page_in.h"
