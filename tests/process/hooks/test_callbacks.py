@@ -259,7 +259,7 @@ def test_lint_and_scenarios(test):
             (having(undo, {**callback, 'compensate': undo}), 'a compensation has no callback URL'),
             (having(undo, {'compensate': having(undo)}), "'metadata'"),
             (having({'call': 'file.scan'}), "allowed only on 'call: http'"),
-            (having({'run': child}), 'allowed only on'),
+            (having({'run': child}), "has no key 'callback'"),
             (having({'call': 'asyncapi', 'with': subscription}), 'allowed only on')):
         outcome = test.pawl('def', 'lint', definition(test, 'wrong', task))
         assert outcome.code != 0 and message in outcome.out + outcome.err, outcome
