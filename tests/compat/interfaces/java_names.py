@@ -34,14 +34,32 @@ def facts(listing: str) -> Iterator[str]:
             yield from member_facts(name, line)
 
 
+def with_annotation_defaults(listing: str, classes: list[Path]) -> str:
+    """javap lists every element of an annotation as abstract, also one that users can omit."""
+    for path in classes:
+        if b'AnnotationDefault' not in path.read_bytes():
+            continue
+
+        details = javap('-v', path)
+        start = listing.index(f'.{path.stem} extends java.lang.annotation.Annotation')
+        optional = r'^  (public abstract .*;)\n(?:    .*\n)*?    AnnotationDefault:'
+        for element in re.findall(optional, details, re.M):
+            listing = listing[:start] + listing[start:].replace(
+                element, element.replace('abstract', 'default', 1), 1)
+    return listing
+
+
+def javap(*words: str | Path) -> str:
+    return subprocess.check_output(['javap', '-J-XX:TieredStopAtLevel=1', *words], text=True)
+
+
 def main() -> None:
     folder = Path(sys.argv[1])
     classes = [path for path in folder.glob('*/target/classes/**/*.class')
                if 'internal' not in path.relative_to(folder).parts]
     if not classes:
         sys.exit(f'{folder} is not built; run tests/compat/releases.py')
-    listing = subprocess.check_output(
-        ['javap', '-J-XX:TieredStopAtLevel=1', '-protected', '-constants', *classes], text=True)
+    listing = with_annotation_defaults(javap('-protected', '-constants', *classes), classes)
     print(*facts(re.sub(r'\b(example\.pawl|java\.lang)\.', '', listing)), sep='\n')
 
 
