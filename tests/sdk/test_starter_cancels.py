@@ -113,13 +113,14 @@ class Shop:
         self.wait_for(order, 'limit')
 
     def books(self, order: str) -> list[str]:
-        """Return the work of a cancelled order. Its caller must learn whether it has shipped."""
-        result = self.test.pawl('wf', 'result', order)
+        """Return the work of an order after its cancel. An order that has shipped completes."""
+        self.test.pawl('wf', 'result', order)
         work = re.findall(rf'{order}: (reserve|charge|ship|refund|release)\b', self.log.read())
         shown = self.get(f'workflows/{order}')
 
-        assert (shown['status'], shown['incidents']) == ('cancelled', []), shown
-        assert shown.get('committed', False) == ('too late' in result.err) == ('ship' in work)
+        status = 'completed' if 'ship' in work else 'cancelled'
+        assert (shown['status'], shown['incidents']) == (status, []), shown
+        assert shown.get('committed', False) == ('ship' in work)
         return work
 
     def cancel_queued(self, step: str) -> list[str]:
@@ -135,7 +136,8 @@ class Shop:
         with self.log.blocked():
             self.test.pawl_ok('limit', 'resume', step)
             self.wait_for(order, 'step-running')
-            self.test.pawl_ok('wf', 'cancel', order)
+            answer = self.test.pawl_ok('wf', 'cancel', order)
+        assert ('committing step' in answer.out) == (step == 'ship'), answer
         return self.books(order)
 
     def cancel_unapproved(self) -> list[str]:
@@ -155,15 +157,7 @@ def test_a_cancel_at_each_step(test: Any, words: str) -> None:
     assert shop.cancel_running('reserve') == RELEASED
     assert shop.cancel_queued('charge') == RELEASED
     assert shop.cancel_unapproved() == REFUNDED
-
-    # A function that receives the charge's result together with the cancel enters its shield first.
-    balanced = [REFUNDED, SHIPPED] if '--code' in words else [REFUNDED]
-    assert shop.cancel_running('charge') in balanced
-
-    # A function has entered its shield by the time that the shipment is queued.
-    assert shop.cancel_queued('ship') == (SHIPPED if '--code' in words else REFUNDED)
+    assert shop.cancel_running('charge') == REFUNDED
+    assert shop.cancel_queued('ship') == REFUNDED
     assert shop.cancel_running('ship') == SHIPPED
-
-    assert 'too late' in test.pawl_ok('wf', 'cancel', 'running-ship').out
-    assert shop.get('workflows/running-ship/result')['values']['committed'] is True
     assert shop.get('workflows?q=@unsettled%20%3D%20true')['workflows'] == []
