@@ -159,7 +159,7 @@ static enum pawl_error after_read(struct query *query, struct bytes after, size_
     for (size_t i = 0; is_sound && i < size; i++) {
         const int high = digit_of(after.data[2 * i]), low = digit_of(after.data[2 * i + 1]);
         is_sound = high >= 0 && low >= 0;
-        key[i] = (uint8_t)(high << 4 | low);
+        key[i] = (uint8_t)(high * 16 + low);
     }
     if (!is_sound)
         return diag_fail(query->diag, PAWL_E_INVALID,
