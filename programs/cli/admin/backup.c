@@ -18,6 +18,7 @@
 #include "programs/common/draft/file_draft.h"
 #include "programs/common/shell/session.h"
 #include "proto/value/value.h"
+#include "runtime/disk/write_behind.h"
 
 enum { PATH_BYTES = 4096, TRIES_MAX = 5, PAUSE_MS = 200, PATIENCE_S = 10 };
 
@@ -47,6 +48,8 @@ static enum pawl_error write_all(struct copy *copy, struct bytes data)
             return fail(copy, "write");
         done += count > 0 ? (size_t)count : 0;
     }
+
+    write_behind(copy->fd, copy->bytes, copy->bytes + data.size);
     copy->bytes += data.size;
     return PAWL_OK;
 }

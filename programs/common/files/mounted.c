@@ -1,11 +1,11 @@
 #include "programs/common/files/mounted.h"
 
 #include <assert.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "runtime/bounded.h"
+#include "runtime/disk/write_behind.h"
 
 /* A flush may have to send the whole file, over a slow link. */
 enum { WRITE_PATIENCE_MS = 20000, FLUSH_BYTES_PER_MS = 2000 };
@@ -44,15 +44,13 @@ static void entry_collect(void *listing, const struct object_entry *entry)
     bounded_extend();
 }
 
-/* Starts to flush after each stretch, so that little is left for the end. */
 static enum pawl_error stretch_append(struct operation *operation)
 {
     struct object_draft *draft = &operation->draft;
-    const uint64_t start = draft->size - draft->size % STRETCH_BYTES;
+    const uint64_t old_bytes = draft->size;
     TRY(directory_append(draft, buffer_bytes(&operation->data), &operation->diag));
 
-    if (draft->size - start >= STRETCH_BYTES)
-        (void)sync_file_range(draft->fd, (off_t)start, 0, SYNC_FILE_RANGE_WRITE);
+    write_behind(draft->fd, old_bytes, draft->size);
     return PAWL_OK;
 }
 

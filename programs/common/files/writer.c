@@ -1,5 +1,4 @@
 #include <assert.h>
-#include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -9,6 +8,7 @@
 #include "programs/common/files/upkeep.h"
 #include "programs/common/files/usage.h"
 #include "proto/base/failpoint.h"
+#include "runtime/disk/write_behind.h"
 
 #define KEY_NOTE ".key"
 
@@ -159,9 +159,8 @@ enum pawl_error file_writer_write(struct file_writer *writer, struct bytes data,
     if (!ends_stretch)
         return PAWL_OK;
 
-    /* One large flush at the end would stall the log of a node on the same disk. */
     if (draft->path[0] != '\0' && !draft->is_mounted)
-        (void)sync_file_range(draft->fd, (off_t)writer->flushed_bytes, 0, SYNC_FILE_RANGE_WRITE);
+        write_behind(draft->fd, writer->flushed_bytes, size);
     writer->flushed_bytes = size;
     return PAWL_OK;
 }
