@@ -301,6 +301,9 @@ raft_index raft_match_index_min(const struct raft *raft);
 const struct raft_configured *raft_configuration(const struct raft *raft);
 /* A committed configuration is without this node, which had belonged: it is to stop. */
 bool raft_is_removed(const struct raft *raft);
+/* Returns the voter whose log a candidate must match to get this node's vote, if this node's own
+ * log is older; otherwise 0. See RAFT_IN_VOUCH. */
+raft_node raft_awaited_voter(const struct raft *raft);
 /* Leadership is being handed to this node; 0: it is not. Proposals are refused meanwhile. */
 raft_node raft_transferee(const struct raft *raft);
 /* This node leads because the leader before it handed that over. */

@@ -129,3 +129,10 @@ void raft_take_vouch(struct raft *raft)
     give_back(raft);
     raft_arm_election(raft);
 }
+
+raft_node raft_awaited_voter(const struct raft *raft)
+{
+    if (raft_covers_told_log(raft, raft->log.last_index, raft_log_last_term(&raft->log)))
+        return 0;
+    return raft->told_log.node;
+}

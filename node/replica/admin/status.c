@@ -147,14 +147,29 @@ static size_t count_answering(const struct partition *partition)
     return count;
 }
 
-static const char *withheld_because(const struct partition *partition)
+/* Says why this node's vote cannot simply be had, or nothing. */
+static void describe_vote(const struct partition *partition, char *text, size_t size)
 {
-    if (partition->consensus.is_elsewhere)
-        return "; this node is non-voting until all other voters reach it at its new address";
-    return partition->consensus.is_vote_withheld
-               ? "; this node is non-voting until it has caught up with a leader; the cluster "
-                 "status shows whether one can be elected"
-               : "";
+    const raft_node awaited = raft_awaited_voter(partition->raft);
+    const struct configuration *configuration = &partition->members.latest.is;
+    const size_t place = configuration_place(configuration, awaited);
+
+    if (partition->consensus.is_elsewhere) {
+        snprintf(text, size,
+                 "; this node is non-voting until all other voters reach it at its new address");
+    } else if (partition->consensus.is_vote_withheld) {
+        snprintf(text, size,
+                 "; this node is non-voting until it has caught up with a leader; the cluster "
+                 "status shows whether one can be elected");
+    } else if (place < configuration->member_count) {
+        const struct bytes name = configuration->members[place].name;
+        snprintf(text, size,
+                 "; this node has moved, and elects only a node whose log is as recent as that of "
+                 "%.*s; if no such node can lead, the quorum is lost",
+                 (int)name.size, (const char *)name.data);
+    } else {
+        text[0] = '\0';
+    }
 }
 
 /* Why a node without a leader has none. */
@@ -162,12 +177,12 @@ static void put_waiting(struct buffer *out, const struct partition *partition)
 {
     const size_t all = partition->members.count, needed = raft_quorum_least(partition->raft);
     const size_t answering = count_answering(partition);
-    char text[256];
+    char vote[256], text[384];
+    describe_vote(partition, vote, sizeof vote);
     snprintf(text, sizeof text,
              answering < needed ? "a quorum: %zu of %zu nodes %s, %zu are needed%s"
                                 : "an election: %zu of %zu nodes %s, %zu votes are needed%s",
-             answering, all, answering == 1 ? "answers" : "answer", needed,
-             withheld_because(partition));
+             answering, all, answering == 1 ? "answers" : "answer", needed, vote);
     pack_text(out, "waitingFor");
     pack_text(out, text);
 }

@@ -107,7 +107,7 @@ struct configuration configuration_first(const struct msg_member *members, size_
 
 /* ---- looking ---- */
 
-static size_t place_of(const struct configuration *configuration, uint64_t node)
+size_t configuration_place(const struct configuration *configuration, uint64_t node)
 {
     size_t i = 0;
     while (i < configuration->member_count && configuration->members[i].node != node)
@@ -142,7 +142,7 @@ size_t configuration_find(const struct configuration *configuration, struct byte
 
 bool configuration_votes(const struct configuration *configuration, uint64_t node)
 {
-    const size_t place = place_of(configuration, node);
+    const size_t place = configuration_place(configuration, node);
     return place < configuration->member_count &&
            (configuration->members[place].votes & MEMBER_VOTES) != 0;
 }
@@ -231,7 +231,7 @@ static void forget_replaced(struct configuration *configuration)
 {
     for (size_t i = 0; i < configuration->member_count; i++) {
         struct msg_member *member = &configuration->members[i];
-        if (place_of(configuration, member->replaces) == configuration->member_count)
+        if (configuration_place(configuration, member->replaces) == configuration->member_count)
             member->replaces = 0;
     }
 }
@@ -294,7 +294,8 @@ bool configuration_promote(struct configuration *configuration, const struct mem
     const member_set before = voters_of(configuration), ready = ready_of(configuration, seen);
     member_set voters = before;
     for (size_t i = 0; i < configuration->member_count; i++) {
-        const size_t replaced = place_of(configuration, configuration->members[i].replaces);
+        const size_t replaced =
+            configuration_place(configuration, configuration->members[i].replaces);
         if ((ready & bit_of(i)) == 0 || replaced == configuration->member_count ||
             seen[replaced].silent_ms < HEARD_MS) /* it is back, and keeps its place */
             continue;
@@ -312,7 +313,7 @@ bool configuration_promote(struct configuration *configuration, const struct mem
 bool configuration_move(struct configuration *configuration, uint64_t node,
                         struct bytes peer_address, struct bytes client_address)
 {
-    const size_t place = place_of(configuration, node);
+    const size_t place = configuration_place(configuration, node);
     struct msg_member *member = &configuration->members[place];
     if (place == configuration->member_count || peer_address.size == 0 ||
         (bytes_equal(member->peer_address, peer_address) &&

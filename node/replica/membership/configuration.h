@@ -55,6 +55,7 @@ struct configuration configuration_first(const struct msg_member *members, size_
 
 /* The place of the member with this name or id; member_count: there is none. */
 size_t configuration_find(const struct configuration *configuration, struct bytes name);
+size_t configuration_place(const struct configuration *configuration, uint64_t node);
 bool configuration_votes(const struct configuration *configuration, uint64_t node);
 /* Its voters change just now. */
 bool configuration_is_joint(const struct configuration *configuration);

@@ -2,11 +2,12 @@
 goes on from it, whenever that was killed."""
 import hashlib
 import os
+import pathlib
 import shutil
 
 import pytest
 
-from cluster import SUPPORT, wait_until
+from cluster import SUPPORT, free_ports, wait_until
 
 
 def _work(test, count=8, prefix='kept'):
@@ -202,6 +203,43 @@ def case_votes_lost(test):
     newest.start()
     wait_until('it to lead itself', lambda: newest.status()['role'] == 'leader')
     test.check('what was acknowledged is there', _runs(test, newest) >= set(ids))
+
+
+def case_all_moved_and_the_most_recent_log_has_a_corrupt_store(test):
+    cluster = test.cluster(3).form()
+    ids = _work(test)
+    cluster.wait_level()
+    ahead, others = cluster.leader(), cluster.followers()
+    old = ahead.status()
+    ahead.flush()
+
+    # Its log gets an entry that the others never see.
+    for node in others:
+        node.pause()
+    test.pawl_expiring('wf', 'start', 'hold', '--id', 'unanswered', at=ahead, namespace='shop')
+    assert ahead.status()['lastIndex'] > old['lastIndex']
+    _kill_all(cluster)
+
+    store = pathlib.Path(ahead.path('store', 'data.mdb'))
+    store.write_bytes(store.read_bytes().replace(b'kept-3', b'kept-#'))
+    for node in cluster.nodes:
+        node.peer, node.client = (f'127.0.0.1:{port}' for port in free_ports(2))
+    for node in others:
+        node.join = ahead.peer
+    cluster.start()
+
+    def explains():
+        status = test.pawl('-o', 'json', 'cluster', 'status', nodes=cluster.addresses)
+        return f'as recent as that of {ahead.name}; if no such node can lead' in status.out
+    wait_until('the status to name the cause', explains)
+
+    for node in cluster.nodes:
+        node.stop()
+    _recovered(test, others[0], old['cluster'])
+    others[0].join = None
+    others[0].start()
+    wait_until('it to lead itself', lambda: others[0].status()['role'] == 'leader')
+    test.check('what was acknowledged is there', _runs(test, others[0]) == set(ids))
 
 
 def case_alone(test):
