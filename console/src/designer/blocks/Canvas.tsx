@@ -38,7 +38,7 @@ export const STATES = {
   unfinished: 'Not finished',
   unreached: 'Not reached',
   current: 'Waiting',
-  failed: 'Failed',
+  failed: 'Incident', // The step itself may have succeeded.
   undone: 'Undone',
   warning: 'Has a warning',
   error: 'Has an error',
