@@ -296,6 +296,30 @@ static void test_a_parents_cancel_asks_about_a_caught_doubt(void **state)
     forward_check();
 }
 
+/* The child has failed, so it cannot go forward, whatever the answer is. */
+static void test_a_parents_cancel_asks_about_the_doubt_of_a_failed_child(void **state)
+{
+    const char *child = child_doubt_leave(FAMILY, SAFE_HEAD("c", "1.0.0")
+                                                      DO(SAGA("reserve") GUARD(SHIP, "") RAISE));
+    ACCEPTED(CONTROL_CANCEL);
+    DISPATCHED("");
+    SAYS("'ship' may have taken effect");
+
+    const bool has_happened = steps_position(state) == 0;
+    const struct msg_control settle = {.act = CONTROL_SETTLE,
+                                       .effect = has_happened ? EFFECT_DONE : EFFECT_NONE};
+    assert_int_equal(driver_control(child, settle), PAWL_OK);
+    if (has_happened) {
+        DISPATCHED("");
+        SHOWS("[.status, .committed]", "[\"cancelled\",true]");
+        return;
+    }
+
+    DISPATCHED("-reserve");
+    step_complete("/reserve/");
+    refund_check();
+}
+
 static void test_a_completed_child_that_has_shipped_stays_completed(void **state)
 {
     (void)state;
@@ -562,6 +586,8 @@ int main(void)
         AT(test_a_caught_doubt_is_settled_before_a_cancel, 1),
         AT(test_a_parents_cancel_asks_about_a_caught_doubt, 0),
         AT(test_a_parents_cancel_asks_about_a_caught_doubt, 1),
+        AT(test_a_parents_cancel_asks_about_the_doubt_of_a_failed_child, 0),
+        AT(test_a_parents_cancel_asks_about_the_doubt_of_a_failed_child, 1),
         CASE(test_a_completed_child_that_has_shipped_stays_completed),
         AT_EACH_POSITION(test_an_error_of_another_branch_keeps_the_cancel_deferred),
         CASE(test_an_error_of_another_branch_loses_no_cancel),
