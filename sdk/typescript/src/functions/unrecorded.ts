@@ -54,16 +54,16 @@ const collected = new FinalizationRegistry<Set<number>>((ids) => {
 });
 const quietLines = new Set<string | undefined>();
 let watchers = 0;
-let isOwnPromise = false;
-let isResultNext = false;
+/** Which new promises are known not to be candidates. */
+let exempt: 'none' | 'next' | 'all' = 'none';
 
 function noteResource(id: number, type: string, triggerId: number): void {
   if (type !== 'PROMISE') return;
-  const isResult = isResultNext;
-  isResultNext = false;
+  const isExempt = exempt !== 'none';
+  if (exempt === 'next') exempt = 'none';
 
   const isChained = triggerId !== executionAsyncId();
-  if (watchers === 0 || isChained || isOwnPromise || isResult) return;
+  if (watchers === 0 || isChained || isExempt) return;
   storage().getStore()?.unrecorded?.notePromise(id);
 }
 
@@ -80,11 +80,11 @@ function switchHook(): void {
 
 /** Makes a promise that a recorded input will settle. */
 export function recorded<Made>(make: () => Made): Made {
-  isOwnPromise = true;
+  exempt = 'all';
   try {
     return make();
   } finally {
-    isOwnPromise = false;
+    exempt = 'none';
   }
 }
 
@@ -96,11 +96,11 @@ export function callBody<Arguments extends unknown[], Result>(
   body: (...given: Arguments) => Result,
   ...given: Arguments
 ): Result {
-  isResultNext = types.isAsyncFunction(body);
+  exempt = types.isAsyncFunction(body) ? 'next' : 'none';
   try {
     return body(...given);
   } finally {
-    isResultNext = false;
+    exempt = 'none';
   }
 }
 
