@@ -226,7 +226,8 @@ def documents_of(source):
     """The examples, the definitions of the tests, and each example of the language's page."""
     for pattern in ("tests/workflow/*/*.yaml", "tests/process/*/*.yaml", "examples/*/*.yaml"):
         for path in sorted(source.glob(pattern)):
-            if path.name in ("equipment.yaml", "pawl.yaml"):  # generated; a cluster's settings
+            # The designer generates the first, and the second holds a cluster's settings.
+            if path.name in ("equipment.yaml", "pawl.yaml"):
                 continue
             # Not scenarios, a Kafka mapping, an AsyncAPI document or the paths of webhooks.
             if not path.name.endswith((".test.yaml", "kafka.yaml", "warehouse.yaml", "hooks.yaml")):
