@@ -66,7 +66,8 @@ struct schema_loops {
     }                                                                                              \
     static const struct schema_loops name##_loops = {name##_encode, name##_decode, name##_compare};
 
-#ifdef __clang__
+/* Without optimisation, GCC warns of the annotation on a loop with two conditions. */
+#if defined __clang__ || !defined __OPTIMIZE__
 #define UNROLLED
 #else
 #define UNROLLED _Pragma("GCC unroll 96")
