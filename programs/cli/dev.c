@@ -23,6 +23,7 @@
 #include "programs/cli/dev_demo.h"
 #include "programs/cli/dev_parts.h"
 #include "programs/cli/lifecycle/load.h"
+#include "programs/cli/process/thread.h"
 #include "programs/cli/process/warden.h"
 #include "programs/cli/starter/dropped_functions.h"
 #include "programs/cli/starter/project_workers.h"
@@ -346,14 +347,13 @@ static void *signal_await(void *self)
 static enum pawl_error signals_take(struct dev *dev)
 {
     sigset_t ends;
-    pthread_t thread;
     sigemptyset(&ends);
     sigaddset(&ends, SIGINT);
     sigaddset(&ends, SIGTERM);
     sigaddset(&ends, SIGHUP);
     sigprocmask(SIG_BLOCK, &ends, NULL);
     signal(SIGPIPE, SIG_IGN); /* who reads what it says may go */
-    return pthread_create(&thread, NULL, signal_await, dev) == 0
+    return thread_start_detached(signal_await, dev) == 0
                ? PAWL_OK
                : diag_fail(&dev->diag, PAWL_E_NO_MEMORY, "cannot create a thread");
 }

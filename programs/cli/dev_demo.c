@@ -1,10 +1,10 @@
 #include "programs/cli/dev_demo.h"
 
-#include <pthread.h>
 #include <sodium.h>
 #include <stdio.h>
 
 #include "client/pawl.h"
+#include "programs/cli/process/thread.h"
 #include "programs/common/shell/session.h"
 #include "proto/value/value.h"
 
@@ -294,7 +294,6 @@ static void operations_seed(struct pawl *pawl)
 enum pawl_error dev_demo_start(const char *connection, struct pawl_diag *diag)
 {
     static struct pawl *pawl;
-    pthread_t traffic;
     TRY(demo_open(connection, "storefront", &pawl, diag));
     TRY(namespace_prepare(pawl, diag));
     for (size_t i = 0; i < sizeof services / sizeof services[0]; i++)
@@ -306,8 +305,7 @@ enum pawl_error dev_demo_start(const char *connection, struct pawl_diag *diag)
     expenses_start(pawl);
     requests_submit(pawl);
     operations_seed(pawl);
-    if (pthread_create(&traffic, NULL, traffic_run, pawl) != 0)
+    if (thread_start_detached(traffic_run, pawl) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");
-    (void)pthread_detach(traffic);
     return PAWL_OK;
 }

@@ -5,6 +5,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "programs/cli/process/thread.h"
 #include "programs/common/shell/session.h"
 #include "proto/text/json.h"
 #include "runtime/log_writer.h"
@@ -206,10 +207,9 @@ static void *clients_accept(void *unused)
 
 enum pawl_error endpoint_open(struct status *status, const char *address, struct pawl_diag *diag)
 {
-    pthread_t thread;
     served = status;
     TRY(tcp_listen(address, &listener, diag));
-    return pthread_create(&thread, NULL, clients_accept, NULL) == 0
+    return thread_start_detached(clients_accept, NULL) == 0
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");
 }

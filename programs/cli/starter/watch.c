@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "programs/cli/definition/files.h"
+#include "programs/cli/process/thread.h"
 #include "programs/cli/serve/config.h"
 #include "programs/cli/starter/orphans.h"
 #include "programs/cli/starter/terminal.h"
@@ -109,12 +110,10 @@ static void *watch_run(void *self)
 
 static enum pawl_error watch_start(struct watch *watch, struct pawl_diag *diag)
 {
-    pthread_t thread;
     scan(watch);
     watch->project.has_started = true;
-    if (pthread_create(&thread, NULL, watch_run, watch) != 0)
+    if (thread_start_detached(watch_run, watch) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");
-    (void)pthread_detach(thread);
     return PAWL_OK;
 }
 
