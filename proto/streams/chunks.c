@@ -34,6 +34,9 @@ void chunks_drop_oldest(struct chunks *chunks)
 {
     struct chunk *chunk = chunks->kept.first;
     assert(chunk != NULL && chunks->oldest < chunks->count);
+    assert(chunk->link.previous == NULL);
+    assert((chunk->link.next == NULL) == (chunk == chunks->kept.last));
+
     LIST_REMOVE(&chunks->kept, chunk, link);
     chunks->bytes -= chunk->size;
     chunks->oldest++;
