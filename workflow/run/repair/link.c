@@ -9,13 +9,13 @@ static const struct {
     enum link_verdict verdicts[LINK_COMMANDS]; /* cancel, continue, continue in a batch */
     bool is_given_up;
 } rules[LINK_STATES] = {
-    [LINK_NONE] = {{LINK_ACCEPTS, LINK_ACCEPTS, LINK_ACCEPTS}},
-    [LINK_BETWEEN_ATTEMPTS] = {{LINK_ACCEPTS, LINK_ACCEPTS, LINK_ACCEPTS}},
-    [LINK_AWAITED] = {{LINK_ACCEPTS, LINK_ACCEPTS, LINK_ACCEPTS}},
+    [LINK_NONE] = {{LINK_ACCEPTS, LINK_ACCEPTS, LINK_ACCEPTS}, .is_given_up = false},
+    [LINK_BETWEEN_ATTEMPTS] = {{LINK_ACCEPTS, LINK_ACCEPTS, LINK_ACCEPTS}, .is_given_up = false},
+    [LINK_AWAITED] = {{LINK_ACCEPTS, LINK_ACCEPTS, LINK_ACCEPTS}, .is_given_up = false},
     [LINK_COMPENSABLE] = {{LINK_ACCEPTS, LINK_WARNS, LINK_REJECTS}, .is_given_up = true},
 
     /* The report on its way says that there is nothing to compensate. */
-    [LINK_REPORTING] = {{LINK_ACCEPTS, LINK_REJECTS, LINK_REJECTS}},
+    [LINK_REPORTING] = {{LINK_ACCEPTS, LINK_REJECTS, LINK_REJECTS}, .is_given_up = false},
     /* A cancel of the family would leave the child's further work in place. */
     [LINK_RELEASED] = {{LINK_ACCEPTS, LINK_REJECTS, LINK_REJECTS}, .is_given_up = true},
     /* Nothing can cancel the family any more. */
