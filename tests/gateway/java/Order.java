@@ -32,8 +32,11 @@ public final class Order {
         var output = workflows.getRunResult("shop", result.getRun(), "wait=60", null).getOutput();
         System.out.println("output " + ((Map<?, ?>) output).get("status"));
 
-        System.out.println("status " + workflows.getWorkflow("shop", id).getStatus());
-        var events = workflows.getWorkflowHistory("shop", id, null, null).getEvents();
+        var lookup = WorkflowsApi.APIGetWorkflowRequest.newBuilder().namespace("shop");
+        var workflow = workflows.getWorkflow(lookup.workflowId(id).build());
+        System.out.println("status " + workflow.getStatus());
+        var history = WorkflowsApi.APIGetWorkflowHistoryRequest.newBuilder().namespace("shop");
+        var events = workflows.getWorkflowHistory(history.workflowId(id).build()).getEvents();
         System.out.println("last " + events.get(events.size() - 1).getEvent());
         var search = WorkflowsApi.APIListWorkflowsRequest.newBuilder();
         var page = workflows.listWorkflows(search.namespace("-").q("status = completed").build());
@@ -43,7 +46,7 @@ public final class Order {
         var receipt = new EventsApi(client).publishEvent("shop", null, null, event);
         System.out.println("published " + receipt.getId());
         try {
-            workflows.getWorkflow("shop", "missing");
+            workflows.getWorkflow(lookup.workflowId("missing").build());
         } catch (ApiException error) {
             System.out.println("missing " + error.getCode());
         }
