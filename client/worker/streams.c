@@ -195,6 +195,8 @@ static void update_fill(struct pawl *pawl, struct update *update)
     struct pawl_worker *worker = update->worker;
     struct msg_stream messages[PROGRESS_STEPS_MAX];
     struct buffer arrays = {0};
+    assert(update->count == 0);
+
     while (worker->streams.due.first != NULL && update->count < PROGRESS_STEPS_MAX &&
            arrays.size < CHUNKS_SENT_BYTES) {
         struct task_stream *stream = worker->streams.due.first;

@@ -226,7 +226,7 @@ enum pawl_error streams_take(struct partition *partition,
                              struct pawl_diag *diag)
 {
     const struct msg_stream *updates = message->streams.elements;
-    uint64_t ends[PROGRESS_STEPS_MAX];
+    uint64_t ends[PROGRESS_STEPS_MAX] = {0};
     assert(message->streams.count <= PROGRESS_STEPS_MAX);
     for (size_t i = 0; i < message->streams.count; i++)
         TRY(update_check(&updates[i], &ends[i], diag));

@@ -74,7 +74,8 @@ static struct counts play(struct load load, bool has_preference)
     struct dispatch *dispatch = dispatch_new();
     struct worker *workers = calloc(WORKER_COUNT, sizeof *workers);
     struct counts counts = {0};
-    assert_true(dispatch != NULL && workers != NULL);
+    assert_non_null(dispatch);
+    assert_non_null(workers);
     for (size_t i = 0; i < WORKER_COUNT; i++) {
         workers[i].distance_ms = i == 0 ? load.distance_ms : 1;
         workers[i].frames[1] = 1; /* its attach */

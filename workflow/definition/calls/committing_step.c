@@ -1,5 +1,7 @@
 #include "workflow/definition/calls/committing_step.h"
 
+#include <assert.h>
+
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/reads.h"
 
@@ -295,6 +297,7 @@ enum pawl_error narrow_commits_find(struct compile *compile)
 {
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *step = compile->tasks[i];
+        assert(step != NULL);
         if (!step->is_committing_step)
             continue;
 

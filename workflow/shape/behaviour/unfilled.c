@@ -374,6 +374,7 @@ static bool is_ever_filled(const struct need *need)
 
 static bool stays_empty(struct need *need)
 {
+    assert(need->record.owner != NULL);
     if (need->is_report && is_ever_filled(need))
         return false;
 
