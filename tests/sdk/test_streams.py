@@ -2,9 +2,9 @@
 import json
 import pathlib
 import time
-import urllib.request
 from datetime import datetime
 
+import httpx
 import pytest
 
 import ledger
@@ -101,8 +101,9 @@ def test_a_failed_step_streams_to_its_end(test, sdk):
     own = follower.events()[-1]['run']
     client.start('stream', 'w', {'value': [], 'until': test.path('release')})
     issued = client.call('followToken', workflowId='w', key=own, count=600_000)
-    with urllib.request.urlopen(sdk.environment['PAWL_URL'].split(',')[0] + issued['path']) as page:
-        assert own in page.read().decode(), 'the token shows another run with that workflow ID'
+    page = httpx.get(sdk.environment['PAWL_URL'].split(',')[0] + issued['path'], trust_env=False)
+    assert page.status_code == 200
+    assert own in page.text, 'the token shows another run with that workflow ID'
 
 
 @pytest.mark.shared
