@@ -20,7 +20,6 @@ from memory_cap import MemoryGroup, memory_group
 from served import LOOPBACK, Machine, Placement, ServedCluster, served_cluster
 
 WAIT_SECONDS_MAX = 1800
-DISCARDED_SECTORS_FIELD = 13
 STALL_WARNING = 'its disk is stalled'
 
 # One run in eight waits for a timer, and another for a signal.
@@ -72,26 +71,6 @@ def evict_from_cache(directory: Path) -> None:
         with path.open('rb') as file:
             os.fdatasync(file.fileno())
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-
-
-def await_discards(directory: Path) -> None:
-    """A file system that is mounted with `discard` trims deleted files in the background. That
-    delays every fsync, and the next measurement would count it as a pause of its own."""
-    device = directory.stat().st_dev
-    counters = Path(f'/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat')
-    if not counters.exists():
-        return
-
-    def discarded_bytes() -> int:
-        return 512 * int(counters.read_text().split()[DISCARDED_SECTORS_FIELD])
-
-    def is_quiet() -> bool:
-        before = discarded_bytes()
-        time.sleep(2)
-        return discarded_bytes() == before
-
-    os.sync()  # blocks are trimmed only once their release is durable
-    wait_for('the disk to trim the deleted files', is_quiet)
 
 
 @dataclass(frozen=True)
@@ -221,7 +200,6 @@ class Store:
             restore_s = timed(partial(restore, *words))
         finally:
             shutil.rmtree(directory)
-            await_discards(self.cluster.directory)
         return {
             'pause_ms': pause_ms,
             'seconds': seconds[0],
