@@ -563,6 +563,7 @@ test('the banner completes a result that lacks a field, without a second call', 
 
   await page.goto(`/n/results/workflow?run=${run.run}`);
   await expect(why(page)).toContainText('“order” has run, but reading its result failed');
+  await expect(page.locator('.block-state', { hasText: /Incident|Failed/ })).toHaveText('Incident');
   await button(why(page), 'Complete the result').click();
   await expect(page.getByRole('dialog')).toContainText('"PO-7"');
   await page.getByLabel('PO number').fill('PO-7');

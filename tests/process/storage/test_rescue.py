@@ -205,7 +205,8 @@ def case_votes_lost(test):
     test.check('what was acknowledged is there', _runs(test, newest) >= set(ids))
 
 
-def case_all_moved_and_the_most_recent_log_has_a_corrupt_store(test):
+@pytest.mark.parametrize('moving', ['all', 'the-others'])
+def case_moved_and_the_most_recent_log_has_a_corrupt_store(test, moving):
     cluster = test.cluster(3).form()
     ids = _work(test)
     cluster.wait_level()
@@ -222,7 +223,7 @@ def case_all_moved_and_the_most_recent_log_has_a_corrupt_store(test):
 
     store = pathlib.Path(ahead.path('store', 'data.mdb'))
     store.write_bytes(store.read_bytes().replace(b'kept-3', b'kept-#'))
-    for node in cluster.nodes:
+    for node in cluster.nodes if moving == 'all' else others:
         node.peer, node.client = (f'127.0.0.1:{port}' for port in free_ports(2))
     for node in others:
         node.join = ahead.peer
