@@ -17,6 +17,8 @@ bool fault_kind_is_scheduled(enum fault_kind kind)
     return kind < FAULT_WORKER_HANG;
 }
 
+enum { TINY_APPEND_BYTES = 64 };
+
 static uint64_t pick(struct random *random, const uint64_t *choices, size_t count)
 {
     return choices[random_below(random, count)];
@@ -194,7 +196,7 @@ struct plan plan_draw(const struct random *root, const struct mix *mix)
         .window_bytes_busy = pick(&random, windows, 3),
         .cut_step = pick(&random, steps, 3),
         .cut_keep = random_between(&random, 1, 20),
-        .append_bytes_max = random_chance(&random, 400000) ? 64 : 1 << 20,
+        .append_bytes_max = random_chance(&random, 400000) ? TINY_APPEND_BYTES : 1 << 20,
         .flush_interval_ms = (uint32_t)pick(&random, intervals, 4),
         .read_delay_us_max = (uint32_t)pick(&random, delays, 3),
     };
@@ -231,6 +233,9 @@ struct plan plan_draw(const struct random *root, const struct mix *mix)
         plan.segment_bytes = segments[2]; /* a turn of the wide function can exceed 80 kB */
     if (plan.has_families) /* children in nested loops can have thousands of steps */
         plan.heal_until_us *= 4;
+    /* A newcomer then needs a read and a write for each entry, and lanes.c delays some of them. */
+    if (plan.change != CHANGE_NONE && plan.append_bytes_max == TINY_APPEND_BYTES)
+        plan.heal_until_us *= 3;
     if (plan.change != CHANGE_NONE)
         plan.has_walls = false; /* the only node that a client reaches may leave */
     return plan;
