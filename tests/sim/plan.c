@@ -168,6 +168,18 @@ static void draw_workloads(const struct random *root, const struct mix *mix, str
     plan->has_mender |= (plan->workloads & mix_needing(NEEDS_MENDER)) != 0;
 }
 
+static uint64_t healing_limit_us(const struct plan *plan)
+{
+    uint64_t limit_us = SECONDS(360);
+    if (plan->has_families) /* children in nested loops can have thousands of steps */
+        limit_us *= 4;
+
+    /* A newcomer then needs a read and a write for each entry, and lanes.c delays some of them. */
+    if (plan->change != CHANGE_NONE && plan->append_bytes_max == TINY_APPEND_BYTES)
+        limit_us *= 3;
+    return limit_us;
+}
+
 struct plan plan_draw(const struct random *root, const struct mix *mix)
 {
     static const uint64_t segments[] = {64 << 10, 96 << 10, 256 << 10}; /* most entries fit */
@@ -189,7 +201,6 @@ struct plan plan_draw(const struct random *root, const struct mix *mix)
         .worker_count = (uint32_t)random_between(&random, 2, 4),
         .instance_count = (uint32_t)random_between(&random, 20, 50),
         .fault_until_us = SECONDS(60),
-        .heal_until_us = SECONDS(360),
         .segment_bytes = pick(&random, segments, 3),
         .clean_bytes_max = pick(&random, cleans, 4),
         .cache_bytes_max = pick(&random, caches, 3),
@@ -231,11 +242,7 @@ struct plan plan_draw(const struct random *root, const struct mix *mix)
     draw_workloads(root, mix, &plan);
     if (plan.has_functions && plan.segment_bytes < segments[2])
         plan.segment_bytes = segments[2]; /* a turn of the wide function can exceed 80 kB */
-    if (plan.has_families) /* children in nested loops can have thousands of steps */
-        plan.heal_until_us *= 4;
-    /* A newcomer then needs a read and a write for each entry, and lanes.c delays some of them. */
-    if (plan.change != CHANGE_NONE && plan.append_bytes_max == TINY_APPEND_BYTES)
-        plan.heal_until_us *= 3;
+    plan.heal_until_us = healing_limit_us(&plan);
     if (plan.change != CHANGE_NONE)
         plan.has_walls = false; /* the only node that a client reaches may leave */
     return plan;
