@@ -459,7 +459,7 @@ static void extension_write(struct author *author)
     const unsigned depth = author->depth;
     author->depth = 4;
     author->concurrent_count = author->has_batches; /* it may apply inside such a loop */
-    say(author, "use: { extensions: [ { e: { extend: %s, before: ", kinds[pick(author, 6)]);
+    say(author, AUTHOR_EXTENSION " [ { e: { extend: %s, before: ", kinds[pick(author, 6)]);
     list_write(author);
     if (chance(author, 50)) {
         say(author, ", when: ");

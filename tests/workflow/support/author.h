@@ -30,6 +30,9 @@ void author_write_rich(const char *name, const char *version, uint64_t *random, 
 void author_write_batches(const char *name, const char *version, uint64_t *random,
                           uint64_t *changes, struct buffer *out);
 
+/* Starts the line with a definition's extension, which can take it over the limit of tasks. */
+#define AUTHOR_EXTENSION "use: { extensions:"
+
 /* Some steps have this option together with `defaults: safe`, and a deployment may reject it. */
 extern const char *author_commit;
 

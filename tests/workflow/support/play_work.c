@@ -216,6 +216,12 @@ static void version_deploy(struct play *play, const char *name, const char *vers
                               .request = world_id(++play->request_last),
                               .deploy = {.source = buffer_bytes(&text)}};
     const struct decision *decision = play_decide(play, &command);
+    uint8_t *extension = memmem(text.data, text.size, AUTHOR_EXTENSION, strlen(AUTHOR_EXTENSION));
+    if (decision->rejection == PAWL_E_LIMIT && extension != NULL) {
+        *extension = '#'; /* its tasks count once for each task that it extends */
+        decision = play_decide(play, &command);
+    }
+
     if (decision->rejection != PAWL_OK) {
         const size_t size = strlen(author_commit);
         for (uint8_t *at; (at = memmem(text.data, text.size, author_commit, size)) != NULL;)
