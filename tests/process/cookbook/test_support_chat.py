@@ -169,7 +169,9 @@ def test_a_thousand_turns(test, python):
         if turn == 510:
             chat.restart_worker()
 
-    assert chat.gateway.get(f'{CHATS}/c').json['status'] == 'waiting'
+    # The last turn has started a new run, which may not have reached its wait yet.
+    wait_until('the chat to wait for a further question',
+               lambda: chat.gateway.get(f'{CHATS}/c').json['status'] == 'waiting')
 
 
 def test_the_text_in_a_browser_is_exact_although_everything_is_killed(test, python):
