@@ -71,7 +71,8 @@ export const test = base.extend<{ model: Model }>({
       await expect.poll(async () => stringifyJson(await workers())).toContain('model.small');
     };
     await use({ replies, requests, connect });
-    server.close().closeAllConnections();
+    server.close();
+    server.closeAllConnections();
     await disconnect?.();
     rmSync(folder, { recursive: true });
   },

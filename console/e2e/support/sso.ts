@@ -26,7 +26,10 @@ type Defer = (cleanUp: () => unknown) => void;
 async function listen(defer: Defer) {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
-  defer(() => server.close().closeAllConnections());
+  defer(() => {
+    server.close();
+    server.closeAllConnections();
+  });
   const url = `http://localhost:${(server.address() as AddressInfo).port}`;
   const serve = (redirectUrl: string) => {
     const provider = new Provider(url, {

@@ -43,7 +43,8 @@ async function endsAs(expected: string, id: string): Promise<boolean> {
 
 await test('the jobs keep the books, and call no operator', async (t) => {
   t.after(() => {
-    server.close().closeAllConnections();
+    server.close();
+    server.closeAllConnections();
     return pool.end();
   });
   const team = randomUUID();

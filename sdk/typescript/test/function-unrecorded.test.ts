@@ -44,7 +44,8 @@ port2.on('message', () => answers.shift()?.());
 
 afterAll(() => {
   port1.close();
-  server.close().closeAllConnections();
+  server.close();
+  server.closeAllConnections();
 });
 
 function send(answer: () => void): void {
