@@ -42,7 +42,12 @@ RULES: tuple[tuple[tuple[str, ...], frozenset[str]], ...] = (
     (('mkdocs.yml', 'packaging/manual/*'), SHIPPING | FRESH_SYSTEMS | {'manual'}),
     (tuple(f'tests/{folder}/*' for folder in _C_TESTS),
      NATIVE | FRESH_SYSTEMS | {'tsan', 'budget'}),
+    (('tests/runner/reach.py',), _collecting('tests/runner/') | FRESH_SYSTEMS),
     (('tests/runner/*', '*CMakeLists.txt'), ALL),
+    # No package has the SDKs' own tests. One case repeats some of them at real sizes.
+    (('sdk/python/tests/*', 'sdk/typescript/test/*'), FRESH_SYSTEMS | {'slow-sdk-cases'}),
+    # The packages only copy this example, as they copy the pages.
+    (('examples/jobs/src/*',), _collecting('tests/sdk/transactions/') | FRESH_SYSTEMS | {'manual'}),
     (('tests/*.c', 'tests/*.h', 'programs/*', 'examples/*'), ALL - ENGINE),
     (('console/e2e/*',), _BROWSERS | FRESH_SYSTEMS),
     (('console/*',), _running('build-console') | SHIPPING | FRESH_SYSTEMS),

@@ -28,6 +28,10 @@ def test_the_core_the_build_and_unknown_files_outdate_every_part(path):
 @pytest.mark.parametrize('path, affected, unaffected', [
     ('docs/operating/upgrading.md', {'manual'}, ALL - {'manual'}),
     ('sdk/java/pom.xml', {'orm', 'chaos-seeds', 'compat-0.5'}, {'explore', 'analyzer-1'}),
+    ('sdk/typescript/test/jobs.test.ts', {'slow-sdk-cases', 'debian-12'}, {'containers', 'orm'}),
+    ('examples/jobs/src/jobs.ts', {'orm', 'manual'}, {'kubernetes', 'compat-0.5'}),
+    ('examples/starter/java/pom.xml', {'packages', 'containers'}, ENGINE),
+    ('tests/runner/reach.py', {'slow-cases', 'debian-12'}, {'containers', 'explore'}),
     ('console/src/main.tsx', {'more-browser', 'containers'}, {'orm', 'mutants', 'kafka'}),
     ('programs/kafka/main.c', {'kafka', 'analyzer-2', 'asan-ctest'}, ENGINE),
     ('tests/sim/sim.c', ENGINE, {'containers', 'slow-cases'}),
