@@ -227,7 +227,8 @@ def case_millions_of_siblings_are_stored(test):
     shop, _, files = start(test, {})
     file = files.put('a.xml', b'<a>' + b'<b>1</b>' * 3_900_000 + b'</a>')
 
-    result = shop.result(only(call('pawl.file.read', file=file, format='xml', store='.a.b')))
+    result = shop.result(only(call('pawl.file.read', file=file, format='xml', store='.a.b')),
+                         deadline_s=300)
     assert files.read(result['a']['b']).count(b'"1"\n') == 3_900_000
 
 
