@@ -119,7 +119,7 @@ def test_the_guide(test):
 
     def run(environment, *words):
         program = test.spawn(words[0], words, environment | added)
-        assert program.wait() == 0, program.log()
+        assert program.wait(300) == 0, program.log()
         return program.log()
 
     run(test.environment, 'javac', '-proc:none', test.write('Orders.java', source()))
