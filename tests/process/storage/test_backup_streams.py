@@ -12,6 +12,20 @@ DEFINITION = """
 document: { dsl: '1.0.3', namespace: default, name: one, version: '1.0.0' }
 do: [ { only: { call: work } } ]
 """
+# A preloaded library, which prints the range that a program hands to the disk, and the file's size.
+WATCHED_WRITES = r"""
+#include <stdio.h>
+#include <sys/stat.h>
+
+int sync_file_range(int fd, off_t start, off_t size, unsigned flags)
+{
+    struct stat file;
+    fstat(fd, &file);
+    fprintf(stderr, "written up to %ld of %ld\n", (long)(start + size), (long)file.st_size);
+    return 0;
+}
+"""
+MIB = 1 << 20
 
 
 def shell(test: Test, script: str, code: int = 0) -> Outcome:
@@ -97,6 +111,22 @@ def case_both_ends_of_a_broken_stream_fail(test: Test) -> None:
         for command in ('inspect', 'verify', 'restore --data never'):
             assert cause in shell(test, f'{source} | pawl backup {command} -', 1).err
     assert not os.path.exists(test.path('never', 'identity.json'))
+
+
+def case_a_backup_goes_to_the_disk_while_it_grows(test: Test) -> None:
+    """A single flush at the end would delay the log of a node on the same disk."""
+    cluster_with_runs(test, 30)
+    test.write('watch.c', WATCHED_WRITES)
+    shell(test, 'cc -shared -fPIC -o watch.so watch.c')
+
+    watched = 'ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 LD_PRELOAD=./watch.so'
+    printed = shell(test, f'{watched} pawl backup create backup').err
+    writes = [(int(end), int(size)) for end, size in re.findall(r'up to (\d+) of (\d+)', printed)]
+    backup_bytes = os.path.getsize(test.path('backup'))
+
+    assert writes, 'the backup never asked the disk to write'
+    assert writes[0][1] < backup_bytes
+    assert writes[-1][0] == backup_bytes - backup_bytes % MIB
 
 
 def case_the_script_of_the_manual_reports_only_a_stored_backup(test: Test) -> None:
