@@ -48,6 +48,9 @@ RULES: tuple[tuple[tuple[str, ...], frozenset[str]], ...] = (
     (('sdk/python/tests/*', 'sdk/typescript/test/*'), FRESH_SYSTEMS | {'slow-sdk-cases'}),
     # The packages only copy this example, as they copy the pages.
     (('examples/jobs/src/*',), _collecting('tests/sdk/transactions/') | FRESH_SYSTEMS | {'manual'}),
+    # Only the benchmarks' own cases and those of issued credentials use these modules.
+    (('tests/bench/driver/*',), _collecting('tests/process/tools/') |
+     _collecting('tests/process/security/') | FRESH_SYSTEMS),
     (('tests/*.c', 'tests/*.h', 'programs/*', 'examples/*'), ALL - ENGINE),
     (('console/e2e/*',), _BROWSERS | FRESH_SYSTEMS),
     (('console/*',), _running('build-console') | SHIPPING | FRESH_SYSTEMS),

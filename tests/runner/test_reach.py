@@ -1,5 +1,6 @@
 """Which parts of the release tests a change outdates."""
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -32,6 +33,7 @@ def test_the_core_the_build_and_unknown_files_outdate_every_part(path):
     ('examples/jobs/src/jobs.ts', {'orm', 'manual'}, {'kubernetes', 'compat-0.5'}),
     ('examples/starter/java/pom.xml', {'packages', 'containers'}, ENGINE),
     ('tests/runner/reach.py', {'slow-cases', 'debian-12'}, {'containers', 'explore'}),
+    ('tests/bench/driver/harness.py', {'slow-cases', 'budget', 'long-cases'}, {'kafka', 'orm'}),
     ('console/src/main.tsx', {'more-browser', 'containers'}, {'orm', 'mutants', 'kafka'}),
     ('programs/kafka/main.c', {'kafka', 'analyzer-2', 'asan-ctest'}, ENGINE),
     ('tests/sim/sim.c', ENGINE, {'containers', 'slow-cases'}),
@@ -50,6 +52,16 @@ def test_every_source_of_the_engine_s_tests_outdates_their_parts(request):
 
     assert len(sources) > 500
     assert [source for source in sources if not outdated(source) >= ENGINE] == []
+
+
+def test_every_user_of_the_benchmarks_modules_is_outdated_by_them():
+    modules = '|'.join(path.stem for path in (ROOT / 'tests/bench/driver').glob('*.py'))
+    importing = re.compile(rf'^ *(import|from) ({modules})\b', re.MULTILINE)
+    users = [str(path.relative_to(ROOT)) for path in (ROOT / 'tests').rglob('*.py')
+             if path.parent.name != 'driver' and importing.search(path.read_text())]
+
+    assert 'tests/process/tools/test_bench.py' in users
+    assert [user for user in users if outdated(user) - outdated('tests/bench/driver/a.py')] == []
 
 
 def test_pytest_notes_the_pages_that_a_case_opens(tmp_path):
