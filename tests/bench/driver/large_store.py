@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from calm_disk import await_calm_disk
 from figures import Figures
 from harness import NAMESPACE, PAWL, PROGRAMS, BenchError, free_ports
 from memory_cap import MemoryGroup, memory_group
@@ -200,6 +201,8 @@ class Store:
             restore_s = timed(partial(restore, *words))
         finally:
             shutil.rmtree(directory)
+        await_calm_disk(self.cluster.directory, store_gb)
+
         return {
             'pause_ms': pause_ms,
             'seconds': seconds[0],
@@ -211,21 +214,26 @@ class Store:
         self.cluster.run(PAWL, 'cluster', 'transfer')
         self.await_tolerance()
 
-    def reboot(self, machine: Machine) -> None:
-        machine.stop()
-        evict_from_cache(machine.data)
+    def rejoin(self, machine: Machine) -> None:
         machine.start()
         self.await_tolerance()
 
-    def restart_all(self) -> None:
-        leader = self.status().get('leader')
-        for machine in sorted(self.cluster.machines, key=lambda each: each.data.name == leader):
-            self.reboot(machine)
+    def reboot_pause_ms(self, machine: Machine) -> float:
+        """Leaves out the eviction, which on a real cluster would not touch the other machines."""
+        store_gb = self.used_mb() / 1000
+        stop_ms = self.longest_pause_ms(machine.stop)
+
+        evict_from_cache(machine.data)
+        await_calm_disk(self.cluster.directory, store_gb)
+        return max(stop_ms, self.longest_pause_ms(partial(self.rejoin, machine)))
 
     def measure_restart(self) -> Figures:
         self.await_tolerance()
         transfer_ms = self.longest_pause_ms(self.transfer)
-        pause_ms = self.longest_pause_ms(self.restart_all)
+
+        leader = self.status().get('leader')
+        machines = sorted(self.cluster.machines, key=lambda each: each.data.name == leader)
+        pause_ms = max(map(self.reboot_pause_ms, machines))
         self.await_statistics()
         return {'pause_ms': pause_ms, 'transfer_pause_ms': transfer_ms}
 

@@ -5,12 +5,14 @@ import os
 import subprocess
 import tempfile
 import xml.etree.ElementTree as ET
+from types import SimpleNamespace
 
 import bench_budget
 import bench_compare
 import bench_large
 import bench_production
 import bench_steps
+import calm_disk
 import lost_machine
 import memory_cap
 import pytest
@@ -192,6 +194,22 @@ def test_large_reports_a_failed_store_and_an_omitted_part():
                          'Leadership transfer: longest pause, ms 20 failed',
                          'Rolling restart: longest pause, ms 30 failed as for a transfer',
                          'No cap.']
+
+
+@pytest.mark.parametrize('slow_seconds, freed_gb, waited_seconds', [
+    (0, 6, 5), (20, 6, 25), (1000, 6, 60), (0, 0.1, 1)])
+def test_large_waits_until_syncs_are_fast_but_not_forever(
+        monkeypatch, tmp_path, slow_seconds, freed_gb, waited_seconds):
+    clock = SimpleNamespace(now=0)
+
+    def sleep(seconds):
+        clock.now += seconds
+
+    virtual_time = SimpleNamespace(monotonic=lambda: clock.now, sleep=sleep)
+    monkeypatch.setattr(calm_disk, 'time', virtual_time)
+    monkeypatch.setattr(os, 'fdatasync', lambda _: sleep(0.1 if clock.now < slow_seconds else 0))
+    calm_disk.await_calm_disk(tmp_path, freed_gb)
+    assert clock.now == pytest.approx(waited_seconds, abs=0.2)
 
 
 @pytest.mark.slow
