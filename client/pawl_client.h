@@ -43,7 +43,7 @@ extern "C" {
 
 /* The version of this header. */
 #define PAWL_VERSION_MAJOR 0
-#define PAWL_VERSION_MINOR 8
+#define PAWL_VERSION_MINOR 9
 #define PAWL_VERSION_PATCH 0
 
 /* Returns the version of the library that is loaded, such as "1.2.3". The string is static. */

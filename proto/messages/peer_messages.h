@@ -146,7 +146,7 @@ enum {
     LEVEL_FAMILY_REPAIRS = 16,     /* repairs heed grandchildren, and the work of other branches */
     LEVEL_WORKFLOW_COMMITS = 16,   /* `commit: workflow` */
     LEVEL_FAILING_SEARCH = 16,     /* a batch can select by `@failing` */
-    RELEASE_LEVEL = 16,
+    RELEASE_LEVEL = 17,
 };
 
 struct msg_peer_hello {

@@ -10,4 +10,4 @@
 package pawl
 
 // Version is the release of this SDK.
-const Version = "0.8.0"
+const Version = "0.9.0"

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>example.pawl</groupId>
   <artifactId>pawl-parent</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <description>The Java SDK of the pawl workflow engine</description>
 

@@ -12,7 +12,7 @@
   <version>1</version>
 
   <properties>
-    <pawl.version>0.8.0</pawl.version>
+    <pawl.version>0.9.0</pawl.version>
   </properties>
 
   <dependencies>

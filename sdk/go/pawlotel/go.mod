@@ -6,7 +6,7 @@ require (
 	go.opentelemetry.io/otel v1.17.0
 	go.opentelemetry.io/otel/sdk v1.17.0
 	go.opentelemetry.io/otel/trace v1.17.0
-	pawl.example/pawl v0.8.0
+	pawl.example/pawl v0.9.0
 )
 
 require (

@@ -4,7 +4,7 @@
   <parent>
     <groupId>example.pawl</groupId>
     <artifactId>pawl-parent</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
   </parent>
   <artifactId>pawl-spring-boot-starter</artifactId>
   <description>Auto-configuration for Spring Boot 3.5 and 4</description>

@@ -44,7 +44,7 @@ from pawl._step import Step
 from pawl._typed import Definition, StepType
 from pawl._worker import Worker
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"
 __all__ = [
     "AsyncClient",
     "AsyncEventFeed",

@@ -4,7 +4,7 @@
   <parent>
     <groupId>example.pawl</groupId>
     <artifactId>pawl-parent</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <relativePath>../../../../sdk/java</relativePath>
   </parent>
   <artifactId>driver</artifactId>
