@@ -1,7 +1,10 @@
 # What every room shares: the language level, the warnings, the hardening, and the one way to
 # declare a room, a program and a test.
 
-set(CMAKE_C_STANDARD 17)
+include(${CMAKE_CURRENT_LIST_DIR}/compiler.cmake)
+add_compile_options(${PAWL_CLEAR_UNIONS})
+
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -94,6 +97,13 @@ if(PAWL_SANITIZE)
 endif()
 if(PAWL_SANITIZE MATCHES address AND CMAKE_C_COMPILER_ID STREQUAL GNU)
   set(PAWL_GCC_ASAN ON)
+endif()
+# The loader does not know the sanitizers' libraries of a compiler that is not the system's.
+if(PAWL_SANITIZE AND CMAKE_C_COMPILER_ID STREQUAL GNU)
+  execute_process(COMMAND ${CMAKE_C_COMPILER} -print-file-name=libubsan.so
+    OUTPUT_VARIABLE runtime OUTPUT_STRIP_TRAILING_WHITESPACE)
+  file(REAL_PATH ${runtime} runtime)
+  cmake_path(GET runtime PARENT_PATH CMAKE_BUILD_RPATH)
 endif()
 if(PAWL_MUTANTS)
   add_compile_definitions(PAWL_MUTANTS=1)

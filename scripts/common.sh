@@ -3,10 +3,12 @@
 
 jobs=$(nproc)
 export jobs
-# The tests import Debian's Python packages, which another python3 on the path would not find.
-# Debian's Go is the one that its staticcheck understands.
-export PATH=/usr/bin:$PATH
+# scripts/install-toolchains links the programs that the user's PATH lacks into `toolchains`.
+# build/tools/python has the packages that the tests import.
+toolchains=${XDG_CACHE_HOME:-$HOME/.cache}/pawl/toolchains
+export PATH=$PWD/build/tools/python/bin:$toolchains/bin:$PATH
 unset GOROOT
+[[ ! -e $toolchains/bin/javac ]] || unset JAVA_HOME # Maven would prefer that older JDK
 # Container images often set this. Every start of a tool or a test would compile its modules again.
 unset PYTHONDONTWRITEBYTECODE
 
@@ -69,13 +71,18 @@ npm_install() {
         npm ci --prefer-offline --no-audit --no-fund --loglevel=error "$@" >&2
 }
 
+# python_identity: print what a virtual environment depends on.
+python_identity() {
+    python3 -c 'import sys; print(sys.base_prefix, sys.version)'
+}
+
 # shared_pip ARGUMENT...: one pip serves every environment.
 shared_pip() {
     local home
-    home=$(cache_entry pip)
+    home=$(cache_entry "pip $(python_identity)")
     (
         flock 9
-        [[ -x $home/bin/pip ]] || /usr/bin/python3 -m venv --clear "$home"
+        [[ -x $home/bin/pip ]] || python3 -m venv --clear "$home"
     ) 9>"$home.lock"
     "$home/bin/pip" --quiet --disable-pip-version-check "$@"
 }
@@ -84,34 +91,42 @@ shared_pip() {
 # package-lock.json in build/tools/NAME. That is a link into the cache, because a virtual
 # environment cannot be moved.
 environment() (
-    local link=build/tools/$1 lists=() list to
+    local link=build/tools/$1 lists=() list contents to
     for list in "$2"/{requirements.txt,package-lock.json}; do
         [[ ! -f $list ]] || lists+=("$list")
     done
-    ! cat "${lists[@]}" | cmp -s - "$link/installed" || return 0
+    contents=$(python_identity && cat "${lists[@]}")
+    ! cmp -s - "$link/installed" <<<"$contents" || return 0
 
-    to=$(cache_entry "$(cat "${lists[@]}")")
+    to=$(cache_entry "$contents")
     exec 9>"$to.lock"
     flock 9
-    if ! cat "${lists[@]}" | cmp -s - "$to/installed"; then
+    if ! cmp -s - "$to/installed" <<<"$contents"; then
         echo "installing: ${lists[*]}"
         rm -rf "$to"
         mkdir "$to"
         if [[ -f $2/requirements.txt ]]; then
-            /usr/bin/python3 -m venv --without-pip "$to"
+            python3 -m venv --without-pip "$to"
             shared_pip --python "$to" install --no-compile --requirement "$2/requirements.txt"
         fi
         if [[ -f $2/package-lock.json ]]; then
             cp "$2"/{.npmrc,package.json,package-lock.json} "$to"
             (cd "$to" && npm ci --prefer-offline --loglevel=error)
         fi
-        cat "${lists[@]}" >"$to/installed"
+        echo "$contents" >"$to/installed"
     fi
 
     mkdir -p build/tools
     rm -rf "$link"
     ln -s "$to" "$link"
 )
+
+# provide_python: provide the python3 of the tests, the benchmarks and the examples.
+provide_python() {
+    scripts/install-toolchains python
+    environment python tests
+    hash -r
+}
 
 # open_log NAME: set `log` to an empty directory for this run's output.
 open_log() {

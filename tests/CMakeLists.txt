@@ -1,5 +1,8 @@
 find_package(cmocka REQUIRED)
 
+# scripts/install creates this environment, possibly after the demo has configured the build.
+set(PAWL_PYTHON ${PROJECT_SOURCE_DIR}/build/tools/python/bin/python3)
+
 # The simulated disk and its random numbers, which many unit tests use.
 pawl_support(disk SOURCES sim/world/disk.c sim/world/random.c ROOMS proto)
 

@@ -37,7 +37,7 @@ struct rows_sum {
 
 /* The key of the rows' hashes: the same on all nodes of a cluster, for ever. */
 struct rows_sum_key {
-    uint8_t byte[32];
+    [[gnu::nonstring]] uint8_t byte[32];
 };
 
 /* A store's file, which does not get shorter by itself. */

@@ -3,11 +3,8 @@ pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp>=2.5)
 
 # Sets `out` to a C expression for the text of a file in examples/.
 function(example_embed out name)
-  set(path ${PROJECT_SOURCE_DIR}/examples/${name})
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
-  file(READ ${path} bytes HEX)
-  string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
-  set(${out} "(const char *)(const unsigned char[]){${bytes}0}" PARENT_SCOPE)
+  set(directive "#embed \"${PROJECT_SOURCE_DIR}/examples/${name}\" suffix(,)")
+  set(${out} "(const char *)(const unsigned char[]){\n${directive}\n0}" PARENT_SCOPE)
 endfunction()
 
 file(GLOB_RECURSE starters CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/examples

@@ -3,12 +3,17 @@ pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 
 # embed(NAME FILE...): compiles the files into the program, as the list of fragments NAME.
 function(embed name)
-  set(output ${CMAKE_CURRENT_BINARY_DIR}/${name}.c)
-  add_custom_command(OUTPUT ${output}
-    COMMAND ${CMAKE_COMMAND} -DNAME=${name} "-DFILES=${ARGN}" -DOUTPUT=${output}
-            -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
-    DEPENDS embed.cmake ${ARGN} VERBATIM)
-  set(embedded ${embedded} ${output} PARENT_SCOPE)
+  set(arrays "")
+  set(rows "")
+  foreach(path IN LISTS ARGN)
+    cmake_path(GET path FILENAME file)
+    string(MAKE_C_IDENTIFIER ${file} identifier)
+    string(APPEND arrays "static const uint8_t ${identifier}[] = {\n#embed \"${path}\"\n};\n")
+    string(APPEND rows "{\"${file}\", {${identifier}, sizeof ${identifier}}},\n")
+  endforeach()
+  file(CONFIGURE OUTPUT ${name}.c CONTENT "#include \"programs/gateway/openapi/document.h\"
+@arrays@const struct fragment @name@[] = {\n@rows@{0}};\n" @ONLY)
+  set(embedded ${embedded} ${CMAKE_CURRENT_BINARY_DIR}/${name}.c PARENT_SCOPE)
 endfunction()
 
 file(GLOB fragments CONFIGURE_DEPENDS api/*.yaml)

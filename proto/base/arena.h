@@ -53,7 +53,8 @@ static inline void arena_shrink(struct arena *arena, size_t size, size_t used)
 static inline void *arena_alloc(struct arena *arena, size_t size)
 {
     void *at = arena_room(arena, size);
-    return at != NULL ? memset(at, 0, size) : NULL;
+    /* No such size gets memory, but the compiler cannot know that, and would warn. */
+    return at != NULL && size <= PTRDIFF_MAX ? memset(at, 0, size) : NULL;
 }
 
 /* A copy of data in the arena; data NULL when there is no memory (and size was not 0). */

@@ -1,5 +1,7 @@
 #include "proto/messages/fence_text.h"
 
+#include <stdckdint.h>
+
 enum { FENCE_NUMBERS = 4 };
 
 static char *decimal_put(char *at, uint64_t number)
@@ -35,8 +37,8 @@ bool fence_parse(struct bytes text, struct msg_fence *fence_out)
             return false;
         const size_t begin = at;
         for (; at < text.size && text.data[at] >= '0' && text.data[at] <= '9'; at++)
-            if (__builtin_mul_overflow(numbers[i], 10, &numbers[i]) ||
-                __builtin_add_overflow(numbers[i], text.data[at] - '0', &numbers[i]))
+            if (ckd_mul(&numbers[i], numbers[i], 10) ||
+                ckd_add(&numbers[i], numbers[i], text.data[at] - '0'))
                 return false;
         if (at == begin)
             return false;

@@ -2,6 +2,7 @@
 #include "proto/streams/follow_cursor.h"
 
 #include <assert.h>
+#include <stdckdint.h>
 
 enum { BASE = 36, DIGITS_MAX = 13 };
 enum { FLAG_RESULT = 1, FLAG_CROWDED = 2 };
@@ -19,8 +20,8 @@ static size_t numbers_parse(struct bytes text, uint64_t numbers_out[NUMBERS_MAX]
         uint64_t number = 0;
         for (; at < text.size && text.data[at] != '.'; at++) {
             const char *digit = memchr(digits, text.data[at], BASE);
-            if (digit == NULL || __builtin_mul_overflow(number, BASE, &number) ||
-                __builtin_add_overflow(number, digit - digits, &number))
+            if (digit == NULL || ckd_mul(&number, number, (int)BASE) ||
+                ckd_add(&number, number, digit - digits))
                 return 0;
         }
         if (at == begin || count == NUMBERS_MAX)

@@ -1,5 +1,7 @@
 #include "proto/text/yaml_scalar.h"
 
+#include <stdckdint.h>
+
 #include "proto/value/number.h"
 
 static bool is_one_of(struct bytes text, const char *const *words)
@@ -103,9 +105,9 @@ static const char *based_pack(struct bytes digits, unsigned base, struct buffer 
 {
     uint64_t integer = 0;
     for (size_t i = 0; i < digits.size; i++) {
-        if (integer > UINT64_MAX / base)
+        if (ckd_mul(&integer, integer, base) ||
+            ckd_add(&integer, integer, digit_of(digits.data[i])))
             return "the number is too large";
-        integer = integer * base + digit_of(digits.data[i]);
     }
     pack_unsigned(value_out, integer);
     return NULL;

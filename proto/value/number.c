@@ -8,6 +8,7 @@
 
 #include <float.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -127,9 +128,8 @@ static bool decimal_integer(const struct decimal *decimal, uint64_t *integer_out
         return false;
     for (size_t i = 0; i < decimal->count; i++) {
         const uint64_t digit = (uint64_t)(decimal->digits[i] - '0');
-        if (integer > (UINT64_MAX - digit) / 10)
+        if (ckd_mul(&integer, integer, 10) || ckd_add(&integer, integer, digit))
             return false;
-        integer = integer * 10 + digit;
     }
     *integer_out = integer;
     return true;

@@ -1,20 +1,19 @@
-find_package(Python3 COMPONENTS Interpreter)
 
 # Sanitizers add symbols of their own, so these look at plain builds.
-if(Python3_FOUND AND NOT PAWL_SANITIZE AND CMAKE_GENERATOR STREQUAL "Ninja")
+if(NOT PAWL_SANITIZE AND CMAKE_GENERATOR STREQUAL "Ninja")
   foreach(check links includes rings owners symbols)
     add_test(NAME architecture_${check}
-             COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/arrows.py ${check}
+             COMMAND ${PAWL_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/arrows.py ${check}
                      ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR})
   endforeach()
   add_test(NAME architecture_folders
-           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/folders.py
+           COMMAND ${PAWL_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/folders.py
                    ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR})
   add_test(NAME architecture_state_model
-           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/state_model.py
+           COMMAND ${PAWL_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/state_model.py
                    ${PROJECT_SOURCE_DIR})
   add_test(NAME architecture_declarations
-           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/declarations.py
+           COMMAND ${PAWL_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/declarations.py
                    ${PROJECT_SOURCE_DIR})
   get_directory_property(checks TESTS)
   set_tests_properties(${checks} PROPERTIES LABELS plain)

@@ -54,12 +54,11 @@ if(LIBUV_FOUND)
 endif()
 
 # Sanitizers want to be linked into every program.
-find_package(Python3 COMPONENTS Interpreter)
-if(Python3_FOUND AND NOT PAWL_SANITIZE AND NOT PAWL_FUZZ)
+if(NOT PAWL_SANITIZE AND NOT PAWL_FUZZ)
   add_test(NAME client_installed_test
-    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/installed.py ${PROJECT_BINARY_DIR})
+    COMMAND ${PAWL_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/installed.py ${PROJECT_BINARY_DIR})
   add_test(NAME client_cmake_test
-    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/cmake_users.py
+    COMMAND ${PAWL_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/cmake_users.py
             ${PROJECT_BINARY_DIR})
   set_tests_properties(client_installed_test client_cmake_test PROPERTIES LABELS plain)
   pawl_heavy(client_cmake_test)

@@ -28,7 +28,7 @@ WITHOUT_ANALYZER = "--checks=-clang-analyzer-*"
 TYPED_TOOLS = r"tests/bench/driver/|tests/runner/(?!test_)|sdk/python/tests/code_types"
 
 Tool = collections.namedtuple("Tool", "command wrong_name wrong_text finding")
-CLANG_TIDY = ["clang-tidy-19", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"-p={BUILD}",
+CLANG_TIDY = ["clang-tidy-22", "--quiet", f"--config-file={ROOT}/.clang-tidy", f"-p={BUILD}",
               "--extra-arg-before=-xc", "--extra-arg=-w", f"--extra-arg=-I{ROOT}",
               f"--extra-arg=-I{ROOT}/client"]  # the examples include libpawl's headers as users do
 TOOLS = {

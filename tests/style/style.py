@@ -63,7 +63,7 @@ CONSOLE_KINDS = {
 
 # What client programs are given: their functions need no user here.
 PUBLIC_HEADERS = ("client/pawl_admin.h", "client/pawl_client.h")
-FORMATTER = "clang-format-19"
+FORMATTER = "clang-format-22"
 
 C_KINDS = (".c", ".h", ".def")
 HASH_KINDS = (".py", ".awk", ".cmake", ".sh")  # and scripts, which have no suffix

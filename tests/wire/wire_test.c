@@ -371,7 +371,7 @@ static void test_bad_heads_close_the_connection(void **state)
 {
     (void)state;
     static const struct {
-        uint8_t head[8];
+        [[gnu::nonstring]] uint8_t head[8];
         const char *reason;
     } cases[] = {
         {{0xff, 0xff, 0xff, 0xff, 1, 0, 0, 0}, "a frame exceeds the size limit"},

@@ -221,20 +221,19 @@ pawl_test(workflow_language_test SOURCES definition/language_test.c ROOMS workfl
 pawl_test(workflow_schema_test SOURCES definition/schema_test.c ROOMS workflow ARGS
   tests/vectors/json-schema)
 
-find_package(Python3 COMPONENTS Interpreter)
-if(Python3_FOUND AND NOT PAWL_FUZZ)
+if(NOT PAWL_FUZZ)
   add_test(NAME workflow_linter_test
-           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/definition/linter_test.py
+           COMMAND ${PAWL_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/definition/linter_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   add_test(NAME workflow_editor_schema_test
-           COMMAND Python3::Interpreter -B
+           COMMAND ${PAWL_PYTHON} -B
   ${CMAKE_CURRENT_SOURCE_DIR}/definition/editor_schema_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   add_test(NAME workflow_manual_fragments_test
-           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/fragments_test.py
+           COMMAND ${PAWL_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/fragments_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   add_test(NAME workflow_data_flow_examples_test
-           COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/examples_test.py
+           COMMAND ${PAWL_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/shape/examples_test.py
                    $<TARGET_FILE:pawl_command> ${PROJECT_SOURCE_DIR})
   set_tests_properties(workflow_linter_test workflow_editor_schema_test PROPERTIES TIMEOUT 1800)
   # Both lint the same 20,000 documents, so only one of them runs with sanitizers.

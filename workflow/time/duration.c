@@ -1,5 +1,7 @@
 #include "workflow/time/duration.h"
 
+#include <stdckdint.h>
+
 #include "proto/base/suggestion.h"
 #include "workflow/time/scan.h"
 
@@ -49,8 +51,7 @@ static void add(int64_t *total, const struct number *number, uint64_t unit_us)
     }
     const int64_t us =
         (int64_t)(number->whole * unit_us + number->millionths * unit_us / SECOND_US);
-    if (__builtin_add_overflow(*total, number->is_negative ? -us : us, total) ||
-        *total == INT64_MIN)
+    if (ckd_add(total, *total, number->is_negative ? -us : us) || *total == INT64_MIN)
         *total = INT64_MAX;
 }
 

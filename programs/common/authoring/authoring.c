@@ -17,8 +17,9 @@
 #include "workflow/trial/judge.h"
 
 /* The build embeds definition.schema.yaml. */
-extern const uint8_t definition_schema[];
-extern const size_t definition_schema_size;
+static const uint8_t definition_schema[] = {
+#embed "../../../workflow/definition/definition.schema.yaml"
+};
 
 /* Applies the test that a node applies when it loads its zones. Without tzdata on this machine,
  * the node decides. */
@@ -55,7 +56,7 @@ enum pawl_error authoring_lint(struct bytes source, struct bytes functions, stru
 enum pawl_error authoring_schema(struct buffer *value_out, struct pawl_diag *diag)
 {
     struct arena arena = {.limit = 0};
-    const enum pawl_error error = yaml_read(bytes_of(definition_schema, definition_schema_size),
+    const enum pawl_error error = yaml_read(bytes_of(definition_schema, sizeof definition_schema),
                                             &value_limits_default, &arena, value_out, NULL, diag);
     arena_done(&arena);
     return error;

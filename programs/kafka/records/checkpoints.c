@@ -1,5 +1,6 @@
 #include "programs/kafka/records/checkpoints.h"
 
+#include <stdckdint.h>
 #include <stdio.h>
 
 #define FORMAT "pawl1"
@@ -20,8 +21,8 @@ static bool number_take(struct bytes *text, int64_t *number_out)
 {
     size_t size = 0;
     for (*number_out = 0; size < text->size && text->data[size] - (unsigned)'0' < 10; size++)
-        if (__builtin_mul_overflow(*number_out, 10, number_out) ||
-            __builtin_add_overflow(*number_out, text->data[size] - '0', number_out))
+        if (ckd_mul(number_out, *number_out, 10) ||
+            ckd_add(number_out, *number_out, text->data[size] - '0'))
             return false;
     if (size > 0)
         *text = bytes_of(text->data + size, text->size - size);

@@ -9,6 +9,7 @@ import contextlib
 import json
 import re
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Iterator
 from functools import partial
@@ -44,7 +45,7 @@ HERE = ROOT / 'tests' / 'bench' / 'sdk'
 WORKERS: dict[str, list[object]] = {
     'java': ['java', '-Xmx256m', '-cp', HERE / 'java/target/bench.jar', 'bench.CodeWorker'],
     'typescript': ['node', HERE / 'code_worker.mjs'],
-    'python': ['/usr/bin/python3', HERE / 'code_worker.py'],
+    'python': [sys.executable, HERE / 'code_worker.py'],
     'go': [ROOT / 'build' / 'sdk' / 'go-bench', 'code'],
 }
 COMPILED = ('go', 'java')  # scripts/build-sdks builds their workers, with today's SDKs only

@@ -25,10 +25,7 @@ def is_installed() -> bool:
 
 def measure(concurrency: int, seconds: int, payload: int) -> Figures:
     sys.path.append(str(ROOT / 'tests' / 'process' / 'support'))
-    try:
-        databases = importlib.import_module('databases')
-    except ImportError as error:
-        raise BenchError(f'{error}; run scripts/bench with /usr/bin/python3') from None
+    databases = importlib.import_module('databases')
     seconds = max(seconds, SECONDS_MIN)
     with work_directory() as directory, contextlib.ExitStack() as stack:
         owner = types.SimpleNamespace(defer=stack.callback, path=directory.joinpath)

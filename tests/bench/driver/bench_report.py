@@ -4,7 +4,7 @@ import argparse
 import json
 from pathlib import Path
 
-from bench_sql import interpreter_select, postgresql
+from bench_sql import postgresql_require, postgresql
 from figures import Figures, median, median_ratios, report
 from harness import (
     NAMESPACE,
@@ -61,7 +61,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 
 def main(options: argparse.Namespace) -> None:
-    interpreter_select()
+    postgresql_require()
     build('pawld', 'pawl_command', 'pawl_sql_program')
     with cluster(1) as nodes, postgresql(nodes, options) as database, work_directory() as store:
         resources = nodes.directory / 'resources.yaml'

@@ -5,6 +5,7 @@ import contextlib
 import dataclasses
 import json
 import statistics
+import sys
 import timeit
 from collections.abc import Callable, Iterator
 from functools import partial
@@ -33,7 +34,7 @@ PROGRAMS: dict[str, list[object]] = {
     'typescript': ['node', HERE / 'load.mjs'],
     'go': [ROOT / 'build' / 'sdk' / 'go-bench'],
     'java': ['java', '-Xmx64m', '-XX:+ExitOnOutOfMemoryError', '-jar', JAVA_BENCH],
-    'python': ['/usr/bin/python3', HERE / 'python_worker.py'],  # scripts/install gives it httpx
+    'python': [sys.executable, HERE / 'python_worker.py'],
 }
 WARM_UP_SECONDS = 15  # JavaScript needs it
 JAVA_WARM_UP_SECONDS = 60  # two JIT compilers share the cores with the cluster

@@ -4,7 +4,6 @@ import argparse
 import contextlib
 import importlib.util
 import json
-import os
 import re
 import sys
 import time
@@ -30,7 +29,6 @@ from harness import (
 from options import add_json, add_number, add_shared
 from sql_copy import copy_measure
 
-SYSTEM_PYTHON = '/usr/bin/python3'  # scripts/install gives it the database clients
 HALF = 50_000  # of the accounts; transfers go from the lower to the upper half, without deadlocks
 MOVE = 'update accounts set balance = balance + $1 where id = $2'
 RESULT = '{"results": [{"rowCount": 1,"rows": []},{"rowCount": 1,"rows": []}]}'
@@ -159,16 +157,13 @@ def part_measure(part: str, options: argparse.Namespace) -> dict[str, float]:
     return {**figures, 'ratio': figures['steps_per_s'] / baseline}
 
 
-def interpreter_select() -> None:
-    """Restarts the benchmark under the Python that has the database client, if necessary."""
+def postgresql_require() -> None:
     if not (ROOT / 'build' / 'tools' / 'postgresql').exists():
         raise BenchError('PostgreSQL is not unpacked; run scripts/install --tests')
-    if importlib.util.find_spec('psycopg2') is None and sys.executable != SYSTEM_PYTHON:
-        os.execv(SYSTEM_PYTHON, [SYSTEM_PYTHON, f'{ROOT}/scripts/bench', *sys.argv[1:]])
 
 
 def main(options: argparse.Namespace) -> None:
-    interpreter_select()
+    postgresql_require()
     build('programs')
     figures: dict[str, float] = {}
     for part in [options.only] if options.only else HEADS:

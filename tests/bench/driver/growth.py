@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import sys
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
@@ -81,7 +82,7 @@ def served(case: Case) -> Iterator[tuple[GatewayCluster, list[int]]]:
         for name, tasks in DEFINITIONS.items():
             setup.deploy(name, tasks)
 
-        words: list[object] = ['/usr/bin/python3', WORKER, json.dumps(case.worker_options)]
+        words: list[object] = [sys.executable, WORKER, json.dumps(case.worker_options)]
         environment = setup.environment | {'PAWL_NAMESPACE': NAMESPACE} | CURRENT.sdk_variables
         workers = [stack.enter_context(background(words, environment)) for _ in range(case.workers)]
         while setup.run(PAWL, 'worker', 'ls').count(WORKER.stem) < case.workers:

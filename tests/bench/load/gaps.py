@@ -1,7 +1,7 @@
 """Not a test: how long nothing is acknowledged while a cluster grows from one node to three and to
 five, and shrinks to three, beside the same load without changes.
 
-    /usr/bin/python3 -m pytest tests/bench/load/gaps.py -s --build build/release [--seconds 20]
+    build/tools/python/bin/pytest tests/bench/load/gaps.py -s --build build/release [--seconds 20]
 """
 import time
 

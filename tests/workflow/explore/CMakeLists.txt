@@ -72,9 +72,8 @@ if(PAWL_MUTANTS)
     --mutant CHILD_KEPT --depth 2 --only reject,cancel safe/child/catch/final)
 endif()
 
-find_package(Python3 COMPONENTS Interpreter)
-if(Python3_FOUND AND NOT PAWL_FUZZ)
-  add_test(NAME workflow_explore_census COMMAND Python3::Interpreter -B
+if(NOT PAWL_FUZZ)
+  add_test(NAME workflow_explore_census COMMAND ${PAWL_PYTHON} -B
     ${CMAKE_CURRENT_SOURCE_DIR}/census_test.py $<TARGET_FILE:workflow_explore_test>
     ${PROJECT_SOURCE_DIR})
   set_tests_properties(workflow_explore_census PROPERTIES LABELS "heavy;plain")

@@ -1,6 +1,7 @@
 #include "workflow/expression/data/number.h"
 
 #include <math.h>
+#include <stdckdint.h>
 
 #include "proto/text/json.h"
 
@@ -106,7 +107,7 @@ struct datum number_subtract(struct datum a, struct datum b)
 struct datum number_multiply(struct datum a, struct datum b)
 {
     wide product;
-    if (is_exact(a) && is_exact(b) && !__builtin_mul_overflow(wide_of(a), wide_of(b), &product))
+    if (is_exact(a) && is_exact(b) && !ckd_mul(&product, wide_of(a), wide_of(b)))
         return number_of_wide(product);
     return number_of_real(number_real(a) * number_real(b));
 }
