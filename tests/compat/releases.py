@@ -76,6 +76,7 @@ class Release:
     has_files: bool = False  # and functions, blocks, compressed values and the run index
     has_keyed_schedules: bool = False  # and shared logins, late reports, functions in Go and Java
     has_indexed_archives: bool = False  # and `once`, paged functions and maintenance
+    has_run_limits: bool = False  # and commits, deferred cancels, erasure and streams
 
     def __str__(self):
         return self.commit[:8]
@@ -155,6 +156,9 @@ RELEASES = (
     Release('0.7.0', '93cd5a3abf54b4e94e4bffe74ff993edff8b45cb', has_gateway=True,
             has_services=True, has_serve=True, has_files=True, has_keyed_schedules=True,
             has_indexed_archives=True),
+    Release('0.8.0', 'fd7a1a88732f503f9cc0116ffcbd786873a4a156', has_gateway=True,
+            has_services=True, has_serve=True, has_files=True, has_keyed_schedules=True,
+            has_indexed_archives=True, has_run_limits=True),
 )
 LAST = RELEASES[-1]
 WITH_GATEWAY = tuple(release for release in RELEASES if release.has_gateway)
@@ -163,6 +167,7 @@ WITH_SERVE = tuple(release for release in RELEASES if release.has_serve)
 WITH_FILES = tuple(release for release in RELEASES if release.has_files)
 WITH_KEYED_SCHEDULES = tuple(release for release in RELEASES if release.has_keyed_schedules)
 WITH_INDEXED_ARCHIVES = tuple(release for release in RELEASES if release.has_indexed_archives)
+WITH_RUN_LIMITS = tuple(release for release in RELEASES if release.has_run_limits)
 VERSION_9, VERSION_11, VERSION_12 = RELEASES[1:4]
 WITH_ROLLBACK = RELEASES[2:]  # to which max-cluster-version can return
 # The releases that have an SDK in each language.
@@ -220,11 +225,20 @@ def _describe_msgpack(tree):
     return tree / 'msgpack'
 
 
+def _union_option() -> str:
+    """Releases up to 0.8.0 expect `{0}` to clear a whole union. From version 15, GCC does so only
+    with this option, which earlier versions reject."""
+    option = '-fzero-init-padding-bits=unions'
+    probe = subprocess.run([os.environ.get('CC', 'cc'), option, '-E', '-'], input=b'',
+                           capture_output=True, check=False)
+    return option if probe.returncode == 0 else ''
+
+
 def _compile(tree, targets=TARGETS, build_type=''):
     # -w: a newer compiler must not fail an old release. $ORIGIN lets the tree be renamed.
     # The launcher replaces ccache, which only slows down a build that is never repeated.
     options = (f'-DCMAKE_BUILD_TYPE={build_type}',
-               f'-DCMAKE_C_FLAGS=-w {"" if build_type else "-O0"}',
+               f'-DCMAKE_C_FLAGS=-w {_union_option()} {"" if build_type else "-O0"}',
                '-DCMAKE_BUILD_RPATH_USE_ORIGIN=ON', '-DBUILD_TESTING=OFF',
                '-DCMAKE_C_COMPILER_LAUNCHER=env')
     _run('cmake', '-G', 'Ninja', '-S', '.', '-B', 'build', *options,

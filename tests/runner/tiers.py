@@ -8,7 +8,7 @@ PROCESSORS = len(os.sched_getaffinity(0))
 WORKERS = 4 * PROCESSORS  # of pytest; its cases mostly wait
 REPORT = '"$PAWL_REPORTS/cases.xml"'
 CASE_FOLDERS = ('tests/process', 'tests/gateway', 'tests/containers', 'tests/runner')
-OLDER_RELEASES = ('0.1', '0.2', '0.3', '0.4', '0.5', '0.6')
+OLDER_RELEASES = ('0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7')
 # nng counts references with atomics that TSan cannot see, so its frees would look like races.
 TSAN = 'TSAN_OPTIONS=ignore_noninstrumented_modules=1 '
 WITHOUT_FAILPOINTS = 'needs a build with failpoints'

@@ -104,8 +104,10 @@ IN_0_6 = (
     }, breaks='A run whose searching POST got invalid JSON is kept until it is settled.'),
 )
 
+IN_0_9: tuple[Change, ...] = ()
+
 # By the release that they were made after, oldest first.
-AFTER = {'0.4.0': IN_0_5, '0.5.0': IN_0_6, '0.6.0': (), '0.7.0': ()}
+AFTER = {'0.4.0': IN_0_5, '0.5.0': IN_0_6, '0.6.0': (), '0.7.0': (), '0.8.0': IN_0_9}
 
 
 def since(release):
