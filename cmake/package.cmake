@@ -121,13 +121,14 @@ pawl_share(sdk-packages sdk)
 install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node
   PATTERN CMakeLists.txt EXCLUDE PATTERN node_modules EXCLUDE PATTERN dist EXCLUDE
   PATTERN target EXCLUDE PATTERN __pycache__ EXCLUDE PATTERN .gitignore EXCLUDE)
-install(FILES README.md CONTRIBUTING.md SECURITY.md DESTINATION share/doc/pawl COMPONENT node)
+install(FILES README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md DESTINATION share/doc/pawl
+  COMPONENT node)
 install(FILES client/pawl.h client/pawl_admin.h client/pawl_client.h
   DESTINATION share/doc/pawl/client COMPONENT node)
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 file(WRITE ${PROJECT_BINARY_DIR}/debian/changelog
   "pawl (${PROJECT_VERSION}) unstable; urgency=medium\n\n"
-  "  * The manual describes the changes in docs/operating/upgrading.md.\n\n"
+  "  * /usr/share/doc/pawl/CHANGELOG.md describes the changes.\n\n"
   " -- ${PAWL_PACKAGE_CONTACT}  ${date}\n")
 execute_process(COMMAND gzip -9nf ${PROJECT_BINARY_DIR}/debian/changelog)
 foreach(pair "node pawl" "kafka pawl-kafka" "sql pawl-sql" "library libpawl0"

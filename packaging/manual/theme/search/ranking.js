@@ -15,7 +15,7 @@ const BACKGROUND = [
   /^source\/(?!examples\/patterns\/)|^index/,
   /^reference\/(alerts|functions|http-api|library|reasons)\./,
   /^concepts\.html#coming-from/,
-  /^operating\/(alerts\.|upgrading\.html#from)/,
+  /^operating\/alerts\./,
 ];
 
 // The internals and the index of older behaviour follow every other hit, however well they match.
