@@ -1,4 +1,12 @@
 pawl_test(proto_error_test SOURCES error_test.c ROOMS proto)
+pawl_test(proto_unions_test SOURCES unions_test.c)
+# The builds for fuzzing and arm64 rely on Clang doing the same without an option.
+if(NOT PAWL_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
+  add_test(NAME proto_unions_clang_test COMMAND sh -c
+    "clang-22 -std=c23 -O2 -o unions_clang \"$0\" -lcmocka && ./unions_clang"
+    ${CMAKE_CURRENT_SOURCE_DIR}/unions_test.c)
+  pawl_heavy(proto_unions_clang_test) # only the gate installs Clang
+endif()
 pawl_test(proto_reasons_test SOURCES reasons_test.c ROOMS proto)
 pawl_test(proto_repair_options_test SOURCES repair_options_test.c ROOMS proto)
 pawl_test(proto_bytes_test SOURCES bytes_test.c ROOMS proto)
