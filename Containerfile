@@ -5,9 +5,19 @@
 # docs/reference/containers.md describes it.
 ARG BASE=debian:trixie-slim
 
-FROM ${BASE} AS console
+# Debian does not have the toolchains that pawl requires. Each stage fetches those that it needs.
+FROM ${BASE} AS tools
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        ca-certificates nodejs npm
+        ca-certificates p11-kit python3-venv
+ENV PATH=/root/.cache/pawl/toolchains/bin:$PATH \
+    NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt \
+    PIP_CERT=/etc/ssl/certs/ca-certificates.crt
+WORKDIR /src
+COPY .python-version ./
+COPY scripts/common.sh scripts/install-conda scripts/install-toolchains scripts/
+
+FROM tools AS console
+RUN scripts/install-toolchains node
 WORKDIR /src/console
 COPY console/package.json console/package-lock.json ./
 RUN npm ci --no-audit --no-fund --loglevel=error
@@ -15,35 +25,28 @@ COPY console ./
 COPY examples/patterns ../examples/patterns
 RUN npm run build
 
-FROM ${BASE} AS manual
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        ca-certificates python3-venv
-WORKDIR /src
+FROM tools AS manual
+RUN scripts/install-toolchains python
 COPY packaging/manual/requirements.txt ./
-RUN python3 -m venv /mkdocs && /mkdocs/bin/pip install --quiet \
-        --cert /etc/ssl/certs/ca-certificates.crt --requirement requirements.txt
+RUN python3 -m venv /mkdocs && /mkdocs/bin/pip install --quiet --requirement requirements.txt
 COPY . ./
 RUN /mkdocs/bin/mkdocs build
 
 # pawl init copies an SDK into each project.
-FROM ${BASE} AS sdks
-# The JDK's package needs this folder, which a slim image does not have.
-RUN mkdir -p /usr/share/man/man1
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        ca-certificates default-jdk-headless maven nodejs npm python3-venv
-WORKDIR /src
-COPY scripts/common.sh scripts/pack-sdks scripts/
+FROM tools AS sdks
+RUN scripts/install-toolchains python node java maven
+COPY scripts/pack-sdks scripts/
 COPY docs/reference/openapi.json docs/reference/
 COPY sdk sdk
-RUN PIP_CERT=/etc/ssl/certs/ca-certificates.crt scripts/pack-sdks
+RUN scripts/pack-sdks
 
-FROM ${BASE} AS programs
+FROM tools AS programs
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        ccache cmake gcc libc6-dev make ninja-build pkgconf libbrotli-dev libcsv-dev libexpat1-dev \
+        binutils ccache libc6-dev make ninja-build pkgconf libbrotli-dev libcsv-dev libexpat1-dev \
         libcurl4-openssl-dev libgnutls28-dev libjansson-dev liblmdb-dev libmicrohttpd-dev \
         libmsgpack-dev libnng-dev libonig-dev librdkafka-dev libseccomp-dev libsodium-dev libssl-dev \
         libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev libcjose-dev libmariadb-dev libpq-dev
-WORKDIR /src
+RUN scripts/install-toolchains gcc cmake
 COPY CMakeLists.txt ./
 COPY cmake cmake
 COPY raft raft
@@ -61,7 +64,7 @@ RUN --mount=type=cache,target=/ccache export CCACHE_DIR=/ccache \
     && cmake -G Ninja -B /build -DCMAKE_BUILD_TYPE=Release -DCMAKE_INSTALL_PREFIX=/usr \
         -DBUILD_TESTING=OFF \
     && cmake --build /build --target programs
-COPY README.md CONTRIBUTING.md SECURITY.md ./
+COPY README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md ./
 COPY --from=console /src/console/dist console/dist
 COPY --from=manual /src/build/manual build/manual
 COPY --from=sdks /src/build/sdk-packages build/sdk-packages

@@ -1,8 +1,11 @@
-# The toolchain of scripts/build-arm64: Debian's cross compiler, and its libraries in PAWL_SYSROOT.
+# The toolchain of scripts/build-arm64: Clang, and Debian's libraries in PAWL_SYSROOT. Neither Debian
+# nor conda-forge has GCC 16 as a cross compiler.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 list(APPEND CMAKE_TRY_COMPILE_PLATFORM_VARIABLES PAWL_SYSROOT)
-set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
+set(CMAKE_C_COMPILER clang-22)
+set(CMAKE_C_COMPILER_TARGET aarch64-linux-gnu)
+set(CMAKE_LINKER_TYPE LLD)
 set(CMAKE_SYSROOT ${PAWL_SYSROOT})
 set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -cpu neoverse-n1 -L ${PAWL_SYSROOT})
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)

@@ -1,7 +1,7 @@
 # Functions that run during the installation, when the prefix is known: `cmake --install --prefix`
 # can change it. The caller sets PAWL_PACKAGING_DIR, PAWL_BINDIR and PAWL_SYSCONFDIR.
 
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 
 set(pawl_prefix "${CMAKE_INSTALL_PREFIX}/")
 cmake_path(ABSOLUTE_PATH pawl_prefix NORMALIZE)

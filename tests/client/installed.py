@@ -59,7 +59,8 @@ def install(build, directory):
 
 def check_programs(directory, flags, libraries):
     environment = dict(os.environ, LD_LIBRARY_PATH=str(libraries))
-    for compiler, suffix in ((['cc', '-std=c99'], '.c'), (['c++', '-std=c++17'], '.cpp')):
+    for compiler, suffix in ((['cc', '-std=c99'], '.c'), (['c++', '-std=c++11'], '.cpp'),
+                             (['c++', '-std=c++26'], '.cpp')):
         if shutil.which(compiler[0]) is None:
             print(f'{compiler[0]} is not installed: not tried')
             continue

@@ -25,6 +25,6 @@ def test_debian_12_as_root():
 
 
 def test_debian_13_with_sudo():
-    # The linters and the layering differ between the releases of Debian, as the compilers do.
+    # The system's headers differ between the releases of Debian, and so can the linters' verdicts.
     command = 'scripts/demo && scripts/test && scripts/test --only lint layering'
     assert skipped_on('trixie', 'sudo', command), 'some cases need root'

@@ -34,7 +34,7 @@ def cluster_tool(name):
 
 
 def tool(name):
-    """Like cluster_tool, but prefers build/tools, which has an older Helm."""
+    """Like cluster_tool, but prefers build/tools, which scripts/install --tests fills."""
     return shutil.which(name, path=TOOLS) or cluster_tool(name)
 
 

@@ -20,7 +20,7 @@ def test_a_program_of_this_machine_is_rejected_for_the_archive(tmp_path: Path) -
 def test_warnings_are_errors_only_for_the_tests(tmp_path: Path) -> None:
     (tmp_path / 'a.c').write_text('static int unused;\n')
     (tmp_path / 'CMakeLists.txt').write_text(
-        'cmake_minimum_required(VERSION 3.25)\nproject(a C)\n'
+        'cmake_minimum_required(VERSION 4.4)\nproject(a C)\n'
         f'include("{ROOT}/cmake/pawl.cmake")\nadd_library(a a.c)\n')
     for value, status in (('', 0), ('1', 1)):
         ended = subprocess.run('cmake -G Ninja -B out && ninja -C out', shell=True, cwd=tmp_path,
@@ -32,7 +32,7 @@ def test_warnings_are_errors_only_for_the_tests(tmp_path: Path) -> None:
 def test_the_demo_tolerates_warnings_and_the_tests_reuse_its_objects(tmp_path: Path) -> None:
     (tmp_path / 'a.c').write_text('static int unused;\n')
     (tmp_path / 'CMakeLists.txt').write_text(
-        'cmake_minimum_required(VERSION 3.25)\nproject(a C)\n'
+        'cmake_minimum_required(VERSION 4.4)\nproject(a C)\n'
         f'include("{ROOT}/cmake/pawl.cmake")\nadd_library(a a.c)\n')
     for value, expected in (('0', 'unused-variable'), ('1', 'no work to do')):
         assert expected in subprocess.check_output(
