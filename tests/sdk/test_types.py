@@ -40,7 +40,8 @@ LINT = {
     'ts': [[f'{NODE}/.bin/prettier', '--check', 'odd_types.ts'],
            [f'{NODE}/.bin/eslint', f'--config={ROOT}/sdk/typescript/eslint.config.js',
             'odd_types.ts']],
-    'go': [['sh', '-c', '! gofmt -d odd_types.go | grep .'], ['go', 'vet'], [f'{ROOT}/build/tools/staticcheck']],
+    'go': [['sh', '-c', '! gofmt -d odd_types.go | grep .'], ['go', 'vet'],
+           [f'{ROOT}/build/tools/staticcheck']],
 }
 # The calls that the guide only mentions in comments, and the text before which they are inserted.
 OTHER_CALLS = {

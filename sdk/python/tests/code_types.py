@@ -61,6 +61,9 @@ async def modern(ctx: pawl.Context, name: str) -> int:
 def caller(client: pawl.Client, box: Sandbox) -> None:
     assert_type(client.start(modern, "Ada").update(rename, "Grace"), int)
     assert_type(box.start(modern, "Ada").result(), int)
+    client.start(modern, 1)  # type: ignore[misc]
+    client.start(modern, "Ada").update(rename, 1)  # type: ignore[misc]
+    box.start(modern, 1)  # type: ignore[misc]
 
 
 @pawl.step("measure")

@@ -1,5 +1,4 @@
 import asyncio
-import contextlib
 import json
 import time
 from typing import Any
@@ -104,19 +103,4 @@ def test_single_calls_are_bounded_in_each_event_loop(monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(_combiner, "_is_traced", bool)
     for _ in range(2):
         sent.clear()
-        asyncio.run(scenario())
-
-
-def test_a_timeout_does_not_cancel_a_task_that_has_survived_a_cancel() -> None:
-    async def scenario() -> None:
-        task = asyncio.current_task()
-        assert task
-        task.cancel()
-        with contextlib.suppress(asyncio.CancelledError):
-            await asyncio.Event().wait()
-
-        async with _combiner._timeout(0):
-            await asyncio.Event().wait()
-
-    with pytest.raises(TimeoutError):
         asyncio.run(scenario())

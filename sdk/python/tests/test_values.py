@@ -37,7 +37,7 @@ class Order:
     placed: datetime.datetime
     position: tuple[int, int]
     channel: Literal["web", "phone"]
-    parent: "Order | None" = None
+    parent: Order | None = None
     counts: dict[str, int] = field(default_factory=dict)
     scan: bytes = b"\xfb\xff"
 

@@ -56,7 +56,7 @@ def test_typed_input_and_output(client, deploy):
     worker = Worker()
 
     @worker.step("double")
-    async def double(step: "Step[Sum]") -> Sum:
+    async def double(step: Step[Sum]) -> Sum:
         return Sum([2 * term for term in step.input.terms])
 
     deploy("double")

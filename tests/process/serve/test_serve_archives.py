@@ -25,7 +25,7 @@ class Shop:
                          namespaces={'shop': self.rules}, **settings)
         self.machine = self.site.machines[0]
 
-    def open(self) -> 'Shop':
+    def open(self) -> Shop:
         self.site.start()
         self.machine.deploy('shop', 'order', {'set': {'done': True}})
         return self

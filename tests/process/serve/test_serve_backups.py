@@ -26,7 +26,7 @@ class Shop:
         [self.machine] = self.site.machines
         self.manual = self.backups / 'monday.pawl'
 
-    def open(self) -> 'Shop':
+    def open(self) -> Shop:
         self.site.write()
         self.site.start()
         self.machine.deploy('default', 'hold', {'call': 'unserved'})

@@ -225,7 +225,7 @@ def test_a_mention_in_another_namespace_keeps_a_file(test: Any) -> None:
     test.failpoints.resume(LISTED)
 
     wait_until('the sweep', lambda: store.note.read_text() != earlier)
-    assert list(map(store.holds, files, contents)) == [True, True, True, False]
+    assert list(map(store.holds, files, contents, strict=True)) == [True, True, True, False]
 
 
 def test_an_event_that_is_published_during_the_last_sweep_keeps_its_file(test: Any) -> None:
@@ -297,7 +297,7 @@ def test_a_fork_during_a_sweep_keeps_the_files_that_it_inherits(test: Any) -> No
         wait_until('the sweep', lambda earlier=earlier: store.note.read_text() != earlier)
         keeper.kill()
 
-        assert list(map(store.holds, files, contents)) == [True, True, True, is_first]
+        assert list(map(store.holds, files, contents, strict=True)) == [True, True, True, is_first]
 
 
 def test_a_killed_sweep_does_not_count(test: Any) -> None:

@@ -103,7 +103,7 @@ class Server:
         """Returns a table whose column `seq` counts from 1."""
         raise NotImplementedError
 
-    def lend(self, case: Test) -> 'Server':
+    def lend(self, case: Test) -> Server:
         """Returns this server for a case, without the data, users and sessions of the last one."""
         if self.is_used:
             self.recreate_database()

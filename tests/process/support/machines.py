@@ -55,7 +55,7 @@ class Site:
         self.file.with_suffix('.new').write_text(yaml.safe_dump(self.settings, sort_keys=False))
         self.file.with_suffix('.new').replace(self.file)
 
-    def start(self) -> list['Machine']:
+    def start(self) -> list[Machine]:
         if len(self.machines) > 1:
             self.test.pawl_ok('secret', 'create', self.file)
         for machine in self.machines:
@@ -74,7 +74,7 @@ class Machine:
     def words(self) -> list[str]:
         return ['serve', str(self.site.file), '--data', str(self.data), '--name', self.name]
 
-    def start(self, *options: str, within: Sequence[str] = ()) -> 'Machine':
+    def start(self, *options: str, within: Sequence[str] = ()) -> Machine:
         self.program = self.test.spawn(f'{self.name}-serve-{len(self.test.programs)}',
                                        [*within, *self.test.words(*self.words(), *options)])
         return self
@@ -106,7 +106,7 @@ class Machine:
             return answer
         return str(wait_until(f'{self.name} to answer {request} with {status}', look)[1])
 
-    def wait_ready(self) -> 'Machine':
+    def wait_ready(self) -> Machine:
         self.expect(200, 'monitor', '/readyz')
         return self
 

@@ -20,7 +20,7 @@ def interrupt(failure: str) -> None:
     raise kinds.get(failure, ValueError)
 
 
-def around_handler(_step: pawl.Step[Any]) -> Generator[None, Any, None]:
+def around_handler(_step: pawl.Step[Any]) -> Generator[None, Any]:
     reach("begun")
     yield
     reach("committed")

@@ -13,13 +13,10 @@ import urllib.parse
 import uuid
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
 from typing import (
-    TYPE_CHECKING,
     Any,
-    Generic,
     Literal,
     Self,
     TypedDict,
-    TypeVar,
     Unpack,
     cast,
     overload,
@@ -41,20 +38,10 @@ from pawl._middleware import Call, Middleware, around_async, check
 from pawl._problems import drop_newest_members, problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
-from pawl._typed import Definition, Input, name_of, types_of
+from pawl._typed import Definition, name_of, types_of
 from pawl._values import convert, encode, to_json
+lazy from pawl._function.declaration import Schedule
 
-if TYPE_CHECKING:
-    import typing_extensions
-
-    from pawl._function.declaration import Schedule
-
-    _Output = typing_extensions.TypeVar("_Output", default=Any)
-else:
-    _Output = TypeVar("_Output")
-
-_T = TypeVar("_T")
-_Middleware = TypeVar("_Middleware", bound=Middleware[Call])
 _WAIT = 20
 _EXPLAINED_TIMEOUT_MIN = 2.0  # A program with shorter waits is polling.
 _EXPLANATION_TIMEOUT = 0.25
@@ -168,7 +155,7 @@ class AsyncClient:
     def namespace(self) -> str:
         return self._open().gateways.namespace
 
-    def use(self, middleware: _Middleware) -> _Middleware:
+    def use[M: Middleware[Call]](self, middleware: M) -> M:
         """Run a generator function around every call. The first one added is the outermost.
 
         It receives a Call and yields once. The `yield` returns the answer, or raises the error.
@@ -192,12 +179,12 @@ class AsyncClient:
     @overload
     async def start(
         self, definition: str, input: Any = None, **options: Unpack[_StartOptions]
-    ) -> "AsyncWorkflow": ...
+    ) -> AsyncWorkflow: ...
 
     @overload
-    async def start(
-        self, definition: Definition[Input, _T], input: Input, **options: Unpack[_StartOptions]
-    ) -> "AsyncWorkflow[_T]": ...
+    async def start[Input, T](
+        self, definition: Definition[Input, T], input: Input, **options: Unpack[_StartOptions]
+    ) -> AsyncWorkflow[T]: ...
 
     async def start(
         self,
@@ -213,7 +200,7 @@ class AsyncClient:
         traceparent: str | None = None,
         baggage: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
-    ) -> "AsyncWorkflow":
+    ) -> AsyncWorkflow:
         """Start a workflow and return a handle for its run.
 
         `on_conflict` applies if a workflow with this `id` is open (default: fail), and `on_reuse`
@@ -244,16 +231,16 @@ class AsyncClient:
     ) -> Any: ...
 
     @overload
-    async def execute(
-        self, definition: str, input: Any = None, *, type: type[_T], timeout: float | None = None,
+    async def execute[T](
+        self, definition: str, input: Any = None, *, type: type[T], timeout: float | None = None,
         **options: Unpack[_StartOptions],
-    ) -> _T: ...
+    ) -> T: ...
 
     @overload
-    async def execute(
-        self, definition: Definition[Input, _T], input: Input, *, timeout: float | None = None,
+    async def execute[Input, T](
+        self, definition: Definition[Input, T], input: Input, *, timeout: float | None = None,
         **options: Unpack[_StartOptions],
-    ) -> _T: ...
+    ) -> T: ...
 
     async def execute(
         self, definition: str | Definition[Any, Any], input: Any = None, *, type: Any = Any,
@@ -277,13 +264,13 @@ class AsyncClient:
             error.outcome = "accepted"
             raise
 
-    def workflow(self, id: str, *, run: str | None = None) -> "AsyncWorkflow":
+    def workflow(self, id: str, *, run: str | None = None) -> AsyncWorkflow:
         """Return a handle for the newest run of a workflow, or for `run`. Sends no request."""
         return AsyncWorkflow(self, id, run)
 
     def schedule(
         self, definition: str | Definition[Any, Any], key: str | None = None
-    ) -> "AsyncScheduleHandle":
+    ) -> AsyncScheduleHandle:
         """Return a handle for the schedule with this key, or else for the definition's own."""
         return AsyncScheduleHandle(self, definition, key)
 
@@ -409,7 +396,7 @@ class AsyncClient:
         after: str | None = None,
         types: Iterable[api.HistoryEventType] = (),
         definition: str | None = None,
-    ) -> "AsyncEventFeed":
+    ) -> AsyncEventFeed:
         """Follow the history events of all workflows, from the oldest, a cursor or `"now"`."""
         names = types if isinstance(types, str) else ",".join(types)
         return AsyncEventFeed(self, after, {"types": names or None, "definition": definition})
@@ -527,7 +514,7 @@ class AsyncClient:
             query["after"] = page["next"]
 
 
-class AsyncWorkflow(Generic[_Output]):
+class AsyncWorkflow[Output = Any]:
     """A handle for one `run` of a workflow, or for its newest run if `run` is None.
 
     `status`, `error` and `existing` are the answer to `start`: the run's status at that time, its
@@ -555,12 +542,12 @@ class AsyncWorkflow(Generic[_Output]):
     @overload
     async def result(
         self, *, timeout: float | None = None, wait_through_incidents: bool = False
-    ) -> _Output: ...
+    ) -> Output: ...
 
     @overload
-    async def result(
-        self, type: type[_T], *, timeout: float | None = None, wait_through_incidents: bool = False
-    ) -> _T: ...
+    async def result[T](
+        self, type: type[T], *, timeout: float | None = None, wait_through_incidents: bool = False
+    ) -> T: ...
 
     async def result(
         self, type: Any = Any, *, timeout: float | None = None, wait_through_incidents: bool = False
@@ -741,25 +728,25 @@ class AsyncWorkflow(Generic[_Output]):
         event = _given(type=type, data=data, id=id, source=source)
         return await self._ask(f"{self._path}/signals", event, timeout, idempotency_key)
 
-    async def update(
-        self, update: DeclaredUpdate[Input, _T], data: Input, *, timeout: float | None = None,
+    async def update[Input, T](
+        self, update: DeclaredUpdate[Input, T], data: Input, *, timeout: float | None = None,
         idempotency_key: str | None = None,
-    ) -> _T:
+    ) -> T:
         """Send an update to this function, and return the reply of its handler.
 
         Raises Rejected if the handler rejects the update, and otherwise as `signal_and_wait` does.
         """
         path, event = f"{self._path}/signals", signal_of(update, data)
         reply = await self._ask(path, event, timeout, idempotency_key)
-        return cast(_T, convert(reply, update._reply_type, "reply"))
+        return cast(T, convert(reply, update._reply_type, "reply"))
 
-    async def update_with_start(
-        self, update: DeclaredUpdate[Input, _T], data: Input, *,
+    async def update_with_start[Input, T](
+        self, update: DeclaredUpdate[Input, T], data: Input, *,
         definition: str | Definition[Any, Any], input: Any = None, version: str | None = None,
         on_reuse: Literal["allow", "allow-if-failed", "reject"] | None = None,
         baggage: Mapping[str, str] | None = None,
         timeout: float | None = None, idempotency_key: str | None = None,
-    ) -> _T:
+    ) -> T:
         """Like `update`, but start `definition` first if this ID has no open run.
 
         `on_reuse` applies if a run with this ID has finished, as in `start`.
@@ -767,15 +754,15 @@ class AsyncWorkflow(Generic[_Output]):
         path = f"workflows/{segment(self.id)}/signal-with-start"
         body = _with_start(signal_of(update, data), definition, version, input, on_reuse, baggage)
         reply = await self._ask(path, body, timeout, idempotency_key)
-        return cast(_T, convert(reply, update._reply_type, "reply"))
+        return cast(T, convert(reply, update._reply_type, "reply"))
 
     @overload
     async def state(self, *, fresh: bool = False, timeout: float | None = None) -> Any: ...
 
     @overload
-    async def state(
-        self, type: type[_T], *, fresh: bool = False, timeout: float | None = None
-    ) -> _T | None: ...
+    async def state[T](
+        self, type: type[T], *, fresh: bool = False, timeout: float | None = None
+    ) -> T | None: ...
 
     async def state(
         self, type: Any = Any, *, fresh: bool = False, timeout: float | None = None
@@ -923,7 +910,7 @@ class AsyncWorkflow(Generic[_Output]):
         self, task: str | None = None, *, id: str | None = None, version: str | None = None,
         task_map: dict[str, str] | None = None, input: Any = None,
         **options: Unpack[_ControlOptions],
-    ) -> "AsyncWorkflow":
+    ) -> AsyncWorkflow:
         """Start a new workflow that has this one's history up to a step, and return its handle."""
         members = _given(task=task, workflowId=id, version=version, taskMap=task_map, input=input)
         answer = await self._control("fork", members, **options)
@@ -958,7 +945,7 @@ class AsyncScheduleHandle:
         self._input_type = types_of(definition)[0]
 
     async def set(
-        self, schedule: "Schedule", *, idempotency_key: str | None = None
+        self, schedule: Schedule, *, idempotency_key: str | None = None
     ) -> api.Schedule:
         """Create the schedule, or replace its settings. It always starts the latest release.
 

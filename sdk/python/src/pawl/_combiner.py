@@ -5,7 +5,7 @@ import contextlib
 import os
 import threading
 import time
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import Iterator
 from typing import Any
 
 import httpx
@@ -120,29 +120,10 @@ class Combiner:
                 group.settle(None)
 
 
-@contextlib.asynccontextmanager
-async def _timeout(seconds: float) -> AsyncIterator[None]:
-    """Like `asyncio.timeout` from Python 3.11.3 on.
-
-    Before that, it raises `CancelledError` in a task that was ever cancelled, and anyio 3 cancels
-    each task that opens a connection. Debian 12 has both.
-    """
-    task = asyncio.current_task()
-    assert task
-    earlier_cancels, timeout = task.cancelling(), asyncio.timeout(seconds)
-    try:
-        async with timeout:
-            yield
-    except asyncio.CancelledError:
-        if timeout.expired() and task.cancelling() <= earlier_cancels:
-            raise TimeoutError from None
-        raise
-
-
 async def _wait_in(group: Group, attempt: Attempt, woken: asyncio.Event) -> None:
     for seconds in _waits(group, attempt):
         with contextlib.suppress(TimeoutError):
-            async with _timeout(seconds):
+            async with asyncio.timeout(seconds):
                 await woken.wait()
         if woken.is_set():
             return
@@ -195,7 +176,7 @@ class AsyncCombiner:
         with lane.request() as is_within_limit:
             if is_within_limit or not attempt.wait:
                 try:
-                    async with _timeout(_remaining(attempt).timeout / 2):
+                    async with asyncio.timeout(_remaining(attempt).timeout / 2):
                         await lane.async_slots.acquire()
                 except TimeoutError:
                     raise _busy(attempt) from NotStreamedError()

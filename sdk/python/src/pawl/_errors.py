@@ -14,7 +14,7 @@ def message_of(problem: dict[str, Any]) -> str:
     return problem.get("message") or problem.get("detail") or problem.get("title") or ""
 
 
-def _attach(error: "StepError | Rejected", data: Any) -> None:
+def _attach(error: StepError | Rejected, data: Any) -> None:
     """A subclass may have an attribute `data` of its own, which is neither replaced nor sent."""
     error._pawl_data = data
     if not hasattr(type(error), "data"):

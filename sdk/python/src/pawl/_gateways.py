@@ -45,7 +45,7 @@ class Gateway:
     proxy: str | None = field(repr=False)
 
     @classmethod
-    def parse(cls, url: str, may_use_proxy: bool) -> "Gateway":
+    def parse(cls, url: str, may_use_proxy: bool) -> Gateway:
         # The messages do not repeat the URL, because a pasted connection string holds a secret.
         parts = urllib.parse.urlsplit(url)
         if parts.scheme not in ("http", "https") or not parts.hostname:

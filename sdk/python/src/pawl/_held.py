@@ -38,7 +38,7 @@ class Job:
         "proves_effect", "received_at", "report", "report_alone", "state", "step",
     )
 
-    def __init__(self, held: "HeldSteps", step: dict[str, Any]) -> None:
+    def __init__(self, held: HeldSteps, step: dict[str, Any]) -> None:
         self.held = held
         deadline = step.get("deadline")
         self.step: Step[Any] = Step(

@@ -3,10 +3,9 @@
 import inspect
 from collections.abc import Awaitable, Callable, Generator, Sequence
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any
 
-_Subject = TypeVar("_Subject")
-Middleware = Callable[[_Subject], Generator[None, Any, Any]]
+type Middleware[Subject] = Callable[[Subject], Generator[None, Any, Any]]
 
 
 @dataclass(frozen=True)
@@ -37,8 +36,8 @@ def _resume(generator: Generator[None, Any, Any], result: Any, error: BaseExcept
     raise RuntimeError(f"the middleware {generator!r} yielded twice")
 
 
-def around(
-    chain: Sequence[Middleware[_Subject]], subject: _Subject, action: Callable[[_Subject], Any]
+def around[Subject](
+    chain: Sequence[Middleware[Subject]], subject: Subject, action: Callable[[Subject], Any]
 ) -> Any:
     if not chain:
         return action(subject)
@@ -54,10 +53,10 @@ def around(
     return _resume(generator, result, None)
 
 
-async def around_async(
-    chain: Sequence[Middleware[_Subject]],
-    subject: _Subject,
-    action: Callable[[_Subject], Awaitable[Any]],
+async def around_async[Subject](
+    chain: Sequence[Middleware[Subject]],
+    subject: Subject,
+    action: Callable[[Subject], Awaitable[Any]],
 ) -> Any:
     if not chain:
         return await action(subject)

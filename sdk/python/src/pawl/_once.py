@@ -10,7 +10,7 @@ import inspect
 import json
 import os
 from collections.abc import Callable, Mapping
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from pawl._errors import StepError
 from pawl._function.inline import annotated_result
@@ -18,7 +18,6 @@ from pawl._once_connections import Transaction, misuse, sqlstate_of, transaction
 from pawl._step import Step
 from pawl._values import convert, encode, to_json
 
-Result = TypeVar("Result")
 
 _READ = "select digest, attempt, result from pawl_results where step_key = :key"
 _SQLITE_CLAIM = """
@@ -56,7 +55,7 @@ _SQLSTATE_LOCK_TIMEOUT = "55P03"
 _TIMEOUT_MS_MAX = 2**31 - 1  # of PostgreSQL
 
 
-def once(
+def once[Result](
     connection: Any, step: Step[Any], work: Callable[[], Result], *, returns: Any = Any
 ) -> Result:
     """Call `work` unless an attempt of this step has committed, and return the stored result.

@@ -14,7 +14,6 @@ from typing import Any, Literal, NamedTuple, TypeVar, cast
 from pawl._step import Step
 from pawl._values.records import UNIONS, parts
 
-_Function = TypeVar("_Function", bound=Callable[..., Any])
 _PLAIN_MARK = "_pawl_takes_input"
 _UNINFORMATIVE = (Any, object, types.NoneType, inspect.Parameter.empty, typing.Annotated, *UNIONS)
 
@@ -28,7 +27,7 @@ class Signature(NamedTuple):
     """The handler gets the Step, but its annotation describes data."""
 
 
-def plain(function: _Function) -> _Function:
+def plain[F: Callable[..., Any]](function: F) -> F:
     """Return a handler that receives the step's input, converted to its annotated type.
 
     A further parameter that is annotated as `Step` receives the step.
@@ -43,7 +42,7 @@ def plain(function: _Function) -> _Function:
     is_async = any(map(inspect.iscoroutinefunction, (function, type(function).__call__)))
     handler = functools.wraps(function)(call_async if is_async else call)
     setattr(handler, _PLAIN_MARK, True)
-    return cast(_Function, handler)
+    return cast(F, handler)
 
 
 def needs_instance(function: Callable[..., Any]) -> bool:

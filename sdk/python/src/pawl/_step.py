@@ -7,19 +7,12 @@ import json
 import threading
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import Any
 
 from pawl._baggage import read_baggage
 from pawl._errors import StepCancelled
 from pawl._progress import Progress
 from pawl._streams import Streams, encode_chunk
-
-if TYPE_CHECKING:
-    import typing_extensions
-
-    Input = typing_extensions.TypeVar("Input", default=Any)
-else:
-    Input = TypeVar("Input")
 
 _creating = threading.Lock()
 
@@ -48,12 +41,12 @@ class _Cancellation:
 class _Baggage:
     """Unlike a property, this lets a subclass assign an attribute of the same name."""
 
-    def __get__(self, step: "Step[Any] | None", _owner: object = None) -> Mapping[str, str]:
+    def __get__(self, step: Step[Any] | None, _owner: object = None) -> Mapping[str, str]:
         return read_baggage(step._pawl_baggage if step else None)
 
 
 @dataclass(eq=False, slots=True)
-class Step(Generic[Input]):
+class Step[Input = Any]:
     """One attempt of a step. Annotate the parameter as `Step[Order]` to convert the input."""
 
     input: Input
@@ -74,7 +67,7 @@ class Step(Generic[Input]):
     checkpoint: Any = None
     """The value that an earlier attempt saved last, or None."""
     _progress: Progress | None = field(default=None, init=False, repr=False)
-    _save: Callable[["Step[Any]", int, Any], None] | None = field(
+    _save: Callable[[Step[Any], int, Any], None] | None = field(
         default=None, init=False, repr=False
     )
     _pawl_streams: Streams | None = field(default=None, init=False, repr=False)  # None in a test

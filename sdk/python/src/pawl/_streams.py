@@ -58,7 +58,7 @@ class _Stream:
         has_news = self.next < self.count or self.on_end is not None
         return not self.is_rejected and (has_news or now >= self.quiet_until)
 
-    def part(self, space: int) -> "Part":
+    def part(self, space: int) -> Part:
         """Return the next chunks. The last of them can exceed `space`."""
         first = end = max(self.next, self.oldest)
         while end < self.count and space > 0:

@@ -7,7 +7,7 @@ import os
 import socket
 import time
 from collections.abc import Callable, Container
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import httpx
 
@@ -21,7 +21,6 @@ CONNECT_TIMEOUT = 5.0
 IDLE_SECONDS_MAX = 30.0
 _ONE_CONNECTION = httpx.Limits(max_connections=1, keepalive_expiry=IDLE_SECONDS_MAX)
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
-_Connection = TypeVar("_Connection", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
 Reader = Callable[[bytes], bool]  # takes a chunk of a stream, and returns whether it wants more
 _parse_url = functools.lru_cache(maxsize=64)(httpx.URL)
 
@@ -66,17 +65,17 @@ class Body(bytearray):
                 or self[:EXCERPT_BYTES].lstrip().startswith(b"{"))
 
 
-class _Transport(Generic[_Connection]):
+class _Transport[Connection: (httpx.HTTPTransport, httpx.AsyncHTTPTransport)]:
     """Uses the caller's client, or else idle httpx transports of one connection each.
 
     The pool of httpx examines all of its connections for each request, cannot drop only the idle
     ones, and has a lock that a fork can inherit. A list needs no lock.
     """
 
-    def __init__(self, gateways: Gateways, kind: type[_Connection]) -> None:
+    def __init__(self, gateways: Gateways, kind: type[Connection]) -> None:
         self.gateways = gateways
-        self._kind: type[_Connection] = kind
-        self._idle: dict[Gateway, list[tuple[object, _Connection]]] = {
+        self._kind: type[Connection] = kind
+        self._idle: dict[Gateway, list[tuple[object, Connection]]] = {
             gateway: [] for gateway in gateways.all
         }
         # Other exceptions of a caller's client are defects or failed expectations of a test.
@@ -96,7 +95,7 @@ class _Transport(Generic[_Connection]):
             },
         )
 
-    def _take(self, gateway: Gateway, owner: object) -> _Connection | None:
+    def _take(self, gateway: Gateway, owner: object) -> Connection | None:
         """Connections of another process or event loop must not be touched, and are dropped."""
         with contextlib.suppress(IndexError):
             while True:
@@ -105,11 +104,11 @@ class _Transport(Generic[_Connection]):
                     return connection
         return None
 
-    def _new(self, gateway: Gateway) -> _Connection:
+    def _new(self, gateway: Gateway) -> Connection:
         proxy = httpx.Proxy(gateway.proxy) if gateway.proxy else None
         return self._kind(verify=self.gateways.tls, limits=_ONE_CONNECTION, proxy=proxy)
 
-    def _keep(self, gateway: Gateway, owner: object, connection: _Connection) -> bool:
+    def _keep(self, gateway: Gateway, owner: object, connection: Connection) -> bool:
         has_space = len(self._idle[gateway]) < IDLE_CONNECTIONS_MAX
         if has_space:
             self._idle[gateway].append((owner, connection))

@@ -3,29 +3,38 @@
 import typing
 from collections.abc import Callable, Coroutine
 from dataclasses import dataclass
-from typing import Any, Generic, Protocol, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Protocol, overload
 
 from pawl._step import Step
 
-Input = TypeVar("Input")
-Output = TypeVar("Output")
+
+class Invariant[Input, Output]:
+    """Makes a type checker hold a handle to exactly its types.
+
+    It would otherwise infer that a `Definition[str, int]` is also a `Definition[object, object]`,
+    and accept any input for it.
+    """
+
+    if TYPE_CHECKING:
+
+        def _pawl_types(self, input: Input, output: Output) -> tuple[Input, Output]: ...
 
 
 @dataclass
-class Definition(Generic[Input, Output]):
+class Definition[Input, Output](Invariant[Input, Output]):
     """A definition with its input and output types: `Definition[Order, Receipt]("order")`."""
 
     name: str
 
 
 @dataclass
-class StepType(Generic[Input, Output]):
+class StepType[Input, Output](Invariant[Input, Output]):
     """A step type with the types of its arguments and result."""
 
     name: str
 
 
-class Registration(Protocol[Input, Output]):
+class Registration[Input, Output](Protocol):
     """The decorator for the handler of a StepType."""
 
     @overload

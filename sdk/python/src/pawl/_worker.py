@@ -11,7 +11,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, wait
-from typing import Any, Literal, Self, TypeVar, overload
+from typing import Any, Literal, Self, overload
 
 import httpx
 
@@ -20,7 +20,7 @@ from pawl._code.host import Host
 from pawl._code.workflow import WorkflowFunction
 from pawl._declared.declarations import DeclaredStep
 from pawl._errors import PawlError
-from pawl._function.declaration import Function as _Function
+from pawl._function.declaration import Function
 from pawl._function.host import TURN_TIMEOUT
 from pawl._function.host import Host as FunctionHost
 from pawl._function.orphans import watch_orphans
@@ -34,10 +34,8 @@ from pawl._retries import is_transient
 from pawl._session import Session
 from pawl._step import Step
 from pawl._token import identity_of
-from pawl._typed import Input, Output, Registration, StepType, name_of, types_of
+from pawl._typed import Registration, StepType, name_of, types_of
 
-Function = TypeVar("Function", bound=Callable[..., Any])
-_Middleware = TypeVar("_Middleware", bound=Middleware[Step[Any]])
 State = Literal["starting", "serving", "stalled", "reconnecting", "draining", "stopped", "failed"]
 
 _CONCURRENCY_MAX = 4096
@@ -54,7 +52,7 @@ class _Run:
     steps. Any others have an older token, and are draining.
     """
 
-    def __init__(self, worker: "Worker", loop: asyncio.AbstractEventLoop | None) -> None:
+    def __init__(self, worker: Worker, loop: asyncio.AbstractEventLoop | None) -> None:
         gateways = self._gateways = Gateways(worker._settings)
         token = gateways.token.read()
         handlers = dict(worker._handlers)
@@ -315,7 +313,7 @@ class Worker:
         http_client: httpx.Client | None = None,
         workflows: (
             Sequence[WorkflowFunction[Any, Any]]
-            | Sequence[WorkflowFunction[Any, Any] | _Function[Any, Any]]
+            | Sequence[WorkflowFunction[Any, Any] | Function[Any, Any]]
         ) = (),
         steps: Sequence[DeclaredStep[Any, Any]] = (),
         cache_size: int = 2000,
@@ -346,7 +344,7 @@ class Worker:
         self._connect = lambda: Client(
             url, token=token, namespace=namespace, tls=tls, headers=headers, http_client=http_client
         )
-        with_uses = [each for each in workflows if not isinstance(each, _Function)]
+        with_uses = [each for each in workflows if not isinstance(each, Function)]
         self._host = Host(with_uses, cache_size, self._connect)
         for type, handler in self._host.handlers():
             self.step(type)(handler)
@@ -355,7 +353,7 @@ class Worker:
         for type, deliver in self._host.deliveries():
             self._handlers[type].deliver = deliver
 
-        functions = [each for each in workflows if isinstance(each, _Function)]
+        functions = [each for each in workflows if isinstance(each, Function)]
         self._registry = Registry(functions, steps, self._handlers)
 
     @property
@@ -370,7 +368,7 @@ class Worker:
         """Why the worker has failed, is stalled or cannot poll."""
         return self._start_error or (self._run.error if self._run else None)
 
-    def use(self, middleware: _Middleware) -> _Middleware:
+    def use[M: Middleware[Step[Any]]](self, middleware: M) -> M:
         """Run a generator function around every handler. The first one added is the outermost.
 
         It receives the step and yields once. The `yield` returns the output, or raises the error.
@@ -383,10 +381,10 @@ class Worker:
         return middleware
 
     @overload
-    def step(self, type: str) -> Callable[[Function], Function]: ...
+    def step[F: Callable[..., Any]](self, type: str) -> Callable[[F], F]: ...
 
     @overload
-    def step(
+    def step[Input, Output](
         self, type: StepType[Input, Output] | DeclaredStep[Input, Output]
     ) -> Registration[Input, Output]: ...
 
@@ -401,7 +399,7 @@ class Worker:
         if not isinstance(handle, str | StepType) or not name:
             raise TypeError('name the step type, as in @worker.step("payment.charge")')
 
-        def register(function: Function) -> Function:
+        def register[F: Callable[..., Any]](function: F) -> F:
             if self._is_running():
                 raise RuntimeError(f"cannot add the step type {name!r} to a running worker")
             if name in self._handlers:

@@ -18,7 +18,7 @@ __all__ = ["tracing"]
 _W3C = TraceContextTextMapPropagator()
 
 
-def _observe(span: trace.Span) -> Generator[None, Any, None]:
+def _observe(span: trace.Span) -> Generator[None, Any]:
     try:
         yield
     except Exception as error:
@@ -35,7 +35,7 @@ def tracing(tracer_provider: trace.TracerProvider | None = None) -> Middleware[S
     """Return middleware for workers and clients that records a span for each step and each call."""
     tracer = trace.get_tracer("pawl", __version__, tracer_provider)
 
-    def trace_step(step: Step[Any]) -> Generator[None, Any, None]:
+    def trace_step(step: Step[Any]) -> Generator[None, Any]:
         parent = _W3C.extract({"traceparent": step.traceparent or ""}, Context())
         attributes: dict[str, str | int] = {
             "pawl.namespace": step.namespace, "pawl.workflow.id": step.workflow_id,
@@ -46,7 +46,7 @@ def tracing(tracer_provider: trace.TracerProvider | None = None) -> Middleware[S
         ) as span:
             yield from _observe(span)
 
-    def trace_call(call: Call) -> Generator[None, Any, None]:
+    def trace_call(call: Call) -> Generator[None, Any]:
         attributes = {"pawl.namespace": call.namespace, "pawl.operation": call.operation}
         with tracer.start_as_current_span(
             f"pawl {call.operation}", None, trace.SpanKind.CLIENT, attributes
@@ -55,7 +55,7 @@ def tracing(tracer_provider: trace.TracerProvider | None = None) -> Middleware[S
                 _W3C.inject(call.headers)
             yield from _observe(span)
 
-    def middleware(subject: Step[Any] | Call) -> Generator[None, Any, None]:
+    def middleware(subject: Step[Any] | Call) -> Generator[None, Any]:
         yield from trace_call(subject) if isinstance(subject, Call) else trace_step(subject)
 
     return middleware

@@ -14,7 +14,7 @@ import threading
 import uuid
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any
 
 from pawl import types as api
 from pawl._baggage import write_baggage
@@ -27,7 +27,6 @@ from pawl._step import Step
 __all__ = ["DevCluster", "Namespace", "Reported", "dev_cluster", "make_step", "reported"]
 __all__ += ["FinishedRun", "Sandbox", "SandboxWorkflow", "replay", "replay_open_runs", "run"]
 
-_Input = TypeVar("_Input")
 # Enough of YAML, and thus of JSON, to find `namespace` in the mapping that is the value of a key.
 _KEY = re.compile(r"""(?<![\w-])(document|workflow)["']?[ \t]*:(?:\s|#.*)*""")
 _MEMBER = r"""(?<![\w-])["']?namespace["']?\s*:\s*["']?(?P<name>[A-Za-z0-9-]+)["']?"""
@@ -66,8 +65,8 @@ def _moved(text: str, namespace: str) -> str:
     return text
 
 
-def make_step(
-    input: _Input,
+def make_step[Input](
+    input: Input,
     *,
     type: str = "test",
     attempt: int = 1,
@@ -80,7 +79,7 @@ def make_step(
     cancelled: bool = False,
     checkpoint: Any = None,
     baggage: Mapping[str, str] | None = None,
-) -> Step[_Input]:
+) -> Step[Input]:
     """Return a step with which a test can call a handler. `input` is not converted."""
     step = Step(
         input, type, attempt, idempotency_key or str(uuid.uuid4()), fence, namespace, workflow_id,

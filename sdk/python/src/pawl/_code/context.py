@@ -1,13 +1,9 @@
 """The methods of `Context` that only a workflow with `uses` has."""
 
 from collections.abc import Sequence
-from typing import Any, Literal, TypeVar, overload
+from typing import Any, Literal, overload
 
 from pawl._declared.operations import Json, Operation
-
-A = TypeVar("A")
-B = TypeVar("B")
-C = TypeVar("C")
 
 
 def _described(name: str, parts: Sequence[Operation[Any]]) -> list[Json]:
@@ -20,21 +16,21 @@ def _described(name: str, parts: Sequence[Operation[Any]]) -> list[Json]:
 
 class Combinators:
     @overload
-    def all(self, a: Operation[A], b: Operation[B], /) -> Operation[tuple[A, B]]: ...
+    def all[A, B](self, a: Operation[A], b: Operation[B], /) -> Operation[tuple[A, B]]: ...
 
     @overload
-    def all(
+    def all[A, B, C](
         self, a: Operation[A], b: Operation[B], c: Operation[C], /
     ) -> Operation[tuple[A, B, C]]: ...
 
     @overload
-    def all(self, *parts: Operation[A]) -> Operation[tuple[A, ...]]: ...
+    def all[A](self, *parts: Operation[A]) -> Operation[tuple[A, ...]]: ...
 
     def all(self, *parts: Operation[Any]) -> Operation[tuple[Any, ...]]:
         """Run operations, 64 at a time, until all have finished. Raises the leftmost error."""
         return Operation("all", _described("all", parts), tuple, parts=parts)
 
-    def race(
+    def race[A, B](
         self, a: Operation[A], b: Operation[B], /
     ) -> Operation[tuple[Literal[0], A] | tuple[Literal[1], B]]:
         """Return the position and result of the first to finish, and end the other operation."""

@@ -7,7 +7,7 @@ import types
 import warnings
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, Generic
+from typing import Any
 
 from pawl._code.delivery import check_collected, check_types
 from pawl._code.execution import Execution, journal, problem_of
@@ -16,7 +16,7 @@ from pawl._declared.declarations import Declaration, DeclaredChild
 from pawl._declared.delivery import Warnings, delivered
 from pawl._declared.operations import Json, Operation, StepFailed, WorkflowCodeError
 from pawl._errors import StepError
-from pawl._typed import Input, Output, types_of
+from pawl._typed import types_of
 from pawl._values import convert, encode, to_json
 
 _OPERATIONS_MAX = 100_000
@@ -25,7 +25,7 @@ _Function = WorkflowFunction[Any, Any]
 
 
 @dataclass(frozen=True)
-class FinishedRun(Generic[Output]):
+class FinishedRun[Output]:
     """`calls` has the name and arguments of each step, compensation and child, in order."""
 
     output: Output
@@ -214,7 +214,7 @@ class _Driver:
         raise WorkflowCodeError(f"{operation.source}: {name} has no mock")
 
 
-def run(
+def run[Input, Output](
     workflow: WorkflowFunction[Input, Output], input: Input,
     mocks: Mapping[Any, Callable[[Any], Any]] | None = None, *, version: str | None = None,
     now: datetime.datetime = _START,

@@ -5,17 +5,17 @@ import inspect
 import json
 import types
 from collections.abc import Callable, Coroutine, Sequence
-from typing import TYPE_CHECKING, Any, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pawl._code.definition import PREFIX, RESERVED, generate
 from pawl._declared.declarations import Declaration, hint
 from pawl._declared.guards import source_line
 from pawl._declared.operations import USE_FUNCTION
 from pawl._function.context import Context
-from pawl._typed import Definition, Input, Output
+from pawl._typed import Definition
 
 if TYPE_CHECKING:
-    from typing_extensions import deprecated
+    from warnings import deprecated
 else:
 
     def deprecated(_message: str) -> Callable[[Any], Any]:
@@ -24,8 +24,6 @@ else:
 
 _FUNCTION_OPTIONS = {"retry", "waitForStopMs", "pauseOnError", "workflowId", "harmless",
                      "attemptTimeoutMs", "commit"}
-A = TypeVar("A")
-B = TypeVar("B")
 
 
 def _check(declaration: Declaration) -> None:
@@ -37,7 +35,7 @@ def _check(declaration: Declaration) -> None:
             raise ValueError(f"the {kind} {name!r} {USE_FUNCTION}")
 
 
-class WorkflowFunction(Definition[Input, Output]):
+class WorkflowFunction[Input, Output](Definition[Input, Output]):
     """A workflow that is written as code. Pass it to `Worker`, `Client.start` or `child`."""
 
     def __init__(
@@ -72,7 +70,7 @@ class WorkflowFunction(Definition[Input, Output]):
 
 
 class _Decorator(Protocol):
-    def __call__(
+    def __call__[A, B](
         self, function: Callable[[Context, A], Coroutine[Any, Any, B]], /
     ) -> WorkflowFunction[A, B]: ...
 

@@ -9,17 +9,14 @@ import types
 import typing
 from collections.abc import Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, Self, TypeVar, overload
+from typing import Any, Self, overload
 
 from pawl._declared.operations import Duration, Json, Operation, converter, given, milliseconds
 from pawl._signature import needs_instance, signature_of
 from pawl._step import Step
-from pawl._typed import Definition, Input, Output, StepType, name_of, types_of
+from pawl._typed import Definition, Invariant, StepType, name_of, types_of
 from pawl._values import to_json
 from pawl._values.conversion import unsupported
-
-A = TypeVar("A")
-B = TypeVar("B")
 
 
 def hint(function: Callable[..., Any], annotation: Any) -> Any:
@@ -48,7 +45,7 @@ class Declaration:
         return converter.get()(value, self._result_type)
 
 
-class DeclaredStep(Declaration, Generic[Input, Output]):
+class DeclaredStep[Input, Output](Declaration, Invariant[Input, Output]):
     """Call it in a workflow function to run the step, or use it to decorate the step's handler.
 
     If the handler is a method, functions call `Class.method`, and workers serve `instance.method`.
@@ -56,7 +53,7 @@ class DeclaredStep(Declaration, Generic[Input, Output]):
 
     handler: Callable[[Step[Input]], Any] | Callable[..., Any] | None = None
     _type: str | StepType[Input, Output]
-    _compensation: "DeclaredStep[Any, Any] | None"
+    _compensation: DeclaredStep[Any, Any] | None
     _attribute: tuple[type, str] | None = None  # where a method is declared
 
     def __set_name__(self, owner: type, name: str) -> None:
@@ -110,52 +107,52 @@ if typing.TYPE_CHECKING:
         """As a decorator, it takes its types from the handler."""
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[Step[A]], Coroutine[Any, Any, B]], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[Step[A]], B], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[Any, Step[A]], Coroutine[Any, Any, B]], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[Any, Step[A]], B], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[A], Coroutine[Any, Any, B]], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[A], B], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[Any, A], Coroutine[Any, Any, B]], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[Any, A], B], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[Any, A, Step[Any]], Coroutine[Any, Any, B]], /
         ) -> DeclaredStep[A, B]: ...
 
         @overload
-        def __call__(  # type: ignore[overload-overlap]
+        def __call__[A, B](  # type: ignore[overload-overlap]
             self, handler: Callable[[Any, A, Step[Any]], B], /
         ) -> DeclaredStep[A, B]: ...
 
@@ -214,11 +211,13 @@ class _StepOptions(InlineOptions, total=False):
 
 
 @overload
-def step(type: str, **options: typing.Unpack[_StepOptions]) -> "_UntypedStep": ...
+def step(type: str, **options: typing.Unpack[_StepOptions]) -> _UntypedStep: ...
 
 
 @overload
-def step(type: StepType[A, B], **options: typing.Unpack[_StepOptions]) -> DeclaredStep[A, B]: ...
+def step[A, B](
+    type: StepType[A, B], **options: typing.Unpack[_StepOptions]
+) -> DeclaredStep[A, B]: ...
 
 
 def step(
@@ -292,7 +291,7 @@ def _timeout(timeout: Duration | None) -> Json:
     return {} if timeout is None else {"timeoutMs": max(milliseconds(timeout), 1)}
 
 
-class DeclaredSignal(Declaration, Generic[Output]):
+class DeclaredSignal[Output](Declaration, Invariant[Output, Output]):
     """Call it in a workflow function to wait for the signal.
 
     The result is the signal's data, or True if it has none. With `timeout`, it is None on expiry.
@@ -321,7 +320,7 @@ def signal(type: str, *, name: str | None = None) -> DeclaredSignal[Any]: ...
 
 
 @overload
-def signal(type: str, data: type[A], *, name: str | None = None) -> DeclaredSignal[A]: ...
+def signal[A](type: str, data: type[A], *, name: str | None = None) -> DeclaredSignal[A]: ...
 
 
 def signal(type: str, data: Any = Any, *, name: str | None = None) -> DeclaredSignal[Any]:
@@ -335,7 +334,7 @@ def check_supported(target: Any, subject: str) -> None:
                         "dataclass or a Pydantic model")
 
 
-class DeclaredUpdate(Declaration, Generic[Input, Output]):
+class DeclaredUpdate[Input, Output](Declaration, Invariant[Input, Output]):
     """A signal whose sender waits for the reply of a handler. See `Context.on`."""
 
     _reply_type: Any
@@ -346,19 +345,19 @@ def update(type: str) -> DeclaredUpdate[Any, Any]: ...
 
 
 @overload
-def update(type: str, data: type[A]) -> DeclaredUpdate[A, Any]: ...
+def update[A](type: str, data: type[A]) -> DeclaredUpdate[A, Any]: ...
 
 
 @overload
-def update(type: str, data: type[A], reply: type[B]) -> DeclaredUpdate[A, B]: ...
+def update[A, B](type: str, data: type[A], reply: type[B]) -> DeclaredUpdate[A, B]: ...
 
 
 @overload
-def update(type: str, data: type[A], reply: None) -> DeclaredUpdate[A, None]: ...
+def update[A](type: str, data: type[A], reply: None) -> DeclaredUpdate[A, None]: ...
 
 
 @overload
-def update(type: str, data: None, reply: type[B]) -> DeclaredUpdate[None, B]: ...
+def update[B](type: str, data: None, reply: type[B]) -> DeclaredUpdate[None, B]: ...
 
 
 def update(type: str, data: Any = Any, reply: Any = Any) -> DeclaredUpdate[Any, Any]:
@@ -371,7 +370,7 @@ def update(type: str, data: Any = Any, reply: Any = Any) -> DeclaredUpdate[Any, 
     return declared
 
 
-class DeclaredEvent(Declaration, Generic[Output]):
+class DeclaredEvent[Output](Declaration):
     """Call it in a workflow function with a correlation, to wait for a published event."""
 
     @overload
@@ -401,7 +400,7 @@ def event(type: str) -> DeclaredEvent[Any]: ...
 
 
 @overload
-def event(type: str, data: type[A]) -> DeclaredEvent[A]: ...
+def event[A](type: str, data: type[A]) -> DeclaredEvent[A]: ...
 
 
 def event(type: str, data: Any = Any) -> DeclaredEvent[Any]:
@@ -410,7 +409,7 @@ def event(type: str, data: Any = Any) -> DeclaredEvent[Any]:
     return DeclaredEvent("event", type, data, type=type)
 
 
-def signal_of(signal: "str | DeclaredSignal[Any] | DeclaredUpdate[Any, Any]", data: Any) -> Json:
+def signal_of(signal: str | DeclaredSignal[Any] | DeclaredUpdate[Any, Any], data: Any) -> Json:
     """Return the `type` and the `data` of a signal that is to be sent."""
     if isinstance(signal, str):
         return given(type=signal, data=data)
@@ -418,7 +417,7 @@ def signal_of(signal: "str | DeclaredSignal[Any] | DeclaredUpdate[Any, Any]", da
 
 
 @dataclass(frozen=True)
-class Decision(Generic[Output]):
+class Decision[Output]:
     """The result of a human task. `by` is None if an operator skipped the task."""
 
     value: Output
@@ -433,7 +432,7 @@ class _HumanOptions(typing.TypedDict, total=False):
     show: Any
 
 
-class DeclaredHuman(Declaration, Generic[Output]):
+class DeclaredHuman[Output](Declaration):
     """Call it in a workflow function with a title, to wait for the answer of a person."""
 
     @overload
@@ -470,7 +469,7 @@ def human(
 
 
 @overload
-def human(
+def human[A](
     name: str, data: type[A], *, form: Mapping[str, Any] | None = None, except_starter: bool = False
 ) -> DeclaredHuman[A]: ...
 
@@ -483,7 +482,7 @@ def human(
     return DeclaredHuman("human", name, data, form=form, exceptStarter=except_starter or None)
 
 
-class DeclaredChild(Declaration, Generic[Input, Output]):
+class DeclaredChild[Input, Output](Declaration):
     """Call it in a workflow function with an input, to run the child workflow."""
 
     _workflow: str | Definition[Input, Output]
@@ -494,7 +493,7 @@ class DeclaredChild(Declaration, Generic[Input, Output]):
 
 
 @overload
-def child(
+def child[A, B](
     workflow: Definition[A, B], *, name: str | None = None, version: str = "latest",
     id: str | None = None, commit: typing.Literal["workflow"] | None = None,
 ) -> DeclaredChild[A, B]: ...

@@ -7,14 +7,13 @@ import math
 import re
 import sys
 from collections.abc import Callable, Coroutine, Generator, Sequence
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 from pawl._declared.guards import source_line
 from pawl._errors import message_of
 from pawl._values import to_json
 
 Json = dict[str, Any]
-Result = TypeVar("Result", covariant=True)
 Duration = float | datetime.timedelta
 
 _STANDARD_TYPE = re.compile(
@@ -22,7 +21,7 @@ _STANDARD_TYPE = re.compile(
     r"|pawl\.dev/errors/(?=outcome-unknown$|breaker-open$|quota-exceeded$))"
 )
 
-created: contextvars.ContextVar[list["Operation[Any]"]] = contextvars.ContextVar("pawl.created")
+created: contextvars.ContextVar[list[Operation[Any]]] = contextvars.ContextVar("pawl.created")
 """The operations that the running function has created since it was resumed."""
 
 converter: contextvars.ContextVar[Callable[[Any, Any], Any]] = contextvars.ContextVar("pawl.read")
@@ -76,15 +75,15 @@ def milliseconds(duration: Duration) -> int:
 class Performer(Protocol):
     """Runs the operations of a `pawl.function`."""
 
-    async def perform(self, operation: "Operation[Any]") -> Any: ...
+    async def perform(self, operation: Operation[Any]) -> Any: ...
 
-    def report_unawaited(self, operation: "Operation[Any]") -> None: ...
+    def report_unawaited(self, operation: Operation[Any]) -> None: ...
 
 
 performer: contextvars.ContextVar[Performer] = contextvars.ContextVar("pawl.performer")
 
 
-class Operation(Coroutine[Any, Any, Result], Generic[Result]):
+class Operation[Result](Coroutine[Any, Any, Result]):
     """A step, a wait or a child workflow. It starts when it is awaited, or when its task starts."""
 
     __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "name", "parts", "read",
@@ -92,7 +91,7 @@ class Operation(Coroutine[Any, Any, Result], Generic[Result]):
 
     def __init__(
         self, name: str, arguments: Any, read: Callable[[Any], Result],
-        use: Json | None = None, parts: Sequence["Operation[Any]"] = (), target: Any = Any,
+        use: Json | None = None, parts: Sequence[Operation[Any]] = (), target: Any = Any,
         declaration: Any = None,
     ) -> None:
         self._performer: Performer | None = None

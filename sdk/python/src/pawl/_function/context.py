@@ -8,7 +8,7 @@ import logging
 import typing
 import uuid
 from collections.abc import Awaitable, Callable, Mapping
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, Unpack, overload
+from typing import TYPE_CHECKING, Any, NoReturn, Unpack, overload
 
 from pawl._baggage import read_baggage
 from pawl._code.context import Combinators
@@ -22,8 +22,6 @@ from pawl._step import Step
 if TYPE_CHECKING:
     from pawl._function.program import Program
 
-A = TypeVar("A")
-B = TypeVar("B")
 _EPOCH = datetime.datetime.fromtimestamp(0, datetime.UTC)
 _MILLISECOND = datetime.timedelta(milliseconds=1)
 
@@ -38,7 +36,7 @@ class Context(Combinators):
     `all` and `race` are only for `pawl.workflow`, which in turn lacks the methods from `step` on.
     """
 
-    _program: "Program | None" = None
+    _program: Program | None = None
     _pawl_baggage: str | None = None
     _pawl_parent_id: str | None = None
 
@@ -82,25 +80,25 @@ class Context(Combinators):
         return Operation("commit", None, _nothing)
 
     @overload
-    def step(
+    def step[A](
         self, name: str, closure: Callable[[], Awaitable[A]] | Callable[[Step[None]], Awaitable[A]],
         *, returns: Any = ..., **options: Unpack[InlineOptions],
     ) -> Operation[A]: ...
 
     @overload
-    def step(
+    def step[A](
         self, name: str, closure: Callable[[], A] | Callable[[Step[None]], A], *,
         returns: Any = ..., **options: Unpack[InlineOptions],
     ) -> Operation[A]: ...
 
     @overload
-    def step(
+    def step[A, B](
         self, name: str, closure: Callable[[], Awaitable[A]] | Callable[[Step[B]], Awaitable[A]], *,
         input: B, returns: Any = ..., **options: Unpack[InlineOptions],
     ) -> Operation[A]: ...
 
     @overload
-    def step(
+    def step[A, B](
         self, name: str, closure: Callable[[], A] | Callable[[Step[B]], A], *, input: B,
         returns: Any = ..., **options: Unpack[InlineOptions],
     ) -> Operation[A]: ...
@@ -149,7 +147,7 @@ class Context(Combinators):
         self._own_program("logger")
         return FunctionLogger(self.workflow_id, self._seed, lambda: self.is_replaying)
 
-    async def shield(self, work: Awaitable[A]) -> A:
+    async def shield[A](self, work: Awaitable[A]) -> A:
         """Await work that no cancel or timeout interrupts. A cancellation is raised after it."""
         result: A = await self._running("shield").shield(work)
         return result
@@ -160,10 +158,10 @@ class Context(Combinators):
         return await self._running("until").until(condition, timeout_ms)
 
     @overload
-    def on(self, message: DeclaredSignal[A], handler: Callable[[A], object]) -> None: ...
+    def on[A](self, message: DeclaredSignal[A], handler: Callable[[A], object]) -> None: ...
 
     @overload
-    def on(
+    def on[A, B](
         self, message: DeclaredUpdate[A, B], handler: Callable[[A], B | Awaitable[B]]
     ) -> None: ...
 
@@ -171,7 +169,7 @@ class Context(Combinators):
     def on(self, message: DeclaredSignal[Any], handler: Callable[[], object]) -> None: ...
 
     @overload
-    def on(
+    def on[B](
         self, message: DeclaredUpdate[Any, B], handler: Callable[[], B | Awaitable[B]]
     ) -> None: ...
 
@@ -222,12 +220,12 @@ class Context(Combinators):
         self._count += 1
         return hashlib.sha256(f"{self._seed}:{self._count}".encode()).digest()
 
-    def _own_program(self, method: str) -> "Program":
+    def _own_program(self, method: str) -> Program:
         if self._program is None:
             raise RuntimeError(f"ctx.{method} {USE_FUNCTION}")
         return self._program
 
-    def _running(self, method: str) -> "Program":
+    def _running(self, method: str) -> Program:
         program = self._own_program(method)
         if typing.cast(object, asyncio._get_running_loop()) is not program.loop:
             raise RuntimeError(f"a step cannot call ctx.{method}; call it in the function")

@@ -6,18 +6,15 @@ import json
 import types
 from collections.abc import Callable, Coroutine, Sequence
 from dataclasses import dataclass
-from typing import Any, Literal, Protocol, TypeVar
+from typing import Any, Literal, Protocol
 
 from pawl._code.definition import call_task
 from pawl._declared.declarations import DeclaredStep, check_supported, hint
 from pawl._declared.guards import source_line
 from pawl._declared.operations import Duration, Json, given, milliseconds
 from pawl._function.context import Context
-from pawl._typed import Definition, Input, Output
+from pawl._typed import Definition
 from pawl._values import to_json
-
-A = TypeVar("A")
-B = TypeVar("B")
 
 
 def _duration(duration: Duration | None) -> Json | None:
@@ -59,7 +56,7 @@ class RunLimit:
     each_running_from: str | None = None
 
 
-class Function(Definition[Input, Output]):
+class Function[Input, Output](Definition[Input, Output]):
     """A workflow that is written as code. Pass it to `Worker`, `Client.start` or `child`."""
 
     _can_continue = True
@@ -138,7 +135,7 @@ class Function(Definition[Input, Output]):
 
 
 class _Decorator(Protocol):
-    def __call__(
+    def __call__[A, B](
         self, function: Callable[[Context, A], Coroutine[Any, Any, B]], /
     ) -> Function[A, B]: ...
 

@@ -130,7 +130,7 @@ class Execution:
     def _discards_commands(self, input: Json) -> bool:
         return input["input"] == "cancel" and self._program.rules is Rules.FIRST
 
-    def _close_turn(self, turn: "_Turn", members: Json | None, fence: str) -> Json:
+    def _close_turn(self, turn: _Turn, members: Json | None, fence: str) -> Json:
         if members is None:
             members = self._members() | ({"more": True} if self._operations.outbox else {})
         if memo := given(defaults=self._program.defaults.take_unrecorded() or None,
@@ -168,7 +168,7 @@ class Execution:
         finally:
             self.activity = None
 
-    def _add_commands(self, turn: "_Turn") -> None:
+    def _add_commands(self, turn: _Turn) -> None:
         outbox = self._operations.outbox
         while outbox and turn.add(outbox[0].members):
             outbox.popleft()
@@ -260,7 +260,7 @@ class Execution:
         subject = f"the message {input['type']}" if input["input"] == "signal" else "the input"
         return self._source, subject
 
-    def _note_extra_members(self, turn: "_Turn", subject: str) -> None:
+    def _note_extra_members(self, turn: _Turn, subject: str) -> None:
         """Record what looks like a rename on arrival, so that unchanged code replays it."""
         for rename in self._program.renames:
             if (digest := rename_digest(subject, rename)) not in self._known_renames:

@@ -14,13 +14,11 @@ work of an older task that newer code wakes, as through a queue or a lock.
 import asyncio
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 from pawl._declared.operations import Operation, WorkflowCodeError
 from pawl._function.tasks import Branch, current_lineage
 
-_Parameters = ParamSpec("_Parameters")
-_Result = TypeVar("_Result")
 _is_in_handler = ContextVar("is_in_handler", default=False)
 _task_generation = ContextVar("task_generation", default=0)
 
@@ -45,12 +43,14 @@ class LateWork:
         """Code follows all compensations, unless a wait then restores its own generation."""
         self._generation = self._compensations
 
-    def bind(self, resume: Callable[_Parameters, _Result]) -> Callable[_Parameters, _Result]:
+    def bind[**Parameters, Result](
+        self, resume: Callable[Parameters, Result]
+    ) -> Callable[Parameters, Result]:
         """Return a function that restores the current generation before it calls `resume`."""
         generation = self._current()
         follows_handlers = generation == self._compensations and not _is_in_handler.get()
 
-        def bound(*args: _Parameters.args, **kwargs: _Parameters.kwargs) -> _Result:
+        def bound(*args: Parameters.args, **kwargs: Parameters.kwargs) -> Result:
             self._generation = generation
             if follows_handlers and self._last_outside_handlers <= generation:
                 self._generation = max(generation, self._last_finished)
@@ -85,7 +85,7 @@ class LateWork:
         if not _is_in_handler.get():
             self._last_outside_handlers = self._compensations
 
-    def note_open(self, compensation: "asyncio.Future[Any]") -> None:
+    def note_open(self, compensation: asyncio.Future[Any]) -> None:
         self._open = [each for each in self._open if not each.done()] + [compensation]
 
     def note_compensated(self) -> None:

@@ -63,7 +63,7 @@ class _Continuation(BaseException):
         self.source = caller()
 
 
-def _resolve(future: "asyncio.Future[Any]", value: Any = None) -> None:
+def _resolve(future: asyncio.Future[Any], value: Any = None) -> None:
     if not future.done():
         future.set_result(value)
 
@@ -301,7 +301,7 @@ class Program:
                 break
             self.loop.run_until_idle()
 
-    def _wake_if_true(self, future: "asyncio.Future[Any]") -> bool:
+    def _wake_if_true(self, future: asyncio.Future[Any]) -> bool:
         try:
             if self._conditions[future]():
                 future.set_result(True)
@@ -488,7 +488,7 @@ class Program:
                 return result
 
     async def _await_operation(
-        self, id: int, operation: Operation[Any], future: "asyncio.Future[Any]",
+        self, id: int, operation: Operation[Any], future: asyncio.Future[Any],
         timeout_ms: int | None,
     ) -> Any:
         use, task = operation.use or {}, typing.cast(Task, asyncio.current_task())
@@ -539,7 +539,7 @@ class Program:
         return command
 
     def _complete(
-        self, operation: Operation[Any], future: "asyncio.Future[Any]", input: Json
+        self, operation: Operation[Any], future: asyncio.Future[Any], input: Json
     ) -> None:
         if input["input"] == "cancel":
             future.cancel()
@@ -594,7 +594,7 @@ class Program:
                 del self._waiters[type]
 
     async def _wait(
-        self, future: "asyncio.Future[Any]", timeout_ms: int | None, source: str | None = None
+        self, future: asyncio.Future[Any], timeout_ms: int | None, source: str | None = None
     ) -> Any:
         """Return the result of the future, or None after the timeout."""
         if timeout_ms is None:

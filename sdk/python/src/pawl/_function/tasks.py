@@ -22,7 +22,7 @@ _RUN_CALLBACK = asyncio.Handle._run.__code__  # The frames outside it belong to 
 class Branch:
     """What remains of a task after its end. It keeps no task or result alive."""
 
-    parent: "Branch | None"
+    parent: Branch | None
     is_unread: bool = False
     """The task's last waiter has left it, or it is one operation that was cancelled unawaited."""
     is_cancelled: bool = False
@@ -38,7 +38,7 @@ class Branch:
         is_left = not self.is_finished and self.waits > 0
         return self.is_cancelled or self.is_unread or is_left
 
-    def lineage(self) -> list["Branch"]:
+    def lineage(self) -> list[Branch]:
         """Return this branch, and those of the running or cancelled tasks that have led to it."""
         found = [self]
         while parent := found[-1].parent:
@@ -93,7 +93,7 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
     _ignores_next_cancel = False
 
     def __init__(
-        self, loop: "Loop", coroutine: Any, name: str | None, variables: contextvars.Context
+        self, loop: Loop, coroutine: Any, name: str | None, variables: contextvars.Context
     ) -> None:
         self.number = loop.last_number  # The constructor already adds the task to a set.
         self.variables = variables
@@ -185,7 +185,7 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
             self._own_loop.unread_errors.pop(self.number, None)
 
 
-async def outlast_cancels(future: "asyncio.Future[Any]") -> asyncio.CancelledError | None:
+async def outlast_cancels(future: asyncio.Future[Any]) -> asyncio.CancelledError | None:
     """Wait until the future is done. Return the cancellation that has arrived meanwhile."""
     cancellation = None
     while not future.done():

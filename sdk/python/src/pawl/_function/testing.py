@@ -11,7 +11,7 @@ import subprocess
 import warnings
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
 from pawl._baggage import write_baggage
 from pawl._declared.declarations import (
@@ -34,10 +34,9 @@ from pawl._held import HeldSteps, Job
 from pawl._problems import problem
 from pawl._responses import error_class
 from pawl._step import Step
-from pawl._typed import Definition, Input, Output, name_of, types_of
+from pawl._typed import Definition, name_of, types_of
 from pawl._values import convert, encode, to_json
 
-_T = TypeVar("_T")
 _STEPS_MAX = 100_000  # for one call, after which the run counts as endless
 _ALWAYS_REPLAYED_OPERATIONS = 100
 _FINISHED = ("completed", "faulted", "cancelled", "terminated")
@@ -129,11 +128,11 @@ class Sandbox:
     def elapsed(self) -> datetime.timedelta:
         return datetime.timedelta(milliseconds=self._now - self._started_at)
 
-    def start(
+    def start[Input, Output](
         self, workflow: Definition[Input, Output] | str, input: Input | None = None, *,
         id: str | None = None, version: str | None = None,
         baggage: Mapping[str, str] | None = None,
-    ) -> "SandboxWorkflow[Output]":
+    ) -> SandboxWorkflow[Output]:
         """Start a workflow, and run it until it waits."""
         self._count += 1
         id = id or f"test-{self._count}"
@@ -340,7 +339,7 @@ def _mock_handler(mock: Callable[[Any], Any], input_type: Any) -> Handler:
     return handler
 
 
-class SandboxWorkflow(Generic[Output]):
+class SandboxWorkflow[Output]:
     """A workflow in a Sandbox. Each method runs it until it waits again."""
 
     def __init__(self, sandbox: Sandbox, id: str, output_type: Any) -> None:
@@ -384,11 +383,13 @@ class SandboxWorkflow(Generic[Output]):
     def signal(self, signal: DeclaredSignal[Any] | str, data: Any = None) -> None:
         self._sandbox._do("signal", workflowId=self.id, event=signal_of(signal, data))
 
-    def update(self, update: DeclaredUpdate[Input, _T], data: Input) -> _T:
+    def update[Input, T](self, update: DeclaredUpdate[Input, T], data: Input) -> T:
         """Skip time until the handler replies. Raises Rejected if it rejects the update."""
         return self.start_update(update, data)()
 
-    def start_update(self, update: DeclaredUpdate[Input, _T], data: Input) -> Callable[[], _T]:
+    def start_update[Input, T](
+        self, update: DeclaredUpdate[Input, T], data: Input
+    ) -> Callable[[], T]:
         """Send an update, and return a function that waits for its reply as `update` does.
 
         In between, the test can give what the handler waits for, such as a decision.
@@ -401,9 +402,9 @@ class SandboxWorkflow(Generic[Output]):
                                               source=sent["source"])
             return answer if answer["replied"] else None
 
-        def wait() -> _T:
+        def wait() -> T:
             answer = self._sandbox._wait_for(look, self.id)
-            reply: _T = convert(answer.get("reply"), update._reply_type, "reply")
+            reply: T = convert(answer.get("reply"), update._reply_type, "reply")
             return reply
 
         return wait

@@ -51,7 +51,7 @@ class Unrecorded:
         if not self._line:
             self.on_defect = None  # It refers back to the function.
 
-    def note_future(self, creator: FrameType, future: "asyncio.Future[Any] | None") -> None:
+    def note_future(self, creator: FrameType, future: asyncio.Future[Any] | None) -> None:
         """`future` is None if its constructor is still running."""
         completer = completer_of(creator)
         if completer is Completer.TASK:

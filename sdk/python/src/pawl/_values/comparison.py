@@ -111,5 +111,6 @@ def is_compatible(now: Any, recorded: Any, source: Any) -> bool:
         if isinstance(source, Set) and _sorted(now) == _sorted(recorded):
             return True  # Pydantic writes a set in the order of its process.
         is_ordered = isinstance(source, SEQUENCES) and len(source) == len(now)
-        return all(map(is_compatible, now, recorded, source if is_ordered else [None] * len(now)))
+        sources = source if is_ordered else [None] * len(now)
+        return all(map(is_compatible, now, recorded, sources, strict=True))
     return False

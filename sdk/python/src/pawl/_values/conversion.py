@@ -104,7 +104,7 @@ def _count_missing(value: Any, other: Any) -> int:
         return sum(_count_missing(item, other[key]) if key in other else 1
                    for key, item in value.items())
     if isinstance(value, list) and isinstance(other, list):
-        return sum(map(_count_missing, value, other))
+        return sum(map(_count_missing, value, other, strict=False))
     return int(isinstance(value, str) != isinstance(other, str))
 
 
