@@ -1,5 +1,5 @@
-# The toolchain of scripts/build-arm64: Clang, and Debian's libraries in PAWL_SYSROOT. Neither Debian
-# nor conda-forge has GCC 16 as a cross compiler.
+# The toolchain of scripts/build-arm64: Clang, and Debian's libraries in PAWL_SYSROOT.
+# Neither Debian nor conda-forge has GCC 16 as a cross compiler.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 list(APPEND CMAKE_TRY_COMPILE_PLATFORM_VARIABLES PAWL_SYSROOT)

@@ -123,7 +123,7 @@ def run_clang_tidy(tool, path):
             texts[name] = (ROOT / name).read_text()
             for header in re.findall(r'^#include "(.+)"', texts[name], re.M):
                 waiting += [header, os.path.join(os.path.dirname(name), header)]
-    inputs = (tool, path, options, sorted(texts.items()))
+    inputs = (CLANG_TIDY[0], tool, path, options, sorted(texts.items()))
     stamp = STAMPS / hashlib.sha256(repr(inputs).encode()).hexdigest()
 
     findings = "" if stamp.exists() else run(tool, [*options, path])

@@ -41,8 +41,7 @@ void data_flow_arguments_schema(const struct data_flow *flow, struct bytes step_
 
 /* ---- all shapes, with shared definitions ---- */
 
-struct export
-{
+struct export {
     const struct data_flow *flow;
     const struct shape **referenced; /* in the order of their first use */
     uint32_t count;

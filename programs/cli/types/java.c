@@ -16,10 +16,10 @@ static const char reserved[] =
 
 static void type_write(FILE *out, const struct type *type, bool is_optional)
 {
-    static const char *const names[] = {
-        [TYPE_ANY] = "Object",   [TYPE_NULL] = "Void",       [TYPE_BOOLEAN] = "Boolean",
-        [TYPE_INTEGER] = "Long", [TYPE_NUMBER] = "Double",   [TYPE_STRING] = "String",
-        [TYPE_ARRAY] = "List<",  [TYPE_MAP] = "Map<String, "};
+    static const char *const names[] = {[TYPE_ANY] = "Object",      [TYPE_NULL] = "Void",
+                                        [TYPE_BOOLEAN] = "Boolean", [TYPE_INTEGER] = "Long",
+                                        [TYPE_NUMBER] = "Double",   [TYPE_STRING] = "String",
+                                        [TYPE_ARRAY] = "List<",     [TYPE_MAP] = "Map<String, "};
     fputs(is_optional || type->is_nullable ? "@Nullable " : "", out);
     fputs(type->kind == TYPE_RECORD ? type->record : names[type->kind], out);
     if (type->element != NULL) {

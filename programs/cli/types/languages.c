@@ -38,10 +38,10 @@ void name_claim(struct model *model, const char *name, const char *what)
 
 const char *type_shape(struct model *model, const struct type *type)
 {
-    static const char *const names[] = {
-        [TYPE_ANY] = "?any",        [TYPE_NULL] = "?any",     [TYPE_BOOLEAN] = "boolean",
-        [TYPE_INTEGER] = "integer", [TYPE_NUMBER] = "number", [TYPE_STRING] = "string",
-        [TYPE_ARRAY] = "[]",        [TYPE_MAP] = "{}"};
+    static const char *const names[] = {[TYPE_ANY] = "?any",        [TYPE_NULL] = "?any",
+                                        [TYPE_BOOLEAN] = "boolean", [TYPE_INTEGER] = "integer",
+                                        [TYPE_NUMBER] = "number",   [TYPE_STRING] = "string",
+                                        [TYPE_ARRAY] = "[]",        [TYPE_MAP] = "{}"};
     return model_format(model, "%s%s%s", type->is_nullable ? "?" : "",
                         type->kind == TYPE_RECORD ? type->record : names[type->kind],
                         type->element != NULL ? type_shape(model, type->element) : "");

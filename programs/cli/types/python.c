@@ -8,10 +8,10 @@ static const char keywords[] =
 
 static void type_write(FILE *out, const struct type *type)
 {
-    static const char *const names[] = {
-        [TYPE_ANY] = "Any",     [TYPE_NULL] = "None",     [TYPE_BOOLEAN] = "bool",
-        [TYPE_INTEGER] = "int", [TYPE_NUMBER] = "float",  [TYPE_STRING] = "str",
-        [TYPE_ARRAY] = "list[", [TYPE_MAP] = "dict[str, "};
+    static const char *const names[] = {[TYPE_ANY] = "Any",      [TYPE_NULL] = "None",
+                                        [TYPE_BOOLEAN] = "bool", [TYPE_INTEGER] = "int",
+                                        [TYPE_NUMBER] = "float", [TYPE_STRING] = "str",
+                                        [TYPE_ARRAY] = "list[",  [TYPE_MAP] = "dict[str, "};
     const char *quote = type->is_forward ? "\"" : "";
     fputs(quote, out);
     for (size_t i = 0; i < type->choice_count; i++) {

@@ -459,10 +459,10 @@ static struct type container_read(struct reader *reader, enum type_kind kind, st
 /* The kinds that `type` allows, as one kind. */
 static struct type kinds_read(struct model *model, struct bytes types)
 {
-    static const char *const names[] = {
-        [TYPE_NULL] = "null",     [TYPE_BOOLEAN] = "boolean", [TYPE_INTEGER] = "integer",
-        [TYPE_NUMBER] = "number", [TYPE_STRING] = "string",   [TYPE_ARRAY] = "array",
-        [TYPE_MAP] = "object"};
+    static const char *const names[] = {[TYPE_NULL] = "null",       [TYPE_BOOLEAN] = "boolean",
+                                        [TYPE_INTEGER] = "integer", [TYPE_NUMBER] = "number",
+                                        [TYPE_STRING] = "string",   [TYPE_ARRAY] = "array",
+                                        [TYPE_MAP] = "object"};
     struct type all = {.kind = TYPE_NULL};
     for (enum type_kind kind = TYPE_NULL; kind <= TYPE_MAP; kind++)
         if (has_text(types, bytes_string(names[kind])))

@@ -6,9 +6,9 @@
 
 static void type_write(FILE *out, const struct type *type)
 {
-    static const char *const names[] = {
-        [TYPE_ANY] = "unknown",    [TYPE_NULL] = "null",     [TYPE_BOOLEAN] = "boolean",
-        [TYPE_INTEGER] = "number", [TYPE_NUMBER] = "number", [TYPE_STRING] = "string"};
+    static const char *const names[] = {[TYPE_ANY] = "unknown",     [TYPE_NULL] = "null",
+                                        [TYPE_BOOLEAN] = "boolean", [TYPE_INTEGER] = "number",
+                                        [TYPE_NUMBER] = "number",   [TYPE_STRING] = "string"};
     for (size_t i = 0; i < type->choice_count; i++) {
         fputs(i == 0 ? "" : " | ", out);
         literal_write(out, type->choices[i], QUOTE_UTF8);

@@ -172,8 +172,8 @@ static enum pawl_error run_evaluate(struct rule_run *run, const struct expressio
                                     struct outputs *outputs, struct pawl_diag *diag)
 {
     const struct rule_input *input = run->input;
-    const struct bytes variables[VARIABLE_COUNT] = {
-        [VARIABLE_MESSAGE] = input->description, [VARIABLE_EVENT] = input->event};
+    const struct bytes variables[VARIABLE_COUNT] = {[VARIABLE_MESSAGE] = input->description,
+                                                    [VARIABLE_EVENT] = input->event};
     struct zone_uses zones = {.zones = zones_installed()};
     const struct expression_context context = {.input = data,
                                                .variables = variables,

@@ -20,8 +20,8 @@ static void literal_append(struct buffer *code, struct bytes text)
 static enum pawl_error code_compile(const struct template_context *context, struct bytes node,
                                     struct bytes code, const struct expression **expression_out)
 {
-    const char *const variables[] = {
-        [VARIABLE_MESSAGE] = context->variable, [VARIABLE_EVENT] = "event"};
+    const char *const variables[] = {[VARIABLE_MESSAGE] = context->variable,
+                                     [VARIABLE_EVENT] = "event"};
     const struct expression_names names = {variables, VARIABLE_COUNT};
     struct pawl_diag diag = {0};
     const enum pawl_error error =

@@ -14,9 +14,9 @@ static const struct key split_key = {2, {TABLE_PROGRESS, 's'}};
 /* For each hour in UTC, the quarters at which a zone such as India's or Nepal's has its midnight.
  * Stored rows depend on this table. */
 enum { AT_15 = 1 << 1, AT_30 = 1 << 2 };
-static const uint8_t splits[24] = {
-    [2] = AT_30,  [3] = AT_30,  [9] = AT_30,  [10] = AT_15,         [11] = AT_15, [13] = AT_30,
-    [14] = AT_30, [15] = AT_15, [17] = AT_30, [18] = AT_15 | AT_30, [19] = AT_30, [20] = AT_30};
+static const uint8_t splits[24] = {[2] = AT_30,  [3] = AT_30,          [9] = AT_30,  [10] = AT_15,
+                                   [11] = AT_15, [13] = AT_30,         [14] = AT_30, [15] = AT_15,
+                                   [17] = AT_30, [18] = AT_15 | AT_30, [19] = AT_30, [20] = AT_30};
 
 static bool is_part_begin(const struct progress *progress, uint64_t quarter)
 {

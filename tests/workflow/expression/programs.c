@@ -30,7 +30,7 @@ static void expression(struct generator *generator, int depth);
  * else stands as it is. */
 static void expand(struct generator *generator, const char *template, int depth)
 {
-    for (; *template != '\0'; template ++) {
+    for (; *template != '\0'; template++) {
         char name[16] = {*template, '\0'};
         const int count = generator->variable_count;
         if (*template == 'E') {

@@ -59,9 +59,9 @@ static bool calls(const struct node *node, const char *name)
 /* The parser limits the depth. */
 static void reads_find(const struct node *node, uint32_t root, struct field_use *use)
 {
-    static const bool reads_dot[NODE_KINDS] = {
-        [NODE_ITERATE] = true, [NODE_NATIVE] = true, [NODE_CALL] = true,
-        [NODE_FORMAT] = true,  [NODE_SAME] = true,   [NODE_GETPATH] = true};
+    static const bool reads_dot[NODE_KINDS] = {[NODE_ITERATE] = true, [NODE_NATIVE] = true,
+                                               [NODE_CALL] = true,    [NODE_FORMAT] = true,
+                                               [NODE_SAME] = true,    [NODE_GETPATH] = true};
     uint32_t count = node->count;
     use->reads_clock |= calls(node, "now");
     use->read.has_unknown |= is_root(node, root) || (root == ROOT_DOT && reads_dot[node->kind]);
