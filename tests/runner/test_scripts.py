@@ -35,6 +35,6 @@ def test_the_build_of_the_readme_packs_every_sdk_that_init_offers(tmp_path):
 
 
 def test_install_provides_temporal(tmp_path):
-    mocks = ('apt-get', 'sudo', 'npm', 'install-conda')
+    mocks = ('apt-get', 'sudo', 'npm', 'install-conda', 'install-toolchains')
     calls = calls_of(tmp_path, mocks, 'scripts/install', '--temporal')
     assert '@temporalio/worker' in calls and 'build/temporal/server temporalio-cli' in calls
