@@ -346,6 +346,26 @@ def _added_in_0_7(session, node):
     session.run('node maintain {}', node.name, code=1)  # only pawl serve supports it
 
 
+def _added_in_0_8(session, test):
+    for name in ('limited.yaml', 'committing.yaml'):
+        session.run('def deploy {}', ' '.join(write_definitions(test, name)))
+    serve(test, 'book', 'echo null')
+    serve(test, 'ship', 'echo null')
+    for name in ('first', 'second'):
+        session.run('wf start convert --id {} -i {}', name, shlex.quote('{"team": "a"}'))
+    session.run('wf start sale --id sale')
+    for name in ('first', 'sale'):
+        wait_for_event(test, name, 'listen-started')
+
+    session.run('wf cancel sale', code=4)
+    session.run_all("""
+        wf show sale
+        wf show second
+        wf why second
+        limit show pawl.runs.convert
+        wf follow quick""")
+
+
 def _file_commands(session, test):
     os.mkdir(test.path('files'))
     gateway = Gateway(test, environment={'PAWL_FILES': test.path('files')}).start()
@@ -383,6 +403,8 @@ def _play(test, release, nodes, client):
         _added_in_0_6(session, test)
     if release.has_indexed_archives:
         _added_in_0_7(session, cluster.nodes[0])
+    if release.has_run_limits:
+        _added_in_0_8(session, test)
     _nodes(session, test, cluster)
     nodes.use(test)  # a release cannot read the files of a later one
     _files(session, test, cluster.nodes[0])

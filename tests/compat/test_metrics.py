@@ -52,6 +52,8 @@ def _busy_nodes(test, programs, release):
     assert test.pawl('wf', 'start', 'missing').code == 3
     if release.has_files:
         _need_attention(test)
+    if release.has_run_limits:
+        ask(test, 'wf start ask')  # which keeps an incident open
     if not release.has_serve:
         return [leader]
 
