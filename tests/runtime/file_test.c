@@ -101,7 +101,7 @@ static void test_file_pipe_is_read_to_its_end(void **state)
     (void)state;
     file_write(200000);
     snprintf(command, sizeof command, "cat %s", path);
-    FILE *pipe = popen(command, "re"); /* NOLINT(cert-env33-c) */
+    FILE *pipe = popen(command, "re"); /* NOLINT(bugprone-command-processor) */
     assert_non_null(pipe);
     snprintf(name, sizeof name, "/dev/fd/%d", fileno(pipe));
     assert_int_equal(file_read(name, 1 << 20, &content, &diag), PAWL_OK);
