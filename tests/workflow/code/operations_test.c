@@ -1,6 +1,7 @@
 /* The operations of a function have the retries, compensations and repairs of other tasks. */
 #include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
+#include "tests/workflow/support/old_rows.h"
 
 static const struct msg_fault outage = {.status = 503, .effect = EFFECT_NONE};
 static const struct msg_fault declined = {
@@ -244,9 +245,8 @@ static void two_compensations_run_one_at_a_time(void **state)
 static void a_run_of_cluster_version_14_keeps_its_concurrent_compensations(void **state)
 {
     (void)state;
-    driven.level = LEVEL_NOTES - 1;
-    driver_start("fn", "old", "null");
-    driven.level = RELEASE_LEVEL;
+    /* Version 14 has started the function `old`. */
+    old_rows_load(&driven, "concurrent-compensations");
 
     compensate_twice("old");
     assert_json(driver_show("old", "[.steps[-2:][].type]"), "['undo','undo']");

@@ -2,6 +2,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/text/callback_token.h"
 #include "tests/workflow/code/function.h"
+#include "tests/workflow/support/old_rows.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/storage/unknown_limit.h"
@@ -382,17 +383,11 @@ static void one_entry_cancels_large_listens(void **state)
 static void a_fork_starts_steps_when_the_original_did(void **state)
 {
     (void)state;
-    driven.level = LEVEL_WAITING_ROWS - 1;
-    wide_start("w");
-    const char *steps = "";
-    for (uint32_t id = 1; id <= 90; id++)
-        steps = text("%s{'command': 'step', 'id': %u, 'type': 'work'},", steps, id);
-    turn("w", steps, "");
-    steps_detach("w", 1, 30);
+    /* Version 14 has queued 90 steps, and detached the first 30. */
+    old_rows_load(&driven, "unpaged-function");
     assert_int_equal(driven.handouts[driven.handout_count - 1].handout.operation, 64);
     assert_int_equal(page_count("w"), 0);
 
-    driven.level = LEVEL_WAITING_ROWS;
     complete("w", 31);
     steps_detach("w", 32, 70);
     turn("w", RESULT(31) WORK(100, ""), "");

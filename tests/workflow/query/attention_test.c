@@ -8,6 +8,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
+#include "tests/workflow/support/old_rows.h"
 
 #define D(name, tasks) DRIVER_HEAD(name, "1.0.0", "") "do: [ " tasks " ]\n"
 #define WORK           "{ work: { call: work } }"
@@ -178,12 +179,8 @@ static void test_a_settled_family_gets_the_usual_retention(void **state)
 static void test_runs_of_an_older_cluster_version_are_found_without_new_rows(void **state)
 {
     (void)state;
-    driven.level = LEVEL_EFFECTS - 1;
-    driver_deploy(D("order", CHARGE ", " WORK));
-    fail_after_charge("charged");
-    start("order", "doubtful");
-    control("doubtful", CONTROL_TERMINATE);
-    start("order", "running");
+    /* Version 12 has a run that failed after a charge, a terminated one, and a running one. */
+    old_rows_load(&driven, "unsettled-runs");
     assert_found("@unsettled = true", "charged doubtful");
     assert_int_equal(attention().namespace_count + attention().type_count, 0);
 
@@ -192,9 +189,10 @@ static void test_runs_of_an_older_cluster_version_are_found_without_new_rows(voi
                                             .act = BATCH_BEGIN,
                                             .query = BYTES_LITERAL("@unsettled = true"),
                                             .control = {.act = CONTROL_CANCEL}}};
+    driven.level = LEVEL_EFFECTS - 1;
     assert_int_equal(driver_decide(batch), PAWL_E_VERSION);
+    driven.level = RELEASE_LEVEL;
 
-    driven.level = LEVEL_EFFECTS;
     fail_after_charge("new");
     assert_found("@unsettled = true", "charged doubtful new");
     assert_found("@pendingCompensations = true", "charged new");
@@ -235,14 +233,8 @@ static void test_a_batch_discards_no_compensation_of_a_completed_step(void **sta
 static void test_an_older_run_that_retention_keeps_is_counted(void **state)
 {
     (void)state;
-    const struct msg_retention rule = {.namespace_name = BYTES_LITERAL("test"), .keep_s = 60};
-    driven.level = LEVEL_EFFECTS - 1;
-    assert_int_equal(driver_decide((struct command){.kind = CMD_RETAIN, .retention = rule}),
-                     PAWL_OK);
-    driver_deploy(D("order", CHARGE ", " WORK));
-    fail_after_charge("charged");
-
-    driven.level = LEVEL_EFFECTS;
+    /* Version 12 has a retention of a minute, and a run that failed after a charge. */
+    old_rows_load(&driven, "retained-run");
     driver_advance_ms(DAY_MS);
     sweep();
     assert_int_equal(counted(CONCERN_COMPENSATIONS), 1);

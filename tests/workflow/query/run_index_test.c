@@ -14,6 +14,7 @@
 #include "proto/base/random.h"
 #include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
+#include "tests/workflow/support/old_rows.h"
 #include "workflow/rows/attribute.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof(array)[0])
@@ -394,12 +395,8 @@ static void test_a_piece_is_bounded(void **state)
 {
     (void)state;
     driven.misses_rows = driven.is_checked_inside = false;
-    driven.level = LEVEL_RUN_INDEX - 1;
-    deploy_all();
-    for (int i = 0; i < INDEX_PIECE_RUNS_MAX + 1; i++)
-        start("test", "done", "", i);
-
-    driven.level = LEVEL_RUN_INDEX;
+    /* Version 12 has finished one run more than a piece holds. */
+    old_rows_load(&driven, "unindexed-runs");
     const size_t write_counts[] = {1, 1 + 2 * INDEX_PIECE_RUNS_MAX, 1 + 2};
     for (size_t i = 0; i < COUNT_OF(write_counts); i++) {
         assert_false(is_complete());

@@ -10,6 +10,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
+#include "tests/workflow/support/old_rows.h"
 #include "workflow/query/scan/source.h"
 
 #define D(name, tasks)   DRIVER_HEAD(name, "1.0.0", "") "do: [ " tasks " ]\n"
@@ -328,12 +329,9 @@ static void test_queued_runs_are_found_by_their_id(void **state)
 static void test_runs_from_before_the_index_are_scanned(void **state)
 {
     (void)state;
-    driven.level = LEVEL_RELATION_SEARCH - 1;
-    driver_deploy(D("d", "{ a: { set: { a: 1 } } }"));
-    start("d", "w");
-    start("d", "w");
+    /* Version 9 has finished two runs of `d` with the ID `w`. */
+    old_rows_load(&driven, "runs-of-one-id");
     assert_count("id = w", "[2,true]");
-    driven.level = LEVEL_RELATION_SEARCH;
     start("d", "w");
     start("d", "w");
     assert_count("id = w", "[4,true]");

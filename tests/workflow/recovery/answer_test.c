@@ -1,5 +1,4 @@
 /* A worker's report answers an incident that asks for nothing else, and that nobody has touched. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 #define OPTIONS(options) ", metadata: { pawl: { " options " } }"
@@ -217,9 +216,8 @@ static struct msg_report answer_of(void **state)
 
 static void test_a_run_from_before_the_upgrade_stays_stopped(void **state)
 {
-    driven.level = LEVEL_KNOWN_ANSWERS - 1;
-    steps_start(SAFE DO(ONCE));
-    driven.level = LEVEL_KNOWN_ANSWERS;
+    /* Version 15 has dispatched the step of SAFE DO(ONCE). */
+    steps_resume("at-most-once-step");
     report_late(lose(), answer_of(state));
     INCIDENTS("fault");
     DISPATCHED("a");

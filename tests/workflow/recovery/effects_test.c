@@ -276,13 +276,8 @@ static void test_a_stated_effect_overrules_the_error(void **state)
 static void test_an_older_cluster_ignores_effects_and_its_history_replays(void **state)
 {
     (void)state;
-    driven.level = 12;
-    steps_start(SAFE DO(GUARD(ONCE("a"), POLICY) WORK("b")));
-    fails("/a/", EFFECT_DONE, 503);
-    step_fail_to_communicate("/a/", 504);
-    driver_advance_ms(5000);
-    step_complete("/a/");
-    driven.level = 13;
+    /* Version 12 has repeated the at-most-once step `a` after the effect `done`, and reached `b`. */
+    steps_resume("ignored-effects");
     FORKS_FROM("b");
     DISPATCHED("a a a b b");
 }

@@ -1,5 +1,4 @@
 /* Which unknown outcomes keep a finished run from retention. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 #undef WORK /* the next header defines it for definitions */
 #include "tests/workflow/recovery/steps.h"
@@ -111,11 +110,8 @@ static void test_only_a_handled_failure_lets_the_run_expire(void **state)
 static void test_a_run_of_an_older_cluster_version_stays_held(void **state)
 {
     (void)state;
-    driven.level = LEVEL_HANDLED_FAILURES - 1;
-    steps_start(PLAIN DO(CAUGHT(WORK("a"))));
-    fails_in_doubt();
-
-    driven.level = LEVEL_HANDLED_FAILURES;
+    /* Version 13 has caught a failure with an unknown outcome. */
+    steps_resume("handled-failure");
     assert_true(is_held());
 }
 

@@ -415,18 +415,11 @@ static void test_invalid_declarations_in_a_turn(void **state)
 
 #define RELEASE CONTROL_SETTLE, .effect = EFFECT_NONE, .settles_all = true, .selects_notes = true
 
-static void old_run_start(void **state, const char *source)
-{
-    world_renew(state);
-    driven.level = LEVEL_NOTES - 1;
-    driver_deploy(DRIVER_HEAD("inner", "1.0.0", "") DO(TASK("a", HTTP("get"))));
-    steps_start(source);
-    driven.level = LEVEL_NOTES;
-}
-
 static void test_an_old_run_is_held_until_it_is_released(void **state)
 {
-    old_run_start(state, PLAIN DO(RACE(TASK("a", HTTP("get")) WORK("b")) WORK("c")));
+    (void)state;
+    /* Version 14 has started a race of the GET `a` and the step `b`, which `c` follows. */
+    steps_resume("race-without-notes");
     step_complete("/b/");
     REJECTED("the run is open", RELEASE);
     step_complete("/c/");
@@ -440,10 +433,10 @@ static void test_an_old_run_is_held_until_it_is_released(void **state)
 
 static void test_a_release_leaves_every_possible_write(void **state)
 {
-    old_run_start(state, PLAIN DO(FORK(TASK("a", HTTP("get")) TASK("b", HTTP("post"))
-                                           TASK("c", HTTP("get") ", " UNDO)
-                                               TASK("d", HTTP("get") OPTIONS("atMostOnce: true"))
-                                                   TASK("e", HTTP("'${ \"put\" }'")) WORK("f"))));
+    (void)state;
+    /* Version 14 has started six branches: the GET `a`, the POST `b`, the compensated GET `c`, the
+     * at-most-once GET `d`, the computed method `e`, and the step `f`. */
+    steps_resume("fork-without-notes");
     ACCEPTED(CONTROL_CANCEL);
 
     ACCEPTED(RELEASE);
@@ -454,7 +447,9 @@ static void test_a_release_leaves_every_possible_write(void **state)
 
 static void test_releasing_a_child_releases_its_parent(void **state)
 {
-    old_run_start(state, PLAIN DO(CHILD("c", "inner")));
+    (void)state;
+    /* Version 14 has started a child with the GET `a`. */
+    steps_resume("child-without-notes");
     ACCEPTED(CONTROL_CANCEL);
     verdict_check("unsettled");
 
@@ -462,19 +457,10 @@ static void test_releasing_a_child_releases_its_parent(void **state)
     retention_check(false);
 }
 
-static void old_function_start(void)
-{
-    control("w", CONTROL_TERMINATE);
-    control("w", CONTROL_DELETE);
-    driven.level = LEVEL_NOTES - 1;
-    driver_start("fn", "w", "{}");
-    driven.level = LEVEL_NOTES;
-}
-
 static void test_an_old_function_is_released(void **state)
 {
     (void)state;
-    old_function_start();
+    steps_resume("function-without-notes");
     queued_step_cancel(", 'harmless': true");
     verdict_check("unsettled unsettled");
 
@@ -485,7 +471,7 @@ static void test_an_old_function_is_released(void **state)
 static void test_an_old_unread_doubt_is_not_released(void **state)
 {
     (void)state;
-    old_function_start();
+    steps_resume("function-without-notes");
     error_leave_unread(EFFECT_UNKNOWN);
     REJECTED("nothing was changed", RELEASE);
     retention_check(true);

@@ -142,11 +142,8 @@ static void test_the_work_of_a_grandchild_counts(void **state)
 static void test_a_child_of_an_older_cluster_counts(void **state)
 {
     (void)state;
-    driven.level = 11;
-    driver_deploy(KID(IDLE));
-    steps_start(BESIDE_KID);
-    step_fail("/x/", 400);
-    driven.level = 12;
+    /* Version 11 has failed the step beside an idle child. */
+    steps_resume("child");
     REJECTED("would repeat", CONTROL_RETRY);
 }
 

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "tests/workflow/support/old_rows.h"
 #include "workflow/definition/read/problem.h"
 
 static size_t checked_count;
@@ -11,6 +12,12 @@ void steps_start(const char *source)
     checked_count = 0;
     driver_deploy(source);
     driver_start("w", "w", "{}");
+}
+
+void steps_resume(const char *name)
+{
+    checked_count = 0;
+    old_rows_load(&driven, name);
 }
 
 int steps_position(void **state)

@@ -55,6 +55,8 @@
 
 /* Deploys the definition `w`, and starts it. */
 void steps_start(const char *source);
+/* Continues from a file of tests/workflow/old_rows instead. */
+void steps_resume(const char *name);
 /* The same for a source with three `@`. `deciding` replaces the one at the case's position, and
  * `one` and `two` replace the others. DISPATCHED then omits the steps of the start. */
 void steps_start_among(void **state, const char *source, const char *deciding, const char *one,

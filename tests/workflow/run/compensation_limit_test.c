@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
-#include "proto/messages/peer_messages.h"
+#include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/find.h"
 
@@ -91,15 +91,19 @@ static struct run_row header(void)
     return row;
 }
 
-static void run(const char *source, uint32_t level)
+static void world_open(void)
 {
     world_init(&world);
     world.misses_rows = world.is_checked_inside = false;
-    world.level = level;
     reported_count = charge_count = refund_count = 0;
     const struct bytes types[] = {world_type(&world.lasting, "test", "charge"),
                                   world_type(&world.lasting, "test", "refund")};
     assert_int_equal(dispatch_session_put(world.dispatch, world_id(1), types, 2, 9), PAWL_OK);
+}
+
+static void run(const char *source)
+{
+    world_open();
     deploy(HEAD("child", "1.0.0") "do: [ { charge: " CHARGE " } ]\n");
     deploy(source);
     const struct command start = {.kind = CMD_START,
@@ -112,7 +116,7 @@ static void run(const char *source, uint32_t level)
 
 static void run_to_limit(const char *source)
 {
-    run(source, RELEASE_LEVEL);
+    run(source);
     assert_int_equal(header().status, RUN_PAUSED);
     assert_int_equal(header().undos.count, UNDOS_PENDING_MAX);
     assert_int_equal(charge_count, UNDOS_PENDING_MAX);
@@ -165,7 +169,7 @@ static void test_children_count(void **state)
 static void test_commit_keeps_a_loop_below_the_limit(void **state)
 {
     (void)state;
-    run(LOOP("1.0.0", CHILD, COMMIT), RELEASE_LEVEL);
+    run(LOOP("1.0.0", CHILD, COMMIT));
     assert_int_equal(header().status, RUN_COMPLETED);
     assert_int_equal(charge_count, ORDERS);
 }
@@ -188,9 +192,11 @@ static void test_run_continues_under_a_version_that_commits(void **state)
 static void test_history_of_an_older_cluster_version_replays(void **state)
 {
     (void)state;
-    run(LOOP("1.0.0", CHARGE, ""), LEVEL_COMPENSATION_INCIDENTS - 1);
+    world_open();
+    /* Version 9 has finished a loop with more compensations than a run can hold. */
+    old_rows_load(&world, "many-compensations");
+    reported_count = world.handout_count;
     assert_int_equal(header().status, RUN_COMPLETED);
-    world.level = RELEASE_LEVEL;
     assert_int_equal(
         control((struct msg_control){.act = CONTROL_FORK, .task = BYTES_LITERAL("1026")}), PAWL_OK);
     work();

@@ -10,6 +10,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
+#include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/quota.h"
 
@@ -389,12 +390,8 @@ static void test_late_range_does_not_take_later_events(void **state)
 static void test_id_from_before_an_upgrade_is_recognised_until_it_expires(void **state)
 {
     (void)state;
-    deploy(hear);
-    world.level = LEVEL_ORDERED_EVENT_IDS - 1;
-    assert_int_equal(publish("gone", 1), PAWL_OK);
-    pass(4);
-    assert_int_equal(publish("kept", 60), PAWL_OK);
-    world.level = LEVEL_ORDERED_EVENT_IDS;
+    /* Version 8 has deployed `hear`. The event `gone` has expired, and `kept` has a minute left. */
+    old_rows_load(&world, "event-ids");
     assert_true(publish("gone", 1) == PAWL_OK && was_known());
     assert_true(publish("kept", 1) == PAWL_OK && was_known());
     start("hear", "kept");

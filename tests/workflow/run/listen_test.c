@@ -10,6 +10,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
+#include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/rows/find.h"
@@ -288,9 +289,15 @@ static void test_every_reader_is_found(void **state)
             fail_msg("counts as unread: %s", sources[i]);
 }
 
-static void entity_start(const char *source, uint32_t level)
+static void old_entity_load(const char *name)
 {
-    world.level = level;
+    note_bytes = 40000;
+    old_rows_load(&world, name);
+    reported_count = world.handout_count;
+}
+
+static void entity_start(const char *source)
+{
     note_bytes = 40000;
     deploy(source);
     start();
@@ -299,7 +306,7 @@ static void entity_start(const char *source, uint32_t level)
 static void test_entity_outlives_the_value_limit_and_forks(void **state)
 {
     (void)state;
-    entity_start(HEAD("1.0.0") THEN(STEP ", " TOTAL), RELEASE_LEVEL);
+    entity_start(HEAD("1.0.0") THEN(STEP ", " TOTAL));
     publish_many(30);
     publish("closed", 0);
     assert_result("30");
@@ -313,15 +320,14 @@ static void test_subscription_outlives_the_value_limit(void **state)
     entity_start(HEAD("1.0.0") "do: [ { a: { call: asyncapi, with: { channel: c, document: "
                                "{ endpoint: 'https://example.com' }, subscription: { consume: "
                                "{ amount: 30 }, foreach: { do: [ " COUNT " ] } } } } }, " TOTAL
-                               " ]",
-                 RELEASE_LEVEL);
+                               " ]");
     assert_result("30");
 }
 
 static void test_output_that_is_read_stays_complete(void **state)
 {
     (void)state;
-    entity_start(HEAD("1.0.0") THEN(LENGTH), RELEASE_LEVEL);
+    entity_start(HEAD("1.0.0") THEN(LENGTH));
     publish_many(5);
     publish("closed", 0);
     assert_result("5");
@@ -330,10 +336,9 @@ static void test_output_that_is_read_stays_complete(void **state)
 static void test_run_that_failed_before_the_upgrade_can_be_retried(void **state)
 {
     (void)state;
-    entity_start(HEAD("1.0.0") THEN(TOTAL), LEVEL_UNREAD_ITEMS - 1);
-    publish_many(30);
+    /* Version 9 has failed a listen after too many large events. */
+    old_entity_load("failed-listen");
     assert_int_equal(header().status, RUN_FAULTED);
-    world.level = RELEASE_LEVEL;
     assert_int_equal(control((struct msg_control){.act = CONTROL_RETRY}), PAWL_OK);
     publish("closed", 0);
     assert_result("30");
@@ -342,12 +347,9 @@ static void test_run_that_failed_before_the_upgrade_can_be_retried(void **state)
 static void test_error_from_before_the_upgrade_replays(void **state)
 {
     (void)state;
-    entity_start(HEAD("1.0.0") "do: [ { a: { try: [ " SERVE("") " ], catch: { do: [ " STEP
-                                                                " ] } } }, " TOTAL " ]",
-                 LEVEL_UNREAD_ITEMS - 1);
-    publish_many(27);
+    /* Version 9 has caught that failure, and finished the run. */
+    old_entity_load("caught-listen");
     assert_result("26");
-    world.level = RELEASE_LEVEL;
     fork_at("step");
     assert_result("26");
 }
@@ -355,7 +357,7 @@ static void test_error_from_before_the_upgrade_replays(void **state)
 static void test_migration_never_yields_a_partial_list(void **state)
 {
     (void)state;
-    entity_start(HEAD("1.0.0") THEN("{ rest: { wait: PT1S } }, " TOTAL), RELEASE_LEVEL);
+    entity_start(HEAD("1.0.0") THEN("{ rest: { wait: PT1S } }, " TOTAL));
     deploy(HEAD("1.1.0") THEN("{ rest: { wait: PT1S } }, { total: { set: '${ . }' } }"));
     deploy(HEAD("1.2.0") THEN("{ rest: { wait: PT1S } }, " TOTAL));
     publish_many(1);

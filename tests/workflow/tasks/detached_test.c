@@ -1,5 +1,6 @@
 /* The outcome of a step that arrives by its key or by its callback URL. */
 #include "proto/text/callback_token.h"
+#include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/tasks/callers.h"
 #include "workflow/definition/read/node.h"
 
@@ -115,11 +116,13 @@ static void test_an_idle_step_discloses_nothing_to_a_worker_of_another_type(void
 static void test_a_completion_of_cluster_version_11_is_still_recognised(void **state)
 {
     (void)state;
-    driven.level = 11;
-    const struct command finish = scan_start(HEAD "do: [ scan: { call: work } ]");
-    assert_int_equal(decide_as(SCANNER, finish), PAWL_OK);
+    /* Version 11 has completed a step by its key. */
+    old_rows_load(&driven, "detached-step");
+    const struct command finish = {
+        .kind = CMD_FINISH,
+        .verb = VERB_SERVE,
+        .finish = {.key = newest()->handout.idempotency_key, .outcome = REPORT_COMPLETED}};
     assert_int_equal(world_first(&driven, TABLE_TAKEN)->value.size, 8);
-    driven.level = 12;
     assert_int_equal(decide_as(SCANNER, finish), PAWL_OK);
     assert_true(is_repeated());
 }

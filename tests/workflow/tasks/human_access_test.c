@@ -1,4 +1,5 @@
 /* Who can see, claim and complete a human task, and the pages of an inbox. */
+#include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/tasks/callers.h"
 
 #define ASK                                                                                        \
@@ -454,20 +455,8 @@ static void test_except_recognises_a_renamed_starter(void **state)
 static void test_except_recognises_a_person_who_was_signed_in_when_the_task_opened(void **state)
 {
     (void)state;
-    const struct credential_row *first = person("sso:old", 'a');
-    const struct command issue = {.kind = CMD_CREDENTIAL,
-                                  .verb = VERB_ISSUE,
-                                  .credential = {.name = first->name,
-                                                 .key = first->subject,
-                                                 .scoped_key = person("", 's')->subject,
-                                                 .kind = CREDENTIAL_PERSON,
-                                                 .rights = first->rights,
-                                                 .life_ms = 1000,
-                                                 .subject = first->subject}};
-    driven.level = 11;
-    assert_int_equal(decide_as(caller("sso", "issue:sso:*,work,start", NULL), issue), PAWL_OK);
-    assert_false(value_map_is_true(driven.decision.answer, BYTES_LITERAL("scoped")));
-    driven.level = 12;
+    /* Version 11 has issued a credential for one second to `sso:old`, with the subject a. */
+    old_rows_load(&driven, "signed-in-person");
     driver_deploy(DRIVER_HEAD("ask", "1.0.0", "") "do: [ " EXCEPT("${ .by }") " ]");
     driver_start("ask", "w", "{\"by\": \"sso:old\"}");
     driver_advance_ms(2000);

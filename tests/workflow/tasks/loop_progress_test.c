@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
+#include "tests/workflow/support/old_rows.h"
 
 #define FLOW(tasks) DRIVER_HEAD("loop", "1.0.0", "") "do: [ " tasks " ]"
 #define LOOP(options, body)                                                                        \
@@ -127,10 +127,9 @@ static void test_timeout_of_the_loop_has_no_item(void **state)
 static void test_indices_start_with_the_cluster_version(void **state)
 {
     (void)state;
-    driven.level = LEVEL_ITEM_INDICES - 1;
-    start(FLOW(LOOP("", WORK)));
+    /* Version 11 has dispatched the first of three items. */
+    old_rows_load(&driven, "loop");
     assert_progress("[[0,3]]");
-    driven.level = LEVEL_ITEM_INDICES;
     driver_complete();
     driver_complete();
     assert_string_equal(driver_history("w", ITEMS_OF("step-completed")), "[null,[1]]");

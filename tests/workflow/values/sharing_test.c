@@ -9,6 +9,7 @@
 
 #include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
+#include "tests/workflow/support/old_rows.h"
 #include "workflow/rows/values/patch.h"
 
 enum { BYTES_MAX = 60000 };
@@ -166,12 +167,9 @@ static void test_a_growing_context_is_not_written_again(void **state)
 static void test_patches_begin_when_the_cluster_is_upgraded(void **state)
 {
     (void)state;
-    driven.level = LEVEL_SHARED_VALUES - 1;
-    driver_deploy(GROWING("$context.list"));
-    driver_start("grow", "w", "{}");
-    complete(30);
+    /* Version 10 has completed 30 steps of GROWING("$context.list"). */
+    old_rows_load(&driven, "unshared-values");
     assert_int_equal(value_use().patch_count, 0);
-    driven.level = LEVEL_SHARED_VALUES;
     complete(31);
     assert_true(value_use().patch_count > 0);
     ASSERT_LIST("w", "range(60)");
