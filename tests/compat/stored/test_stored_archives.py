@@ -1,13 +1,15 @@
-"""An indexed archive with files and audit records, and a machine in maintenance."""
+"""Indexed archives with files and audit records, also after an erasure, and a machine in
+maintenance."""
 
 import json
+import subprocess
 from pathlib import Path
 from typing import Any
 
 from answers import lost_values
 from cluster import wait_until
 from machines import Machine, Site
-from releases import WITH_INDEXED_ARCHIVES, Release
+from releases import WITH_INDEXED_ARCHIVES, WITH_RUN_LIMITS, Release
 from stored.sample import Kind, Sample, each_sample
 
 RUNS = ('first', 'second')
@@ -55,6 +57,35 @@ def _record_archive(test: Any, _: Release) -> Any:
             'audit': _audit_lines(test)}
 
 
+def _erase(machine: Machine, name: str) -> Any:
+    return machine.pawl('-n', 'shop', 'batch', 'delete', '--archive', machine.test.path('archive'),
+                        '--query', f'@workflowId = "{name}"', '--yes')
+
+
+def _archived_bytes(test: Any) -> bytes:
+    paths = [path for path in Path(test.path('archive', 'shop')).rglob('*') if path.is_file()]
+    return subprocess.check_output(['zstdcat', '--force', *paths])
+
+
+def _record_erasure(test: Any, _: Release) -> Any:
+    """The runs share one file of the archive, which the erasure rewrites."""
+    machine = _serving_machine(test).start().wait_ready()
+    machine.deploy('shop', 'order', {'set': {'done': True}})
+    for name in (*RUNS, 'forgotten'):
+        file = machine.pawl('-n', 'shop', 'file', 'put', test.write('upload', name))
+        machine.pawl('-n', 'shop', 'wf', 'start', 'order', '--id', name, '-i', json.dumps(file),
+                     '--wait')
+    machine.stop()
+
+    machine = _archiving_machine(test).start().wait_ready()
+    wait_until('the archiving', lambda: not machine.pawl('-n', 'shop', 'wf', 'ls')['instances'])
+    assert len([*Path(test.path('archive', 'shop')).glob('*.zst')]) == 1
+    assert _erase(machine, 'forgotten')['count'] == 1
+    _wait_audited(test, 'archive-erasure-started')
+    machine.stop()
+    return {name: _read_archived(test, name) for name in RUNS}
+
+
 def _serving_machine(test: Any) -> Machine:
     (machine,) = Site(test, namespaces={'shop': {}}).machines
     return machine
@@ -67,8 +98,9 @@ def _record_maintenance(test: Any, _: Release) -> None:
     machine.stop()
 
 
-KINDS = ARCHIVE, MAINTENANCE = (
+KINDS = ARCHIVE, ERASED, MAINTENANCE = (
     Kind('indexed-archive', WITH_INDEXED_ARCHIVES, _record_archive, ('n1', 'archive')),
+    Kind('erased-archive', WITH_RUN_LIMITS, _record_erasure, ('n1', 'archive')),
     Kind('maintenance', WITH_INDEXED_ARCHIVES, _record_maintenance, ('n1',)))
 
 
@@ -92,6 +124,23 @@ def test_an_indexed_archive_is_read_and_continued(test: Any, sample: Sample) -> 
     assert lines[:len(stored['audit']) - 1] == stored['audit'][:-1]
     assert [int(record['id']) for record in records] == list(range(1, len(records) + 1))
     assert sum(record.get('count', 0) for record in records) == len(RUNS) + 1
+
+
+@each_sample(ERASED)
+def test_an_erased_archive_keeps_the_other_runs(test: Any, sample: Sample) -> None:
+    stored = sample.unpack(test)
+    machine = _archiving_machine(test).start().wait_ready()
+    _archive_run(machine, 'third')
+    assert lost_values(stored, {name: _read_archived(test, name) for name in RUNS}) == []
+    assert test.pawl('wf', 'show', 'forgotten', '--archive', test.path('archive'),
+                     namespace='shop').code == 3
+
+    assert _erase(machine, 'forgotten')['count'] == 0
+    assert _erase(machine, 'second')['count'] == 1
+    assert lost_values(stored['first'], _read_archived(test, 'first')) == []
+    files = Path(test.path('archive', 'shop', 'files')).glob('shop/*')
+    assert sorted(path.read_text() for path in files) == ['first', 'third']
+    assert not any(name in _archived_bytes(test) for name in (b'forgotten', b'second'))
 
 
 @each_sample(MAINTENANCE)

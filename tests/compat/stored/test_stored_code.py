@@ -16,13 +16,16 @@ from releases import (
     ROOT,
     WITH_FUNCTIONS,
     WITH_INDEXED_ARCHIVES,
+    WITH_RUN_LIMITS,
     WITH_SERVE,
 )
-from scenario import ask
+from scenario import ask, hold_version, serve
 from stored.sample import NODE_FILES, Kind, each_sample, stored_node
 
 INTERPRETERS = 'tests/sdk/code'  # they import the SDK by a relative path
 TRIPS = {'python': 'trip.py', 'typescript': 'trip.mjs', 'go': 'trip.go', 'java': 'Trip.java'}
+STAYS = {'python': 'stay.py', 'typescript': 'stay.mjs'}
+GUESTS = ('cleaning', 'unanswered', 'waiting')  # how far the cancel of each run has come
 WIDTH = 30  # of wide.py
 GO_MODULE = '''module trip
 go 1.19
@@ -130,13 +133,48 @@ def _record_pages(test, release):
     return {'command': command}
 
 
+def _turns(programs, name):
+    return [each['value'] for each in programs.history(name) if each['event'] == 'turn-accepted']
+
+
+def _record_rules_1(language, test, release):
+    """Cluster version 13 offers only rules 1, and a run keeps its rules after the upgrade."""
+    shutil.copy(Path(__file__).with_name('programs') / STAYS[language], test.directory)
+    cluster = test.cluster(1)
+    (node,) = cluster.nodes
+    hold_version(node, 13)
+    cluster.form()
+    old, command = Programs(test), [language, STAYS[language], 'ledger']
+    worker = _worker(old, release.build(), *command)
+    wait_until('the function', lambda: 'version' in old.get('definitions/stay'))
+
+    for guest in GUESTS:
+        old.post('workflows', definition='stay', workflowId=guest, input=guest)
+    wait_until('the bookings', lambda: all(len(_turns(old, guest)) > 1 for guest in GUESTS))
+    assert not any('rules' in _turns(old, guest)[0] for guest in GUESTS)
+    old.post('workflows/cleaning/cancel')
+    wait_until('the clean-up', lambda: 'notify' in str(_turns(old, 'cleaning')))
+    worker.terminate()
+    worker.wait()
+
+    node.stop()
+    node.environment = None
+    node.start()
+    wait_until('the upgrade', lambda: ask(test, 'cluster status')['clusterVersion'] > 13)
+    old.post('workflows/unanswered/cancel')
+    return {'command': command}
+
+
 USES = [Kind(f'uses-{language}', WITH_SERVE, functools.partial(_record_uses, language),
              (*NODE_FILES, 'tests')) for language in COMMANDS]
 FUNCTIONS = [Kind(f'function-{language}', WITH_FUNCTIONS[language],
                   functools.partial(_record_function, language), (*NODE_FILES, 'clerk', program))
              for language, program in TRIPS.items()]
 PAGES = Kind('pages', WITH_INDEXED_ARCHIVES, _record_pages, (*NODE_FILES, 'wide.py'))
-KINDS = [*USES, *FUNCTIONS, PAGES]
+RULES_1 = [Kind(f'rules-1-{language}', WITH_RUN_LIMITS[:1],
+                functools.partial(_record_rules_1, language), (*NODE_FILES, 'ledger', program))
+           for language, program in STAYS.items()]
+KINDS = [*USES, *FUNCTIONS, PAGES, *RULES_1]
 
 
 def _resume(test, stored):
@@ -183,3 +221,17 @@ def test_paged_operations_finish(test, sample):
         ask(test, f"wf signal '{child}' go --data true", 'default')
 
     assert new.output('wide') == [*([number, True] for number in range(WIDTH)), *range(WIDTH)]
+
+
+@each_sample(*RULES_1)
+def test_a_cancel_under_rules_1_finishes(test, sample):
+    new = _resume(test, sample.unpack(test))
+    script = f"""printf '["notify", %s]\\n' "$(cat)" >>{test.path('ledger')}; echo null"""
+    serve(test, 'notify', script, 'default')
+    new.post('workflows/waiting/cancel')
+
+    for guest in GUESTS:
+        assert test.pawl('wf', 'result', guest).code == 7
+        assert new.get(f'workflows/{guest}')['status'] == 'cancelled'
+        assert [name for name, value in _effects(test) if value == guest] == [
+            'book', 'notify', 'release']
