@@ -68,7 +68,8 @@ def _pytest(space: Workspace, folder: str, *words: str | Path) -> None:
 def python(space: Workspace, is_quick: bool) -> None:
     quick = {f'test_function_{name}' for name in ('cancels', 'losers', 'patterns', 'sandbox')}
     internal = {f'test_{name}' for name in ('combiner', 'generated', 'groups', 'transport')}
-    space.take_released('sdk/python/tests', 'sdk/python/pyproject.toml')
+    space.take_released('sdk/python/tests', 'sdk/python/pyproject.toml',
+                        'tests/sdk/functions/renames.json')
     space.link_subject('sdk/python/src')
 
     files = [path for path in sorted(space.tree.glob('sdk/python/tests/**/test_*.py'))

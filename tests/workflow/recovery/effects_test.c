@@ -276,7 +276,7 @@ static void test_a_stated_effect_overrules_the_error(void **state)
 static void test_an_older_cluster_ignores_effects_and_its_history_replays(void **state)
 {
     (void)state;
-    /* Version 12 has repeated the at-most-once step `a` after the effect `done`, and reached `b`. */
+    /* Version 12 has repeated the at-most-once step `a` after its effect, and reached `b`. */
     steps_resume("ignored-effects");
     FORKS_FROM("b");
     DISPATCHED("a a a b b");

@@ -68,4 +68,6 @@ def pytest_collection() -> Any:
 
 
 def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
-    items[:] = [item for item in items if item.originalname not in private_names(item.path)]
+    # A case does not name the fixtures that apply automatically.
+    items[:] = [item for item in items
+                if private_names(item.path).isdisjoint({item.originalname, *item.fixturenames})]
