@@ -1,5 +1,6 @@
 /** The promises that the SDK gives to a function. */
 import type { CancelledError } from './errors.js';
+import { storage } from './idle.js';
 import type { Scope } from './scope.js';
 import { recorded } from './unrecorded.js';
 
@@ -70,7 +71,8 @@ export class Wait {
   reject(error: unknown): void {
     this.#end();
     if (this.promise instanceof Future) this.promise.silence(); // It may be awaited later.
-    this.#reject(error);
+    // Node.js reports an unhandled rejection in the context that has rejected the promise.
+    storage().run(this.scope, this.#reject, error);
   }
 
   cancel(error: CancelledError): void {
