@@ -71,14 +71,11 @@ def served(
     language: str,
     sleepers: int = 0,
     workers: int = 1,
-    is_race: bool = False,
     version: Version = CURRENT,
 ) -> Iterator[tuple[GatewayCluster, subprocess.Popen[str]]]:
     """Starts three nodes, a gateway and workers, which deploy a newer version of `steps`."""
     added = {'PAWL_NAMESPACE': NAMESPACE, **version.sdk_variables}
     words = [*WORKERS[language], sleepers]
-    if is_race and language == 'typescript' and bench_restate.is_installed():
-        words[0] = bench_restate.node()  # the rival's Node.js, because releases differ in speed
 
     with gateway_cluster(programs=version.programs) as setup, contextlib.ExitStack() as stack:
         environment = setup.environment | added
@@ -98,7 +95,7 @@ def execute(setup: GatewayCluster, options: argparse.Namespace, name: str, count
 def measure_rate(
     options: argparse.Namespace, language: str, concurrency: int, version: Version = CURRENT
 ) -> Figures:
-    with served(language, is_race=True, version=version) as (setup, worker):
+    with served(language, version=version) as (setup, worker):
 
         def load(seconds: int) -> Figures:
             words = [HTTP_LOAD, 'steps', concurrency, 0, seconds, options.payload]

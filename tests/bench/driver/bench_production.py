@@ -17,7 +17,6 @@ import production_rivals
 from figures import Figures, alternate, median, table, warm_until_steady
 from harness import BUILD, CURRENT, ROOT, BenchError, build, cluster, last_release, run
 from options import add_json, add_number, add_shared
-from production_job import node
 
 RIVALS = tuple(production_rivals.NODE_COUNTS)
 PARTS = ('pawl', 'statistics', 'release', *RIVALS, 'steps', 'idle', 'growth', 'versions')
@@ -129,7 +128,7 @@ def describe_setting(options: argparse.Namespace, results: Results) -> list[str]
     lines = [
         f'all processes on {len(os.sched_getaffinity(0))} cores; {options.concurrency} open '
         f'workflows in {options.namespaces} namespaces; '
-        f'SDKs on Node.js {run(node(), "--version").strip()}',
+        f'SDKs on Node.js {run("node", "--version").strip()}',
         f'pawl ran on three pawl serve, after {options.age} earlier runs',
     ]
     for name in RIVALS:

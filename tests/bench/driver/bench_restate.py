@@ -29,10 +29,6 @@ def is_installed() -> bool:
     return (MODULES / '.package-lock.json').exists()
 
 
-def node() -> Path:
-    return next(MODULES.glob('node-linux-*/bin/node'))
-
-
 @dataclass(frozen=True)
 class Restate:
     pids: list[int]
@@ -97,7 +93,7 @@ def measure(partitions: int, seconds: int, *words: object) -> Figures:
     # The handler must be next to the modules that it imports.
     script = shutil.copy(ROOT / 'tests' / 'bench' / 'rivals' / 'restate' / 'worker.mjs', INSTALLED)
     with started(partitions) as restate:
-        handler: list[object] = [node(), script, restate.handler_port]
+        handler: list[object] = ['node', script, restate.handler_port]
         with server(handler, restate.directory / 'worker.log', RESTATE_LOGGING='ERROR') as pid:
             restate.register()
             pids = [*restate.pids, pid]

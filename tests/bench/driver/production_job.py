@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import bench_restate
 from figures import STEADY_GROWTH_MAX, WARM_UP_PERIOD_SECONDS, Figures
 from gateway_load import process_cpu_seconds
 from harness import ROOT, BenchError, server
@@ -22,11 +21,6 @@ ATTRIBUTES = ('orderId', 'customer', 'country', 'channel', 'total')
 STEPS = ('enrich', 'quote', 'receipt')
 SLACK_SECONDS = 600  # for the light load, the warm-up and the last open workflows
 RUNS_PER_SECOND_MIN = 20
-
-
-def node() -> Path:
-    """Returns the Node.js of all systems. Restate's SDK needs a newer one than Debian's."""
-    return bench_restate.node() if bench_restate.is_installed() else Path('node')
 
 
 @dataclass(frozen=True)
@@ -70,7 +64,7 @@ class Job:
 
     def words(self, role: str, **more: Any) -> list[object]:
         shared = {'namespaces': self.namespaces, 'concurrency': self.options.concurrency}
-        return [node(), self.script, role, json.dumps(shared | self.settings | more)]
+        return ['node', self.script, role, json.dumps(shared | self.settings | more)]
 
     @contextlib.contextmanager
     def worker(self, **more: Any) -> Iterator[int]:
