@@ -9,7 +9,11 @@ export default defineConfig(
   { ignores: ['dist', 'src/api/schema.d.ts', 'eslint.config.js'] },
   js.configs.recommended,
   ts.configs.recommendedTypeChecked,
-  hooks.configs['recommended-latest'],
+  // Its other rules are for the React Compiler, which the console does not use.
+  {
+    plugins: { 'react-hooks': hooks },
+    rules: { 'react-hooks/rules-of-hooks': 'error', 'react-hooks/exhaustive-deps': 'error' },
+  },
   {
     languageOptions: { parserOptions: { projectService: true } },
     rules: {

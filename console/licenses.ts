@@ -4,8 +4,9 @@ import type { Plugin } from 'vite';
 
 /** Returns the folder of the npm package that a module of the bundle comes from. */
 function packageFolder(moduleId: string): string | undefined {
-  // Vite adds its own helpers as virtual modules.
-  if (moduleId.startsWith('\0vite/')) return 'node_modules/vite';
+  // Vite and its bundler add their own helpers as virtual modules.
+  const [, tool] = /^(vite|rolldown)\//.exec(moduleId.replace('\0', '')) ?? [];
+  if (tool) return `node_modules/${tool}`;
   return /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(moduleId.replace('\0', ''))?.[0];
 }
 

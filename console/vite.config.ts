@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
-import { licenses } from './licenses';
+import { licenses } from './licenses.ts';
 
 /** Writes NAME.gz next to each script and style sheet; the gateway serves it if it is there. */
 const precompress: Plugin = {
@@ -21,9 +21,9 @@ export default defineConfig({
     target: 'es2022',
     assetsInlineLimit: 0,
     reportCompressedSize: false,
-    // Before compression; the first page may have 200 kB after it.
-    chunkSizeWarningLimit: 620,
-    rollupOptions: {
+    // Before compression; a browser test limits the first page to 220 kB after it.
+    chunkSizeWarningLimit: 650,
+    rolldownOptions: {
       // TanStack Query marks its modules with "use client", which only a server renderer reads.
       onwarn: (warning, warn) => warning.code === 'MODULE_LEVEL_DIRECTIVE' || warn(warning),
     },

@@ -1,5 +1,5 @@
 import { lazy, type ComponentType } from 'react';
-import { createBrowserRouter, Link } from 'react-router-dom';
+import { createBrowserRouter, Link } from 'react-router';
 import { InboxPage } from './inbox/InboxPage';
 import { AuditPage } from './pages/cluster/AuditPage';
 import { NodesPage } from './pages/cluster/NodesPage';

@@ -1,6 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { useContext, useMemo, useState } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { useVersions } from '../api/definitions';
 import { refresh } from '../api/queries';
 import { stringAt } from '../diagram/graph';

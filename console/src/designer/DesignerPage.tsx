@@ -1,5 +1,5 @@
 import { useEffect, useMemo } from 'react';
-import { Link, useNavigate, useSearchParams } from 'react-router-dom';
+import { Link, useNavigate, useSearchParams } from 'react-router';
 import { isCode } from '../code/code';
 import { useStore } from '../lib/store';
 import { useNamespace } from '../shell/session';
@@ -33,7 +33,7 @@ function DraftRedirect({ name, version }: { name?: string; version?: string }) {
     const draft = data
       ? draftOf(namespace, sourceOf(data), `${namespace}/${name}@${data.version}`)
       : (listDrafts(namespace)[0] ?? draftOf(namespace, emptyBlocks(namespace)));
-    navigate({ search: `draft=${draft.id}` }, { replace: true });
+    void navigate({ search: `draft=${draft.id}` }, { replace: true });
   }, [namespace, name, data, navigate]);
   if (isCode(data?.definition))
     return (

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { stringAt } from '../diagram/graph';
 import { formatRelative } from '../lib/format';
 import { pageLink } from '../shell/links';

@@ -1,6 +1,6 @@
 import { redo, undo } from '@codemirror/commands';
 import { useState } from 'react';
-import { useNavigate } from 'react-router-dom';
+import { useNavigate } from 'react-router';
 import { stringAt } from '../diagram/graph';
 import { DraftingButton } from '../drafting/DraftingButton';
 import { download } from '../lib/files';
@@ -56,7 +56,7 @@ export function Toolbar({
 
   const open = ({ id }: Draft) => {
     setDialog(undefined);
-    navigate({ search: `draft=${id}` });
+    void navigate({ search: `draft=${id}` });
   };
   const importFile = (text: string, fileName: string) => {
     if (hasMixedLineEnds(text)) {

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { useNavigate } from 'react-router-dom';
+import { useNavigate } from 'react-router';
 import { Button, Empty } from '../ui';
 import { CookbookDialog } from './CookbookDialog';
 import { draftOf } from './drafts';
@@ -20,7 +20,7 @@ export function Welcome({ namespace }: { namespace: string }) {
       {isChoosing && (
         <CookbookDialog
           namespace={namespace}
-          onChoose={(text) => navigate({ search: `draft=${draftOf(namespace, text).id}` })}
+          onChoose={(text) => void navigate({ search: `draft=${draftOf(namespace, text).id}` })}
           onClose={() => setChoosing(false)}
         />
       )}

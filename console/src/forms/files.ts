@@ -1,6 +1,6 @@
 /** References to stored files, and where the current page may upload and download them. */
 
-import { useParams, useSearchParams } from 'react-router-dom';
+import { useParams, useSearchParams } from 'react-router';
 import { urlOf } from '../api/request';
 import { isObject } from '../lib/json';
 

@@ -1,6 +1,6 @@
 /** A task that the user has completed, and what has become of its request. */
 
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { useApi } from '../api/queries';
 import { Badge, Card, Icon, Loaded, Notice } from '../ui';
 import { Heading, useDates } from './parts';

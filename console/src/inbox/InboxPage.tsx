@@ -1,7 +1,7 @@
 /** The inbox: a person's human tasks, decisions and requests, without the operator's navigation. */
 
 import { lazy, Suspense } from 'react';
-import { Link, useSearchParams } from 'react-router-dom';
+import { Link, useSearchParams } from 'react-router';
 import { inboxLink, requestsLink } from '../shell/links';
 import { allowsSomewhere, hasOnlyInbox } from '../shell/permissions';
 import { useSession } from '../shell/session';

@@ -2,7 +2,7 @@
  * the request, and the page depends on the viewer. */
 
 import { useQuery } from '@tanstack/react-query';
-import { Link, Navigate } from 'react-router-dom';
+import { Link, Navigate } from 'react-router';
 import { api, ApiError } from '../api/client';
 import { inboxLink, requestsLink } from '../shell/links';
 import { allows } from '../shell/permissions';

@@ -2,7 +2,7 @@
 
 import { useMutation } from '@tanstack/react-query';
 import { useMemo } from 'react';
-import { useNavigate } from 'react-router-dom';
+import { useNavigate } from 'react-router';
 import { api, ApiError, newRequestId, type Schemas } from '../api/client';
 import { queryClient, refresh, useApi } from '../api/queries';
 import { computedOf } from '../forms/computed';
@@ -91,7 +91,7 @@ function RequestForm({ offer }: { offer: Schemas['RequestForm'] }) {
             variant="primary"
             busy={uploads.isWaiting || submit.isPending || submit.isSuccess}
             onClick={({ currentTarget }) => {
-              const onSuccess = () => navigate(requestsLink('requests'), { replace: true });
+              const onSuccess = () => void navigate(requestsLink('requests'), { replace: true });
               void uploads.submit(currentTarget.form, () =>
                 submit.mutate(undefined, { onSuccess }),
               );

@@ -1,6 +1,6 @@
 /** A person's own requests, and the forms from which to submit another. */
 
-import { Link, useSearchParams } from 'react-router-dom';
+import { Link, useSearchParams } from 'react-router';
 import { api, type Schemas } from '../api/client';
 import { usePages } from '../api/pages';
 import { requestsLink } from '../shell/links';

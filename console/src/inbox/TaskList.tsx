@@ -1,7 +1,7 @@
 /** A person's open tasks or past decisions. The cluster searches them, so no page is left out. */
 
 import { useEffect, useRef } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { api, type Schemas } from '../api/client';
 import { usePages } from '../api/pages';
 import { useDebounced, useSearchParam } from '../lib/hooks';

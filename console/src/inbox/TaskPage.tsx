@@ -2,7 +2,7 @@
 
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
-import { Link, useNavigate, useSearchParams } from 'react-router-dom';
+import { Link, useNavigate, useSearchParams } from 'react-router';
 import { api, ApiError, type Schemas } from '../api/client';
 import { queryClient } from '../api/queries';
 import { inboxLink } from '../shell/links';
@@ -151,7 +151,7 @@ function Task({ task, back, onOutdated }: TaskProps) {
             problem={problem}
             closed={outcome?.isClosed ? <Closed outcome={outcome} back={back} /> : undefined}
             isBusy={claim.isPending}
-            onDone={() => navigate(back, { replace: true })}
+            onDone={() => void navigate(back, { replace: true })}
           />
         }
       >
@@ -189,7 +189,9 @@ export default function TaskPage({ path, back }: TaskPageProps) {
     if (!current) return;
 
     setRenewed({ asked: path.taskId, task: current });
-    navigate(inboxLink({ ...Object.fromEntries(params), task: current.id }), { replace: true });
+    void navigate(inboxLink({ ...Object.fromEntries(params), task: current.id }), {
+      replace: true,
+    });
   };
 
   const outcome = outcomeOf(error, name);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseJson, stringifyJson } from './json';
 
@@ -15,9 +15,9 @@ test('only unsafe integers become bigints', () => {
   expect(parseJson('[9007199254740991, 9007199254740993]')).toEqual([2 ** 53 - 1, 2n ** 53n + 1n]);
 });
 
-test('any value survives next to a 64-bit integer', () => {
+test('any value survives next to a 64-bit integer', async () => {
   const big = fc.bigInt(2n ** 53n, 2n ** 64n);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.json(), big, (json, number) => {
       const text = `[${JSON.stringify(JSON.parse(json))},${number}]`;
       expect(stringifyJson(parseJson(text))).toBe(text);

@@ -6,25 +6,26 @@ export type Json = null | boolean | number | bigint | string | Json[] | { [key: 
 
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
-// Big integers pass through the built-in parser as strings with a random prefix.
-const MARK = `bigint-${Math.random().toString(36).slice(2)}:`;
-const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
+// TypeScript does not declare the access to the source text of JSON yet.
+const SourceJson = JSON as unknown as {
+  parse(text: string, reviver: typeof revive): unknown;
+  rawJSON(text: string): unknown;
+};
+
+function revive(_: string, value: unknown, context: { source: string }): unknown {
+  const isUnsafe = typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  return isUnsafe && /^-?\d+$/.test(context.source) ? BigInt(context.source) : value;
+}
 
 export function parseJson(text: string): unknown {
-  // This also reports syntax errors at their original positions.
-  const plain: unknown = JSON.parse(text);
-  if (!/[:,[\s]-?\d{16}/.test(` ${text}`)) return plain;
-  const marked = text.replace(TOKENS, (token) =>
-    /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${MARK}${token}"` : token,
-  );
-  return JSON.parse(marked, (_, value: unknown) =>
-    typeof value === 'string' && value.startsWith(MARK) ? BigInt(value.slice(MARK.length)) : value,
-  );
+  // A reviver makes the parser several times slower.
+  return /(^|[:,[\s])-?\d{16}/.test(text) ? SourceJson.parse(text, revive) : JSON.parse(text);
 }
 
 export function stringifyJson(value: unknown, indent?: number): string {
-  const mark = (_: string, item: unknown) => (typeof item === 'bigint' ? `${MARK}${item}` : item);
-  return JSON.stringify(value ?? null, mark, indent).replace(MARKED, '$1');
+  const replace = (_: string, item: unknown) =>
+    typeof item === 'bigint' ? SourceJson.rawJSON(`${item}`) : item;
+  return JSON.stringify(value ?? null, replace, indent);
 }
 
 export function isObject(value: unknown): value is Record<string, unknown> {

@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { tryParseJson } from './json';
 import { numberText, readNumber, spacedNumber } from './numbers';
 
 const LOCALES = 'en en-IN en-ZA de de-AT de-CH fr fr-CH es pt-BR sv he ar ar-EG ar-MA fa bn mr ja';
 
-test.each(LOCALES.split(' '))('%s reads what the browser and the page write', (locale) => {
+test.each(LOCALES.split(' '))('%s reads what the browser and the page write', async (locale) => {
   for (const value of [0, 0.125, 1.125, 12.5, -1250.5, 12345678, 2n ** 64n - 1n, -(2n ** 63n)])
     expect(readNumber(value.toLocaleString(locale), locale)).toEqual({ value });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) =>
       [numberText, spacedNumber].every(
         (show) => Number(readNumber(show(value, locale), locale).value) === value,

@@ -1,5 +1,5 @@
 import { useState, type KeyboardEvent } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import type { Tone } from '../ui';
 
 export interface ChartColumn {

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { download } from '../lib/files';
 import { formatDuration, formatNumber } from '../lib/format';
 import { Button, Card, Select, type Column } from '../ui';

@@ -1,5 +1,5 @@
 // How the requests of a designed process have ended.
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { useGraphs } from '../api/definitions';
 import { REQUEST } from '../designer/model/process';
 import { partName } from '../designer/model/taskNames';

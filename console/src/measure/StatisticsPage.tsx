@@ -1,5 +1,5 @@
 import { useEffect } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import type { Schemas } from '../api/client';
 import { useVersions } from '../api/definitions';
 import { useApi } from '../api/queries';

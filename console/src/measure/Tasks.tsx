@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import type { Schemas } from '../api/client';
 import { useDefinition } from '../api/definitions';
 import { isCode } from '../code/code';

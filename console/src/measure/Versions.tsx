@@ -1,5 +1,5 @@
 import { useContext } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { formatNumber } from '../lib/format';
 import { useSearchParam } from '../lib/hooks';
 import { compareVersions } from '../lib/versions';

@@ -1,7 +1,7 @@
 /** Small pieces that several pages show. */
 
 import { useState, type ReactNode } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import type { Schemas } from '../api/client';
 import type { PagedList } from '../api/pages';
 import { ActionDialog } from '../forms/ActionDialog';

@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { Outlet, useRouteError } from 'react-router-dom';
+import { Outlet, useRouteError } from 'react-router';
 import { api, ApiError } from '../api/client';
 import { SESSION_KEY } from '../api/queries';
 import { Button, Empty, Loaded, Toasts } from '../ui';

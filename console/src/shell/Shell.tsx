@@ -1,6 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { Fragment, Suspense, useEffect, useState, useSyncExternalStore } from 'react';
-import { Link, Navigate, Outlet, useLocation, useParams } from 'react-router-dom';
+import { Link, Navigate, Outlet, useLocation, useParams } from 'react-router';
 import { api } from '../api/client';
 import { isOutage, queryClient } from '../api/queries';
 import { discardDrafts } from '../forms/drafts';

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { Navigate, useNavigate } from 'react-router-dom';
+import { Navigate, useNavigate } from 'react-router';
 import { useVersions } from '../api/definitions';
 import { readPreference } from '../lib/store';
 import { Button, Dialog, Field, Input, Loading, Select } from '../ui';
@@ -34,7 +34,7 @@ export function NamespaceSwitch({ page }: { page: string }) {
   const [typed, setTyped] = useState<string>();
   const open = (name: string) => {
     setTyped(undefined);
-    navigate(pageLink(name, page));
+    void navigate(pageLink(name, page));
   };
   return (
     <>

@@ -25,7 +25,7 @@ const PAIRS = CONTAINERS.flatMap((outer) => CONTAINERS.map((inner) => [outer, in
 const cases: { process: Process; definition: unknown; stories: Story[] }[] = [];
 
 beforeAll(async () => {
-  for (const [at, dice] of diceOf(TREES, SEED).entries()) {
+  for (const [at, dice] of (await diceOf(TREES, SEED)).entries()) {
     const process = soundProcess(dice, PAIRS[at % PAIRS.length] ?? []);
     const stories: Story[] = [];
     for (let tries = 0; tries < 2 * STORIES && stories.length < STORIES; tries++) {
@@ -99,8 +99,8 @@ test('lint finds nothing wrong with what the compiler writes', () => {
   expect(others.map(({ trial, text }) => `tree ${trial}: ${text}`).slice(0, 8)).toEqual([]);
 });
 
-test('reading a written tree returns it, also after edits, and comments stay', () => {
-  const dices = diceOf(cases.length, SEED);
+test('reading a written tree returns it, also after edits, and comments stay', async () => {
+  const dices = await diceOf(cases.length, SEED);
   cases.forEach(({ process, definition }, at) => {
     expect(read(definition)).toEqual(process);
     if (at >= PAIRS.length) return;

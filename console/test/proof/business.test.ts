@@ -94,7 +94,7 @@ function randomDesign(dice: Dice): Process {
 const simulator = startSimulator();
 afterAll(simulator.stop);
 
-const designs = diceOf(DESIGNS, SEED).map(randomDesign);
+const designs = (await diceOf(DESIGNS, SEED)).map(randomDesign);
 // These books hold even if the analyst accepts the warnings that are not about approvals.
 const ACCEPTED = ['stays', 'unseen', 'late-entry', 'idle', 'endless', 'twice'];
 const hasWarnings = (design: Process) => problemsExcept(design, ...ACCEPTED).length > 0;
@@ -105,7 +105,7 @@ async function entriesOf(label: string, chosen: Process[]): Promise<string[]> {
   const flagged = new Set(findingsOf(definitions).map(({ trial }) => trial));
 
   const entries: string[] = [];
-  for (const [at, dice] of diceOf(chosen.length, SEED).entries()) {
+  for (const [at, dice] of (await diceOf(chosen.length, SEED)).entries()) {
     if (flagged.has(at)) continue;
 
     const name = `${label}-${at}`;

@@ -211,7 +211,7 @@ async function entriesOf(label: string, isFollowed: boolean): Promise<string[]> 
     }
 
   const entries: string[] = [];
-  for (const [at, dice] of diceOf(isFollowed ? REQUESTS : 20, SEED).entries())
+  for (const [at, dice] of (await diceOf(isFollowed ? REQUESTS : 20, SEED)).entries())
     entries.push(
       ...(await new Case(`${label}-${at}`, dice, isFollowed).play(
         `${label}-${at % PAYMENTS.length}`,

@@ -140,7 +140,7 @@ async function audit(definition: string, workflowId: string, endings: Ending[], 
 
 async function entriesOf(isOld: boolean): Promise<string[]> {
   const entries: string[] = [];
-  for (const [at, dice] of diceOf(DESIGNS, SEED).entries()) {
+  for (const [at, dice] of (await diceOf(DESIGNS, SEED)).entries()) {
     let design = secondVersion(firstVersion(dice), isOld);
 
     // The analyst also changes one row of the table.

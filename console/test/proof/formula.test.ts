@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { mistakesOf } from '../../src/designer/model/check';
 import { respell } from '../../src/designer/model/formula';
@@ -67,7 +67,7 @@ function calculate(term: Term, values: Record<string, Fraction>): Fraction {
 const textOf = (term: Term): string =>
   typeof term === 'string' ? term : `(${textOf(term[0])} ${term[1]} ${textOf(term[2])})`;
 
-test('formulas agree with exact fractions, rounded half away from zero', () => {
+test('formulas agree with exact fractions, rounded half away from zero', async () => {
   const factor = fc.constantFrom('rate', 'units', '1.19', '0.5', '3');
   const scaled = (term: fc.Arbitrary<Term>) => fc.tuple(term, fc.constantFrom('*', '/'), factor);
   const once = scaled(fc.constant('price'));
@@ -75,9 +75,12 @@ test('formulas agree with exact fractions, rounded half away from zero', () => {
   const upTo = (max: number) => fc.integer({ min: 1, max });
   const inputs = fc.tuple(fc.integer({ min: -99_999, max: 999_999 }), upTo(250_000), upTo(40));
 
-  const trials = fc.sample(terms, 30).map((term, seed): Parameters<typeof failuresOf>[0][0] => [
+  const trialOf = async (
+    term: Term,
+    seed: number,
+  ): Promise<Parameters<typeof failuresOf>[0][0]> => [
     [...INPUTS, result({ formula: textOf(term) })],
-    fc.sample(inputs, { numRuns: 30, seed }).map(([cents, rate, units]) => {
+    (await fc.sample(inputs, { numRuns: 30, seed })).map(([cents, rate, units]) => {
       const [top, bottom] = calculate(term, {
         price: [BigInt(cents), 100n],
         rate: [BigInt(rate), 10_000n],
@@ -89,7 +92,8 @@ test('formulas agree with exact fractions, rounded half away from zero', () => {
       const rounded = (200n * top + (top < 0n ? -bottom : bottom)) / (2n * bottom);
       return gives({ price: cents / 100, rate: rate / 10_000, units }, Number(rounded) / 100);
     }),
-  ]);
+  ];
+  const trials = await Promise.all((await fc.sample(terms, { numRuns: 30 })).map(trialOf));
   expect(failuresOf(trials).slice(0, 3)).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 // Random processes. Every record has the numbers a to d, their computed `total`, and `items`.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mistakesOf } from '../../src/designer/model/check';
 import type { Block, Branch, Exit, Field, Process, Time } from '../../src/designer/model/process';
 import { definitionOf, findingsOf } from '../support/engine';
@@ -7,8 +7,9 @@ import { definitionOf, findingsOf } from '../support/engine';
 /** Returns a whole number below `limit`. */
 export type Dice = (limit: number) => number;
 
-export function diceOf(count: number, seed: number): Dice[] {
-  const streams = fc.sample(fc.infiniteStream(fc.noBias(fc.nat())), { numRuns: count, seed });
+export async function diceOf(count: number, seed: number): Promise<Dice[]> {
+  const endless = fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity });
+  const streams = await fc.sample(endless, { numRuns: count, seed });
   return streams.map((stream) => (limit) => (stream.next().value as number) % limit);
 }
 

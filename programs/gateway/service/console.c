@@ -21,7 +21,7 @@ static const char missing_page[] =
     "1em}</style>\n"
     "<h1>The console is not installed</h1>\n"
     "<p>The gateway is running, and <a href=\"/v1/openapi.json\">its API</a> is available.\n"
-    "<p>To add the console, install Node.js 18 or later and run this in pawl's source directory:\n"
+    "<p>To add the console, install Node.js 26 or later and run this in pawl's source directory:\n"
     "<pre>npm --prefix console ci\nnpm --prefix console run build</pre>\n"
     "<p>Then reload this page. If the gateway does not run from that source directory, start it "
     "with <code>--console PATH/console/dist</code>.\n</html>\n";

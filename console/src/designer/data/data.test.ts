@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { buildGraph, type Task } from '../../diagram/graph';
 import { pawlProgram } from '../../../test/support/samples';
@@ -38,7 +38,7 @@ const evaluate = (programs: string[], input: unknown): unknown =>
     }),
   );
 
-test('the builder reads every condition that it writes', () => {
+test('the builder reads every condition that it writes', async () => {
   const text = fc.oneof(fc.string(), fc.constantFrom('" and .a == "', '\\(.a)', 'VALUE', '$&'));
   const path = fc
     .tuple(fc.constantFrom('.', '$context'), fc.array(fc.oneof(text, fc.nat())))
@@ -56,7 +56,7 @@ test('the builder reads every condition that it writes', () => {
       ...(folds && canIgnoreCase(each.comparison) && { ignoresCase: true }),
       value: hasValue(each.comparison) ? each.value : '',
     }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom('and', 'or'),
       fc.array(clause, { minLength: 2 }),

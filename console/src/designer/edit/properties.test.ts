@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { buildGraph, contains, type Graph, type Task } from '../../diagram/graph';
@@ -198,7 +198,7 @@ describe.each(Object.entries(STYLES))('definitions %s', (style, rewrite) => {
   test.each(style === 'as written' ? samples : examples)(
     '$name',
     { timeout: 120_000 },
-    ({ name, text }) => {
+    async ({ name, text }) => {
       const edits = fc.array(fc.array(fc.nat(1000), { minLength: 5, maxLength: 5 }), {
         minLength: 8,
         maxLength: 8,
@@ -224,7 +224,11 @@ describe.each(Object.entries(STYLES))('definitions %s', (style, rewrite) => {
         checkWithPawl(source);
       });
       const numRuns = Number(process.env.PAWL_EDIT_RUNS ?? (name.startsWith('docs') ? 1 : 3));
-      fc.assert(property, { seed: SEED + text.length + style.length, numRuns, endOnFailure: true });
+      await fc.assert(property, {
+        seed: SEED + text.length + style.length,
+        numRuns,
+        endOnFailure: true,
+      });
     },
   );
 });

@@ -1,5 +1,5 @@
 import { lazy, Suspense, useState } from 'react';
-import { Link, useSearchParams } from 'react-router-dom';
+import { Link, useSearchParams } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { useDefinition, useVersions } from '../../api/definitions';
 import { isCode } from '../../code/code';

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useMemo, useState } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { usePages } from '../../api/pages';
 import { refetchInterval, refresh } from '../../api/queries';

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { useApi } from '../../api/queries';
 import { formatNumber } from '../../lib/format';
 import { searchLink } from '../../shell/links';

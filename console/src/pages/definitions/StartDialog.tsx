@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { useNavigate } from 'react-router-dom';
+import { useNavigate } from 'react-router';
 import { api } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
 import { ActionDialog } from '../../forms/ActionDialog';
@@ -49,7 +49,7 @@ export function StartDialog({ namespace, name, version, input, onClose }: StartD
       onClose={onClose}
       onDone={(started) => {
         onClose();
-        navigate(workflowLink(namespace, started.workflowId, started.run));
+        void navigate(workflowLink(namespace, started.workflowId, started.run));
       }}
     >
       <Field label="Workflow ID (optional)" hint="Default: generated.">

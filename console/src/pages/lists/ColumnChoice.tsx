@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { useSearchParams } from 'react-router-dom';
+import { useSearchParams } from 'react-router';
 import { Button, Checkbox, Dialog, type Column } from '../../ui';
 
 export interface ListColumn<Row> extends Column<Row> {

@@ -1,5 +1,5 @@
 import { useState, useSyncExternalStore } from 'react';
-import { Link, useSearchParams } from 'react-router-dom';
+import { Link, useSearchParams } from 'react-router';
 import { readPreference, writePreference } from '../../lib/store';
 import { Button, Dialog, Field, Icon, Input, toast } from '../../ui';
 import { parseViews, type View } from './views';

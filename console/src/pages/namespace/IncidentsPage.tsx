@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { readIncidents } from '../../api/incidents';
 import { usePages } from '../../api/pages';

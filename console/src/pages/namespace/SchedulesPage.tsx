@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
 import { formatNumber, intervalWords } from '../../lib/format';

@@ -1,7 +1,7 @@
 /** The open human tasks of all candidates. */
 
 import { useState } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { usePages } from '../../api/pages';
 import { candidatesOf } from '../../api/tasks';

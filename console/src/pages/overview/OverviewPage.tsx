@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import { api } from '../../api/client';
 import { usePages } from '../../api/pages';
 import { useApi } from '../../api/queries';

@@ -1,4 +1,4 @@
-import { Link, useSearchParams } from 'react-router-dom';
+import { Link, useSearchParams } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
 import { capitalize, formatNumber, plural } from '../../lib/format';

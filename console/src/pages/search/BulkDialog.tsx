@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useNavigate } from 'react-router-dom';
+import { useNavigate } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { ActionDialog } from '../../forms/ActionDialog';
 import { JsonField } from '../../forms/JsonField';
@@ -155,7 +155,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
       send={(requestId) =>
         api.post('/v1/namespaces/{namespace}/batches', { path: { namespace }, body, requestId })
       }
-      onDone={({ batchId }) => navigate(pageLink(namespace, 'batches', { id: batchId }))}
+      onDone={({ batchId }) => void navigate(pageLink(namespace, 'batches', { id: batchId }))}
       onClose={onClose}
     >
       <Field label="Apply to">

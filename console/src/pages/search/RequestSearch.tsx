@@ -1,7 +1,7 @@
 /** Looks among the requests for plain words that have found no workflow. */
 
 import { useQuery } from '@tanstack/react-query';
-import { Link, Navigate, type To } from 'react-router-dom';
+import { Link, Navigate, type To } from 'react-router';
 import { useNamespace } from '../../shell/session';
 import { literal } from './completion';
 import { workflowPages } from './list';

@@ -1,5 +1,5 @@
 import { lazy, Suspense, useState } from 'react';
-import { Link, useNavigate, useSearchParams } from 'react-router-dom';
+import { Link, useNavigate, useSearchParams } from 'react-router';
 import { ApiError } from '../../api/client';
 import { useVersions } from '../../api/definitions';
 import { usePages } from '../../api/pages';
@@ -135,7 +135,7 @@ export function SearchPage() {
           vocabulary={vocabulary}
           invalid={isInvalid}
           onSearch={(text) =>
-            text === query ? void refresh() : navigate(withQuery(params, queryOf(text)))
+            text === query ? void refresh() : void navigate(withQuery(params, queryOf(text)))
           }
         />
         <div className="row">

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { complete, literal, queryOf } from './completion';
 
@@ -29,8 +29,8 @@ test.each([
   expect([completion.from, completion.suggestions.map(({ text }) => text)]).toEqual([from, texts]);
 });
 
-test('a quoted value is one token, whatever it contains', () => {
-  fc.assert(
+test('a quoted value is one token, whatever it contains', async () => {
+  await fc.assert(
     fc.property(fc.string(), (value) => {
       const { suggestions } = complete(`id = ${literal(value)} `, vocabulary);
       expect(suggestions).toEqual([{ text: 'and' }, { text: 'or' }]);

@@ -1,7 +1,7 @@
 // A run has one banner, with one action in view. Its other repairs are in a menu, and the other
 // things to know about it are folded below, so that its diagram stays on the first screen.
 import type { ReactNode } from 'react';
-import { Link, useNavigate } from 'react-router-dom';
+import { Link, useNavigate } from 'react-router';
 import { Button, Menu, Notice, type IconName, type Tone } from '../../ui';
 
 export type Action = {

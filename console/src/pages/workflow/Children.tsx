@@ -1,4 +1,4 @@
-import { Link } from 'react-router-dom';
+import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { capitalize, taskName } from '../../lib/format';
 import { searchLink } from '../../shell/links';

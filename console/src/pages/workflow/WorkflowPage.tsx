@@ -1,5 +1,5 @@
 import { lazy, Suspense, useContext, useState, type ReactNode } from 'react';
-import { Link, Navigate, useLocation, useSearchParams } from 'react-router-dom';
+import { Link, Navigate, useLocation, useSearchParams } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
 import { useApi } from '../../api/queries';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Schemas } from '../../../api/client';
 import { detailOf, extendHistory, hasEarlier, type History } from './history';
@@ -26,21 +26,16 @@ function pageOf(length: number, range: { before?: string; after?: string }): Sch
 
 test('each event is loaded once and in order, however the run grows meanwhile', async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.integer({ min: 1, max: 20 }),
-      fc.array(fc.nat(8)),
-      async (length, growth) => {
-        let history: History | undefined;
-        const read = (range: object) =>
-          Promise.resolve(pageOf((length += growth.pop() ?? 0), range));
-        while (growth.length > 0 || !history || hasEarlier(history))
-          history = await extendHistory(history, read);
+    fc.property(fc.integer({ min: 1, max: 20 }), fc.array(fc.nat(8)), async (length, growth) => {
+      let history: History | undefined;
+      const read = (range: object) => Promise.resolve(pageOf((length += growth.pop() ?? 0), range));
+      while (growth.length > 0 || !history || hasEarlier(history))
         history = await extendHistory(history, read);
-        expect(history.events.map(({ step }) => step)).toEqual([...Array(length).keys()]);
-        expect(new Set(history.events.map(({ key }) => key)).size).toBe(length);
-        expect(await extendHistory(history, read)).toBe(history);
-      },
-    ),
+      history = await extendHistory(history, read);
+      expect(history.events.map(({ step }) => step)).toEqual([...Array(length).keys()]);
+      expect(new Set(history.events.map(({ key }) => key)).size).toBe(length);
+      expect(await extendHistory(history, read)).toBe(history);
+    }),
   );
 });
 
