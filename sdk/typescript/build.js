@@ -3,9 +3,8 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import process from 'node:process';
-import { fileURLToPath, URL } from 'node:url';
 
-process.chdir(fileURLToPath(new URL('.', import.meta.url)));
+process.chdir(import.meta.dirname);
 
 const DOCUMENT = '../../docs/reference/openapi.json';
 const modified = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
@@ -29,7 +28,7 @@ if (isStale('dist/.built', ['build.js', 'tsconfig.json', ...filesIn('src')])) {
   rmSync('dist', { recursive: true, force: true });
   run('node_modules/.bin/tsc');
   const { buildSync } = await import('esbuild');
-  const common = { format: 'cjs', platform: 'node', target: 'node18' };
+  const common = { format: 'cjs', platform: 'node', target: 'node26' };
 
   const thread = 'dist/worker/session-thread';
   const bundled = buildSync({
@@ -42,6 +41,7 @@ if (isStale('dist/.built', ['build.js', 'tsconfig.json', ...filesIn('src')])) {
   writeFileSync('dist/worker/session-source.js', `export const SESSION_SOURCE = ${text};\n`);
   for (const suffix of ['.js', '.d.ts']) rmSync(thread + suffix);
 
+  // Node.js can `require` ES modules, but Jest needs --experimental-vm-modules for that.
   const files = filesIn('dist');
   const entryPoints = files.filter((path) => path.endsWith('.js'));
   buildSync({ ...common, entryPoints, outdir: 'dist/cjs' });

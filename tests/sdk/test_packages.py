@@ -14,11 +14,12 @@ from cluster import ROOT, listens, wait_until
 
 TOOLS = f'{ROOT}/sdk/typescript/node_modules'
 FRAMEWORKS = f'{ROOT}/tests/sdk/frameworks/node_modules'
-TSC = (f'{TOOLS}/.bin/tsc', '--strict', '--skipLibCheck', '--target', 'es2022', '--types', 'node')
+OPTIONS = ('--strict', '--skipLibCheck', '--target', 'es2025', '--types', 'node')
+TSC = (f'{TOOLS}/.bin/tsc', *OPTIONS)
 # Runs a bundle with the globals of the web platform, and none of Node.js.
 SANDBOX = '''
-const web = { fetch, URL, AbortController, TextEncoder, TextDecoder, performance, btoa, console,
-  setTimeout, clearTimeout, crypto: require('node:crypto').webcrypto };
+const web = { fetch, URL, AbortController, TextEncoder, TextDecoder, performance, console,
+  setTimeout, clearTimeout, crypto };
 require('node:vm').runInNewContext(require('node:fs').readFileSync('edge.js', 'utf8'), web);
 web.edge.greet(process.env.PAWL_URL, process.env.PAWL_TOKEN, 'Ada').then(console.log);
 '''
@@ -143,8 +144,8 @@ def test_typescript(test, dev):
     assert problem == 'the run was terminated'
     assert test.pawl_ok('-o', 'json', 'wf', 'show', terminated).json['status'] == 'terminated'
     assert event.startswith('first ')
-    report = run(test, project, f'{TOOLS}/.bin/vitest', 'run', '--reporter=json')
-    assert json.loads(report)['numPassedTests'] == 2
+    run(test, project, f'{TOOLS}/.bin/vitest', 'run', '--reporter=json', '--outputFile=report.json')
+    assert json.loads((project / 'report.json').read_text())['numPassedTests'] == 2
 
 
 def test_typescript_in_other_environments(test, dev):
@@ -165,17 +166,18 @@ def test_typescript_in_other_environments(test, dev):
     # The bundles are outside the project, where they cannot find the package.
     (project / 'main.ts').write_text((project / 'worker.ts').read_text().replace('await ', ''))
     bundle('edge.ts', 'edge.js', '--platform=neutral', '--format=iife', '--global-name=edge')
-    edge = ['node', '--no-warnings', test.write('sandbox.cjs', SANDBOX)]
+    edge = ['node', test.write('sandbox.cjs', SANDBOX)]
     client = bundle('client.ts', 'client.mjs', '--platform=node', '--format=esm')
     run_hello(test, bundle('worker.ts', 'worker.mjs', '--platform=node', '--format=esm'), client)
     run_hello(test, bundle('main.ts', 'worker.cjs', '--platform=node', '--format=cjs'), edge)
 
     for path in (f'{FRAMEWORKS}/express', f'{FRAMEWORKS}/@types', f'{TOOLS}/@opentelemetry'):
         (project / 'node_modules' / os.path.basename(path)).symlink_to(path)
-    # With `--module commonjs`, the compiler ignores the `exports` of a package.
+    # Until version 6, the compiler can ignore the `exports` of a package.
     (project / 'all.ts').write_text(''.join(f"export * as {name} from 'pawl-sdk/{name}';"
                                             for name in ('fetch', 'otel', 'testing')))
-    run(test, project, *TSC, '--module', 'commonjs', 'main.ts', 'all.ts')
+    run(test, project, f'{TOOLS}/.bin/tsc6', *OPTIONS, '--module', 'commonjs', '--moduleResolution',
+        'node10', '--ignoreDeprecations', '6.0', 'main.ts', 'all.ts')
     run(test, project, 'node', 'all.js')
     (project / 'service.ts').rename(project / 'service.mts')
     run(test, project, *TSC, '--module', 'nodenext', 'service.mts')

@@ -92,8 +92,7 @@ def first_program(test, language, is_safe, options=''):
     modules.mkdir()
     (modules / 'pawl-sdk').symlink_to(f'{ROOT}/sdk/typescript')
     test.write('order.mts', text)
-    compiler = f'{ROOT}/sdk/typescript/node_modules/.bin/tsc'
-    return ['sh', '-ec', '"$0" --noCheck --module nodenext order.mts; node order.mjs', compiler]
+    return ['node', 'order.mts']
 
 
 def failure_of(test, words, variables, name='worker'):

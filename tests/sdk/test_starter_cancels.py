@@ -67,7 +67,6 @@ class Shop:
             serve = f'env PYTHONPATH={ROOT}/sdk/python/src {sys.executable} worker.py'
         elif words.startswith('ts'):
             (project / 'node_modules/pawl-sdk').symlink_to(f'{ROOT}/sdk/typescript')
-            serve = 'npm start'  # it also compiles
             preload = test.write('blocking.cjs', BLOCKING_LOG)
             test.environment['NODE_OPTIONS'] = f'--require={preload}'
         else:

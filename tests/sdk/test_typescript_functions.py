@@ -102,7 +102,7 @@ def test_the_guide(test):
     sources = [test.write('order.mts', blocks('ts')[0]), test.write('guide.mts', text),
                test.write('changed.mts', text.replace('charge(total)', 'charge(total + 1)'))]
     run(f'{SDK}/node_modules/.bin/tsc', '--strict', '--skipLibCheck', '--module', 'nodenext',
-        '--lib', 'es2022', '--typeRoots', f'{SDK}/node_modules/@types', '--types', 'node', *sources)
+        '--lib', 'esnext', '--typeRoots', f'{SDK}/node_modules/@types', '--types', 'node', *sources)
 
     token = token_of(test, 'own', 'read,deploy,serve:order:*,serve:payment.*')
     test.spawn('worker', ['node', test.path('order.mjs')], environment | {'PAWL_TOKEN': token})

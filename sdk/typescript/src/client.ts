@@ -20,6 +20,7 @@ import {
   type WriteOptions,
 } from './caller.js';
 import { type BaseConnectionOptions, segment } from './connection.js';
+import { type Duration, toMs } from './duration.js';
 import { dataMembers, forOlderGateway } from './error-data.js';
 import { invalid, PawlError, statedFacts, type StepError } from './errors.js';
 import { explained } from './explanation.js';
@@ -47,7 +48,7 @@ const SEARCH = { operation: 'search', method: 'GET', isAnswer: isSearchPage };
 
 export interface BaseClientOptions extends BaseConnectionOptions {
   /** The time for one call, including its retries. Default: 30,000. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** Receives warnings, such as that of a run that fails as it starts. Default: `console`. */
   logger?: Logger;
 }
@@ -83,7 +84,8 @@ export class BaseClient {
   readonly #warnings: Warnings;
 
   constructor(options: BaseClientOptions, platform: Platform) {
-    const { timeoutMs = 30_000, logger = console } = options;
+    const { logger = console } = options;
+    const timeoutMs = options.timeoutMs === undefined ? 30_000 : toMs(options.timeoutMs);
     if (!(timeoutMs > 0)) throw invalid('timeoutMs must be positive');
     this.#caller = new Caller(options, platform, timeoutMs, logger);
     this.#warnings = new Warnings(logger);
@@ -199,11 +201,12 @@ export class BaseClient {
   publish(
     type: string,
     data?: unknown,
-    options: EventOptions & { ttlMs?: number } = {},
+    options: EventOptions & { ttlMs?: Duration } = {},
   ): Promise<Schemas['EventReceipt']> {
     const { signal, idempotencyKey, ttlMs, ...attributes } = options;
     const body = { ...attributes, type, data };
-    return this.#caller.call(PUBLISH, 'events', { signal, idempotencyKey, query: { ttlMs }, body });
+    const query = { ttlMs: toMs(ttlMs) };
+    return this.#caller.call(PUBLISH, 'events', { signal, idempotencyKey, query, body });
   }
 
   /** Completes the detached step whose `idempotencyKey` is `key`. */
@@ -320,6 +323,10 @@ export class BaseClient {
   /** Closes the idle connections. They do not keep a process alive, so this is optional. */
   close(): void {
     this.#caller.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   #start(

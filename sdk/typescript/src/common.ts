@@ -9,6 +9,7 @@ export type {
   WriteOptions,
 } from './caller.js';
 export type { StartOptions, TypedStartOptions } from './client.js';
+export type { Duration } from './duration.js';
 export {
   type Outcome,
   PawlError,

@@ -1,4 +1,5 @@
 /* eslint-disable @typescript-eslint/no-unsafe-declaration-merging -- see `derive` */
+import { type Duration, toMs } from './duration.js';
 
 /** An RFC 9457 problem object, such as the error that ended a workflow. */
 export interface Problem {
@@ -144,7 +145,7 @@ export interface StepErrorOptions {
   /** False prevents another attempt, whatever the retry policy specifies. Default: true. */
   retryable?: boolean;
   /** The minimum delay before the next attempt. */
-  retryAfterMs?: number;
+  retryAfterMs?: Duration;
   /** A step that is `done` is not retried. Default: inferred from the type and the status. */
   effect?: Effect;
   /** Another attempt can help, whatever the status. This makes `unknown` the default effect. */
@@ -193,7 +194,7 @@ export class StepError extends Error {
     this.status = options.status;
     this.title = options.title;
     this.retryable = options.retryable ?? true;
-    this.retryAfterMs = options.retryAfterMs;
+    this.retryAfterMs = toMs(options.retryAfterMs);
     this.effect = options.effect;
     this.temporary = options.temporary ?? false;
     attach(this, options.data);

@@ -1,5 +1,6 @@
 /** Reads the server-sent events of a workflow, across connections. */
 import type { Caller, ReadOptions, WriteOptions } from './caller.js';
+import type { Duration } from './duration.js';
 import { PawlError, type Problem } from './errors.js';
 import { parse } from './json.js';
 import { Pacer } from './pacer.js';
@@ -12,7 +13,7 @@ const FOLLOW = { operation: 'follow', method: 'GET', wantsEvents: true };
 
 export interface FollowTokenOptions extends WriteOptions {
   /** The token expires after this time. Default: an hour. */
-  ttlMs?: number | undefined;
+  ttlMs?: Duration | undefined;
   /** Whether the token also shows the progress of steps. */
   progress?: boolean | undefined;
 }

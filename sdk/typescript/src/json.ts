@@ -1,44 +1,29 @@
 /** JSON that keeps 64-bit integers, and rejects the values that `JSON.stringify` would alter. */
-import { randomId } from './platform.js';
 
-// Node.js 20 has no access to the source text of a number, so large integers travel through the
-// native parser and serialiser as strings with a prefix that no input can predict.
-// It is generated on demand, because some runtimes have no randomness while a module loads.
-let generatedMark: string | undefined;
-const mark = (): string => (generatedMark ??= `${randomId()}:`);
+// TypeScript does not declare the access to the source text of JSON yet.
+const SourceJson = JSON as unknown as {
+  parse(text: string, reviver: typeof revive): unknown;
+  rawJSON(text: string): unknown;
+};
 
-// It must not match the digits in a traceparent, which every step has.
-const LONG_NUMBER = /(?:^|[\s:,[])-?\d{16}/;
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+// An integer from 9e15 on. It must not match the digits in a traceparent, which every step has.
+const LONG_NUMBER = /(?:^|[\s:,[])-?(?:9|\d\d)\d{15}/;
 const PLAIN_DEPTH_MAX = 32;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
-function isUnsafeInteger(token: string): boolean {
-  return /^-?\d{16,20}$/.test(token) && !Number.isSafeInteger(Number(token));
+function revive(_: string, value: unknown, context: { source: string }): unknown {
+  const isUnsafe = typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  return isUnsafe && /^-?\d{16,20}$/.test(context.source) ? BigInt(context.source) : value;
 }
 
 /** Like `JSON.parse`, but an integer beyond `Number.MAX_SAFE_INTEGER` becomes a `bigint`. */
 export function parse(text: string): unknown {
-  if (!LONG_NUMBER.test(text)) return JSON.parse(text);
-  const marked = text.replace(TOKEN, (token) =>
-    isUnsafeInteger(token) ? `"${mark()}${token}"` : token,
-  );
-  if (marked.length === text.length) return JSON.parse(text);
-  return JSON.parse(marked, (_, value: unknown) =>
-    typeof value === 'string' && value.startsWith(mark())
-      ? BigInt(value.slice(mark().length))
-      : value,
-  );
+  // A reviver makes the parser several times slower.
+  return LONG_NUMBER.test(text) ? SourceJson.parse(text, revive) : JSON.parse(text);
 }
 
 function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice(8, -1);
-}
-
-function base64(bytes: Uint8Array): string {
-  const { Buffer } = globalThis as Partial<typeof globalThis>;
-  if (Buffer) return Buffer.from(bytes).toString('base64');
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 }
 
 /** Returns what to write for an object or null. `toJSON` has already replaced a Buffer or a Date. */
@@ -48,7 +33,7 @@ function replacement(holder: Record<string, unknown>, key: string, value: object
   switch (kindOf(original)) {
     case 'Uint8Array':
     case 'ArrayBuffer':
-      return base64(new Uint8Array(original as ArrayBuffer));
+      return new Uint8Array(original as ArrayBuffer).toBase64();
     case 'Date':
       throw unrepresentable('an invalid date', key);
     default:
@@ -101,15 +86,11 @@ export function stringify(root: unknown): string {
     const plain = JSON.stringify(root ?? null); // much faster without a replacer
     if (!plain.includes('\\ud')) return plain; // the escape of a lone surrogate
   }
-  const large: bigint[] = [];
   function replace(this: Record<string, unknown>, key: string, given: unknown): unknown {
     const value = typeof given === 'object' ? replacement(this, key, given) : given;
     const found = objection(value) ?? objection(key);
     if (found) throw unrepresentable(found, key);
-    if (typeof value !== 'bigint') return value;
-    large.push(value);
-    return mark() + String(value);
+    return typeof value === 'bigint' ? SourceJson.rawJSON(String(value)) : value;
   }
-  const text = JSON.stringify(root ?? null, replace);
-  return large.length > 0 ? text.replace(new RegExp(`"${mark()}(-?\\d+)"`, 'g'), '$1') : text;
+  return JSON.stringify(root ?? null, replace);
 }

@@ -170,11 +170,7 @@ export function sleep(durationMs: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/** Returns 128 random bits in hexadecimal. Node.js 18 has no global `crypto`. */
+/** Returns 128 random bits in hexadecimal. A page without TLS has no `crypto.randomUUID`. */
 export function randomId(): string {
-  type Source = { crypto?: { getRandomValues(bytes: Uint8Array): Uint8Array } };
-  const bytes = new Uint8Array(16);
-  const filled =
-    (globalThis as Source).crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
-  return Array.from(filled, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return crypto.getRandomValues(new Uint8Array(16)).toHex();
 }

@@ -2,13 +2,15 @@
 import { isSchedule } from './answers.js';
 import type { Caller, ReadOptions, RequestOptions, WriteOptions } from './caller.js';
 import { segment } from './connection.js';
+import { type Duration, membersToMs } from './duration.js';
 import type { Schemas } from './types.js';
 import { requireUnchanged } from './values.js';
 import { WorkflowHandle } from './workflow.js';
 
 /** The settings need an input unless that can be undefined. */
-export type ScheduleSettings<Input> = Pick<Schemas['ScheduleSettings'], 'overlap' | 'catchUpMs'> &
-  ({ cron: string; timeZone?: string } | { everyMs: number }) &
+export type ScheduleSettings<Input> = Pick<Schemas['ScheduleSettings'], 'overlap'> & {
+  catchUpMs?: Duration;
+} & ({ cron: string; timeZone?: string } | { everyMs: Duration }) &
   (undefined extends Input ? { input?: Input } : { input: Input });
 
 type Answer = Promise<Schemas['Schedule']>;
@@ -31,7 +33,7 @@ export class ScheduleHandle<Input = unknown, Output = unknown> {
    */
   async set(settings: ScheduleSettings<Input>, options: WriteOptions = {}): Answer {
     requireUnchanged(`the input of ${this.name}`, settings.input);
-    const body = { ...settings, input: settings.input ?? null };
+    const body = { ...membersToMs(settings), input: settings.input ?? null };
     return this.#send('PUT', '', { ...options, body });
   }
 

@@ -39,7 +39,7 @@ rm -r "$XDG_CONFIG_HOME"`;
 
 type Child = ChildProcessByStdio<Writable, Readable, Readable>;
 
-async function launch(program: string): Promise<[DevCluster, Child]> {
+async function launch(program: string): Promise<[DevCluster & AsyncDisposable, Child]> {
   // With its own configuration directory, it does not change the user's current context.
   const home = await mkdtemp(join(tmpdir(), 'pawl-'));
   const env = { ...process.env, XDG_CONFIG_HOME: home };
@@ -59,13 +59,13 @@ async function launch(program: string): Promise<[DevCluster, Child]> {
       .once('close', () => resolve(''));
   });
   const { url, token } = (line.startsWith('{') ? JSON.parse(line) : {}) as Partial<DevCluster>;
-  if (url && token) return [{ url, token, stop }, child];
+  if (url && token) return [{ url, token, stop, [Symbol.asyncDispose]: stop }, child];
   await stop();
   throw new Error(`pawl dev did not start a gateway: ${(output || line).trim()}`);
 }
 
 /** Starts a private `pawl dev` on free ports. `program` is looked up in `PATH`. */
-export async function startDevCluster(program = 'pawl'): Promise<DevCluster> {
+export async function startDevCluster(program = 'pawl'): Promise<DevCluster & AsyncDisposable> {
   const [cluster] = await launch(program);
   return cluster;
 }

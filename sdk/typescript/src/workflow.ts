@@ -9,6 +9,7 @@ import {
   type WriteOptions,
 } from './caller.js';
 import { segment } from './connection.js';
+import { type Duration, toMs } from './duration.js';
 import { invalid, PawlError, RejectedError } from './errors.js';
 import { explained } from './explanation.js';
 import { follow, type FollowTokenOptions } from './following.js';
@@ -27,7 +28,7 @@ export interface StateOptions extends ReadOptions {
   /** First wait until the function has taken the messages that it can take now. */
   fresh?: boolean | undefined;
   /** A fresh read then rejects with `TIMEOUT`, and a reason such as `no-worker`. Default: 30,000. */
-  timeoutMs?: number | undefined;
+  timeoutMs?: Duration | undefined;
 }
 
 interface Exposed {
@@ -204,7 +205,7 @@ export class WorkflowHandle<Output = unknown> {
   async followToken(options: FollowTokenOptions = {}): Promise<Schemas['FollowToken']> {
     const { ttlMs, progress, ...call } = options;
     const path = `workflows/${segment(this.id)}/follow-tokens`;
-    const body = { ttlMs, progress, run: this.run };
+    const body = { ttlMs: toMs(ttlMs), progress, run: this.run };
     return this.#caller.call(FOLLOW_TOKEN, path, { ...call, body });
   }
 
@@ -362,7 +363,8 @@ export class WorkflowHandle<Output = unknown> {
     });
   }
 
-  async #freshState({ signal, timeoutMs = 30_000 }: StateOptions): Promise<Exposed> {
+  async #freshState({ signal, timeoutMs: timeout = 30_000 }: StateOptions): Promise<Exposed> {
+    const timeoutMs = toMs(timeout);
     if (!(timeoutMs >= 0)) throw invalid('timeoutMs must not be negative');
 
     const deadline = performance.now() + timeoutMs;

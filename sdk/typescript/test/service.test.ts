@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 
 import { context, SpanKind, type SpanContext, SpanStatusCode, trace } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
-import * as sdk from '@opentelemetry/sdk-trace-base';
+import * as sdk from '@opentelemetry/sdk-trace';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 import { logFields, PawlError, StepError, Worker, WorkflowFailedError } from '../dist/index.js';
@@ -92,8 +92,8 @@ test('middleware changes the input and the error, in a worker with an agent', as
 
 test('a step has a span under its attempt, and a call sends its own', async () => {
   const exporter = new sdk.InMemorySpanExporter();
-  const spanProcessors = [new sdk.SimpleSpanProcessor(exporter)];
-  trace.setGlobalTracerProvider(new sdk.BasicTracerProvider({ spanProcessors }));
+  const spanProcessors = [new sdk.SimpleSpanProcessor({ exporter })];
+  trace.setGlobalTracerProvider(new sdk.TracerProvider({ spanProcessors }));
   context.setGlobalContextManager(new AsyncLocalStorageContextManager());
   const header = (span?: SpanContext) => `00-${span?.traceId}-${span?.spanId}-01`;
   const finished = (name: string) => exporter.getFinishedSpans().find((span) => span.name === name);
@@ -118,12 +118,14 @@ test('a step has a span under its attempt, and a call sends its own', async () =
 
   const [step, call] = [finished('execute charge'), finished('pawl execute')];
   expect(problem.detail).toBe(header(step?.spanContext()));
-  expect(problem.title).toBe(`00-${step?.spanContext().traceId}-${step?.parentSpanId}-01`);
+  expect(problem.title).toBe(
+    `00-${step?.spanContext().traceId}-${step?.parentSpanContext?.spanId}-01`,
+  );
   expect(step).toMatchObject({
     kind: SpanKind.CONSUMER,
     status: { code: SpanStatusCode.ERROR },
     events: [{ name: 'exception' }],
-    instrumentationLibrary: { name: 'pawl' },
+    instrumentationScope: { name: 'pawl' },
     attributes: {
       'pawl.namespace': namespace.namespace,
       'pawl.workflow.id': 'order',
@@ -135,7 +137,7 @@ test('a step has a span under its attempt, and a call sends its own', async () =
   });
   expect(call).toMatchObject({
     kind: SpanKind.CLIENT,
-    parentSpanId: caller.spanContext().spanId,
+    parentSpanContext: caller.spanContext(),
     attributes: { 'pawl.operation': 'execute', 'pawl.namespace': namespace.namespace },
   });
   const traceparent = header(caller.spanContext());

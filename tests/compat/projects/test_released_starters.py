@@ -47,7 +47,9 @@ def _build_typescript(project):
     (modules / '@types').mkdir(parents=True)
     (modules / '@types/node').symlink_to(sdk / 'node_modules/@types/node')
     (modules / 'pawl-sdk').symlink_to(sdk)
-    subprocess.run([sdk / 'node_modules/.bin/tsc'], cwd=project, check=True)
+    # The project's own compiler, of version 5, has these defaults.
+    defaults = ['--rootDir', 'src', '--types', 'node']
+    subprocess.run([sdk / 'node_modules/.bin/tsc', *defaults], cwd=project, check=True)
     return ['node', project / 'dist/worker.js']
 
 

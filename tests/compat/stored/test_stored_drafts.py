@@ -24,7 +24,7 @@ def _record(_, release):
     root = release.build()
     folders = os.pathsep.join(map(str, [*(root / each for each in FIXTURES), MODULES]))
     program = subprocess.check_output(
-        [MODULES / '.bin/esbuild', '--bundle', '--loader=ts'],
+        [ROOT / 'sdk/typescript/node_modules/.bin/esbuild', '--bundle', '--loader=ts'],
         input=(Path(__file__).with_name('programs') / 'drafts.mjs').read_bytes(),
         cwd=root / 'console/src/designer', env={**os.environ, 'NODE_PATH': folders})
     return json.loads(subprocess.check_output(['node'], input=BROWSER + program))

@@ -18,7 +18,7 @@ SEED_COUNT = int(os.environ.get('PAWL_CHAOS_SEEDS', '20'))
 
 # The README's test command compiles each time in these languages. After the first seed, the first
 # of these commands runs once, and the second runs the compiled tests.
-COMPILED = {'ts': ('', 'node dist/order.test.js'),
+COMPILED = {'ts': ('', 'node src/order.test.ts'),
             'go': ('go test -c -o tests', './tests'),
             'java': ('', 'mvn --offline surefire:test -DforkCount=0')}
 

@@ -20,12 +20,13 @@ def provide_npm_tools(project: pathlib.Path) -> None:
     npm still removes a package that the project does not declare, and fails on another version.
     """
     source, target = pathlib.Path(ROOT, 'sdk/typescript/node_modules'), project / 'node_modules'
-    for package in ('typescript', '@types/node', 'undici-types'):
+    shutil.copytree(source / '@typescript/native', target / 'typescript')
+    [compiler] = source.glob('@typescript/typescript-*')  # the one for this platform
+    for package in (compiler.relative_to(source), '@types/node', 'undici-types'):
         shutil.copytree(source / package, target / package)
 
     (target / '.bin').mkdir()
-    for program in ('tsc', 'tsserver'):
-        (target / '.bin' / program).symlink_to(f'../typescript/bin/{program}')
+    (target / '.bin/tsc').symlink_to('../typescript/bin/tsc')
 
 
 def worker_command(project):

@@ -41,8 +41,8 @@ def run(test):
 
 
 def test_the_jobs_work(run):
-    assert '# pass 5\n' in run(SKIP_TIME)
-    assert '# pass 1\n' in run(re.sub(r'--chaos .* -- ', '-- ', CHAOS))
+    assert 'ℹ pass 5\n' in run(SKIP_TIME)
+    assert 'ℹ pass 1\n' in run(re.sub(r'--chaos .* -- ', '-- ', CHAOS))
 
 
 @pytest.mark.integration

@@ -3,15 +3,14 @@ import { test } from 'node:test';
 
 import { Sandbox, testNamespace } from 'pawl-sdk/testing';
 
-import { approved, createWorker, order, payments, steps } from './order.js';
+import { approved, createWorker, order, payments, steps } from './order.ts';
 
 const cart = { item: 'sofa', amount: 900, address: '1 Main St' };
 
-await test('an approved order ships and is charged once', async (context) => {
+await test('an approved order ships and is charged once', async () => {
   payments.clear();
   const { client, url, token, namespace } = await testNamespace();
-  const worker = createWorker({ url, token, namespace });
-  context.after(() => worker.stop());
+  await using worker = createWorker({ url, token, namespace });
   await client.deploy(order.definition(namespace));
   void worker.run();
   const run = await client.start(order, { input: cart });
@@ -21,9 +20,8 @@ await test('an approved order ships and is charged once', async (context) => {
 });
 
 // A sandbox runs the engine of the `pawl` program, and skips the waiting.
-await test('an order that is never approved is refunded', async (context) => {
-  const box = new Sandbox({ workflows: [order], steps });
-  context.after(() => box.close());
+await test('an order that is never approved is refunded', async () => {
+  await using box = new Sandbox({ workflows: [order], steps });
   const run = await box.start(order, cart);
   assert.deepEqual(await run.result(), { expired: true });
   assert.deepEqual(

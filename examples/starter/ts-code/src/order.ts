@@ -44,6 +44,7 @@ const ship = step(
 );
 export const steps = [reserve, charge, ship];
 export const approved = signal('approved');
+const approvalTime = Temporal.Duration.from({ days: 2 });
 
 // The function is replayed, so effects and clocks belong in steps.
 export const order = workflow(
@@ -52,7 +53,7 @@ export const order = workflow(
   async (ctx, cart: Cart) => {
     await reserve(cart.item);
     await charge(cart.amount);
-    if (cart.amount > 40 && (await approved({ timeoutMs: 2 * 86_400_000 })) === undefined) {
+    if (cart.amount > 40 && (await approved({ timeoutMs: approvalTime })) === undefined) {
       await ctx.compensate();
       return { expired: true };
     }

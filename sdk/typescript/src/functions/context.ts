@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 
 import { type Baggage, readBaggage } from '../baggage.js';
+import { type Duration, toMs } from '../duration.js';
 import type { DataOf, Message } from '../typed.js';
 import type { StreamingStep, WorkerHandler } from '../worker/step.js';
 import { type DeclaredSignal, type DeclaredUpdate, lineOf, timerOf } from './declarations.js';
@@ -56,8 +57,8 @@ function step<Output, Input = null>(
   return execution.operate(scope, command, { inline, ...handlingOf(options) }) as Promise<Output>;
 }
 
-function sleep(duration: number | Date): Promise<void> {
-  return startSleep(Scope.current('ctx.sleep'), duration, sleep);
+function sleep(duration: Duration | Date): Promise<void> {
+  return startSleep(Scope.current('ctx.sleep'), toMs(duration), sleep);
 }
 
 function sleepUntil(time: Date): Promise<void> {
@@ -80,7 +81,7 @@ function startSleep(
   return execution.operate(scope, command, { read: noResult }) as Promise<void>;
 }
 
-function until(predicate: () => unknown, options?: { timeoutMs: number }): Promise<boolean> {
+function until(predicate: () => unknown, options?: { timeoutMs: Duration }): Promise<boolean> {
   const scope = Scope.current('ctx.until');
   if (typeof predicate !== 'function') throw new TypeError('ctx.until takes a function');
   const timer = timerOf(scope.execution, options, until);
@@ -89,7 +90,7 @@ function until(predicate: () => unknown, options?: { timeoutMs: number }): Promi
 
 function scope<Result>(
   action: () => Promise<Result>,
-  options?: { timeoutMs: number },
+  options?: { timeoutMs: Duration },
 ): CancellableScope<Result> {
   const parent = Scope.current('ctx.scope');
   const timer = timerOf(parent.execution, options, scope);
@@ -195,7 +196,7 @@ export class Context {
    * `input` is recorded, compared in replays, and passed to the closure.
    */
   readonly step = step;
-  /** Waits for a number of milliseconds from `now`, or until a time. */
+  /** Waits for a duration from `now`, or until a time. */
   readonly sleep = sleep;
   /** Waits until a time. One in the past ends the wait as soon as possible. */
   readonly sleepUntil = sleepUntil;

@@ -1,4 +1,5 @@
 /** Declarations of the signals, events, human tasks and children that a function can await. */
+import type { Duration } from '../duration.js';
 import { invalid } from '../errors.js';
 import { checkedOutput } from '../shapes.js';
 import type { Definition, Message } from '../typed.js';
@@ -14,7 +15,7 @@ import { checked, milliseconds, type Reject, type Unsupported } from './values.j
 const CORRELATIONS_MAX = 4;
 
 interface Timeout {
-  timeoutMs: number;
+  timeoutMs: Duration;
 }
 
 export interface MessageOptions<Data> {
@@ -55,7 +56,7 @@ export interface HumanOptions {
   groups?: readonly string[];
   exceptUsers?: readonly string[];
   show?: unknown;
-  timeoutMs?: number;
+  timeoutMs?: Duration;
 }
 
 /** Opens the task. Returns the decision, or undefined after the timeout. */
@@ -73,7 +74,7 @@ export interface ChildOptions {
   id?: string;
   /** The schema of the input, whose properties can then be added and removed while runs are open. */
   fields?: Fields;
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** Makes the child's point of no return that of its parent too. */
   commit?: 'workflow';
 }

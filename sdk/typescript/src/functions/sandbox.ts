@@ -1,5 +1,6 @@
 /** Runs functions on the real engine, without a cluster, and with a clock that skips. */
 import { type BaggageOption, readBaggage, writeBaggage } from '../baggage.js';
+import type { Duration } from '../duration.js';
 import { invalid, PawlError, type Problem, RejectedError, WorkflowFailedError } from '../errors.js';
 import { parse, stringify } from '../json.js';
 import type { DataOf, Definition, Fixed, Message } from '../typed.js';
@@ -176,16 +177,16 @@ export class Sandbox {
   }
 
   /** Moves the clock, and runs all that happens on the way. */
-  async skip(durationMs: number): Promise<void> {
+  async skip(duration: Duration): Promise<void> {
     await this.#settle();
-    const until = this.#now + milliseconds(durationMs);
+    const until = this.#now + milliseconds(duration);
     while (this.#now < until) await this.#advance(until);
   }
 
   /** Lets a mock or a handler take virtual time. */
-  sleep(durationMs: number): Promise<void> {
+  sleep(duration: Duration): Promise<void> {
     return new Promise((wake) => {
-      this.#sleepers.add({ until: this.#now + milliseconds(durationMs), wake });
+      this.#sleepers.add({ until: this.#now + milliseconds(duration), wake });
       this.#noteChange();
     });
   }
@@ -212,6 +213,10 @@ export class Sandbox {
     this.#host.wake = undefined;
     for (const controller of this.#running.values()) controller.abort();
     return this.#simulator.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   #send<Answer>(request: Json): Promise<Answer> {

@@ -1,4 +1,5 @@
 /** Declared steps, and the options that they share with inline steps. */
+import { type Duration, membersToMs, toMs } from '../duration.js';
 import { invalid, messageOf } from '../errors.js';
 import type { StepType } from '../typed.js';
 import { type StreamingHandler, undeliverable, type WorkerHandler } from '../worker/step.js';
@@ -17,24 +18,24 @@ export interface RetryPolicy {
   /** The number of attempts after the first. Default: no limit. */
   retries?: number;
   /** The first delay. Default: 500. */
-  delayMs?: number;
+  delayMs?: Duration;
   /** Multiplies the delay after each attempt. Default: 2. */
   factor?: number;
   /** Default: 60,000. */
-  maxDelayMs?: number;
+  maxDelayMs?: Duration;
   /** The largest random addition to a delay. Default: 0. */
-  jitterMs?: number;
+  jitterMs?: Duration;
   /** Limits the time of all attempts together. */
-  totalMs?: number;
+  totalMs?: Duration;
 }
 
 export interface InlineStepOptions {
   /** Default: 10 attempts. */
   retry?: RetryPolicy;
   /** Limits each attempt from its dispatch to a worker. */
-  attemptTimeoutMs?: number;
+  attemptTimeoutMs?: Duration;
   /** Also counts the wait for a worker. Without `retry`, it limits all attempts together. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** Never repeats a step that may have run. */
   atMostOnce?: boolean;
   /** It does not matter whether the step has run, so an unknown outcome needs no operator. */
@@ -46,7 +47,7 @@ export interface InlineStepOptions {
   /** Also compensates a step that may have taken effect. Its `output` is then null. */
   compensateUnknown?: boolean;
   /** Delays the step's `CancelledError` until its handler has stopped, for at most this long. */
-  waitForStopMs?: number;
+  waitForStopMs?: Duration;
   /** Pauses the run at the step when it fails, before any `catch` or `finally` block runs. */
   pauseOnError?: boolean;
   /**
@@ -92,7 +93,7 @@ function needsCall({ arguments: template, compensate }: StepOptions): boolean {
 /** Returns the members of a command that apply to any step. */
 function limitsOf({ retry, timeoutMs, attemptTimeoutMs }: InlineStepOptions): Json {
   return {
-    retry,
+    retry: retry && membersToMs(retry),
     timeoutMs: timeoutMs === undefined ? undefined : milliseconds(timeoutMs, 1),
     attemptTimeoutMs: attemptTimeoutMs && milliseconds(attemptTimeoutMs),
   };
@@ -137,11 +138,11 @@ export function checkOptions(name: string, options: InlineStepOptions): void {
   const { compensate, compensateUnknown, retry = {} } = options;
   limitsOf(options);
   checkFields(name, options.fields);
-  if (options.attemptTimeoutMs !== undefined && !(options.attemptTimeoutMs > 0)) {
+  if (options.attemptTimeoutMs !== undefined && !(toMs(options.attemptTimeoutMs) > 0)) {
     throw invalid(`attemptTimeoutMs of the step ${name} must be positive`);
   }
   if ('retries' in options) throw invalid(`the step ${name} has retries; pass retry: { retries }`);
-  for (const [key, value] of Object.entries(retry)) {
+  for (const [key, value] of Object.entries(membersToMs(retry))) {
     const isValid = key === 'factor' ? value >= 1 : Number.isSafeInteger(value) && value >= 0;
     if (!isValid) throw invalid(`the step ${name} has an invalid retry.${key}: ${value}`);
   }

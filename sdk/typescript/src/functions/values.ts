@@ -1,4 +1,5 @@
 /** The values that pass between a function, its steps and its callers. */
+import { type Duration, toMs } from '../duration.js';
 import { parse, stringify } from '../json.js';
 import { changeOf, Warnings } from '../values.js';
 import { type Schema, validated } from '../worker/step.js';
@@ -91,7 +92,8 @@ export function copied(value: unknown): unknown {
   return plainCopy(value, 0) ?? parse(stringify(value)); // The first is several times faster.
 }
 
-export function milliseconds(duration: number, minimum = 0): number {
+export function milliseconds(given: Duration, minimum = 0): number {
+  const duration = toMs(given);
   if (!Number.isFinite(duration)) throw new TypeError(`${duration} is no number of milliseconds`);
   return Math.max(Math.ceil(duration), minimum);
 }

@@ -1,4 +1,5 @@
 /** Declares a workflow function, and generates its definition. */
+import { type Duration, membersToMs, toMs } from '../duration.js';
 import { invalid } from '../errors.js';
 import { stringify } from '../json.js';
 import type { Definition, Fixed } from '../typed.js';
@@ -8,11 +9,11 @@ import { callerOf } from './source.js';
 import type { AnyStep, RetryPolicy } from './steps.js';
 import { checked, milliseconds, type Reject, type Unsupported } from './values.js';
 
-export type Schedule<Input> = ({ cron: string; timeZone?: string } | { everyMs: number }) & {
+export type Schedule<Input> = ({ cron: string; timeZone?: string } | { everyMs: Duration }) & {
   /** `skip` omits a start while the previous run is open. Default: `allow`. */
   overlap?: 'allow' | 'skip';
   /** How late a run may start. Default: 60,000. */
-  catchUpMs?: number;
+  catchUpMs?: Duration;
   /** An object. */
   input?: Input;
 };
@@ -50,7 +51,7 @@ export interface WorkflowOptions<Input = unknown> {
   /** The names of the secrets in the `arguments` of those steps. */
   secrets?: readonly string[];
   /** How long the function may clean up after a cancellation. Default: 300,000. */
-  cleanUpMs?: number;
+  cleanUpMs?: Duration;
 }
 
 interface Internals {
@@ -64,11 +65,18 @@ interface Internals {
   readonly sources: Map<string, string>;
 }
 
-const duration = (ms: number | undefined): Json | undefined =>
+const duration = (ms: Duration | undefined): Json | undefined =>
   ms === undefined ? undefined : { milliseconds: milliseconds(ms) };
 
 function retryOf(policy: RetryPolicy): Json {
-  const { retries, delayMs = 500, factor = 2, maxDelayMs = 60_000, jitterMs, totalMs } = policy;
+  const {
+    retries,
+    delayMs = 500,
+    factor = 2,
+    maxDelayMs = 60_000,
+    jitterMs,
+    totalMs,
+  } = membersToMs(policy);
   const attempt = retries === undefined ? undefined : { count: retries };
   return {
     delay: duration(delayMs),
@@ -111,7 +119,7 @@ function runLimitOf({
 
 function generate(document: Json, options: WorkflowOptions): Json {
   const { schedule, calls = [], secrets = [], cleanUpMs, defaults } = options;
-  const { cron, timeZone, everyMs } = (schedule ?? {}) as Json & { everyMs?: number };
+  const { cron, timeZone, everyMs } = (schedule ?? {}) as Json & { everyMs?: Duration };
   const details = schedule && {
     timeZone,
     overlap: schedule.overlap,
@@ -122,7 +130,7 @@ function generate(document: Json, options: WorkflowOptions): Json {
   const settings = {
     defaults,
     mayFail: options.mayFail || undefined,
-    cleanUpMs,
+    cleanUpMs: toMs(cleanUpMs),
     calls: named.length > 0 ? Object.fromEntries(named) : undefined,
   };
   const unlessEmpty = (members: Json | undefined): Json | undefined =>
@@ -196,7 +204,7 @@ export function workflow<Input, Output>(
   }
 
   return new WorkflowFunction(name, version, options, {
-    body: body as Internals['body'],
+    body,
     versions: [version, ...also],
     defaults,
     failOn,

@@ -1,4 +1,10 @@
-/** The variables `http_proxy`, `https_proxy` and `no_proxy`. */
+/**
+ * The variables `http_proxy`, `https_proxy` and `no_proxy`.
+ *
+ * The option `proxyEnv` of Node.js's agents cannot replace this. Its `no_proxy` knows neither CIDR
+ * ranges nor the subdomains of a plain name, it sends no server name to an `https` proxy, and it
+ * waits forever for the TLS handshake in a tunnel.
+ */
 import http from 'node:http';
 import https from 'node:https';
 import { BlockList, isIP } from 'node:net';

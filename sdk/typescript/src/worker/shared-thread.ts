@@ -23,7 +23,7 @@ function start(): Shared {
   });
   const shared: Shared = { thread, workers: new Map() };
 
-  thread.on('error', (error) => {
+  thread.on('error', (error: Error) => {
     if (current === shared) current = undefined;
     for (const onFailure of shared.workers.values()) onFailure(error);
   });

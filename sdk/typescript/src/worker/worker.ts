@@ -6,6 +6,7 @@ import type { Logger } from '../caller.js';
 import type { AnyWorkflow } from '../frozen/declarations.js';
 import { Host } from '../frozen/host.js';
 import { resolveConnection } from '../connection.js';
+import { type Duration, toMs } from '../duration.js';
 import { invalid, PawlError } from '../errors.js';
 import { checkLatest, deploy, deployedBehaviour } from '../functions/deployment.js';
 import { FunctionHost } from '../functions/host.js';
@@ -46,7 +47,7 @@ export interface WorkerOptions extends ConnectionOptions {
   /** The number of steps that run at once. Default: 16. */
   concurrency?: number;
   /** How long handlers may take to finish when the worker stops. Default: 25,000. */
-  drainTimeoutMs?: number;
+  drainTimeoutMs?: Duration;
   /** The name and version that `pawl worker ls` shows. Default name: that of the script. */
   name?: string;
   version?: string;
@@ -62,7 +63,7 @@ export interface WorkerOptions extends ConnectionOptions {
    * How long a function may block the event loop before the worker reports it and takes no new
    * steps. After six times as long, its turn fails. Default: 10,000.
    */
-  turnTimeoutMs?: number;
+  turnTimeoutMs?: Duration;
 }
 
 /** Only `serving` means ready. */
@@ -107,8 +108,8 @@ export class Worker {
     if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > CONCURRENCY_MAX) {
       throw invalid(`concurrency must be an integer from 1 to ${CONCURRENCY_MAX}`);
     }
-    if (!(drainTimeoutMs >= 0)) throw invalid('drainTimeoutMs must not be negative');
-    if (!(turnTimeoutMs >= 10)) throw invalid('turnTimeoutMs must be at least 10');
+    if (!(toMs(drainTimeoutMs) >= 0)) throw invalid('drainTimeoutMs must not be negative');
+    if (!(toMs(turnTimeoutMs) >= 10)) throw invalid('turnTimeoutMs must be at least 10');
     const { workflows = [], steps = [], cacheSize = 2000, logger = console } = options;
     if (!(cacheSize >= 0)) throw invalid('cacheSize must not be negative');
     this.#options = options;
@@ -253,6 +254,10 @@ export class Worker {
     await this.#runner?.done.catch(() => undefined); // run() reports the error
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
   async #deploy(namespace: string, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
@@ -293,7 +298,7 @@ export class Worker {
   }
 
   #drainTimeoutMs(): number {
-    return Math.min(this.#options.drainTimeoutMs ?? 25_000, TIMER_MS_MAX);
+    return Math.min(toMs(this.#options.drainTimeoutMs) ?? 25_000, TIMER_MS_MAX);
   }
 
   #resolve(): RunnerOptions {
@@ -306,7 +311,7 @@ export class Worker {
     const program = name ?? basename(process.argv[1] ?? 'node');
     const identity = { program, version, host: hostname(), pid: process.pid };
     const { marker } = this.#functionHost;
-    const timeoutMs = Math.min(this.#options.turnTimeoutMs ?? 10_000, TIMER_MS_MAX);
+    const timeoutMs = Math.min(toMs(this.#options.turnTimeoutMs) ?? 10_000, TIMER_MS_MAX);
     const watchdog = marker && { memory: marker.memory, timeoutMs };
     return { ...connection, tls, ...(agent && { agent }), types, slots, identity, watchdog };
   }
