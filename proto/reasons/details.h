@@ -16,7 +16,8 @@
 #define DETAIL_OUTCOME_UNKNOWN "outcome unknown"
 
 /* step-returned */
-#define DETAIL_DECLINED "the worker needs a newer SDK"
+#define DETAIL_DECLINED      "the worker needs a newer SDK"
+#define DETAIL_OTHER_RUNTIME "the worker has another runtime"
 
 /* report-rejected */
 #define DETAIL_REPORT_STALE     "stale"

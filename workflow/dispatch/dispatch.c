@@ -57,6 +57,8 @@ struct session {
     struct type_row **types; /* that it serves */
     size_t type_count, type_capacity;
     size_t fallback_count; /* it is a fallback for the first types */
+    bool is_runtime_known; /* dispatch.h, 7 */
+    uint8_t runtime_size, runtime[RUNTIME_BYTES_MAX];
 };
 
 /* A session's id beside it: finding one touches no other session. */
@@ -726,12 +728,17 @@ static const struct session *freed_member(const struct dispatch *dispatch,
     return nearest;
 }
 
+static bool can_be_preferred(const struct type_row *type, const struct session *session)
+{
+    return !session->is_last && !is_excused(type, session);
+}
+
 static const struct session *preferred_member(const struct dispatch *dispatch,
                                               const struct type_row *type,
                                               const struct dispatch_draft *draft)
 {
     const struct session *session = session_find(dispatch, *draft->preferred);
-    if (session == NULL || session->is_last || is_excused(type, session))
+    if (session == NULL || !can_be_preferred(type, session))
         return NULL;
     return is_member(type, session) ? session : NULL;
 }
@@ -834,15 +841,61 @@ bool dispatch_pick_brief(const struct dispatch *dispatch, struct bytes type_name
     const size_t first = member_place(type, type->turn + 1);
     for (size_t i = 0; session == NULL && i < type->member_count && i < LOOKS_MAX; i++) {
         const struct session *next = type->members[(first + i) % type->member_count];
-        session = !next->is_last && !is_excused(type, next) && has_spare(next, draft) ? next : NULL;
+        session = can_be_preferred(type, next) && has_spare(next, draft) ? next : NULL;
     }
     return member_pick(type, session, draft, session_out);
+}
+
+bool dispatch_runtime_note(const struct dispatch *dispatch, struct id128 session,
+                           struct bytes runtime, struct dispatch_draft *draft)
+{
+    assert(runtime.size <= RUNTIME_BYTES_MAX);
+    draft->identified = session_find(dispatch, session);
+    draft->runtime = runtime;
+    return draft->identified != NULL && !draft->identified->is_runtime_known;
+}
+
+static bool may_have_runtime(const struct session *session, struct bytes runtime,
+                             const struct dispatch_draft *draft)
+{
+    if (session == draft->identified)
+        return bytes_equal(draft->runtime, runtime);
+    return !session->is_runtime_known ||
+           bytes_equal(bytes_of(session->runtime, session->runtime_size), runtime);
+}
+
+bool dispatch_runtime_find(const struct dispatch *dispatch, struct bytes type_name,
+                           struct bytes runtime, const struct dispatch_draft *draft,
+                           struct id128 *session_out)
+{
+    const struct type_row *type = type_find(dispatch, type_name);
+    bool is_found = false;
+    for (size_t i = 0; type != NULL && i < type->member_count; i++) {
+        const struct session *session = type->members[i];
+        if (session->credit == 0 || !can_be_preferred(type, session) ||
+            !may_have_runtime(session, runtime, draft))
+            continue;
+
+        is_found = true;
+        *session_out = session->id;
+        if (has_credit(session, draft)) /* a busy one is only better than none */
+            break;
+    }
+    return is_found;
 }
 
 void dispatch_adopt(const struct dispatch_draft *draft)
 {
     for (size_t i = 0; i < draft->pick_count; i++)
         draft->picks[i].type->turn = draft->picks[i].turn;
+
+    struct session *session = draft->identified;
+    if (session == NULL)
+        return;
+    session->is_runtime_known = true;
+    session->runtime_size = (uint8_t)draft->runtime.size;
+    if (draft->runtime.size > 0)
+        memcpy(session->runtime, draft->runtime.data, draft->runtime.size);
 }
 
 /* ---- steps that wait ---- */

@@ -14,6 +14,8 @@
  * 6. The steps that a lost machine was assigned end in doubt. A session that has taken a few steps
  * since it was last heard is therefore asked after the others, and again later each time that their
  * number doubles. This only orders the sessions, so no free slot stays unused.
+ * 7. A session's runtime is unknown until a function fails on it after a change of runtime. Workers
+ * cannot announce it, because older gateways reject a poll with further members.
  *
  * What is called a type here is a step type of one namespace, under one name: step_type_name. So no
  * worker ever sees the steps of another namespace.
@@ -26,6 +28,7 @@
 #include "proto/base/limits.h"
 
 enum { STEP_TYPE_NAME_BYTES_MAX = 2 * NAME_BYTES_MAX + 1 };
+enum { RUNTIME_BYTES_MAX = 32 }; /* of a name such as "Python 3.15" */
 
 /* "namespace NUL type" in room. Both are names of at most NAME_BYTES_MAX. */
 struct bytes step_type_name(struct bytes namespace_name, struct bytes type,
@@ -90,6 +93,8 @@ struct dispatch_draft {
     size_t pick_count, pick_capacity;
     struct arena *arena;
     const struct id128 *preferred; /* takes a step out of turn if it has credit; NULL: none */
+    struct session *identified;    /* has shown that its runtime is `runtime`; NULL: none */
+    struct bytes runtime;
 };
 
 /* The session that takes the next step of a type, counting the draft in and adding to it. False:
@@ -106,6 +111,13 @@ bool dispatch_pick_plain(const struct dispatch *dispatch, struct bytes type,
  * takes it up to twice its credit. */
 bool dispatch_pick_brief(const struct dispatch *dispatch, struct bytes type,
                          struct dispatch_draft *draft, struct id128 *session_out);
+/* Notes a session's runtime, which is empty if its SDK states none. Returns true if the runtime was
+ * unknown. The name must live as long as the draft. */
+bool dispatch_runtime_note(const struct dispatch *dispatch, struct id128 session,
+                           struct bytes runtime, struct dispatch_draft *draft);
+/* Finds a session of the type that can be preferred, and is not known to have another runtime. */
+bool dispatch_runtime_find(const struct dispatch *dispatch, struct bytes type, struct bytes runtime,
+                           const struct dispatch_draft *draft, struct id128 *session_out);
 /* The draft's session gave one back (its report is being decided). */
 void dispatch_draft_give_back(struct dispatch_draft *draft, struct id128 session);
 /* After a decision was adopted: turn-taking moves on past the session picked last for each type. No

@@ -212,12 +212,15 @@ static const struct allowed wait_values = {
     .nested = {{"events", &awaited_event}},
 };
 
+static const struct allowed runtime_change = {.shown = "recorded,failed"};
+
 /* redact_why has removed the payloads that would reach `says`, `detail`, `summary` and `notes`. */
 static const struct allowed wait = {
     .shown = "because,says,detail,summary,notes,visit,task,type,source,by,effect,step,"
              "attempt,incident,toUndo,items,since,due,keys,harmless",
     .nested = {{"values", &wait_values},
                {"repairs,choices", &repair},
+               {"runtimeChange", &runtime_change},
                {"workers", &allowed_everything}},
 };
 

@@ -51,11 +51,12 @@ void repairs_pack(struct buffer *out, const char *name, const struct repair *rep
         repair_pack(out, &repairs[i]);
 }
 
-/* Only the first of several equal operations counts. */
+/* Only the first of several equal operations counts, unless the cause is in doubt. */
 static void add(struct choices *choices, struct repair repair)
 {
     for (uint32_t i = 0; i < choices->count && repair.effect == EFFECT_UNSTATED; i++)
         if (strcmp(choices->list[i].operation, repair.operation) == 0 &&
+            strcmp(choices->list[i].when, "earlier-runtime") != 0 &&
             choices->list[i].renews_key == repair.renews_key &&
             choices->list[i].accepts_arguments == repair.accepts_arguments)
             return;
@@ -288,7 +289,18 @@ static enum pawl_error all_add(struct choices *choices)
     TRY(accepted_find(choices));
     TRY(cause_find(choices));
 
-    if (choices->is_turn) {
+    if (wait_has_runtime_change(wait)) {
+        choices->accepted &= (uint8_t)~ACCEPTS_SKIP;
+        retry_add(choices, "earlier-runtime", false);
+    }
+
+    /* If a runtime has reordered steps, accepting their arguments would repeat one of them. */
+    if (wait_has_certain_runtime_change(wait)) {
+        exits_add(choices, may_have_effect);
+        return PAWL_OK;
+    }
+
+    if (choices->is_turn || wait_has_runtime_change(wait)) {
         retry_add(choices, "corrected-code", false);
     } else {
         TRY(reported_add(choices));

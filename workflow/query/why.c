@@ -20,6 +20,7 @@
 #include "workflow/rows/derived/login_row.h"
 #include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/attempts/runtime_change.h"
 #include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
@@ -79,6 +80,8 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, has_response, 90, FIELD_BOOL),
     FIELD(struct wait, error_type, 95, FIELD_STRING),
     FIELD(struct wait, error_status, 96, FIELD_U32),
+    FIELD(struct wait, recorded_runtime, 97, FIELD_STRING),
+    FIELD(struct wait, failed_runtime, 98, FIELD_STRING),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -524,16 +527,27 @@ static bool has_response(struct bytes error)
     return value_map_part(error_data_unpack(error).value, BYTES_LITERAL("body")).size > 0;
 }
 
-static enum pawl_error response_tell(struct search *search, const struct token_row *token,
-                                     struct wait *wait)
+static enum pawl_error kept_error_tell(struct search *search, const struct token_row *token,
+                                       struct wait *wait)
 {
-    const uint32_t number = branch_kept_error(token).value;
+    const struct query_run *run = search->run;
+    const struct kept_error kept = branch_kept_error(token);
     struct bytes error;
-    if (number == 0)
+    if (kept.value == 0)
         return PAWL_OK;
 
-    TRY(query_value(search->query, search->run->id, &search->run->row.values, number, &error));
+    TRY(query_value(search->query, run->id, &run->row.values, kept.value, &error));
     wait->has_response = has_response(error);
+    if (!kept.is_final)
+        return PAWL_OK;
+
+    struct problem problem;
+    struct runtime_change change;
+    problem_unpack(error, &problem);
+    TRY(wf_runtime_change_find(&search->query->rows, run->id, &run->row, search->definition,
+                               &token->awaited, &problem, &change));
+    wait->recorded_runtime = change.recorded;
+    wait->failed_runtime = change.failed;
     return PAWL_OK;
 }
 
@@ -551,7 +565,7 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
     case BRANCH_FAILED: {
         struct wait *wait = wait_add(search, WAIT_FOR_PERSON);
         TRY(incident_tell(search, token->incident, wait));
-        TRY(response_tell(search, token, wait));
+        TRY(kept_error_tell(search, token, wait));
         return advice_for_incident(&search->adviser, token, wait);
     }
     case BRANCH_DRAINING: /* a quarantine may have revoked its step */

@@ -82,6 +82,7 @@ struct wait {
     struct bytes incident_kind;   /* of the incident that `detail` describes */
     struct bytes error_type;      /* of the error that it describes; may be empty */
     uint32_t error_status;
+    struct bytes recorded_runtime, failed_runtime; /* as in run/attempts/runtime_change.h */
     struct bytes events; /* WAIT_FOR_EVENT: a list of the filters that are not met yet */
     bool is_type_first;  /* WAIT_FOR_EVENT: `detail` starts with an event type */
     bool is_limit_paused;
@@ -96,6 +97,17 @@ struct wait {
     struct bytes repairs; /* the pairs `keys` and `repairs` (repairs.h); may be empty */
     struct bytes choices; /* the pair `choices` (choices.h); may be empty */
 };
+
+static inline bool wait_has_runtime_change(const struct wait *wait)
+{
+    return wait->recorded_runtime.size > 0 || wait->failed_runtime.size > 0;
+}
+
+/* An SDK that states no runtime may have had the same one. */
+static inline bool wait_has_certain_runtime_change(const struct wait *wait)
+{
+    return wait->recorded_runtime.size > 0 && wait->failed_runtime.size > 0;
+}
 
 struct why {
     struct bytes namespace_name, workflow_id, status, visit;

@@ -535,13 +535,40 @@ static void repairs_tell(struct teller *teller, const struct wait *wait)
         say(teller, "; it had no effect, so a corrected request can be retried under a new key");
 }
 
+static void runtime_tell(struct teller *teller, const struct wait *wait)
+{
+    const struct bytes recorded = wait->recorded_runtime, failed = wait->failed_runtime;
+    if (wait_has_certain_runtime_change(wait))
+        say(teller,
+            "the runtime has changed from %.*s to %.*s since the function's last turn; start a "
+            "worker on %.*s beside the others, and retry",
+            TEXT_OF(recorded), TEXT_OF(failed), TEXT_OF(recorded));
+    else if (failed.size > 0)
+        say(teller,
+            "the runtime may have changed: the function has failed on %.*s, and the SDK of its "
+            "last turn (0.8.0 or older) recorded no runtime; if the code is unchanged, start a "
+            "worker with that SDK and its runtime beside the others, and retry",
+            TEXT_OF(failed));
+    else
+        say(teller,
+            "the runtime may have changed: the function took its last turn on %.*s, and has "
+            "failed with an SDK (0.8.0 or older) that states no runtime; if the code is unchanged, "
+            "start a worker with the newer SDK on %.*s beside the others, and retry",
+            TEXT_OF(recorded), TEXT_OF(recorded));
+}
+
 static void person_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = REASON_WAIT_INCIDENT;
     note(teller, named_text("incidentKind", wait->incident_kind));
     if (say_incident(teller, wait))
         return;
-    repairs_tell(teller, wait);
+    if (wait_has_runtime_change(wait)) {
+        say(teller, "; ");
+        runtime_tell(teller, wait);
+    } else {
+        repairs_tell(teller, wait);
+    }
     if (is_in_clean_up(wait)) {
         say(teller, "; ");
         clean_up_tell(teller, wait);
@@ -652,6 +679,14 @@ static void fields_pack(struct buffer *out, const struct wait *wait)
     pack_optional_flag(out, "harmless", wait->is_harmless);
     pack_optional_string(out, "detail", wait->detail);
 
+    if (wait_has_runtime_change(wait)) {
+        pack_text(out, "runtimeChange");
+        const struct counted change = counted_map(out);
+        pack_optional_string(out, "recorded", wait->recorded_runtime);
+        pack_optional_string(out, "failed", wait->failed_runtime);
+        counted_close(change);
+    }
+
     pack_optional_unsigned(out, "step", wait->step);
     pack_optional_unsigned(out, "attempt", wait->attempt);
     pack_optional_unsigned(out, "incident", wait->incident);
@@ -689,6 +724,11 @@ static void parts_pack(struct teller *teller, struct buffer *out, const struct w
 
     pack_text(out, "notes");
     const struct counted notes = counted_array(out);
+    if (wait_has_runtime_change(wait)) {
+        buffer_reset(teller->says);
+        runtime_tell(teller, wait);
+        pack_string(out, buffer_bytes(teller->says));
+    }
     if (is_in_clean_up(wait)) {
         buffer_reset(teller->says);
         clean_up_tell(teller, wait);

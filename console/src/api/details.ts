@@ -4,6 +4,7 @@ export const DETAIL = {
   COMPENSATION: 'undo',
   OUTCOME_UNKNOWN: 'outcome unknown',
   DECLINED: 'the worker needs a newer SDK',
+  OTHER_RUNTIME: 'the worker has another runtime',
   REPORT_STALE: 'stale',
   REPORT_STOPPED: 'stopped',
   REPORT_UNSTARTED: 'unstarted',

@@ -19,6 +19,7 @@ static const struct phrase conditions[] = {
     {"wrong-definition", "if the definition is wrong"},
     {"corrected", "after a correction"},
     {"corrected-code", "after correcting the code"},
+    {"earlier-runtime", "with a worker on the earlier runtime"},
     {"intended-change", "if the change is intended"},
     {NULL, NULL},
 };

@@ -410,7 +410,8 @@ components:
         oversizedState: {type: integer, description: The bytes of a state above 16 KiB.}
         more: {type: boolean, description: Further commands are waiting.}
         uncaught: {type: integer, description: The operation whose error opens an incident.}
-        memo: {description: Any value that the SDK needs in a replay.}
+        memo:
+          {description: Any value that the SDK needs in a replay. The engine reads its `runtime`.}
     TurnEvent:
       type: object
       description: >-

@@ -676,6 +676,16 @@ components:
           type: array
           description: With `choices`, the other facts of the message.
           items: {type: string}
+        runtimeChange: {$ref: '#/components/schemas/RuntimeChange'}
+    RuntimeChange:
+      type: object
+      description: >-
+        A function has failed on another runtime than that of its last turn. If a member is absent,
+        that SDK has stated no runtime, which may therefore be the same.
+      properties:
+        recorded:
+          {type: string, description: 'The runtime of the last turn, such as `Python 3.15`.'}
+        failed: {type: string, description: The runtime of the worker on which it has failed.}
     Repair:
       type: object
       description: A request that repairs a run.
@@ -687,7 +697,7 @@ components:
           description: >-
             `always`, `happened`, `not-happened`, or `corrected` if you have changed the data.
             Only in `choices`: `reported`, `repeatable`, `wrong-data`, `wrong-definition`,
-            `corrected-code` and `intended-change`.
+            `corrected-code`, `earlier-runtime` and `intended-change`.
         needs:
           type: string
           description: >-

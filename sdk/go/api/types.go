@@ -791,8 +791,8 @@ type Repair struct {
 	// The body of the request.
 	Request json.RawMessage `json:"request"`
 	// "always", "happened", "not-happened", or "corrected" if you have changed the data. Only in
-	// "choices": "reported", "repeatable", "wrong-data", "wrong-definition", "corrected-code" and
-	// "intended-change".
+	// "choices": "reported", "repeatable", "wrong-data", "wrong-definition", "corrected-code",
+	// "earlier-runtime" and "intended-change".
 	When string `json:"when"`
 }
 
@@ -900,6 +900,16 @@ type RetryRequest struct {
 	Task string `json:"task,omitempty"`
 	// A "visit" from "why". The answer is 409 if the run has moved on since.
 	Visit string `json:"visit,omitempty"`
+}
+
+// RuntimeChange is a schema of the HTTP API. A function has failed on another runtime than
+// that of its last turn. If a member is absent, that SDK has stated no runtime, which may
+// therefore be the same.
+type RuntimeChange struct {
+	// The runtime of the worker on which it has failed.
+	Failed string `json:"failed,omitempty"`
+	// The runtime of the last turn, such as "Python 3.15".
+	Recorded string `json:"recorded,omitempty"`
 }
 
 // Schedule is a schema of the HTTP API.
@@ -1173,8 +1183,9 @@ type Wait struct {
 	Progress json.RawMessage `json:"progress,omitempty"`
 	Reason   string          `json:"reason"`
 	// Take the first one whose "when" holds, and then call "why" again.
-	Repairs []Repair   `json:"repairs,omitempty"`
-	Since   *time.Time `json:"since,omitempty"`
+	Repairs       []Repair       `json:"repairs,omitempty"`
+	RuntimeChange *RuntimeChange `json:"runtimeChange,omitempty"`
+	Since         *time.Time     `json:"since,omitempty"`
 	// The line of a function that has started it.
 	Source string `json:"source,omitempty"`
 	Step   int64  `json:"step,omitempty"`

@@ -165,14 +165,14 @@ enum pawl_error wf_step_returned(struct decide *decide, struct run *run, struct 
 }
 
 enum pawl_error wf_step_declined(struct decide *decide, struct run *run, struct token *token,
-                                 struct step_row *step)
+                                 struct step_row *step, struct bytes detail)
 {
     enum { DECLINES_MAX = 64, DELAY_US = 25000, DELAY_US_MAX = 10000000 };
     if (branch_is_in_drain(&token->row) || code_holds_step(&run->row, step))
         return wf_step_returned(decide, run, token, step, false);
 
     TRY(return_record(decide, run, token, step, EV_STEP_RETURNED));
-    run->events[run->event_count - 1].detail = BYTES_LITERAL(DETAIL_DECLINED);
+    run->events[run->event_count - 1].detail = detail;
     if (step->losses == 0 && !step->was_handed_over)
         step->fence = (struct msg_fence){.index = 0};
 
@@ -185,10 +185,13 @@ enum pawl_error wf_step_declined(struct decide *decide, struct run *run, struct 
     struct task_frame *frame = wf_token_top(token);
     frame->retries++;
     const uint64_t count = ++frame->forgiven % DECLINES_MAX;
-    (void)wf_fault(decide, PROBLEM_CONFIGURATION,
-                   "the run follows rules %u of functions, which the SDK of its workers does not "
-                   "know; start a worker with a newer SDK, and retry",
-                   run_code(&run->row)->rules);
+    if (bytes_equal(detail, BYTES_LITERAL(DETAIL_DECLINED)))
+        (void)wf_fault(decide, PROBLEM_CONFIGURATION,
+                       "the run follows rules %u of functions, which the SDK of its workers does "
+                       "not know; start a worker with a newer SDK, and retry",
+                       run_code(&run->row)->rules);
+    else if (run->reliving != NULL) /* the history does not have the worker's error */
+        (void)wf_fault(decide, PROBLEM_CONFIGURATION, DETAIL_OTHER_RUNTIME);
     decide->fault.step = token->row.step;
     TRY(wf_fault_pack(decide, step->pointer));
     if (count == 0)

@@ -8,8 +8,10 @@
 #include "proto/messages/remote_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/run/attempts/lease.h"
+#include "workflow/run/attempts/runtime_change.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
@@ -246,6 +248,38 @@ static bool states_no_effect(const struct decide *decide)
     return report->fence.index != 0 && (report->fault.effect == EFFECT_NONE || report->is_unsent);
 }
 
+static enum pawl_error runtime_change_find(struct decide *decide, const struct run *run,
+                                           const struct step_row *step,
+                                           struct runtime_change *change_out)
+{
+    const struct msg_fault *fault = &report_of(decide)->fault;
+    *change_out = (struct runtime_change){};
+    if (run->row.code.count == 0 || !fault->is_final)
+        return PAWL_OK;
+
+    const struct problem error = wf_reported_problem(decide, fault);
+    return wf_runtime_change_find(&decide->changes, run->id, &run->row, run->definition, step,
+                                  &error, change_out);
+}
+
+/* An inline step that has failed after a change of runtime gets its incident immediately. As an
+ * input, its error would fail a turn step first, and the operator would have to retry twice. */
+static enum pawl_error inline_step_halt(struct decide *decide, struct run *run, struct token *token,
+                                        const struct step_row *step, bool *is_halted_out)
+{
+    struct runtime_change change;
+    struct bytes summary;
+    TRY(runtime_change_find(decide, run, step, &change));
+    *is_halted_out = runtime_has_changed(&change) && !step_is_turn(&run->row, step) &&
+                     !branch_is_in_drain(&token->row) && !code_holds_step(&run->row, step);
+    if (!*is_halted_out)
+        return PAWL_OK;
+
+    TRY(wf_fault_pack(decide, step->pointer));
+    TRY(wf_fault_summary(decide, &summary));
+    return wf_halt_with_incident(decide, run, token, summary);
+}
+
 static enum pawl_error report_failed(struct decide *decide, struct run *run, struct token *token,
                                      struct step_row *step)
 {
@@ -305,10 +339,12 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     }
 
     /* An at-most-once step is retried only on its worker's word that nothing happened. */
-    bool is_retried = false;
+    bool is_halted = false;
     if (attempt.is_retryable && !(step->is_at_most_once && attempt.is_inferred))
-        TRY(wf_halt_for_retry(decide, run, token, &is_retried));
-    return is_retried ? PAWL_OK : wf_fault_raise(decide, run, token);
+        TRY(wf_halt_for_retry(decide, run, token, &is_halted));
+    else
+        TRY(inline_step_halt(decide, run, token, step, &is_halted));
+    return is_halted ? PAWL_OK : wf_fault_raise(decide, run, token);
 }
 
 enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct token *token,
@@ -452,6 +488,36 @@ static struct bytes turn_obstacle(const struct decide *decide, const struct run 
     return decide->turn_error;
 }
 
+/* After a change of runtime, the step goes to a worker that may have the runtime of the last turn.
+ * The failure counts only if there is none. Each failure rules out one worker, for all runs. */
+static enum pawl_error failure_redirect(struct decide *decide, struct run *run, struct token *token,
+                                        struct step_row *step, bool *is_redirected_out)
+{
+    const struct dispatch *dispatch = decide->context->dispatch;
+    struct dispatch_draft *draft = &decide->decision->draft;
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    struct runtime_change change;
+    *is_redirected_out = false;
+    TRY(runtime_change_find(decide, run, step, &change));
+    if (!runtime_has_changed(&change) || !states_no_effect(decide))
+        return PAWL_OK;
+
+    const bool was_unknown = dispatch_runtime_note(dispatch, step->session, change.failed, draft);
+    *is_redirected_out =
+        dispatch_runtime_find(dispatch, step_type_name(run->row.namespace_name, step->type, room),
+                              change.recorded, draft, &run_code(&run->row)->worker);
+    if (!*is_redirected_out)
+        return PAWL_OK;
+
+    TRY(wf_step_withdraw(decide, run, token, step));
+    if (was_unknown)
+        return wf_step_returned(decide, run, token, step, false);
+
+    /* The step may have come to this worker only because the right one is busy. */
+    fault_take(decide, &report_of(decide)->fault);
+    return wf_step_declined(decide, run, token, step, BYTES_LITERAL(DETAIL_OTHER_RUNTIME));
+}
+
 static enum pawl_error report_admit(struct decide *decide, struct run *run, struct token *token,
                                     struct step_row *step)
 {
@@ -472,6 +538,11 @@ static enum pawl_error report_admit(struct decide *decide, struct run *run, stru
         TRY(error);
     } else if (report->outcome == REPORT_DETACHED) {
         return report_detached(decide, run, token, step);
+    } else if (report->outcome == REPORT_FAILED) {
+        bool is_redirected;
+        TRY(failure_redirect(decide, run, token, step, &is_redirected));
+        if (is_redirected)
+            return PAWL_OK;
     }
     return wf_report_take(decide, run, token, step);
 }

@@ -206,7 +206,7 @@ static enum pawl_error step_again(struct replay *replay, const struct lived *liv
     case EV_STEP_RETURNED:
     case EV_STEP_HANDED_OVER:
         if (event->detail.size > 0)
-            return wf_step_declined(decide, replay->run, token, &step);
+            return wf_step_declined(decide, replay->run, token, &step, event->detail);
         return wf_step_returned(decide, replay->run, token, &step,
                                 event->kind == EV_STEP_HANDED_OVER);
     default:

@@ -539,7 +539,7 @@ static enum pawl_error reader_decline(struct decide *decide, struct run *run)
 
     decide->decision->rejection = error;
     TRY(wf_step_withdraw(decide, run, token, &step));
-    TRY(wf_step_declined(decide, run, token, &step));
+    TRY(wf_step_declined(decide, run, token, &step, BYTES_LITERAL(DETAIL_DECLINED)));
     return wf_run_finish(decide, run);
 }
 

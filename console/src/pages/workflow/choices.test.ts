@@ -19,3 +19,10 @@ test('a late report shows its result, unless that was omitted', () => {
   expect(describeLateReport({ ...report, result: false })).toBe('completed with false');
   expect(describeLateReport({ ...report, omitted: true })).toBe('completed, too large to show');
 });
+
+test('a change of runtime offers its retry', () => {
+  const choices = [{ operation: 'retry', when: 'earlier-runtime', request: {} }];
+  expect(describeChoices(choices).map(({ label }) => label)).toEqual([
+    'With a worker on the earlier runtime',
+  ]);
+});

@@ -12,6 +12,7 @@ const CONDITIONS: Partial<Record<string, string>> = {
   'wrong-definition': 'If the definition is wrong',
   corrected: 'After a correction',
   'corrected-code': 'After correcting the code',
+  'earlier-runtime': 'With a worker on the earlier runtime',
   'intended-change': 'If the change is intended',
 };
 

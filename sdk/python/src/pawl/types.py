@@ -163,6 +163,11 @@ class Repair(TypedDict):
     cause: NotRequired[str]
 
 
+class RuntimeChange(TypedDict):
+    recorded: NotRequired[str]
+    failed: NotRequired[str]
+
+
 class Wait(TypedDict):
     reason: Literal[
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
@@ -195,6 +200,7 @@ class Wait(TypedDict):
     summary: NotRequired[str]
     choices: NotRequired[list[Repair]]
     notes: NotRequired[list[str]]
+    runtimeChange: NotRequired[RuntimeChange]
 
 
 class LoopProgress(TypedDict):

@@ -160,4 +160,4 @@ export function control(
 
 /** The function itself has failed. It would only fail again after a skip. */
 export const isFailedFunction = ({ choices = [] }: Schemas['Wait']) =>
-  choices.some(({ when }) => when === 'corrected-code');
+  choices.some(({ when }) => when === 'corrected-code' || when === 'earlier-runtime');

@@ -504,6 +504,9 @@ public final class Api {
   public record RequestReturn(String block, @Nullable String label, Instant returnedAt,
       @Nullable String reason) {}
 
+  /** The schema RuntimeChange. */
+  public record RuntimeChange(@Nullable String recorded, @Nullable String failed) {}
+
   /** The schema Schedule. */
   public record Schedule(String namespace, String definition, String version, String kind,
       String expression, String timeZone, boolean paused, @Nullable Instant nextAt,
@@ -576,7 +579,8 @@ public final class Api {
       @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers,
       @Nullable Map<String, Object> values, @Nullable String source, @Nullable String effect,
       @Nullable List<String> keys, @Nullable List<Repair> repairs, @Nullable String summary,
-      @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless) {
+      @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless,
+      @Nullable RuntimeChange runtimeChange) {
     /** Sets the components of later releases to null or false. */
     public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
         @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
@@ -585,7 +589,7 @@ public final class Api {
         @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, null, null, null, null, null, null,
-          null, null, false);
+          null, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -598,7 +602,7 @@ public final class Api {
         @Nullable List<String> keys, @Nullable List<Repair> repairs) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, null, null, null, false);
+          repairs, null, null, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -612,7 +616,21 @@ public final class Api {
         @Nullable List<Repair> choices, @Nullable List<String> notes) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, summary, choices, notes, false);
+          repairs, summary, choices, notes, false, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
+        @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
+        @Nullable List<Long> items, @Nullable Instant since, @Nullable Instant dueAt,
+        @Nullable String actor, @Nullable String detail, @Nullable Object progress,
+        @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers,
+        @Nullable Map<String, Object> values, @Nullable String source, @Nullable String effect,
+        @Nullable List<String> keys, @Nullable List<Repair> repairs, @Nullable String summary,
+        @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless) {
+      this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
+          detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
+          repairs, summary, choices, notes, harmless, null);
     }
   }
 
