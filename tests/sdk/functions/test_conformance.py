@@ -178,6 +178,15 @@ def test_the_incident_of_a_failed_step_names_its_exception(play, language):
         assert ['KeyError' in each['detail'] for each in run.incidents] == [True], run.incidents
 
 
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_a_defect_states_the_same_runtime_as_each_turn(play, language):
+    run = play(language, Scenario([step('a'), step('b'), op('crash')], None))
+    errors = [each['value'] for each in run.history['events'] if each['event'] == 'step-failed']
+    (runtime,) = {turn['memo']['runtime'] for turn in histories.turns_of(run)}
+    assert re.fullmatch(r'(Python 3\.|Node\.js |Go 1\.|Java )\d+', runtime)
+    assert {error['data']['runtime'] for error in errors} == {runtime}
+
+
 def check_cancelled(scenario, outcome):
     effects = outcome.effects
     assert outcome.status == 'cancelled'

@@ -134,7 +134,7 @@ func TestManyChangedArgumentsFitIntoSuccessiveIncidents(t *testing.T) {
 	var accepted []string
 	for _, count := range []int{64, 6} {
 		failure := stepErrorOf(c.hosts[0].Replay("f", c.turns, accepted...))
-		changed := bridge.DataOf(failure).(*changedArguments)
+		changed := bridge.DataOf(failure).(defectData)
 		c.equal([]any{len(changed.Operations), len(marshal(changed)) <= 16<<10}, []any{count, true})
 		for _, each := range changed.Operations {
 			accepted = append(accepted, each.Digest)

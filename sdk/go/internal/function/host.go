@@ -108,13 +108,13 @@ func (h *Host) Turn(
 
 func stepErrorOf(err error) error {
 	failure := &pawl.StepError{Detail: err.Error(), Effect: pawl.EffectNone}
-	if errors.As(err, new(*defect)) {
-		failure.Title, failure.NonRetryable = "Error in workflow code", true
+	if !errors.As(err, new(*defect)) {
+		return failure
 	}
-	if changed := (*changedArguments)(nil); errors.As(err, &changed) {
-		return failure.WithData(changed)
-	}
-	return failure
+
+	failure.Title, failure.NonRetryable = "Error in workflow code", true
+	changed, _ := errors.AsType[*changedArguments](err)
+	return failure.WithData(defectData{changed, runtimeName})
 }
 
 func (h *Host) resume(en *entry, step bridge.Assignment, read bridge.TurnReader) ([]byte, error) {

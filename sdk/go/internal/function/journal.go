@@ -201,9 +201,8 @@ func (j *journal) text(d *draft) []byte {
 	if len(j.unsent) > 0 {
 		text = append(text, `,"more":true`...)
 	}
-	if d.memo.ExtraMembers != nil {
-		text = fmt.Appendf(text, `,"memo":%s`, marshal(d.memo))
-	}
+	d.memo.Runtime = runtimeName
+	text = fmt.Appendf(text, `,"memo":%s`, marshal(d.memo))
 	if d.uncaught != 0 {
 		text = fmt.Appendf(text, `,"uncaught":%d`, int(d.uncaught))
 	}

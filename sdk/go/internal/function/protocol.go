@@ -91,7 +91,8 @@ type Turn struct {
 // memo is what the SDK stores with a turn for its own replays.
 type memo struct {
 	// ExtraMembers has the digests of what looked like a rename on arrival, so under the same code.
-	ExtraMembers []string `json:"extraMembers"`
+	ExtraMembers []string `json:"extraMembers,omitempty"`
+	Runtime      string   `json:"runtime"`
 }
 
 // Failure is the error of an operation whose retries are over.

@@ -250,6 +250,7 @@ def test_an_uncaught_error_keeps_the_state_but_no_command(start):
 
     run = start(flow)
     run.finish(2, error=PROBLEM)
+    del run.turn["memo"]
     assert run.turn == {"number": 2, "previous": "f0", "events": [], "uncaught": 2,
                         "state": ["after"]}
     assert not run.execution.is_usable and not run.replay(flow)

@@ -13,6 +13,7 @@ import {
   CODE_ERROR,
   type InlineRequest,
   RULES,
+  runtime,
   type TurnPage,
   type TurnRequest,
 } from './protocol.js';
@@ -48,7 +49,7 @@ function stepErrorOf(cause: unknown, type?: string): StepError {
     ...details,
     ...(type && { type }),
     cause,
-    data: cause['~data'],
+    data: { ...cause['~data'], runtime: runtime() },
   });
 }
 

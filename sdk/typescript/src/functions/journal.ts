@@ -13,6 +13,7 @@ import {
   type Input,
   isInput,
   RULES,
+  runtime,
   type Turn,
   type TurnPage,
 } from './protocol.js';
@@ -305,7 +306,8 @@ export class Journal {
 
     // What looks like a rename on arrival is recorded, so that unchanged code replays it.
     const extraMembers = this.#takeNewRenames().map(({ digest }) => digest);
-    if (extraMembers.length > 0) text += `,"memo":${JSON.stringify({ extraMembers })}`;
+    const memo = { runtime: runtime(), ...(extraMembers.length > 0 && { extraMembers }) };
+    text += `,"memo":${JSON.stringify(memo)}`;
 
     [this.#signals, this.#state] = [signals, state];
     return `${text}}`;

@@ -78,6 +78,9 @@ export interface Assignment {
 /** The type of the error of an inline step whose function could not be replayed. */
 export const CODE_ERROR = 'https://pawl.dev/errors/function-code';
 
+/** The cluster compares the runtime in a function's error with that of its last turn. */
+export const runtime = (): string => `Node.js ${parseInt(process.versions.node)}`;
+
 export function isInput(event: Input | Command): event is Input {
   return !('command' in event);
 }

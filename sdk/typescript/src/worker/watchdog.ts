@@ -5,7 +5,7 @@
 import { writeSync } from 'node:fs';
 
 import { StepError } from '../errors.js';
-import { CODE_ERROR } from '../functions/protocol.js';
+import { CODE_ERROR, runtime } from '../functions/protocol.js';
 import { type Ending, failed, REPORT_BYTES_MAX } from './step.js';
 
 const CHECKS_PER_TIMEOUT = 10;
@@ -112,6 +112,7 @@ export class Watchdog {
       title: 'Error in workflow code',
       retryable: false,
       effect: 'none',
+      data: { runtime: runtime() },
     });
     // A completed step must not be repeated. The turn step that follows it opens the incident.
     this.#report(fence, members ? { outcome: 'completed', members } : failed(error));

@@ -26,6 +26,7 @@ class Command:
     """Its data as the function passed it."""
     target: Any = Any
     """The type that the receiver declares for that data."""
+    wait_for_depth: int = 0
 
     def compare(self, recorded: Json, rules: Rules) -> list[Difference] | None:
         """Return the differences in the data, or None if `recorded` is another command."""

@@ -5,6 +5,7 @@ import traceback
 from pawl._declared.guards import is_application, is_library, source_line
 from pawl._declared.operations import Json, StepFailed, WorkflowCodeError, given
 from pawl._errors import StepError
+from pawl._function.runtime import RUNTIME
 from pawl._problems import data_members
 
 CODE_ERROR_TYPE = "https://pawl.dev/errors/function-code"
@@ -69,7 +70,8 @@ def incident(error: WorkflowCodeError) -> StepError:
         lines += ["\n\nTraceback (most recent call last):\n", *traceback.format_list(frames)]
     return StepError(
         _text("".join(lines).rstrip(), _DETAIL_BYTES_MAX), type=CODE_ERROR_TYPE, status=500,
-        title="Error in workflow code", retryable=False, effect="none", data=error._pawl_data,
+        title="Error in workflow code", retryable=False, effect="none",
+        data={**(error._pawl_data or {}), "runtime": RUNTIME},
     )
 
 

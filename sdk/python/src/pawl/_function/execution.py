@@ -16,6 +16,7 @@ from pawl._function.excess import oversized_state
 from pawl._function.inline import Inline
 from pawl._function.program import Program
 from pawl._function.rules import LATEST, Rules
+from pawl._function.runtime import RUNTIME, find_reordering
 from pawl._values import encode, to_json
 from pawl._values.renames import Rename
 
@@ -133,9 +134,8 @@ class Execution:
     def _close_turn(self, turn: _Turn, members: Json | None, fence: str) -> Json:
         if members is None:
             members = self._members() | ({"more": True} if self._operations.outbox else {})
-        if memo := given(defaults=self._program.defaults.take_unrecorded() or None,
-                         extraMembers=turn.extra_members or None):
-            members["memo"] = memo
+        members["memo"] = given(defaults=self._program.defaults.take_unrecorded() or None,
+                                extraMembers=turn.extra_members or None, runtime=RUNTIME)
         if turn.number == 1 and self._program.rules > Rules.FIRST:
             members["rules"] = int(self._program.rules)
         if "oversizedState" in members:
@@ -219,11 +219,14 @@ class Execution:
                 self._program.has_accepted_input = not any(
                     event.get("command") == "fail" for event in turn["events"][1:2])
             self._known_renames.update((turn.get("memo") or {}).get("extraMembers", ()))
-            for event in turn["events"]:
+            for index, event in enumerate(turn["events"]):
                 if "command" in event:
                     self._repeat_command(event, changes)
-                else:
-                    self._repeat_input(event, changes)
+                    continue
+                self._repeat_input(event, changes)
+                outbox = self._operations.outbox
+                if len(outbox) > 1 and (found := find_reordering(outbox, turn, index + 1)):
+                    raise self._mismatch(*found)
             if not turn.get("more"):
                 self._check_sent()
             self._recorded = {}

@@ -9,6 +9,7 @@ from typing import Any
 
 from pawl._declared.operations import Json, Operation
 from pawl._function.commands import Command
+from pawl._function.runtime import wait_for_depth
 
 # Later timers stay here until earlier ones have fired. Open runs depend on this number.
 _ARMED_TIMERS_MAX = 128
@@ -51,7 +52,7 @@ class Operations:
         return any(use.get("kind") not in ("event", "human") for use in uses)
 
     def send(self, members: Json, passed: Any = None, target: Any = Any) -> None:
-        self.outbox.append(Command(members, passed, target))
+        self.outbox.append(Command(members, passed, target, wait_for_depth(members)))
 
     def start(self, members: Json, entry: Open) -> int:
         self.last_id += 1

@@ -40,9 +40,9 @@ final class ChangedArguments {
   /** The cause of the defect, with the data of its incident. */
   static final class Found extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    final transient JsonNode data;
+    final transient ObjectNode data;
 
-    private Found(JsonNode data) {
+    private Found(ObjectNode data) {
       super("only arguments differ", null, false, false);
       this.data = data;
     }

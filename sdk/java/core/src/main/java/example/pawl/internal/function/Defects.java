@@ -1,6 +1,7 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.function.WorkflowCodeException;
@@ -9,11 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the application's source lines, and describes the defects of a function. */
 public final class Defects {
   public static final String ERROR_TYPE = "https://pawl.dev/errors/function-code";
+
+  /** The cluster compares the runtime in an error with that of the function's last turn. */
+  static final String RUNTIME = "Java " + Runtime.version().feature();
+
   private static final int FRAMES_MAX = 20;
   private static final int MESSAGE_BYTES_MAX = 1500;
   private static final long CHAIN_MULTIPLIER = 0x100000001b3L;
@@ -97,11 +101,11 @@ public final class Defects {
   }
 
   public static StepException incident(String detail) {
-    return incident(detail, null);
+    return incident(detail, JsonNodeFactory.instance.objectNode());
   }
 
-  private static StepException incident(String detail, @Nullable JsonNode data) {
-    return new StepException(ERROR_TYPE, detail, null, data)
+  private static StepException incident(String detail, ObjectNode data) {
+    return new StepException(ERROR_TYPE, detail, null, data.put("runtime", RUNTIME))
         .status(500)
         .title("Error in workflow code")
         .effect(StepEffect.NONE)

@@ -230,6 +230,7 @@ public final class Execution implements AutoCloseable {
     }
 
     ObjectNode finish() {
+      turn.withObjectProperty("memo").put("runtime", Defects.RUNTIME);
       if (number == 1) {
         turn.put("rules", RULES);
       }
