@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cluster import wait_until
+from cluster import pause_process, wait_until
 from contract import Api
 from gateway import Gateway, token_of
 from marked import Marked, markers_in
@@ -247,7 +247,7 @@ def test_a_blocked_log_delays_no_read_and_counts_the_lost_lines(test: Any) -> No
         api.start('rest', f'{number:0128}', attributes={'customer': number})
 
     reader = int(wait_until('the reader', pid_file.read_text))
-    os.kill(reader, signal.SIGSTOP)
+    pause_process(reader)
     try:
         for _ in range(200):
             assert api.gateway.request('GET', '/v1/namespaces/shop/workflows').status == 200

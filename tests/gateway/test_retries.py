@@ -2,7 +2,6 @@
 import base64
 import hashlib
 import json
-import os
 import uuid
 
 import pytest
@@ -361,7 +360,6 @@ def test_a_retry_is_not_applied_if_its_key_cannot_be_looked_up(test):
     audited = api.listAuditRecords()
     wait_until('a connection', lambda: hasty.request('listAuditRecords').status == 200)
     node.pause()
-    os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
     assert hasty.request('drainWorker', worker=worker, headers=key).status in (503, 504)
     node.resume()
     wait_until('a later write through the same gateway',
@@ -385,7 +383,6 @@ def test_a_failure_between_an_operation_and_storing_its_response(test):
     retry = gateway.send('POST', f'{SHOP}/workers/{worker}/drain', headers=key)
     wait_until('the retry to take effect', lambda: test.failpoints.is_reached('before-receipt'))
     node.pause()
-    os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
     test.failpoints.resume('before-receipt')
     response = retry.response()
     node.resume()

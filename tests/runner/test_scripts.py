@@ -3,6 +3,7 @@ import os
 import shutil
 import subprocess
 
+import pytest
 from jobs import ROOT
 
 
@@ -38,3 +39,11 @@ def test_install_provides_temporal(tmp_path):
     mocks = ('apt-get', 'sudo', 'npm', 'install-conda', 'install-toolchains')
     calls = calls_of(tmp_path, mocks, 'scripts/install', '--temporal')
     assert '@temporalio/worker' in calls and 'build/temporal/server temporalio-cli' in calls
+
+
+def test_install_rejects_a_second_option_and_installs_nothing(tmp_path):
+    mocks = ('apt-get', 'sudo', 'npm', 'install-conda', 'install-toolchains')
+    with pytest.raises(subprocess.CalledProcessError):
+        calls_of(tmp_path, mocks, 'sh', '-c', 'scripts/install --demo --temporal 2>said')
+    assert "unexpected argument '--temporal'" in (tmp_path / 'said').read_text()
+    assert not (tmp_path / 'calls').exists()

@@ -135,6 +135,22 @@ class Outcome:
                 f'{self.out.strip()[:2000]}\n  stderr: {self.err.strip()[:2000]}')
 
 
+def thread_states(pid):
+    """Returns the letters of proc_pid_stat(5) for the threads that a process has now."""
+    states = set()
+    for path in glob.glob(f'/proc/{pid}/task/*/stat'):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError), open(path) as file:
+            states.add(file.read().rpartition(')')[2].split()[0])
+    return states
+
+
+def pause_process(pid):
+    """Returns when every thread has stopped or exited. Until one thread has taken the signal, the
+    others keep running."""
+    os.kill(pid, signal.SIGSTOP)
+    wait_until(f'process {pid} to stop', lambda: thread_states(pid) <= set('TtZX'))
+
+
 class Program:
     """A process of ours, with its output in a file."""
 
@@ -156,7 +172,8 @@ class Program:
         self.process.wait()
 
     def pause(self):
-        self.process.send_signal(signal.SIGSTOP)
+        if self.is_running():
+            pause_process(self.pid)
 
     def resume(self):
         self.process.send_signal(signal.SIGCONT)

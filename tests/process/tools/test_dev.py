@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from cluster import ROOT, wait_until
+from cluster import ROOT, pause_process, wait_until
 from stub import Stub
 
 HELLO = os.path.join(ROOT, 'examples', 'hello', 'hello.yaml')
@@ -196,7 +196,7 @@ def case_a_late_cleanup_spares_the_next_cluster(test):
     _begin(test)
     first = Dev(test).ready()
     cleanup, directories = first.cleanup(), os.listdir(test.path('tmp'))
-    os.kill(cleanup, signal.SIGSTOP)
+    pause_process(cleanup)
     try:
         first.program.kill()
         first.program.wait()

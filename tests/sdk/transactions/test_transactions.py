@@ -9,7 +9,6 @@ import contextlib
 import hashlib
 import itertools
 import json
-import os
 import re
 import shlex
 import signal
@@ -280,7 +279,6 @@ def freeze_in_the_work(bank: Bank, task: Json) -> tuple[Program, str]:
     workflow = bank.start(task)
     wait_at(frozen, 'written')
     frozen.pause()
-    os.waitid(os.P_PID, frozen.pid, os.WSTOPPED)  # its other threads run on until then
     bank.hold_at(None)
     return frozen, workflow
 
