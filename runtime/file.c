@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "proto/base/limits.h"
+
 enum { MIB = 1 << 20, REGULAR_BYTES_MAX = 4 * MIB, CHUNK_BYTES = 4096 };
 
 /* The buffer gets its final size at first, so that it leaves no copy of a key in freed memory. */
@@ -14,6 +16,9 @@ static enum pawl_error content_read(int fd, size_t bytes_max, struct buffer *out
 {
     struct stat file;
     size_t end = (fstat(fd, &file) == 0 ? (size_t)file.st_size : 0) + CHUNK_BYTES;
+    if (bytes_max >= BUFFER_BYTES_MAX) /* one further byte shows that the file is too large */
+        out->limit = MAX(out->limit, bytes_max + 1);
+
     while (out->size <= bytes_max) {
         end = MIN(out->size == end ? 2 * end : end, bytes_max + 1);
         const size_t room = end - out->size;

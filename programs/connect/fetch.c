@@ -10,7 +10,7 @@ static bool input_read(struct buffer *input)
 {
     uint8_t room[4096];
     size_t size;
-    while ((size = fread(room, 1, sizeof room, stdin)) > 0)
+    while (!input->is_failed && (size = fread(room, 1, sizeof room, stdin)) > 0)
         buffer_append(input, room, size);
     return !input->is_failed && !ferror(stdin);
 }

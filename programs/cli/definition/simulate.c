@@ -37,18 +37,28 @@ static enum pawl_error line_answer(struct simulation *simulation, struct bytes l
     return is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
+/* Leaves the buffer empty at the end of the input. Unlike getline, it stops at an endless line. */
+static enum pawl_error line_read(struct buffer *line)
+{
+    buffer_reset(line);
+    for (int c = 0; c != '\n' && !line->is_failed && (c = getchar_unlocked()) != EOF;)
+        buffer_append(line, &(char){(char)c}, 1);
+    return line->is_failed ? PAWL_E_LIMIT : PAWL_OK;
+}
+
 enum exit_code simulate_run(const struct arguments *arguments)
 {
     struct simulation *simulation =
         simulation_new(zones_installed()->count > 0 ? zones_installed() : NULL);
     enum pawl_error error = simulation != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
-    char *line = NULL;
-    size_t capacity = 0;
+    struct buffer line = {0};
 
-    for (ssize_t size; error == PAWL_OK && (size = getline(&line, &capacity, stdin)) > 0;)
-        error = line_answer(simulation, bytes_of(line, (size_t)size));
+    while (error == PAWL_OK && (error = line_read(&line)) == PAWL_OK && line.size > 0)
+        error = line_answer(simulation, buffer_bytes(&line));
 
-    free(line);
+    buffer_done(&line);
     simulation_free(simulation);
+    if (error == PAWL_E_LIMIT)
+        return error_print(arguments, error, "a line of the input exceeds 64 MiB", NULL);
     return error == PAWL_OK ? EXIT_OK : error_print(arguments, error, pawl_error_text(error), NULL);
 }

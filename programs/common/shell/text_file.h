@@ -6,7 +6,7 @@
 #include "proto/base/error.h"
 
 /* The text of a file, or of standard input for "-", with a NUL behind it. It is UTF-8 and has no
- * byte order mark. */
+ * byte order mark. `bytes_max` replaces the limit of the buffer. */
 MUST_USE enum pawl_error text_read(const char *path, size_t bytes_max, struct buffer *text,
                                    struct pawl_diag *diag);
 /* What people call a path: "standard input" for "-". */

@@ -1,5 +1,6 @@
 """`pawl wf start --from` starts one workflow for each line, however often it runs."""
 import json
+import os
 from typing import Any
 
 import pytest
@@ -84,3 +85,28 @@ def test_failures_name_their_line(test: Any) -> None:
     outcome = test.pawl(*START, '-', stdin='{}\n7\n')
     assert (outcome.code, count(test)) == (7, 2)
     assert 'line 2: faulted row-' in outcome.out
+
+
+@pytest.mark.shared
+@pytest.mark.parametrize('size', [70 << 20, pytest.param(1 << 30, marks=pytest.mark.slow)])
+def test_a_file_can_have_a_gibibyte(test: Any, size: int) -> None:
+    deploy(test)
+    path, line_bytes = test.path('rows.jsonl'), 1 << 20
+    test.defer(lambda: os.remove(path))
+    with open(path, 'w') as file:
+        file.writelines(f'{{"n":{n}}}'.ljust(line_bytes - 1) + '\n'
+                        for n in range(size // line_bytes))
+    assert os.path.getsize(path) == size
+    test.pawl_ok(*START, path)
+    assert count(test) == size // line_bytes
+
+    os.truncate(path, (1 << 30) + 1)
+    assert 'is larger than 1073741824 bytes' in test.pawl(*START, path).err
+
+
+@pytest.mark.slow
+@pytest.mark.shared
+def test_an_endless_input_is_rejected(test: Any) -> None:
+    deploy(test)
+    assert 'is larger than 1073741824 bytes' in test.pawl(*START, '/dev/zero').err
+    assert count(test) == 0
