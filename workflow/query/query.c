@@ -34,17 +34,19 @@ static enum pawl_error newest_run(struct query *query, const struct msg_target *
     if (target->workflow_id.size > NAME_BYTES_MAX || namespace_name.size > NAME_BYTES_MAX)
         return diag_fail(query->diag, PAWL_E_INVALID, "a name can have at most %d bytes",
                          NAME_BYTES_MAX);
-    if (!id128_is_none(target->started_run))
-        return find_in_lineage(&query->rows, namespace_name, target->workflow_id,
-                               target->started_run, id_out);
-    return find_addressed(&query->rows, namespace_name, target->workflow_id, id_out);
+    if (id128_is_none(target->started_run))
+        return find_addressed(&query->rows, namespace_name, target->workflow_id, id_out);
+    TRY(find_in_lineage(&query->rows, namespace_name, target->workflow_id, target->started_run,
+                        id_out));
+    return find_under_id(&query->rows, *id_out, target->workflow_id);
 }
 
 static enum pawl_error run_name(struct query *query, const struct msg_target *target,
                                 struct id128 *id_out)
 {
     *id_out = target->run;
-    return id128_is_none(target->run) ? newest_run(query, target, id_out) : PAWL_OK;
+    return id128_is_none(target->run) ? newest_run(query, target, id_out)
+                                      : find_under_id(&query->rows, *id_out, target->workflow_id);
 }
 
 static struct reason failure_reason(struct query *query, enum run_status status)
@@ -294,14 +296,19 @@ static enum pawl_error follow_query(struct query *query, struct bytes body,
 
     struct query_run run;
     enum pawl_error error = followed_find(query, &target, &run);
+    bool is_foreign = error == PAWL_OK && target.after.size > 0 &&
+                      !id128_equal(cursor.first, query_first_run(&run));
+    if (error == PAWL_E_NOT_FOUND && is_by_id && target.after.size > 0) {
+        const struct msg_target by_run = {.namespace_name = target.namespace_name,
+                                          .run = cursor.first};
+        error = followed_find(query, &by_run, &run);
+        is_foreign = error == PAWL_OK;
+    }
+    if (is_foreign)
+        return diag_fail(query->diag, PAWL_E_INVALID, "the event ID belongs to another workflow");
     if (error == PAWL_E_NOT_FOUND)
         return run_missed(query, &target);
     TRY(error);
-    if (target.after.size > 0 &&
-        (!id128_equal(cursor.first, query_first_run(&run)) ||
-         (is_by_id && !bytes_equal(target.workflow_id, run.row.workflow_id) &&
-          !run.row.is_named_child)))
-        return diag_fail(query->diag, PAWL_E_INVALID, "the event ID belongs to another workflow");
     if (run_out != NULL)
         *run_out = run.id;
 

@@ -91,6 +91,21 @@ enum pawl_error find_addressed(const struct changes *rows, struct bytes namespac
     return PAWL_OK;
 }
 
+enum pawl_error find_under_id(const struct changes *rows, struct id128 run,
+                              struct bytes workflow_id)
+{
+    struct run_row row;
+    struct id128 generated;
+    if (workflow_id.size == 0)
+        return PAWL_OK;
+
+    TRY(find_header(rows, run, &row));
+    const bool is_generated = (row.is_unnamed || row.is_named_child) &&
+                              id128_parse(workflow_id, &generated) &&
+                              id128_equal(generated, row.request);
+    return is_generated || bytes_equal(row.workflow_id, workflow_id) ? PAWL_OK : PAWL_E_NOT_FOUND;
+}
+
 enum pawl_error find_kept_events(const struct changes *rows, struct bytes namespace_name,
                                  struct events_row *row_out)
 {

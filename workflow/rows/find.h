@@ -47,5 +47,10 @@ static inline struct bytes run_request_title(const struct run_row *row)
  * of its parent has. */
 MUST_USE enum pawl_error find_addressed(const struct changes *rows, struct bytes namespace_name,
                                         struct bytes workflow_id, struct id128 *run_out);
+/* A request that names both a workflow ID and a run gets that run only if it has the ID, because
+ * a caller may have checked its user's permission by the ID alone. PAWL_E_NOT_FOUND otherwise.
+ * An empty ID allows any run. */
+MUST_USE enum pawl_error find_under_id(const struct changes *rows, struct id128 run,
+                                       struct bytes workflow_id);
 
 #endif

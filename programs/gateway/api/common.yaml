@@ -77,8 +77,8 @@ components:
       in: header
       description: >-
         The `run` that a start returned. The operation applies to that run, or to the newest
-        continuation or fork of its function, even if another run has the workflow ID. A run in
-        the path takes precedence.
+        continuation or fork of its function, even if another run has the workflow ID by now. A run
+        of another workflow ID is not found. A run in the path takes precedence.
       schema: {$ref: '#/components/schemas/Uuid'}
     IdempotencyKey:
       name: Idempotency-Key

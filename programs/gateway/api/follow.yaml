@@ -92,7 +92,7 @@ components:
         progress: {type: boolean, description: The holder also gets the steps' progress.}
         run:
           type: string
-          description: 'The run to follow (default: the one that the workflow ID names now).'
+          description: 'The run to follow, which must have this workflow ID (default: the newest).'
       example: {ttlMs: 600000}
     FollowToken:
       type: object

@@ -125,7 +125,8 @@ void driver_complete(void)
 enum pawl_error driver_control(const char *id, struct msg_control control)
 {
     control.namespace_name = space;
-    control.workflow_id = bytes_string(id);
+    if (id128_is_none(control.run))
+        control.workflow_id = bytes_string(id);
     return driver_decide((struct command){.kind = CMD_CONTROL, .control = control});
 }
 

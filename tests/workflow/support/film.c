@@ -266,6 +266,12 @@ static struct id128 run_at(const struct film *film, const char *k)
     return run;
 }
 
+/* With the option `run`, the ID is only a placeholder. */
+static struct bytes workflow_id_of(const struct line *line)
+{
+    return bytes_string(option(line, "run") != NULL ? "" : line->words[1]);
+}
+
 /* ACT ID [JSON of the output, or {"variables":, "input":, "map":}] [task=T] [version=V] [id=NEW]
  * [incident=N] [run=K, in the place of ID] [reason=R] [dry] [no-history: nothing is recovered] */
 static bool do_control(struct film *film, const struct line *line)
@@ -283,7 +289,7 @@ static bool do_control(struct film *film, const struct line *line)
         .kind = CMD_CONTROL,
         .request = request_of(film, line),
         .control = {.namespace_name = BYTES_LITERAL("test"),
-                    .workflow_id = arena_copy(&film->lasting, bytes_string(line->words[1])),
+                    .workflow_id = arena_copy(&film->lasting, workflow_id_of(line)),
                     .run = run_at(film, option(line, "run")),
                     .act = act,
                     .task = arena_copy(&film->lasting, bytes_string(option(line, "task"))),
@@ -509,7 +515,7 @@ static bool do_query(struct film *film, const struct line *line)
     if (line->count < 2)
         return false;
     struct msg_target target = {.namespace_name = BYTES_LITERAL("test"),
-                                .workflow_id = bytes_string(line->words[1])};
+                                .workflow_id = workflow_id_of(line)};
     (void)id128_parse(bytes_string(option(line, "run")), &target.run);
     codec_encode(&schema_target, &target, &body);
     query(film,

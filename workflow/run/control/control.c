@@ -114,6 +114,8 @@ enum pawl_error wf_run_find_header(struct decide *decide, struct bytes namespace
         namespace_name = BYTES_LITERAL("default");
     if (id128_is_none(id))
         error = find_addressed(&decide->changes, namespace_name, workflow_id, &found);
+    else
+        error = find_under_id(&decide->changes, id, workflow_id);
     if (error == PAWL_OK)
         error = wf_run_load_header(decide, found, run_out);
     if (error == PAWL_OK && !bytes_equal(run_out->row.namespace_name, namespace_name))
