@@ -2,10 +2,13 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <linux/sockios.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -107,6 +110,23 @@ enum pawl_error tcp_listen(const char *address, struct tcp_listener *listener_ou
     const enum pawl_error error = tcp_bind(address, addresses, listener_out, diag);
     freeaddrinfo(addresses);
     return error;
+}
+
+/* A sandbox that lacks one of these options must still be able to serve. */
+void tcp_bound_output(int listener_fd, uint32_t timeout_ms)
+{
+    const int unsent_max = TCP_UNSENT_BYTES_MAX;
+    const int timeout = timeout_ms < INT32_MAX ? (int)timeout_ms : INT32_MAX;
+    (void)setsockopt(listener_fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_max, sizeof unsent_max);
+    (void)setsockopt(listener_fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout, sizeof timeout);
+}
+
+void tcp_abandon_output(int fd)
+{
+    const struct linger reset = {.l_onoff = 1, .l_linger = 0};
+    int unsent = 0;
+    if (ioctl(fd, SIOCOUTQNSD, &unsent) == 0 && unsent > 0)
+        (void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
 }
 
 bool tcp_is_loopback(const struct addrinfo *address)

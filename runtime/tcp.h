@@ -39,6 +39,15 @@ MUST_USE enum pawl_error tcp_bind(const char *address, const struct addrinfo *re
 const struct addrinfo *tcp_prefer_ipv4(const struct addrinfo *addresses);
 bool tcp_is_loopback(const struct addrinfo *address);
 
+/* Protects a server from clients that stop reading. On each connection that the listener accepts,
+ * the kernel queues about TCP_UNSENT_BYTES_MAX beyond the peer's window, in place of several MiB.
+ * It resets a connection that takes nothing for `timeout_ms`, also after the server has closed it.
+ * Data in flight does not count, so a fast reader keeps its speed. */
+enum { TCP_UNSENT_BYTES_MAX = 128 << 10 };
+void tcp_bound_output(int listener_fd, uint32_t timeout_ms);
+/* If the peer has not taken all output, closing the socket will discard it and send a reset. */
+void tcp_abandon_output(int fd);
+
 /* For a Unix socket. Both return a descriptor, or -1 with errno. Accepting never blocks. */
 int unix_listen(const char *path);
 int unix_connect(const char *path);

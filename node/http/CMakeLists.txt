@@ -1,5 +1,5 @@
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
 
 pawl_room(http
-  ROOMS host proto
+  ROOMS host runtime proto
   LIBRARIES PkgConfig::MICROHTTPD)

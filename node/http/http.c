@@ -12,9 +12,10 @@
 
 #include "node/host/address.h"
 #include "node/http/answer.h"
+#include "runtime/tcp.h"
 
 enum {
-    CONNECTIONS_MAX = 64,
+    CLIENTS_MAX = 64,
     CROWDED = 48, /* from here on the oldest one goes for each new one */
     IDLE_S = 10,
     CONNECTION_BYTES = 16 << 10, /* the head of a request fits */
@@ -35,7 +36,7 @@ struct http {
     struct open_connection {
         int fd; /* -1: none, or it has been shut */
         uint64_t number;
-    } connections[CONNECTIONS_MAX];
+    } connections[CLIENTS_MAX];
     uint64_t connection_count; /* ever */
     size_t open_count;
 };
@@ -155,7 +156,7 @@ static enum MHD_Result serve(void *user, struct MHD_Connection *connection, cons
 static void shut_oldest(struct http *http)
 {
     struct open_connection *oldest = NULL;
-    for (size_t i = 0; i < CONNECTIONS_MAX; i++) {
+    for (size_t i = 0; i < CLIENTS_MAX; i++) {
         struct open_connection *each = &http->connections[i];
         if (each->fd >= 0 && (oldest == NULL || each->number < oldest->number))
             oldest = each;
@@ -168,7 +169,7 @@ static void shut_oldest(struct http *http)
 
 static void connection_begins(struct http *http, int fd, void **place_out)
 {
-    for (size_t i = 0; i < CONNECTIONS_MAX; i++) {
+    for (size_t i = 0; i < CLIENTS_MAX; i++) {
         if (http->connections[i].number != 0)
             continue;
         if (++http->open_count > CROWDED)
@@ -202,7 +203,7 @@ static int listen_at(const struct addrinfo *address)
     const int on = 1;
     const int fd = socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
-        bind(fd, address->ai_addr, address->ai_addrlen) == 0 && listen(fd, CONNECTIONS_MAX) == 0)
+        bind(fd, address->ai_addr, address->ai_addrlen) == 0 && listen(fd, CLIENTS_MAX) == 0)
         return fd;
     const int failure = errno;
     if (fd >= 0)
@@ -220,9 +221,10 @@ static enum pawl_error start(struct http *http, const char *address, struct pawl
     freeaddrinfo(found);
     if (fd < 0)
         return diag_fail(diag, PAWL_E_NETWORK, "cannot listen on %s: %s", address, strerror(errno));
+    tcp_bound_output(fd, IDLE_S * 1000);
     http->daemon = MHD_start_daemon(
         MHD_USE_AUTO_INTERNAL_THREAD, 0, NULL, NULL, serve, http, MHD_OPTION_LISTEN_SOCKET, fd,
-        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
+        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CLIENTS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
         (unsigned)IDLE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_BYTES,
         MHD_OPTION_NOTIFY_CONNECTION, note_connection, http, MHD_OPTION_END);
     if (http->daemon != NULL)
@@ -236,7 +238,7 @@ enum pawl_error http_new(const char *address, struct http **http_out, struct paw
     struct http *http = calloc(1, sizeof *http);
     if (http == NULL)
         return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; i < CONNECTIONS_MAX; i++)
+    for (size_t i = 0; i < CLIENTS_MAX; i++)
         http->connections[i].fd = -1;
     http->ask_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     http->answer_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

@@ -19,6 +19,7 @@ enum {
     BODY_BYTES_OWN = 64 << 10,
     SHARED_BYTES_MIN = 32 << 20,
     LARGEST_BODY_COUNT = 4,
+    WRITE_TIMEOUT_MS = 30 * 1000,
     CLOSING_CONNECTIONS_MAX = 128, /* dropped, but their threads have not exited yet */
 };
 
@@ -420,6 +421,7 @@ enum pawl_error server_open(struct server *server, struct pawl_diag *diag)
         if (needed > server->shared_bytes_max)
             server->shared_bytes_max = needed;
     }
+    tcp_bound_output(server->listener.fd, WRITE_TIMEOUT_MS);
     /* clang-format off */
     server->daemon = MHD_start_daemon(
         MHD_USE_POLL_INTERNAL_THREAD | MHD_USE_THREAD_PER_CONNECTION | MHD_USE_ITC |

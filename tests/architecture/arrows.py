@@ -64,7 +64,7 @@ ARROWS = {
                       "workflow/dispatch", "workflow/time", "workflow/privacy"], []),
     "node/host": (["proto", "runtime", "workflow/time", "wire/noise", "node/log"], ["openssl"]),
     "node/cluster": (["proto", "runtime", "wire", "node/host", "node/replica"], ["sodium"]),
-    "node/http": (["proto", "node/host"], ["microhttpd"]),
+    "node/http": (["proto", "runtime", "node/host"], ["microhttpd"]),
     "node": (["proto", "workflow", "wire", "node/log", "node/store", "node/replica", "node/host",
               "node/cluster", "node/backup", "node/http", "workflow/time", "runtime"], ["sodium"]),
     "client": (["proto", "wire"], ["sodium"]),

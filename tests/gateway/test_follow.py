@@ -4,6 +4,8 @@ import os
 import socket
 import uuid
 
+import pytest
+
 from cluster import wait_until
 from gateway import Gateway, token_of
 from serving import EventStream, check_problem
@@ -309,6 +311,32 @@ def test_a_stalled_reader_delays_nobody_and_is_told_of_its_gap(test):
     assert shop.cluster.leader().log().count('operation=follow') == 3
 
 
+def queued_bytes(stream):
+    """Returns what the kernel holds on the gateway's side of a stream; None: the socket is gone."""
+    client = stream.pending.connection.sock
+    ends = [f':{client.getpeername()[1]:04X}', f':{client.getsockname()[1]:04X}']
+
+    def look():
+        with open('/proc/net/tcp') as table:
+            rows = [row.split() for row in table]
+        return next((int(row[4].split(':')[0], 16) for row in rows
+                     if [row[1][-5:], row[2][-5:]] == ends), None)
+    return look
+
+
+@pytest.mark.parametrize('has_token', [False, True])
+def test_a_stalled_reader_holds_little_and_is_disconnected(test, has_token):
+    shop = Shop(test, *(() if has_token else ('--idle-timeout', '5s', '--read-timeout', '5s')))
+    test.write('release', '')
+    shop.talk(200, every_ms=2, padding=50000)
+    queued = queued_bytes(shop.guest(shop.issue(ttlMs=4000)) if has_token else shop.follow())
+    start_worker(test)
+
+    sizes = []
+    wait_until('the socket to close', lambda: sizes.append(queued()) or sizes[-1] is None)
+    assert 0 < max(sizes[:-1]) < 400_000
+
+
 def test_a_token_and_an_observer_see_only_their_part(test):
     shop = Shop(test)
     observer = token_of(test, 'observer', 'observe', 'shop')
@@ -348,6 +376,25 @@ def test_a_token_for_a_queued_run_does_not_show_the_run_before_it(test):
     assert shop.issue(run=str(uuid.uuid4())).status == 404
     elsewhere = f'{SHOP}/workflows/w/follow-tokens'.replace('shop', 'bank')
     assert shop.gateway.post(elsewhere, {'run': queued}).status == 404
+
+
+def test_a_named_child_is_followed_only_under_its_own_ids(test):
+    shop = Shop(test)
+    shop.start('talk', 'alice')
+    shop.start('chat')
+    shop.turn(START, {'command': 'child', 'id': 1, 'workflow': 'talk', 'workflowId': 'bob'},
+              rules=2)
+    run = wait_until('the child', lambda: shop.gateway.get(f'{SHOP}/workflows/bob').json.get('run'))
+
+    after = shop.follow(name='bob').next()['id']
+    check_problem(shop.gateway.get(f'{SHOP}/workflows/alice/follow?after={after}'), 400, 'INVALID',
+                  'another workflow')
+    assert shop.issue('alice', run=run).status == 404
+
+    steps = shop.gateway.get(f'{SHOP}/workflows/w').json['steps']
+    [generated] = [step['childWorkflowId'] for step in steps if 'childWorkflowId' in step]
+    for name in ('bob', generated):
+        assert shop.issue(name, run=run).status == 201
 
 
 def test_a_token_allows_nothing_else_and_ends(test):

@@ -209,6 +209,7 @@ enum pawl_error endpoint_open(struct status *status, const char *address, struct
 {
     served = status;
     TRY(tcp_listen(address, &listener, diag));
+    tcp_bound_output(listener.fd, TIMEOUT_S * 1000);
     return thread_start_detached(clients_accept, NULL) == 0
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread");

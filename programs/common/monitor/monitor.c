@@ -116,8 +116,10 @@ enum pawl_error monitor_open(struct monitor *monitor, const char *address, struc
     const unsigned flags =
         (monitor->is_polled ? MHD_USE_EPOLL : MHD_USE_AUTO_INTERNAL_THREAD | MHD_USE_ITC) |
         (address == NULL ? MHD_USE_NO_LISTEN_SOCKET : 0);
-    if (address != NULL)
+    if (address != NULL) {
         TRY(tcp_listen(address, &monitor->listener, diag));
+        tcp_bound_output(monitor->listener.fd, IDLE_S * 1000);
+    }
     /* Without an address, the list of options ends before the socket. */
     monitor->daemon =
         MHD_start_daemon(flags, 0, NULL, NULL, request_serve, monitor, MHD_OPTION_CONNECTION_LIMIT,

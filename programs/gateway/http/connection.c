@@ -8,6 +8,7 @@
 
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/http/bounds.h"
+#include "runtime/tcp.h"
 
 enum {
     LINGER_MS = 5000,
@@ -46,8 +47,15 @@ void connection_drop(struct connection *connection)
     connection->is_dead = true;
     if (connection->exchange != NULL)
         exchange_finish(connection->exchange);
+    tcp_abandon_output(connection->hang_up.fd);
     (void)shutdown(connection->hang_up.fd, SHUT_RDWR);
     connection_resume(connection);
+}
+
+void connection_expire(struct connection *connection)
+{
+    connection->is_expiring = true;
+    loop_timer_start(&connection->gateway->loop, &connection->deadline, LINGER_MS);
 }
 
 /* libmicrohttpd cannot respond while it reads a request, and closing a socket with unread input

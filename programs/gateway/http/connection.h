@@ -10,6 +10,9 @@ void connection_suspend(struct connection *connection);
 void connection_resume(struct connection *connection);
 /* Abandons the current exchange, and closes the connection. */
 void connection_drop(struct connection *connection);
+/* Leaves the client a few seconds to take the rest of the response. Then drops the connection,
+ * unless another request has started on it. */
+void connection_expire(struct connection *connection);
 
 /* Sends exchange->headers and exchange->out. If the request has not been received completely, the
  * connection is closed afterwards. */

@@ -22,7 +22,8 @@ struct connection {
     bool is_in_handshake;
     char address[INET6_ADDRSTRLEN];
     bool is_suspended;
-    bool is_dead; /* the client has gone, or the gateway has given up on it */
+    bool is_dead;     /* the client has gone, or the gateway has given up on it */
+    bool is_expiring; /* its token has expired, so sending the response extends no deadline */
     bool is_anonymous;
     LIST_LINK(struct connection) anonymous_link;
     struct share_claim share; /* of the credential that used it last */

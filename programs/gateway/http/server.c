@@ -13,6 +13,7 @@
 #include "programs/gateway/http/dispatch.h"
 #include "programs/gateway/http/handshake.h"
 #include "programs/gateway/http/listener.h"
+#include "runtime/tcp.h"
 
 enum {
     CONNECTION_BYTES = 16 << 10, /* the head of a request, 64 bytes per line, and buffers */
@@ -115,6 +116,7 @@ static void *request_began(void *user, const char *target, struct MHD_Connection
     if (connection == NULL || connection->is_dead || target == NULL)
         return NULL;
     bounds_connection_renew(connection);
+    connection->is_expiring = false;
     loop_timer_start(&gateway->loop, &connection->deadline, gateway->config->read_timeout_ms);
     cookies_hide(handle, target);
     connection->exchange = exchange_new(connection, target);
@@ -173,7 +175,8 @@ static void request_ended(void *user, struct MHD_Connection *handle, void **cont
     struct connection *connection = exchange->connection;
     connection->exchange = *context = NULL;
     exchange_free(exchange);
-    loop_timer_start(&gateway->loop, &connection->deadline, gateway->config->idle_timeout_ms);
+    if (!connection->is_expiring)
+        loop_timer_start(&gateway->loop, &connection->deadline, gateway->config->idle_timeout_ms);
 }
 
 /* The router decodes each segment after it has split the path. */
@@ -202,6 +205,7 @@ enum pawl_error server_open(struct gateway *gateway, struct pawl_diag *diag)
         2;
     int fd = -1;
     TRY(http_listen(gateway, &fd, diag));
+    tcp_bound_output(fd, silence_s * 1000);
     /* clang-format off */
     gateway->daemon = MHD_start_daemon(
         MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (has_tls ? MHD_USE_TLS : 0), 0, NULL, NULL,

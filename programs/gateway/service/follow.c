@@ -163,6 +163,7 @@ static void expiry_fired(struct timer *timer)
         event_stream_problem(request, &problem);
         stream_finish(request);
     }
+    connection_expire(exchange->connection);
 }
 
 static void follower_ended(struct request *request)
