@@ -16,6 +16,7 @@
 #include "proto/messages/remote_messages.h"
 #include "proto/messages/traceparent.h"
 #include "workflow/expression/data/memo.h"
+#include "workflow/rows/attribute.h"
 #include "workflow/run/eval/text_cache.h"
 #include "workflow/run/storage/unknown_limit.h"
 
@@ -38,6 +39,8 @@ static const struct limit {
     {BYTES, ERROR_DATA_BYTES_MAX, "The `data` of an error, as MessagePack; more is omitted"},
     {BYTES, ERROR_MESSAGE_BYTES_MAX, "The `message` of an error; more is cut"},
     {BYTES, BAGGAGE_BYTES_MAX, "The baggage of a run"},
+    {COUNT, ATTRIBUTES_MAX, "Attributes of a run"},
+    {BYTES, ATTRIBUTES_BYTES_MAX, "The attributes of a run together, as MessagePack"},
     {BYTES, CONTROL_TEXT_BYTES_MAX, "A `--reason` or a task path"},
     {BYTES, QUERY_BYTES_MAX, "A search query"},
     {HEADING, 0, "Definitions"},

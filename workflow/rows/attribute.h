@@ -19,6 +19,7 @@
 #include "workflow/rows/run_status.h"
 
 enum { ATTRIBUTE_TERM_BYTES = 64 };
+enum { ATTRIBUTES_MAX = 32, ATTRIBUTES_BYTES_MAX = 4096 }; /* of one run */
 
 /* In TABLE_META: since when runs are indexed. Earlier ones are not, and are looked through. The row
  * has 8 bytes for each member, in microseconds. The second is left out if it is 0, or if it equals

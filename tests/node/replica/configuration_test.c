@@ -275,10 +275,11 @@ static void test_configuration_changes_as_asked_or_says_why_not(void **state)
 static void test_configuration_has_room_for_nine(void **state)
 {
     const struct member_seen seen[MEMBERS_MAX] = {{NOW, true}};
-    struct configuration cluster = cluster_of(9, 9);
+    struct configuration cluster = cluster_of(MEMBERS_MAX - 1, 7);
     const struct msg_join asked = newcomer("n10", 22);
     uint64_t node;
     (void)state;
+    join(&cluster, "n9", 21, seen);
     assert_int_equal(configuration_join(&cluster, &asked, seen, &node, &reason, NULL),
                      PAWL_E_LIMIT);
     assert_true(reason_is(reason, REASON_TOO_MANY_MEMBERS));

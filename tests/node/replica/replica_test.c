@@ -663,6 +663,20 @@ static void test_result_is_dropped_when_its_wait_time_is_over(void **state)
     assert_int_equal(single->answers[11].error, PAWL_E_TIMEOUT);
 }
 
+static void test_a_connection_has_a_limited_number_of_unanswered_requests(void **state)
+{
+    struct single *single = *state;
+    single_attach(single, 1, 1, 1);
+    single->holds_appends = true;
+    for (size_t i = 0; i < CONNECTION_REQUESTS_MAX; i++)
+        start(single, 1, 1, 1, 11);
+    assert_false(single->answers[1].is_here);
+
+    start(single, 1, 1, 2, 12);
+    assert_true(single->answers[2].is_here);
+    assert_int_equal(single->answers[2].error, PAWL_E_BUSY);
+}
+
 /* Clients of earlier releases send no wait time. */
 static void test_abandoned_results_do_not_block_their_connection(void **state)
 {
@@ -716,6 +730,7 @@ int main(void)
         TEST(test_clock_that_was_set_back_everywhere_is_not_called_wrong),
         TEST(test_timer_that_cannot_be_decided_does_not_hold_up_the_others),
         TEST(test_result_is_dropped_when_its_wait_time_is_over),
+        TEST(test_a_connection_has_a_limited_number_of_unanswered_requests),
         TEST(test_abandoned_results_do_not_block_their_connection),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,11 +15,6 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
 
-enum {
-    ATTRIBUTES_MAX = 32, /* of one run */
-    ATTRIBUTES_BYTES_MAX = 4096,
-};
-
 static bool is_searched(const struct decide *decide)
 {
     return decide->context->level >= LEVEL_SEARCH;
