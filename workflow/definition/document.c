@@ -6,6 +6,7 @@
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
 #include "workflow/definition/analysis/missed_failure.h"
+#include "workflow/definition/analysis/read_headers.h"
 #include "workflow/definition/analysis/repeated_child.h"
 #include "workflow/definition/analysis/repeated_write.h"
 #include "workflow/definition/analysis/sql_check.h"
@@ -429,6 +430,7 @@ enum pawl_error compile_document(struct compile *compile)
     TRY(compile_kind_keys(compile));
     TRY(root_read(compile));
     CHECK(compile, compile_limits(compile));
+    CHECK(compile, read_headers_find(compile));
     if (compile_is_new(compile))
         CHECK(compile, compile_depth_check(compile));
     if (compile_is_new(compile))

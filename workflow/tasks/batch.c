@@ -53,7 +53,7 @@ static enum pawl_error collect_read(struct compile *compile, struct bytes option
     const uint32_t variable_count = compile->variable_count;
     struct bytes node = bytes_of(identity, sizeof identity);
     (void)node_get(options, "collect", &node);
-    TRY(compile_variable(compile, bytes_of(NULL, 0), "collect", "error", &spec->error_slot));
+    TRY(compile_error_variable(compile, bytes_of(NULL, 0), "collect", &spec->error_slot));
     const enum pawl_error error =
         compile_outputs(compile, node, PLACE_TASK, "'collect'", &spec->collect);
     compile->variable_count = variable_count;

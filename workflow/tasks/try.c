@@ -26,10 +26,10 @@ static enum pawl_error catch_conditions(struct compile *compile, struct bytes no
     if (node_get(node, "errors", &part))
         CHECK(compile, compile_error_filter(compile, part, &spec->filter));
     if (node_get(node, "when", &part))
-        CHECK(compile, compile_expression(compile, part, PLACE_TASK, "catch.when", &spec->when));
+        CHECK(compile, compile_error_condition(compile, part, "catch.when", &spec->when));
     if (node_get(node, "exceptWhen", &part))
-        CHECK(compile, compile_expression(compile, part, PLACE_TASK, "catch.exceptWhen",
-                                          &spec->except_when));
+        CHECK(compile,
+              compile_error_condition(compile, part, "catch.exceptWhen", &spec->except_when));
     if (node_get(node, "retry", &part))
         CHECK(compile, compile_retry(compile, part, &spec->retry));
     if (node_get(node, "then", &part)) {
@@ -52,7 +52,7 @@ static enum pawl_error catch_read(struct compile *compile, struct bytes node, st
     const uint32_t variable_count = compile->variable_count;
     struct bytes name = {NULL, 0};
     (void)node_get(node, "as", &name);
-    TRY(compile_variable(compile, name, "catch.as", "error", &spec->error_slot));
+    TRY(compile_error_variable(compile, name, "catch.as", &spec->error_slot));
     TRY(catch_conditions(compile, node, spec));
     task->catch_spec = spec; /* from now on the tasks that are read stand in the catch */
     spec->has_do = node_get(node, "do", &part);

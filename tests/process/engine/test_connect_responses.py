@@ -73,7 +73,10 @@ def case_an_error_has_the_headers_that_fit(test: Test) -> None:
 
     seen = shop.error(call('crm', 'get', '/a'))['data']['headers']
     assert seen['X-Request-Id'] == 'r-7'
-    assert (seen['X-Echo'], seen['Set-Cookie']) == ('Bearer ***', '***')
+    assert (seen['X-Echo'], seen['Set-Cookie']) == ('***', '***')
+    read = {'echo': '${ $error.data.headers | [.["X-Echo"], .["Set-Cookie"]] }'}
+    guard = {'try': call('crm', 'get', '/a'), 'catch': {'do': only({'set': read})}}
+    assert shop.result(only(guard)) == {'echo': ['Bearer ***', '***']}
     assert SECRET not in history(shop)
     assert shop.error(call('crm', 'get', '/b'))['data'] == {'status': 404, 'body': 'b' * 15_000}
 

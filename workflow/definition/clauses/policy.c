@@ -252,11 +252,9 @@ static enum pawl_error retry_conditions(struct compile *compile, struct bytes no
 {
     struct bytes part;
     if (node_get(node, "when", &part))
-        CHECK(compile,
-              compile_expression(compile, part, PLACE_TASK, "the retry's when", &policy->when));
+        CHECK(compile, compile_error_condition(compile, part, "the retry's when", &policy->when));
     if (node_get(node, "exceptWhen", &part))
-        TRY(compile_expression(compile, part, PLACE_TASK, "the retry's exceptWhen",
-                               &policy->except_when));
+        TRY(compile_error_condition(compile, part, "the retry's exceptWhen", &policy->except_when));
     return PAWL_OK;
 }
 

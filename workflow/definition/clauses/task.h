@@ -17,6 +17,7 @@
 #include "workflow/definition/definition.h"
 #include "workflow/definition/read/template.h"
 #include "workflow/definition/read/variable.h"
+#include "workflow/expression/header_flow.h"
 
 struct catch_spec {
     struct error_filter filter;
@@ -163,6 +164,7 @@ struct definition {
     const struct template *request_title; /* over the input; NULL: none */
     const struct template **on_set;       /* a list that ends with NULL; NULL: it has no `onSet` */
     const struct on_migrate *on_migrate;  /* read/on_migrate.h; NULL: it has none */
+    struct header_reads header_reads;     /* the response headers that it reads from errors */
     uint32_t task_count;
     struct definition_warning *warnings;
     size_t warning_count;

@@ -46,7 +46,9 @@ struct compile {
     const struct key_rule *keys;          /* that tasks of some kind have */
     const char *variables[VARIABLES_MAX]; /* of the enclosing tasks, outermost first */
     uint32_t variable_count;
-    bool reads_context; /* somewhere but in an export */
+    uint64_t error_slots; /* those of the variables that hold an error */
+    struct header_site *header_sites, *last_header_site; /* of all expressions so far */
+    bool reads_context;                                  /* somewhere but in an export */
     /* An expression uses all of $workflow; one has the name `startedBy`. */
     bool uses_whole_workflow, names_starter;
     struct pending_flow *flows; /* of the list being read, newest first */

@@ -8,6 +8,7 @@
 
 #include "proto/base/array.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/analysis/read_headers.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/secret.h"
 #include "workflow/expression/patterns.h"
@@ -138,6 +139,7 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
                                 "there is no time zone '%.*s'; write an IANA name such as "
                                 "Europe/Berlin, or an offset such as +02:00",
                                 TEXT_OF(zone));
+        TRY(read_headers_note(compile, node, *expression_out));
         TRY(site_note(compile, node, *expression_out));
         return patterns_check(compile, node, *expression_out);
     }
@@ -277,7 +279,27 @@ enum pawl_error compile_expression(struct compile *compile, struct bytes node,
     } else {
         TRY(node_want_string(compile, node, what, &text));
     }
-    return expression_read(compile, node, text_expression(text), place, expression_out);
+    TRY(expression_read(compile, node, text_expression(text), place, expression_out));
+    compile->last_header_site->is_consumed = true;
+    return PAWL_OK;
+}
+
+enum pawl_error compile_error_condition(struct compile *compile, struct bytes node,
+                                        const char *what, const struct expression **expression_out)
+{
+    TRY(compile_expression(compile, node, PLACE_TASK, what, expression_out));
+    compile->last_header_site->has_error_input = true;
+    return PAWL_OK;
+}
+
+/* Returns NULL unless the template, which has just been compiled, is one expression. */
+static struct header_site *header_site_of(struct compile *compile, const struct template *template)
+{
+    struct header_site *last = compile->last_header_site;
+    return template->kind == TEMPLATE_EXPRESSION && last != NULL &&
+                   last->expression == template->expression
+               ? last
+               : NULL;
 }
 
 static enum pawl_error template_of_expression(struct compile *compile, struct bytes node,
@@ -374,6 +396,9 @@ static enum pawl_error template_of_text(struct compile *compile, struct bytes no
         struct template *part = &parts[out->count++];
         struct bytes inside = bytes_of(text.data + begin + 2, end - begin - 3);
         CHECK(compile, template_of_expression(compile, node, inside, place, part));
+        struct header_site *site = header_site_of(compile, part);
+        if (site != NULL)
+            site->is_consumed = true;
         template_add(out, part);
         out->has_secret = out->has_secret || part->has_secret;
         at = end;
@@ -410,6 +435,9 @@ static enum pawl_error template_of_map(struct compile *compile, struct bytes nod
     while (node_pair_next(&pairs, &pair)) {
         keys[out->count] = pair.key;
         CHECK(compile, compile_part(compile, pair.value, place, &parts[out->count]));
+        struct header_site *site = header_site_of(compile, &parts[out->count]);
+        if (site != NULL)
+            site->key = pair.key;
         template_add(out, &parts[out->count++]);
     }
     return PAWL_OK;

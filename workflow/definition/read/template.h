@@ -63,6 +63,10 @@ struct bytes text_expression(struct bytes text);
 MUST_USE enum pawl_error compile_expression(struct compile *compile, struct bytes node,
                                             enum expression_place place, const char *what,
                                             const struct expression **expression_out);
+/* The same for a condition of a catch or a retry, whose input is the error. */
+MUST_USE enum pawl_error compile_error_condition(struct compile *compile, struct bytes node,
+                                                 const char *what,
+                                                 const struct expression **expression_out);
 /* The same as a template, which gives the array of all outputs of the expression. */
 MUST_USE enum pawl_error compile_outputs(struct compile *compile, struct bytes node,
                                          enum expression_place place, const char *what,

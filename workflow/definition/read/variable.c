@@ -55,6 +55,15 @@ enum pawl_error compile_variable(struct compile *compile, struct bytes node, con
         return PAWL_E_NO_MEMORY;
     *slot_out = SLOT_TASKS_FIRST + compile->variable_count;
     compile->variables[compile->variable_count++] = text;
+    compile->error_slots &= ~((uint64_t)1 << *slot_out);
+    return PAWL_OK;
+}
+
+enum pawl_error compile_error_variable(struct compile *compile, struct bytes node, const char *what,
+                                       uint32_t *slot_out)
+{
+    TRY(compile_variable(compile, node, what, "error", slot_out));
+    compile->error_slots |= (uint64_t)1 << *slot_out;
     return PAWL_OK;
 }
 

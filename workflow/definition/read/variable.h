@@ -23,6 +23,9 @@ enum { VARIABLES_MAX = 64 - SLOT_TASKS_FIRST }; /* a set of slots is a word of 6
  * node: its name, or empty for `usual`. It hides outer ones of that name. */
 MUST_USE enum pawl_error compile_variable(struct compile *compile, struct bytes node,
                                           const char *what, const char *usual, uint32_t *slot_out);
+/* The same for a variable that holds an error, by default $error. */
+MUST_USE enum pawl_error compile_error_variable(struct compile *compile, struct bytes node,
+                                                const char *what, uint32_t *slot_out);
 /* What stands elsewhere in the document knows none of the variables of the tasks around this one.
  * They are kept in around, and given back by the second. */
 void compile_variables_hide(struct compile *compile, const char *around[VARIABLES_MAX]);

@@ -7,6 +7,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/reasons/details.h"
+#include "workflow/run/attempts/error_headers.h"
 #include "workflow/run/attempts/lease.h"
 #include "workflow/run/attempts/runtime_change.h"
 #include "workflow/run/decision/commands.h"
@@ -65,9 +66,11 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run,
         .fence = report->fence,
         .session = decide->command->session,
         .detail = bytes_string(has_stopped ? DETAIL_REPORT_STOPPED : DETAIL_REPORT_STALE)};
-    const struct problem error = wf_reported_problem(decide, &report->fault);
-    if (step != NULL && report->outcome <= REPORT_FAILED)
+    struct problem error = wf_reported_problem(decide, &report->fault);
+    if (step != NULL && report->outcome <= REPORT_FAILED) {
+        TRY(wf_error_headers_mask(decide, run, step, &error));
         TRY(wf_evidence_keep(decide, run, wf_step_token(run, report->step), step, &error, &event));
+    }
     TRY(wf_journal(decide, run, &event));
     decide->decision->rejection = PAWL_E_STALE;
     (void)diag_fail(&decide->decision->diag, PAWL_E_STALE, "%s", pawl_error_text(PAWL_E_STALE));
@@ -290,6 +293,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     }
 
     fault_take(decide, &report_of(decide)->fault);
+    TRY(wf_error_headers_mask(decide, run, step, &decide->fault.problem));
     struct journal_event event = event_of(decide, step, EV_STEP_FAILED);
     TRY(warnings_set(decide, run, step, &event));
     struct failed_attempt attempt = {.is_retryable = false};

@@ -1,0 +1,14 @@
+/* Finds the response headers that a definition reads from errors. Runs record only their values,
+ * besides harmless ones (workflow/run/attempts/error_headers.h). */
+#ifndef PAWL_WORKFLOW_DEFINITION_ANALYSIS_READ_HEADERS_H
+#define PAWL_WORKFLOW_DEFINITION_ANALYSIS_READ_HEADERS_H
+
+#include "workflow/definition/read/compile.h"
+
+/* Call this for each expression. It becomes compile->last_header_site. */
+MUST_USE enum pawl_error read_headers_note(struct compile *compile, struct bytes node,
+                                           const struct expression *expression);
+/* Sets the definition's `header_reads`. Rejects a new definition that can read any header. */
+MUST_USE enum pawl_error read_headers_find(struct compile *compile);
+
+#endif
