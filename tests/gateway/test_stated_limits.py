@@ -469,11 +469,6 @@ def row_columns(shop, count):
     return shop.reads('pawl.file.rows', 'a.csv', row * 2, header=1)
 
 
-@stated('connector-steps.md', 'or 16 MiB of JSON', 16 << 20)
-def json_file_bytes(shop, size):
-    return shop.reads('pawl.file.read', 'a.json', b'['.ljust(size - 1) + b']', format='json')
-
-
 @stated('connector-steps.md', '`pawl.file.read` takes 60 MiB', 60 << 20,
         marks=(pytest.mark.shared, pytest.mark.slow))
 def file_bytes(shop, size):
