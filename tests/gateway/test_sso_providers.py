@@ -37,7 +37,7 @@ pytestmark = [pytest.mark.integration, pytest.mark.slow, pytest.mark.timeout(180
 def keycloak_start(test):
     """Maven downloads Keycloak into its own cache. Returns the issuer."""
     run('mvn', '--quiet', '--batch-mode',
-        'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy',
+        'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy',
         f'-Dartifact=org.keycloak:keycloak-quarkus-dist:{KEYCLOAK}:tar.gz',
         f'-DoutputDirectory={test.directory}', cwd=test.directory)
     run('tar', 'xf', f'keycloak-quarkus-dist-{KEYCLOAK}.tar.gz', cwd=test.directory)

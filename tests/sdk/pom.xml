@@ -32,7 +32,7 @@
               <dependency>
                 <groupId>com.puppycrawl.tools</groupId>
                 <artifactId>checkstyle</artifactId>
-                <version>12.3.1</version>
+                <version>14.4.0</version>
               </dependency>
             </dependencies>
             <executions>
@@ -59,7 +59,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.8.1</version>
+            <version>3.11.0</version>
             <executions>
               <execution>
                 <phase>validate</phase>
@@ -71,7 +71,7 @@
                     <artifactItem>
                       <groupId>com.google.googlejavaformat</groupId>
                       <artifactId>google-java-format</artifactId>
-                      <version>1.28.0</version>
+                      <version>2.0.0</version>
                       <classifier>all-deps</classifier>
                       <destFileName>google-java-format.jar</destFileName>
                     </artifactItem>
@@ -83,7 +83,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-install-plugin</artifactId>
-            <version>3.1.4</version>
+            <version>3.2.0</version>
           </plugin>
         </plugins>
       </build>

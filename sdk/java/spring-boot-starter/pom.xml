@@ -7,7 +7,7 @@
     <version>0.9.0</version>
   </parent>
   <artifactId>pawl-spring-boot-starter</artifactId>
-  <description>Auto-configuration for Spring Boot 3.5 and 4</description>
+  <description>Auto-configuration for Spring Boot 4</description>
 
   <dependencies>
     <dependency>
@@ -20,40 +20,23 @@
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
-      <optional>true</optional>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-observation</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-tx</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- The health API and the Jackson of Spring Boot 4 -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
-      <version>4.0.10</version>
       <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.1.3</version>
       <optional>true</optional>
-    </dependency>
-    <!-- Spring's annotations refer to it, and the compiler warns without it. -->
-    <dependency>
-      <groupId>com.google.code.findbugs</groupId>
-      <artifactId>jsr305</artifactId>
-      <version>3.0.2</version>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>example.pawl</groupId>
@@ -73,7 +56,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-json</artifactId>
+      <artifactId>spring-boot-starter-jackson</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -123,43 +106,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- These tests run on Spring Boot 3. -->
-          <classpathDependencyExcludes>
-            <exclude>org.springframework.boot:spring-boot-health</exclude>
-            <exclude>tools.jackson.core:*</exclude>
-          </classpathDependencyExcludes>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>check</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>jackson-3</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <test>Jackson3Values</test>
-                  <classpathDependencyExcludes combine.self="override">
-                    <exclude>org.springframework.boot:spring-boot-health</exclude>
-                  </classpathDependencyExcludes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -8,7 +8,7 @@
   <version>0</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -16,17 +16,17 @@
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jsr310</artifactId>
-      <version>2.19.2</version>
+      <version>2.23.0</version>
     </dependency>
     <dependency>
       <groupId>org.openapitools</groupId>
       <artifactId>jackson-databind-nullable</artifactId>
-      <version>0.2.7</version>
+      <version>0.2.13</version>
     </dependency>
     <dependency>
       <groupId>jakarta.annotation</groupId>
       <artifactId>jakarta.annotation-api</artifactId>
-      <version>1.3.5</version>
+      <version>3.0.0</version>
     </dependency>
     <dependency>
       <groupId>com.google.code.findbugs</groupId>
@@ -42,7 +42,7 @@
       <plugin>
         <groupId>org.openapitools</groupId>
         <artifactId>openapi-generator-maven-plugin</artifactId>
-        <version>7.16.0</version>
+        <version>7.27.0</version>
         <executions>
           <execution>
             <goals><goal>generate</goal></goals>
@@ -54,6 +54,7 @@
               <generateModelTests>false</generateModelTests>
               <configOptions>
                 <enumUnknownDefaultCase>true</enumUnknownDefaultCase>
+                <useJakartaEe>true</useJakartaEe>
                 <useSingleRequestParameter>true</useSingleRequestParameter>
               </configOptions>
             </configuration>
@@ -62,12 +63,12 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.13.0</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.7.0</version>
         <configuration><mainClass>Order</mainClass></configuration>
       </plugin>
     </plugins>

@@ -196,7 +196,7 @@ def maven_classpath(pom: pathlib.Path, output: pathlib.Path) -> str:
     subprocess.run(  # Maven's cache does not allow concurrent downloads
         ['flock', POM, 'mvn', '--quiet', '--batch-mode', '--file', pom,
          f'-Dmdep.outputFile={output}',
-         'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath'],
+         'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath'],
         check=True, stdout=subprocess.PIPE)
     return output.read_text().strip()
 

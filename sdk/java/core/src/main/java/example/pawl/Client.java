@@ -334,7 +334,7 @@ public final class Client implements AutoCloseable {
     return caller.payload(request, caller.call(request), type);
   }
 
-  /** Releases the idle connections, except those of your own HTTP client. */
+  /** Closes the connections once their calls have ended, except those of your own HTTP client. */
   @Override
   public void close() {
     caller.close();

@@ -195,7 +195,7 @@ public final class Worker implements AutoCloseable {
     private Duration drainTimeout = Duration.ofSeconds(25);
     private String name = "java";
     private String version = "";
-    private ThreadFactory threadFactory = task -> Service.thread("pawl-step", task);
+    private ThreadFactory threadFactory = task -> Service.virtualThread("pawl-step", task);
     private boolean reusesThreads = true;
     private int cacheSize = Host.Settings.DEFAULT.cacheSize();
     private Duration stallTimeout = Host.Settings.DEFAULT.stallTimeout();
@@ -237,7 +237,10 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /** Sets the source of the handlers' threads, such as virtual threads. */
+    /**
+     * Sets the source of the handlers' threads, which are virtual by default. Handlers that compute
+     * for long need platform threads, because a virtual thread yields only when it blocks.
+     */
     public Builder threadFactory(ThreadFactory value) {
       threadFactory = value;
       return this;
@@ -254,7 +257,7 @@ public final class Worker implements AutoCloseable {
 
     /**
      * Sets how many suspended functions keep their thread. The others are replayed when they
-     * resume. The default is 500, and 2,000 with the virtual threads of Java 21.
+     * resume. The default is 2,000.
      */
     public Builder cacheSize(int value) {
       if (value < 0) {

@@ -103,6 +103,29 @@ class CoreTest {
   }
 
   @Test
+  void aHandlerHasAVirtualThreadAndTheApplicationsClassLoader(
+      TestNamespace namespace, Client client) {
+    deploy(namespace, "1.0.0", "a: {call: any}");
+    Thread starter = Thread.currentThread();
+    ClassLoader before = starter.getContextClassLoader();
+    ClassLoader application = new ClassLoader(before) {};
+
+    starter.setContextClassLoader(application);
+    try (Worker worker = Worker.builder().connection(namespace.connection()).build()) {
+      worker.handle(
+          "any",
+          step -> {
+            Thread own = Thread.currentThread();
+            return (own.isVirtual() ? 1 : 0) + (own.getContextClassLoader() == application ? 2 : 0);
+          });
+      worker.start();
+      assertEquals(3, client.execute(ONLY, Map.of()));
+    } finally {
+      starter.setContextClassLoader(before);
+    }
+  }
+
+  @Test
   void anOperatorRepairsAWorkflow(TestNamespace namespace, Client client) {
     for (String version : List.of("1.0.0", "2.0.0")) {
       deploy(namespace, version, "a: {call: absent}, b: {call: absent}, c: {call: absent}");

@@ -111,8 +111,7 @@ class FunctionMisuseTest {
     assertDefect(box, "in a loop", () -> box.start(Definition.untyped("main"), 0));
     assertEquals(1, threads.size());
 
-    // Only a virtual thread can be collected.
-    while (Runtime.version().feature() >= 21 && !threads.get(0).refersTo(null)) {
+    while (!threads.get(0).refersTo(null)) {
       System.gc();
       Thread.sleep(100);
     }

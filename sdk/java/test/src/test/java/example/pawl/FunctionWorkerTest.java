@@ -216,8 +216,7 @@ class FunctionWorkerTest {
       await(() -> suspended.get() <= 2);
 
       runs.get(0).signal(A.with("go"));
-      assertEquals(
-          Runtime.version().feature() >= 21 ? "VirtualThread" : "Thread", runs.get(0).result());
+      assertEquals("VirtualThread", runs.get(0).result());
     }
     await(() -> suspended.get() == 0);
   }

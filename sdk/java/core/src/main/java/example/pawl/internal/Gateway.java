@@ -17,7 +17,6 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -34,7 +33,9 @@ final class Gateway {
   final Route route;
   private final Connection connection;
   private final @Nullable URI proxy;
-  private final AtomicReference<@Nullable HttpClient> pool = new AtomicReference<>();
+
+  /** Null before the first request, after a drop, and with the caller's own HTTP client. */
+  private @Nullable Connections pool;
 
   Gateway(URI address, Connection connection) {
     this.url = address.toString();
@@ -44,13 +45,22 @@ final class Gateway {
     this.route = new Route(url, proxy, connection.sslContext());
   }
 
-  private HttpClient client() {
-    HttpClient client = connection.httpClient() != null ? connection.httpClient() : pool.get();
-    if (client != null) {
-      return client;
+  /** Returns null with the caller's own HTTP client, which the SDK never closes. */
+  private synchronized @Nullable Connections current() {
+    if (pool == null && connection.httpClient() == null) {
+      pool = new Connections(newClient());
     }
-    synchronized (this) {
-      return pool.updateAndGet(current -> current != null ? current : newClient());
+    return pool;
+  }
+
+  private synchronized @Nullable Connections hold() {
+    return current() == null ? null : pool.hold();
+  }
+
+  private synchronized void drop(@Nullable Connections dropped) {
+    if (dropped != null && dropped == pool) {
+      pool = null;
+      dropped.release();
     }
   }
 
@@ -72,15 +82,15 @@ final class Gateway {
     return builder.build();
   }
 
-  /** Java 17 cannot close a client. It closes its connections once it is unreachable. */
-  void dropConnections() {
-    pool.set(null);
+  /** Closes the connections once their requests have ended. A later request opens new ones. */
+  synchronized void dropConnections() {
+    drop(pool);
   }
 
   /** Returns an action that drops the current connections, but not those that replace them. */
   Runnable connectionDropper() {
-    HttpClient current = client();
-    return () -> pool.compareAndSet(current, null);
+    Connections current = current();
+    return () -> drop(current);
   }
 
   <T> T exchange(String path, Gateways.Attempt attempt, Responses.Reader<T> reader)
@@ -98,9 +108,10 @@ final class Gateway {
     if (Thread.currentThread().isInterrupted()) {
       throw failure("CANCELLED", "interrupted", Outcome.NONE, null);
     }
-    HttpClient client = client();
     HttpRequest request = request(path, attempt);
     long deadline = Pacer.now() + attempt.timeoutMs();
+    Connections held = hold();
+    HttpClient client = held == null ? connection.httpClient() : held.client;
     try {
       HttpResponse<byte[]> response =
           client.send(
@@ -122,12 +133,16 @@ final class Gateway {
         throw failure("NETWORK", "cannot connect: " + Failures.messageOf(e), Outcome.NONE, e);
       }
       // The idle connections probably lead to the same failed process or firewall.
-      pool.compareAndSet(client, null);
+      drop(held);
       if (e instanceof HttpTimeoutException || e.getCause() instanceof TimeoutException) {
         throw failure(
             "TIMEOUT", "no response within " + attempt.timeoutMs() + " ms", Outcome.UNKNOWN, e);
       }
       throw failure("NETWORK", Failures.messageOf(e), Outcome.UNKNOWN, e);
+    } finally {
+      if (held != null) {
+        held.release();
+      }
     }
   }
 

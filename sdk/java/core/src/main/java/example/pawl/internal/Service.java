@@ -101,8 +101,18 @@ public final class Service {
 
   /** Returns a daemon thread that inherits no thread-local values. */
   public static Thread thread(String name, Runnable task) {
-    Thread thread = new Thread(null, task, name, 0, false);
-    thread.setDaemon(true);
+    return unstarted(Thread.ofPlatform().daemon().name(name), task);
+  }
+
+  /** Returns a virtual thread that inherits no thread-local values. */
+  public static Thread virtualThread(String name, Runnable task) {
+    return unstarted(Thread.ofVirtual().name(name), task);
+  }
+
+  private static Thread unstarted(Thread.Builder builder, Runnable task) {
+    Thread thread = builder.inheritInheritableThreadLocals(false).unstarted(task);
+    // It would get the system's class loader, which cannot see into the jar of a Spring application.
+    thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
     return thread;
   }
 

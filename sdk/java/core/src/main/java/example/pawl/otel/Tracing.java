@@ -88,6 +88,7 @@ public final class Tracing {
 
   private static final class Traceparent implements TextMapGetter<Step> {
     @Override
+    @SuppressWarnings("deprecation") // An application can have a release that still requires it.
     public Iterable<String> keys(Step step) {
       return List.of("traceparent");
     }

@@ -8,6 +8,7 @@ import example.pawl.JacksonCodec;
 import example.pawl.Middleware;
 import example.pawl.Worker;
 import example.pawl.function.WorkflowFunction;
+import example.pawl.internal.Service;
 import example.pawl.internal.codec.MappedCodec;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.function.UnaryOperator;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnNotWebApplication;
@@ -36,15 +38,22 @@ import org.springframework.util.StringUtils;
   FunctionProperties.class,
   ValueProperties.class
 })
-@Import({PawlHealth.Boot3.class, PawlHealth.Boot4.class})
+@Import(PawlHealth.Indicator.class)
 public class PawlAutoConfiguration {
   /** An outage delays the start of the application, or a health check, by this much. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final String VIRTUAL_THREADS = "spring.threads.virtual.enabled";
 
   private final PawlProperties properties;
   private final ApplicationContext context;
 
   PawlAutoConfiguration(PawlProperties properties, ApplicationContext context) {
+    // It would start, but without the health indicator and the application's mapper.
+    if (SpringBootVersion.getVersion().startsWith("3.")) {
+      throw new IllegalStateException(
+          "pawl needs Spring Boot 4, but the application has " + SpringBootVersion.getVersion());
+    }
     this.properties = properties;
     this.context = context;
   }
@@ -111,6 +120,9 @@ public class PawlAutoConfiguration {
     FunctionProperties functions = context.getBean(FunctionProperties.class);
     if (functions.cacheSize() != null) {
       builder.cacheSize(functions.cacheSize());
+    }
+    if (!context.getEnvironment().getProperty(VIRTUAL_THREADS, Boolean.class, true)) {
+      builder.threadFactory(task -> Service.thread("pawl-step", task));
     }
     return builder
         .stallTimeout(functions.stallTimeout())

@@ -7,21 +7,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/**
- * The Actuator indicator "pawl". Spring Boot 3 and 4 have their health API in different packages.
- */
+/** The Actuator indicator "pawl". Only its nested class needs the health API. */
 final class PawlHealth {
-  private static final String BOOT_3 = "org.springframework.boot.actuate.health.HealthIndicator";
-  private static final String ENABLED = "management.health.pawl.enabled";
-
   private final WorkerLifecycle lifecycle;
   private final Deployer deployer;
   private final Client client;
@@ -62,30 +56,13 @@ final class PawlHealth {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(name = BOOT_3)
-  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
-  static class Boot3 {
+  @ConditionalOnClass(HealthIndicator.class)
+  @ConditionalOnProperty(name = "management.health.pawl.enabled", matchIfMissing = true)
+  static class Indicator {
     @Bean
     HealthIndicator pawlHealthIndicator(PawlHealth health) {
       return () ->
           health.check((status, details) -> Health.status(status).withDetails(details).build());
-    }
-  }
-
-  @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-  @ConditionalOnMissingClass(BOOT_3)
-  @ConditionalOnProperty(name = ENABLED, matchIfMissing = true)
-  static class Boot4 {
-    @Bean
-    org.springframework.boot.health.contributor.HealthIndicator pawlHealthIndicator(
-        PawlHealth health) {
-      return () ->
-          health.check(
-              (status, details) ->
-                  org.springframework.boot.health.contributor.Health.status(status)
-                      .withDetails(details)
-                      .build());
     }
   }
 }

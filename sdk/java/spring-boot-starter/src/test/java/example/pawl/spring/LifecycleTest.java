@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import example.pawl.Client;
 import example.pawl.Connection;
+import example.pawl.Definition;
 import example.pawl.Step;
 import example.pawl.StepType;
 import example.pawl.Worker;
@@ -31,13 +32,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.MDC;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.autoconfigure.validation.ValidationAutoConfiguration;
+import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
@@ -126,6 +127,26 @@ class LifecycleTest {
 
   private static Health health(ApplicationContext context) {
     return context.getBean(HealthIndicator.class).health();
+  }
+
+  static class Virtual {
+    @PawlStep("payment.charge")
+    boolean charge() {
+      return Thread.currentThread().isVirtual();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"unrelated=1, true", "spring.threads.virtual.enabled=false, false"})
+  void handlersHaveVirtualThreadsUnlessTheApplicationDisablesThem(
+      String property, boolean isVirtual, Client client) {
+    application
+        .withPropertyValues(property)
+        .withBean(Virtual.class)
+        .run(
+            context ->
+                assertThat(client.execute(Definition.untyped("pay"), Map.of()))
+                    .isEqualTo(isVirtual));
   }
 
   @Test

@@ -1,12 +1,9 @@
 package example.pawl.internal.function;
 
-import example.pawl.internal.Service;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +17,6 @@ public final class Coroutine {
     /** Called once when the time is up. The wait continues, unless this throws. */
     void expire(String description);
   }
-
-  static final boolean IS_VIRTUAL = Runtime.version().feature() >= 21;
-  private static final long IDLE_THREAD_SECONDS = 5;
-  private static final ExecutorService PLATFORM_THREADS =
-      new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          IDLE_THREAD_SECONDS,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          task -> Service.thread("pawl-function", task));
 
   private final Semaphore resumed = new Semaphore(0);
   private final Semaphore suspended = new Semaphore(0);
@@ -46,24 +32,11 @@ public final class Coroutine {
   }
 
   private static Future<?> start(Runnable task) {
-    if (!IS_VIRTUAL) {
-      return PLATFORM_THREADS.submit(task);
-    }
-
     // A shared executor would keep a thread reachable after parkForever.
-    ExecutorService executor = newVirtualExecutor();
+    ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     Future<?> started = executor.submit(task);
     executor.shutdown();
     return started;
-  }
-
-  private static ExecutorService newVirtualExecutor() {
-    try { // The SDK is compiled for Java 17.
-      return (ExecutorService)
-          Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot create virtual threads", e);
-    }
   }
 
   /** Runs the body until it suspends or ends. After an exception, only {@link #evict} is valid. */
@@ -111,10 +84,7 @@ public final class Coroutine {
     }
   }
 
-  /**
-   * Java cannot end a thread that catches every error. A virtual thread that nothing can wake is
-   * garbage, but a platform thread remains.
-   */
+  /** Java cannot end a thread that catches every error, but one that nothing can wake is garbage. */
   void parkForever() {
     end();
     new Semaphore(0).acquireUninterruptibly();

@@ -32,8 +32,7 @@ public final class Host {
 
   /** The worker's options for functions. */
   public record Settings(int cacheSize, Duration stallTimeout) {
-    public static final Settings DEFAULT =
-        new Settings(Coroutine.IS_VIRTUAL ? 2000 : 500, Duration.ofSeconds(10));
+    public static final Settings DEFAULT = new Settings(2000, Duration.ofSeconds(10));
   }
 
   /** A step that the worker holds. The operation of a turn step is 0. */

@@ -9,8 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Runs in an execution of its own, because the other tests must not see Jackson 3. */
-class Jackson3Values extends ValuesTest {
+class Jackson3ValuesTest extends ValuesTest {
   @Override
   ApplicationContextRunner withMapper(ApplicationContextRunner runner) {
     return runner.withBean(JsonMapper.class, () -> new JsonMapper());
