@@ -1,0 +1,95 @@
+"""Values that a release's Java SDK stored read back equal, and today's SDK writes the same JSON.
+
+Each sample has a finished and an open run of a safe and of an unsafe function. The open run must
+end exactly as the finished one did. Record the samples on Java 17. A recording has no network,
+so Maven's cache must have the libraries of STARTERS.
+"""
+
+import functools
+import itertools
+import shutil
+import subprocess
+import zipfile
+from pathlib import Path
+from typing import Any
+
+from code_programs import Programs
+from releases import JAVA_DRIVER, JVM_QUICK_START, ROOT, WITH_RUN_LIMITS, Release, compile_java
+from stored.sample import NODE_FILES, Kind, Sample, each_sample, stored_node
+
+PROGRAMS = Path(__file__).with_name('programs')
+FUNCTIONS = ('unsafe', 'safe')
+BOOT_APPLICATION = 'examples/shop/notification/target/notification.jar'
+BOOT_PROJECT = '''<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>app</groupId><artifactId>parcels</artifactId><version>1</version>
+  <dependencies><dependency>
+    <groupId>org.springframework.boot</groupId><artifactId>%s</artifactId><version>%s</version>
+  </dependency></dependencies>
+</project>'''
+# The starter that brings Spring Boot's mapper, which is that of Jackson 2 in Spring Boot 3.
+STARTERS = {'jackson-2': None, 'boot-3': ('spring-boot-starter-json', '3.5.16'),
+            'boot-4': ('spring-boot-starter-jackson', '4.0.10')}
+
+
+def _run(programs: Programs, class_path: str, *words: str) -> list[str]:
+    """Compiles and runs the program in the test's directory, and returns the ledger."""
+    folder = Path(programs.test.directory)
+    compile_java(folder / 'classes', class_path, *folder.glob('*.java'))
+    main = 'BootParcels' if (folder / 'BootParcels.java').exists() else 'Parcels'
+    program = programs.test.spawn('parcels', [
+        'java', *JVM_QUICK_START, '-Duser.timezone=UTC', '-cp', f'{folder}/classes:{class_path}',
+        main, folder / 'ledger', *words], programs.environment)
+    assert program.wait(120) == 0, program.log()
+    return (folder / 'ledger').read_text().splitlines()
+
+
+def _record(starter: tuple[str, str] | None, test: Any, release: Release) -> Any:
+    tree, class_path = release.build(), []
+    shutil.copy(PROGRAMS / 'Parcels.java', test.directory)
+    if starter:
+        shutil.copy(PROGRAMS / 'BootParcels.java', test.directory)
+        test.write('pom.xml', BOOT_PROJECT % starter)
+        subprocess.run(['mvn', '--offline', '--quiet',
+                        'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies'],
+                       cwd=test.directory, check=True)
+        class_path += [*Path(test.directory).glob('target/dependency/*.jar'),
+                       *tree.glob('sdk/java/spring-boot-starter/target/*.jar')]
+
+    test.cluster(1).form()
+    old = Programs(test)
+    ledger = _run(old, ':'.join(map(str, [*class_path, tree / JAVA_DRIVER])), 'record')
+    return {'ledger': ledger,
+            'outputs': {name: old.output(f'{name}-finished') for name in FUNCTIONS}}
+
+
+KINDS = [Kind(f'values-{name}', WITH_RUN_LIMITS[:1], functools.partial(_record, starter),
+              (*NODE_FILES, '*.java')) for name, starter in STARTERS.items()]
+
+
+def _class_path(test: Any) -> str:
+    """Returns today's SDK, with Spring Boot's libraries if the stored program needs them."""
+    if not Path(test.path('BootParcels.java')).exists():
+        return str(ROOT / JAVA_DRIVER)
+    with zipfile.ZipFile(ROOT / BOOT_APPLICATION) as application:
+        return ':'.join(application.extract(name, test.directory)
+                        for name in application.namelist() if name.endswith('.jar'))
+
+
+def _finish(test: Any, stored: Any, *options: str) -> None:
+    stored_node(test).start()
+    new = Programs(test, itertools.count(1000))  # for unused idempotency keys
+    ledger = _run(new, _class_path(test), 'finish', *options)
+
+    for name in FUNCTIONS:
+        assert new.output(f'{name}-open') == stored['outputs'][name]
+        # The finished run had two steps, then its client read the state, then it had a last step.
+        finished = [line for line in stored['ledger'] if line.startswith(f'{name}-finished ')]
+        assert len(finished) == 4
+        assert [line for line in ledger if line.startswith(f'{name}-open ')] == [
+            line.replace('-finished', '-open', 1) for line in finished[2:]]
+
+
+@each_sample(*KINDS[:2])
+def test_values_of_jackson_2_are_read_and_written_as_before(test: Any, sample: Sample) -> None:
+    _finish(test, sample.unpack(test))
