@@ -19,12 +19,21 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The tests need pawl on the PATH, so only the profile "check" runs them. -->
     <maven.test.skip>true</maven.test.skip>
+    <!-- An application gets the release of its Spring Boot instead, as the shop's tests do. -->
+    <jackson.version>3.3.0</jackson.version>
     <!-- Its BOM selects the libraries that are used with Spring, which are tested together. -->
     <spring-boot.version>4.2.0</spring-boot.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>

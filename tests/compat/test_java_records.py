@@ -20,10 +20,10 @@ import java.util.Arrays;
 class %s {
   public static void main(String[] arguments) throws Exception {
     var built = new Api.WorkflowError("type", 400L, "title", null, "instance"%s);
-    var read = Json.MAPPER.readValue(arguments[0], Api.WorkflowError.class);
+    var read = (Api.WorkflowError) Json.CODEC.read(arguments[0].getBytes(), built.getClass());
     Long status = read.status();
     System.out.println(Arrays.asList(built.title(), built.instance(), status));
-    System.out.println(Json.MAPPER.writeValueAsString(Arrays.asList(built, read)));
+    System.out.println(new String(Json.CODEC.write(Arrays.asList(built, read))));
   }
 }
 '''

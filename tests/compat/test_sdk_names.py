@@ -8,6 +8,16 @@ from interfaces import names
 from releases import JAVA_DRIVER, ROOT, SDKS, WITH_SDK, build_typescript, compile_java
 
 JAVA = 'core/src/main/java/example/pawl'
+JACKSON_2 = 'com.fasterxml.jackson.databind.ObjectMapper'
+# The facts that today's SDKs have given up. CHANGELOG.md has the step for each.
+INTENDED_BREAKS = {
+    'java': (
+        f'has JacksonCodec.JacksonCodec({JACKSON_2})',
+        f'has JacksonCodec.JacksonCodec({JACKSON_2}): ',
+        f'has JacksonCodec.exact({JACKSON_2})',
+        f'has JacksonCodec.exact({JACKSON_2}): static JsonCodec',
+    ),
+}
 # A file of the oldest SDK, a pattern, its replacement, and the break that must be reported.
 CHANGES = {
     'python': [
@@ -84,7 +94,8 @@ def typescript_built(language):
 @pytest.mark.parametrize(('release', 'language'), SDKS, ids=str)
 def test_names_remain(language, release):
     old, new = (names.read(language, names.folder(language, it)) for it in (release.build(), ROOT))
-    assert names.breaks(old, new) == []
+    intended = [f'no longer {line}' for line in INTENDED_BREAKS.get(language, ()) if line in old]
+    assert names.breaks(old, new) == sorted(intended)
 
 
 @pytest.mark.parametrize(('release', 'language'), [(WITH_SDK['go'][-1], 'go')], ids=str)

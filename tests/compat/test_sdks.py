@@ -70,7 +70,8 @@ def _released_sdk(test, monkeypatch, tree, language):
         'python': [sys.executable, f'{tree}/tests/sdk/drivers/python/driver.py'],
         'typescript': ['node', f'{tree}/tests/sdk/drivers/typescript/driver.mjs'],
         'go': [f'{tree}/{GO_DRIVER}'],
-        'java': ['java', *JVM_QUICK_START, '-jar', f'{tree}/{JAVA_DRIVER}'],
+        'java': ['java', *JVM_QUICK_START, '-cp', f'{tree}/jars/*:{tree}/{JAVA_DRIVER}',
+                 'driver.Driver'],
     }
     monkeypatch.setitem(drivers.COMMANDS, language, commands[language])
     test.cluster(1).form()
@@ -148,9 +149,9 @@ def _with_todays_sdks(test, released, language):
         subprocess.run(['go', 'build', '-buildvcs=false', '-o', tree / GO_DRIVER],
                        cwd=tree / 'tests/sdk/drivers/go', check=True)
     if language == 'java':  # the driver is not compiled again
-        version = subprocess.check_output([ROOT / 'scripts/version'], text=True).strip()
         (jar,) = (tree / JAVA_DRIVER).parent.glob('dependency/pawl-*.jar')
-        shutil.copy(ROOT / f'sdk/java/core/target/pawl-{version}.jar', jar)
+        jar.unlink()
+        (tree / 'jars').symlink_to((ROOT / JAVA_DRIVER).with_name('dependency'))
     return tree
 
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from cluster import wait_until
 from code_programs import COMMANDS, DAY_MS, Programs
+from java_steps import apply_steps
 from releases import (
     JAVA_DRIVER,
     JVM_QUICK_START,
@@ -40,6 +41,8 @@ def _launcher(folder: Path, tree: Path, language: str, program: str) -> list[str
         subprocess.run(['go', 'build', '-o', 'trip', program], cwd=folder, check=True)
         return ['./trip']
     if language == 'java':
+        if tree == ROOT:
+            apply_steps([folder / program])
         return ['java', *JVM_QUICK_START, '-cp', tree / JAVA_DRIVER, program]
     return [COMMANDS[language][0], program]
 

@@ -20,6 +20,14 @@ from stored.sample import NODE_FILES, Kind, Sample, each_sample, stored_node
 PROGRAMS = Path(__file__).with_name('programs')
 FUNCTIONS = ('unsafe', 'safe')
 BOOT_APPLICATION = 'examples/shop/notification/target/notification.jar'
+# The step of CHANGELOG.md for an application that already had the mapper of Spring Boot 4.
+VERBATIM = '''
+class Verbatim {
+  @org.springframework.context.annotation.Bean
+  example.pawl.spring.ConnectionCustomizer codec(tools.jackson.databind.json.JsonMapper mapper) {
+    return builder -> builder.codec(example.pawl.JacksonCodec.verbatim(mapper));
+  }
+}'''
 BOOT_PROJECT = '''<project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>app</groupId><artifactId>parcels</artifactId><version>1</version>
@@ -93,3 +101,10 @@ def _finish(test: Any, stored: Any, *options: str) -> None:
 @each_sample(*KINDS[:2])
 def test_values_of_jackson_2_are_read_and_written_as_before(test: Any, sample: Sample) -> None:
     _finish(test, sample.unpack(test))
+
+
+@each_sample(KINDS[2])
+def test_a_verbatim_codec_keeps_the_values_of_spring_boot_4(test: Any, sample: Sample) -> None:
+    stored = sample.unpack(test)
+    test.write('Verbatim.java', VERBATIM)
+    _finish(test, stored, '--spring.main.sources=Verbatim')

@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+from java_steps import apply_steps
 from releases import JVM_QUICK_START, ROOT, Programs, Release
 from suites import results
 
@@ -120,9 +121,10 @@ def java(space: Workspace, is_quick: bool) -> None:
     for module in modules:
         space.take_released(f'sdk/java/{module}/src/test')
         folder = space.tree / f'sdk/java/{module}/src/test'
-        for path in list(folder.rglob('*Test.java')):
+        for path in list(folder.rglob('*.java')):
             if 'example.pawl.internal' in path.read_text():
                 path.unlink()
+        apply_steps(folder.rglob('*.java'))
 
         shutil.copy(HOOKS / 'CaseLog.java', folder / 'java')
         services = folder / 'resources/META-INF/services'

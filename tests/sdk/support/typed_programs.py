@@ -67,25 +67,24 @@ func main() {
 }
 """
 
-# It answers three times: with the default codec, and with lenient mappers of Jackson 2 and 3.
+# It answers three times: with the default codec, and with both codecs of a lenient mapper.
 JAVA = r"""package example.pawl.spring;
-import com.fasterxml.jackson.databind.*;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.*;
+import tools.jackson.databind.json.JsonMapper;
 import example.pawl.*;
 import java.util.*;
 class Main {
   static final Money.Pay WITHOUT_VARIANTS = new Money.Pay(1, null, 1, null, null, null);
 
   public static void main(String[] words) throws Exception {
-    var json = new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
-    var two = JsonMapper.builder().enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES);
-    var three = tools.jackson.databind.json.JsonMapper.builderWithJackson2Defaults()
-        .enable(tools.jackson.databind.MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES);
+    var json = JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
+    var lenient = JsonMapper.builderWithJackson2Defaults()
+        .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES).build();
     Map<String, Definition<Object, ?>> all = Map.of(
         "record", Money.RECORD, "map", Money.MAP, "payment", Money.PAYMENT, "totals", Money.TOTALS);
     String[] lines = new String(System.in.readAllBytes()).split("\n");
     for (JsonCodec codec : List.of(Connection.fromEnvironment().codec(),
-        new JacksonCodec(two.build()), new Jackson3Codec(three.build()))) {
+        new JacksonCodec(lenient), JacksonCodec.verbatim(lenient))) {
       Connection connection = Connection.builder().codec(codec).build();
       try (Worker worker = Worker.builder().connection(connection).build();
           Client client = new Client(connection)) {

@@ -2,8 +2,8 @@ package example.pawl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Failures;
@@ -101,12 +101,12 @@ public final class Client implements AutoCloseable {
     Request request =
         startRequest("execute", definition, input, options).waitUntil(Request.NO_LIMIT);
     JsonNode started = caller.call(request);
-    if ("completed".equals(started.get("status").asText()) && started.has("output")) {
+    if ("completed".equals(started.get("status").asString()) && started.has("output")) {
       return caller.payload(request, started.get("output"), definition.outputType());
     }
     try {
-      return workflow(definition, started.get("workflowId").asText())
-          .withRun(started.get("run").asText())
+      return workflow(definition, started.get("workflowId").asString())
+          .withRun(started.get("run").asString())
           .result();
     } catch (PawlException e) {
       throw e.accepted(request.key());

@@ -1,16 +1,17 @@
 package example.pawl;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 import example.pawl.internal.Json;
-import example.pawl.internal.codec.Jackson2Mapper;
 import example.pawl.internal.codec.MappedCodec;
+import example.pawl.internal.codec.Mapper;
+import example.pawl.internal.codec.WireFormat;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A codec that uses a mapper of Jackson 2, but never truncates or rounds a number. It logs a
- * warning when the mapper loses something that {@link #exact(ObjectMapper)} would keep.
+ * A codec that uses a mapper of Jackson, but never truncates or rounds a number. It logs a
+ * warning when the mapper loses something that {@link #exact(JsonMapper)} would keep.
  */
 public final class JacksonCodec implements JsonCodec {
   static {
@@ -19,11 +20,24 @@ public final class JacksonCodec implements JsonCodec {
 
   private final MappedCodec mapped;
 
-  public JacksonCodec(ObjectMapper mapper) {
-    mapped = new MappedCodec(new Jackson2Mapper(mapper, false));
+  /**
+   * Uses a copy of the mapper that writes enums, months, locales, dates and the names of getters as
+   * the default codec does, so that all Java programs of a cluster can read each other's values.
+   */
+  public JacksonCodec(JsonMapper mapper) {
+    this(new Mapper(WireFormat.applyTo(mapper.rebuild()).build()));
   }
 
-  /** Returns the {@linkplain #exact(ObjectMapper) exact} variant of the default codec. */
+  private JacksonCodec(Mapper mapper) {
+    mapped = new MappedCodec(mapper);
+  }
+
+  /** Returns a codec in which the mapper also decides about those values and names. */
+  public static JacksonCodec verbatim(JsonMapper mapper) {
+    return new JacksonCodec(new Mapper(mapper));
+  }
+
+  /** Returns the {@linkplain #exact(JsonMapper) exact} variant of the default codec. */
   public static JsonCodec exact() {
     return MappedCodec.inMode(Json.CODEC, MappedCodec.Mode.EXACT);
   }
@@ -35,7 +49,7 @@ public final class JacksonCodec implements JsonCodec {
    * example.pawl.function.FunctionOptions#exactValues}. Do not use it for handlers that YAML calls,
    * because an expression compares such a string as text.
    */
-  public static JsonCodec exact(ObjectMapper mapper) {
+  public static JsonCodec exact(JsonMapper mapper) {
     return MappedCodec.inMode(new JacksonCodec(mapper), MappedCodec.Mode.EXACT);
   }
 

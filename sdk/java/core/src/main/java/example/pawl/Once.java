@@ -2,7 +2,7 @@ package example.pawl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
+import tools.jackson.databind.SerializationFeature;
 import example.pawl.internal.JpaWork;
 import example.pawl.internal.Json;
 import example.pawl.internal.RunningStep;
@@ -283,7 +283,7 @@ public final class Once {
   }
 
   /** Stored rows depend on this formula. */
-  private static String digestOf(Step step) throws IOException {
+  private static String digestOf(Step step) {
     byte[] json =
         Json.MAPPER
             .writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)

@@ -1,6 +1,6 @@
 package example.pawl;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.function.SignalType;
 import example.pawl.function.StateType;
 import example.pawl.function.UpdateType;
@@ -146,7 +146,7 @@ public final class Workflow<O extends @Nullable Object> {
     Pacer pacer = new Pacer();
     while (true) {
       JsonNode result = caller.call(request);
-      if ("completed".equals(result.get("status").asText())) {
+      if ("completed".equals(result.get("status").asString())) {
         return caller.payload(request, result.get("output"), outputType);
       }
       if (Pacer.now() >= limit) {
@@ -155,13 +155,13 @@ public final class Workflow<O extends @Nullable Object> {
             "the workflow "
                 + id
                 + " has not finished in time; it continues"
-                + withRun(result.get("run").asText()).waits(timeout),
+                + withRun(result.get("run").asString()).waits(timeout),
             Outcome.NONE,
             true,
             null);
       }
       // Once the run is known, wait for that run.
-      request.path("runs/" + Request.segment(result.get("run").asText()) + "/result");
+      request.path("runs/" + Request.segment(result.get("run").asString()) + "/result");
       pacer.pause(limit);
     }
   }
@@ -181,7 +181,7 @@ public final class Workflow<O extends @Nullable Object> {
 
     StringJoiner clause = new StringJoiner("; ", ": ", "").setEmptyValue("");
     for (int i = 0; i < Math.min(waits.size(), SHOWN_WAITS_MAX); i++) {
-      clause.add(Failures.cut(waits.get(i).path("message").asText(), SHOWN_WAIT_BYTES_MAX));
+      clause.add(Failures.cut(waits.get(i).path("message").asString(), SHOWN_WAIT_BYTES_MAX));
     }
     if (waits.size() > SHOWN_WAITS_MAX) {
       clause.add("and " + (waits.size() - SHOWN_WAITS_MAX) + " more");
@@ -396,7 +396,7 @@ public final class Workflow<O extends @Nullable Object> {
 
   private PawlException notFresh(JsonNode answer) {
     String detail =
-        "the state of the workflow " + id + " is not fresh: " + answer.path("detail").asText();
+        "the state of the workflow " + id + " is not fresh: " + answer.path("detail").asString();
     JsonNode problem =
         Values.object()
             .put("type", "about:blank")

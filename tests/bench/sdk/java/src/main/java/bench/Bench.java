@@ -1,6 +1,6 @@
 package bench;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import example.pawl.Client;
 import example.pawl.Definition;
 import example.pawl.StepType;

@@ -3,10 +3,10 @@ package driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.json.JsonMapper;
 import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;
@@ -40,12 +40,13 @@ import java.util.stream.Stream;
 /** Runs the Java SDK for the conformance suite; tests/sdk/README.md has the contract. */
 public final class Driver {
   static final ObjectMapper JSON =
-      new ObjectMapper()
-          .registerModule(new JavaTimeModule())
-          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-          .setDefaultPropertyInclusion(
-              JsonInclude.Value.construct(
-                  JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
+      JsonMapper.builderWithJackson2Defaults()
+          .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
+          .changeDefaultPropertyInclusion(
+              all ->
+                  JsonInclude.Value.construct(
+                      JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+          .build();
 
   private Driver() {}
 
@@ -61,7 +62,7 @@ public final class Driver {
     Connection.Builder connection = Connection.builder();
     JSON.readTree(System.getenv().getOrDefault("DRIVER_HEADERS", "{}"))
         .properties()
-        .forEach(header -> connection.header(header.getKey(), header.getValue().asText()));
+        .forEach(header -> connection.header(header.getKey(), header.getValue().asString()));
     String tokenFile = System.getenv("DRIVER_TOKEN_FROM");
     if (tokenFile != null) {
       connection.tokenSource(
@@ -140,9 +141,9 @@ public final class Driver {
   }
 
   private static Object execute(Client client, JsonNode command) throws IOException {
-    UnaryOperator<String> text = name -> command.path(name).textValue();
-    Workflow<Object> workflow = client.workflow(command.path("workflowId").asText());
-    Object data = JSON.readValue(command.path("dataJson").asText("null"), Object.class);
+    UnaryOperator<String> text = name -> command.path(name).stringValue(null);
+    Workflow<Object> workflow = client.workflow(command.path("workflowId").asString());
+    Object data = JSON.readValue(command.path("dataJson").asString("null"), Object.class);
     Event event = new Event(text.apply("type")).data(data);
     int pageSize = command.path("pageSize").asInt();
     return switch (text.apply("op")) {
@@ -189,7 +190,7 @@ public final class Driver {
       case "follow" -> follow(workflow, Path.of(text.apply("path")));
       case "followToken" ->
           workflow
-              .withRun(command.path("key").textValue())
+              .withRun(command.path("key").stringValue(null))
               .followToken(Duration.ofMillis(command.get("count").asLong()), true);
       case "events" -> follow(client, command);
       default -> throw new IllegalArgumentException("unknown op " + text.apply("op"));
@@ -201,7 +202,7 @@ public final class Driver {
     if ("upload".equals(text.apply("op"))) {
       return client.upload(Files.readAllBytes(path), text.apply("key"), text.apply("type"));
     }
-    var reference = new ObjectMapper().readValue(text.apply("dataJson"), Api.FileReference.class);
+    var reference = JSON.readValue(text.apply("dataJson"), Api.FileReference.class);
     return Files.write(path, client.download(reference)).toString();
   }
 
@@ -238,7 +239,7 @@ public final class Driver {
   private static Object follow(Client client, JsonNode command) throws IOException {
     EventFeed feed =
         client.events(
-            command.path("after").textValue(),
+            command.path("after").stringValue(null),
             List.of(JSON.treeToValue(command.get("types"), String[].class)),
             null);
     List<Api.FeedEvent> events =

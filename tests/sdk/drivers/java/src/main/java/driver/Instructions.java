@@ -1,6 +1,6 @@
 package driver;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.StepException;
 import example.pawl.StepType;
 import example.pawl.function.CancelledException;
@@ -53,7 +53,7 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
   }
 
   private String text(JsonNode it, String key) {
-    return it.get(key).asText().replace("#", String.valueOf(index));
+    return it.get(key).asString().replace("#", String.valueOf(index));
   }
 
   private static Duration duration(JsonNode it, String key) {
@@ -66,7 +66,7 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
 
   private void execute(JsonNode it) {
     JsonNode block = it.path("do");
-    switch (it.get("op").asText()) {
+    switch (it.get("op").asString()) {
       case "compensate" -> ctx.compensate();
       case "commit" -> ctx.commit();
       case "attributes" ->
@@ -124,7 +124,7 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
   }
 
   private Branch start(JsonNode it) {
-    String kind = it.get("op").asText();
+    String kind = it.get("op").asString();
     WorkflowFuture<?> future =
         switch (kind) {
           case "step" -> ctx.start(WORK, text(it, "label"), options(it));

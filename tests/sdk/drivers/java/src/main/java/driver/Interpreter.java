@@ -2,8 +2,8 @@ package driver;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
@@ -61,11 +61,11 @@ public final class Interpreter {
         });
 
     for (JsonNode request = read(); request != null; request = read()) {
-      switch (request.get("request").asText()) {
+      switch (request.get("request").asString()) {
         case "turn", "carry" -> report(request);
         case "verdict" ->
             undecided
-                .remove(request.get("fence").asText())
+                .remove(request.get("fence").asString())
                 .decide(request.get("accepted").asBoolean());
         case "evict" -> {
           host.close();
@@ -97,9 +97,9 @@ public final class Interpreter {
     JsonNode step = request.get("step");
     Host.Held held =
         new Host.Held(
-            step.get("type").asText(),
-            step.get("run").asText(),
-            step.get("fence").asText(),
+            step.get("type").asString(),
+            step.get("run").asString(),
+            step.get("fence").asString(),
             step.path("rules").asInt(1),
             step.path("operation").asLong());
     ObjectNode report = answer.putObject("report");

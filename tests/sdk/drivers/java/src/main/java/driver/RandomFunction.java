@@ -1,6 +1,6 @@
 package driver;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.Handler;
 import example.pawl.Step;
 import example.pawl.StepException;

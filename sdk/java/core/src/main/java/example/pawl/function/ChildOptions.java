@@ -1,6 +1,6 @@
 package example.pawl.function;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.internal.function.Values;
 import java.time.Duration;
 

@@ -1,7 +1,7 @@
 package example.pawl.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.StepType;
 import example.pawl.internal.Defaults;

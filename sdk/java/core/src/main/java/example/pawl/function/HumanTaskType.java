@@ -1,6 +1,6 @@
 package example.pawl.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.internal.Json;
 import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;

@@ -1,7 +1,7 @@
 package example.pawl.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.StepType;
 import example.pawl.internal.function.Operation;
 import example.pawl.internal.function.Values;
@@ -126,7 +126,7 @@ public final class StepOptions {
   }
 
   String nameOf(StepType<?, ?> step) {
-    return members.path("name").asText(step.name());
+    return members.path("name").asString(step.name());
   }
 
   Operation.Policy policy() {
@@ -180,7 +180,7 @@ public final class StepOptions {
               : Values.object().put("input", "${ $input }").put("output", "${ $output }");
       settings
           .putObject("compensate")
-          .put("call", members.get("compensate").asText())
+          .put("call", members.get("compensate").asString())
           .set("with", template);
     }
     if (members.hasNonNull("compensateRetry")) {

@@ -2,8 +2,8 @@ package example.pawl.function;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Definition;
 import example.pawl.StepType;
 import example.pawl.Workflow;
@@ -97,7 +97,7 @@ public final class WorkflowContext {
         childCommand(workflow, options).put("detach", true),
         input,
         Operation.Policy.WORK,
-        started -> started.path("workflowId").asText());
+        started -> started.path("workflowId").asString());
   }
 
   private static ObjectNode childCommand(Definition<?, ?> workflow, ChildOptions options) {
@@ -135,7 +135,7 @@ public final class WorkflowContext {
   }
 
   private Operation.Decoder decoder(JsonNode command, Type type) {
-    String subject = "the result of " + command.path("name").asText();
+    String subject = "the result of " + command.path("name").asString();
     return value -> program.receive(subject, program.codec(), value, type);
   }
 
@@ -204,7 +204,7 @@ public final class WorkflowContext {
   private @Nullable Object data(JsonNode input, @Nullable JsonNode json, Type type)
       throws IOException {
     String subject =
-        input.has("signal") ? "the message " + input.path("type").asText() : "an event";
+        input.has("signal") ? "the message " + input.path("type").asString() : "an event";
     Object data = program.receive(subject, program.codecOf(input), json, type);
     if (data == null && type != Void.class && type != Object.class) {
       throw new IOException("it has no data");
@@ -232,7 +232,7 @@ public final class WorkflowContext {
                     program.codec(),
                     json.get("value"),
                     task.valueType),
-                json.path("by").textValue(),
+                json.path("by").stringValue(null),
                 Values.decode(Json.CODEC, json.get("at"), Instant.class));
     return future(program.operations().start(command, passed, Operation.Policy.WAIT, decoder));
   }

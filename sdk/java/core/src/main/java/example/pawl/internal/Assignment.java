@@ -1,7 +1,7 @@
 package example.pawl.internal;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,7 +52,7 @@ final class Assignment {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return null;
       }
-      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
         boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
         if (isArray && "steps".equals(name)) {
           steps = new ArrayList<>();
@@ -75,20 +75,20 @@ final class Assignment {
 
   private static Assignment parse(JsonParser parser, byte[] body) throws IOException {
     Assignment step = new Assignment();
-    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
       if (parser.nextToken() == JsonToken.VALUE_NULL) {
         continue;
       }
       switch (name) {
-        case "type" -> step.type = parser.getText();
-        case "namespace" -> step.namespace = parser.getText();
-        case "workflowId" -> step.workflowId = parser.getText();
-        case "run" -> step.run = parser.getText();
-        case "idempotencyKey" -> step.idempotencyKey = parser.getText();
-        case "fence" -> step.fence = parser.getText();
-        case "traceparent" -> step.traceparent = parser.getText();
-        case "baggage" -> step.baggage = parser.getText();
-        case "deadline" -> step.deadline = parser.getText();
+        case "type" -> step.type = parser.getString();
+        case "namespace" -> step.namespace = parser.getString();
+        case "workflowId" -> step.workflowId = parser.getString();
+        case "run" -> step.run = parser.getString();
+        case "idempotencyKey" -> step.idempotencyKey = parser.getString();
+        case "fence" -> step.fence = parser.getString();
+        case "traceparent" -> step.traceparent = parser.getString();
+        case "baggage" -> step.baggage = parser.getString();
+        case "deadline" -> step.deadline = parser.getString();
         case "attempt" -> step.attempt = parser.getIntValue();
         case "step" -> step.number = parser.getLongValue();
         case "timeoutMs" -> {

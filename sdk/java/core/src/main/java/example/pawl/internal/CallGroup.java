@@ -2,7 +2,8 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import example.pawl.Outcome;
 import example.pawl.internal.Gateways.Attempt;
 import java.io.ByteArrayOutputStream;
@@ -61,7 +62,7 @@ final class CallGroup {
       byte[] body = Json.NULL;
       try (JsonParser parser = Json.MAPPER.createParser(text)) {
         parser.nextToken();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
           parser.nextToken();
           switch (name) {
             case "index" -> index = parser.getIntValue();
@@ -71,6 +72,8 @@ final class CallGroup {
             default -> parser.skipChildren();
           }
         }
+      } catch (JacksonException e) {
+        throw new IOException(e.getMessage(), e);
       }
       return new Line(index, status, retryAfterMs, body);
     }

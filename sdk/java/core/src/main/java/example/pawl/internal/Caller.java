@@ -1,6 +1,7 @@
 package example.pawl.internal;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import example.pawl.Api;
 import example.pawl.Call;
 import example.pawl.ClientMiddleware;
@@ -66,7 +67,7 @@ public final class Caller {
     JsonNode answer = call(request);
     try {
       return Json.MAPPER.treeToValue(answer, type);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw mismatch(request, "its answer", e);
     }
   }

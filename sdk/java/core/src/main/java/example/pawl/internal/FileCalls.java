@@ -1,6 +1,6 @@
 package example.pawl.internal;
 
-import com.fasterxml.jackson.databind.node.BinaryNode;
+import tools.jackson.databind.node.BinaryNode;
 import example.pawl.Api;
 import java.util.List;
 import java.util.regex.Matcher;

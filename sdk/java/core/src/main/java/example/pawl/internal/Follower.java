@@ -2,12 +2,12 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 import example.pawl.Api;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
-import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.util.HashMap;
 import java.util.Map;
@@ -68,7 +68,7 @@ public final class Follower extends Spliterators.AbstractSpliterator<Api.FollowE
       finish();
       Thread.currentThread().interrupt();
       throw new PawlException("CANCELLED", "interrupted", Outcome.NONE, false, e);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       finish();
       throw Failures.invalid("an event does not match its type", e);
     }
@@ -97,7 +97,7 @@ public final class Follower extends Spliterators.AbstractSpliterator<Api.FollowE
     return Map.of();
   }
 
-  private Api.@Nullable FollowEvent take(Map<String, String> fields) throws IOException {
+  private Api.@Nullable FollowEvent take(Map<String, String> fields) {
     String data = fields.get("data");
     if (data != null && "problem".equals(fields.get("event"))) {
       // After the other problems, the next connection can succeed, perhaps with a newer token.

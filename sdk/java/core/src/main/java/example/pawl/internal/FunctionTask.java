@@ -1,6 +1,6 @@
 package example.pawl.internal;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.function.WorkflowCodeException;

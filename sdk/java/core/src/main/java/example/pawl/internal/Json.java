@@ -2,16 +2,14 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.util.RawValue;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import example.pawl.internal.codec.WireFormat;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.util.RawValue;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import example.pawl.JsonShape;
@@ -23,19 +21,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The JSON of the protocol. The values of the application go through its {@link JsonCodec}. */
 public final class Json {
-  public static final ObjectMapper MAPPER =
-      JsonMapper.builder()
-          .addModules(new JavaTimeModule(), new Jdk8Module())
-          // Results pass through doubles, and Java 17 would print 2e23 as 1.9999999999999998E23.
-          .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+  /** Stored digests depend on its text, which escapes a surrogate pair as Jackson 2 did. */
+  public static final JsonMapper MAPPER =
+      WireFormat.applyTo(JsonMapper.builderWithJackson2Defaults())
           .disable(
               DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
               DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .disable(
-              SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
-              SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+              DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS,
+              DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
           .build();
-  public static final JsonCodec CODEC = new JacksonCodec(MAPPER);
+
+  public static final JsonCodec CODEC = JacksonCodec.verbatim(MAPPER);
   static final byte[] NULL = "null".getBytes(UTF_8);
 
   private Json() {}
@@ -44,7 +41,7 @@ public final class Json {
   public static byte[] write(@Nullable Object message) {
     try {
       return MAPPER.writeValueAsBytes(message);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw Failures.invalid("the request cannot be serialised", e);
     }
   }
@@ -90,13 +87,13 @@ public final class Json {
     try (JsonParser parser = MAPPER.createParser(json)) {
       JsonNode node = MAPPER.readTree(parser);
       return node != null && node.isObject() && parser.nextToken() == null ? node : null;
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       return null;
     }
   }
 
   /** Returns the text of the value at which the parser stands, and skips it. */
-  static byte[] slice(JsonParser parser, byte[] json) throws IOException {
+  static byte[] slice(JsonParser parser, byte[] json) {
     int start = (int) parser.currentTokenLocation().getByteOffset();
     parser.skipChildren().finishToken();
     return Arrays.copyOfRange(json, start, (int) parser.currentLocation().getByteOffset());

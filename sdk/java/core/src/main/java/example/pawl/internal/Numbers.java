@@ -2,7 +2,6 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -92,10 +91,8 @@ public final class Numbers {
       return true;
     }
     double real = Double.parseDouble(text);
-    // Jackson writes a double in one of two ways, and Java 17's can have surplus digits.
     return Double.isFinite(real)
-        && (text.equals(NumberOutput.toString(real, true))
-            || text.equals(Double.toString(real))
+        && (text.equals(Double.toString(real))
             || printed(real).compareTo(number) == 0);
   }
 

@@ -1,16 +1,14 @@
 package example.pawl.internal;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Outcome;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.internal.Task.End;
 import example.pawl.internal.function.Defects;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -175,7 +173,7 @@ final class Reports {
             if (result.path("retryable").asBoolean()) {
               batch.add(task);
             } else {
-              task.decideTurn("accepted".equals(result.path("turn").textValue()));
+              task.decideTurn("accepted".equals(result.path("turn").stringValue(null)));
               tasks.release(task);
             }
           }
@@ -210,14 +208,12 @@ final class Reports {
     ByteArrayOutputStream body = new ByteArrayOutputStream(512 * batch.size());
     try (JsonGenerator out = Json.MAPPER.createGenerator(body)) {
       out.writeStartObject();
-      out.writeArrayFieldStart("reports");
+      out.writeArrayPropertyStart("reports");
       for (Task task : batch) {
         task.writeReport(out);
       }
       out.writeEndArray();
       out.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return body.toByteArray();
   }
@@ -226,8 +222,8 @@ final class Reports {
     JsonNode answer = Json.object(body);
     JsonNode results = answer == null ? null : answer.path("results");
     for (int i = 0; results != null && i < batch.size(); i++) {
-      if (!batch.get(i).step.fence.equals(results.path(i).path("fence").textValue())
-          || !results.path(i).path("code").isTextual()) {
+      if (!batch.get(i).step.fence.equals(results.path(i).path("fence").stringValue(null))
+          || !results.path(i).path("code").isString()) {
         return null;
       }
     }

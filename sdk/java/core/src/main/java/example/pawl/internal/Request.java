@@ -2,7 +2,7 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.util.LinkedHashMap;
 import java.util.List;

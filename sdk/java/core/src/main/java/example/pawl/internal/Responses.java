@@ -2,8 +2,9 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 import example.pawl.Api;
 import example.pawl.Outcome;
 import java.io.IOException;
@@ -55,7 +56,7 @@ final class Responses {
     }
     boolean isText = headers.firstValue("Content-Type").orElse("").startsWith("text/plain");
     return isText
-        ? Json.MAPPER.getNodeFactory().textNode(new String(body, UTF_8))
+        ? Json.MAPPER.getNodeFactory().stringNode(new String(body, UTF_8))
         : Json.object(body);
   }
 
@@ -68,7 +69,7 @@ final class Responses {
         return answer;
       }
       failure = status >= 400 ? problem(body) : null;
-    } catch (IOException e) {
+    } catch (IOException | JacksonException e) {
       failure = null;
     }
     if (failure == null) {
@@ -78,11 +79,11 @@ final class Responses {
     throw failure;
   }
 
-  static @Nullable AttemptException problem(byte[] body) throws IOException {
+  static @Nullable AttemptException problem(byte[] body) {
     JsonNode form = Json.object(body);
     if (form == null
-        || !form.path("code").isTextual()
-        || !form.path("outcome").isTextual()
+        || !form.path("code").isString()
+        || !form.path("outcome").isString()
         || !form.path("retryable").isBoolean()) {
       return null;
     }
@@ -95,7 +96,7 @@ final class Responses {
         };
     AttemptException failure =
         new AttemptException(
-            problem.code(), form.path("detail").asText(), outcome, problem.retryable(), null);
+            problem.code(), form.path("detail").asString(), outcome, problem.retryable(), null);
     failure.problem = problem;
     return failure;
   }

@@ -2,10 +2,9 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonGenerator;
 import example.pawl.StepException;
 import example.pawl.internal.function.Host;
-import java.io.IOException;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
@@ -112,18 +111,18 @@ final class Task {
         error instanceof StepException ? null : error);
   }
 
-  void writeReport(JsonGenerator out) throws IOException {
+  void writeReport(JsonGenerator out) {
     out.writeStartObject();
-    out.writeStringField("fence", step.fence);
-    out.writeStringField("run", step.run);
-    out.writeNumberField("step", step.number);
-    out.writeStringField("outcome", end.text);
+    out.writeStringProperty("fence", step.fence);
+    out.writeStringProperty("run", step.run);
+    out.writeNumberProperty("step", step.number);
+    out.writeStringProperty("outcome", end.text);
     if (end == End.COMPLETED || end == End.FAILED) {
-      out.writeFieldName(end == End.COMPLETED ? "output" : "error");
+      out.writeName(end == End.COMPLETED ? "output" : "error");
       out.writeRawValue(new String(value, UTF_8));
     }
     if (turn != null) {
-      out.writeFieldName("turn");
+      out.writeName("turn");
       out.writeRawValue(new String(turn.json(), UTF_8));
     }
     out.writeEndObject();

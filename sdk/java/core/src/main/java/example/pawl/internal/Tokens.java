@@ -1,6 +1,6 @@
 package example.pawl.internal;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.Connection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,8 +69,8 @@ record Tokens(Supplier<String> source, String origin, boolean rotates) {
     try {
       JsonNode claims =
           parts.length == 3 ? Json.object(Base64.getUrlDecoder().decode(parts[1])) : null;
-      if (claims != null && claims.path("iss").isTextual() && claims.path("sub").isTextual()) {
-        return List.of(claims.get("iss").asText(), claims.get("sub").asText());
+      if (claims != null && claims.path("iss").isString() && claims.path("sub").isString()) {
+        return List.of(claims.get("iss").asString(), claims.get("sub").asString());
       }
       return List.of(token);
     } catch (IllegalArgumentException e) {

@@ -1,6 +1,6 @@
 package example.pawl.spring;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 import example.pawl.Client;
 import example.pawl.ClientMiddleware;
 import example.pawl.Connection;
@@ -8,6 +8,7 @@ import example.pawl.JacksonCodec;
 import example.pawl.Middleware;
 import example.pawl.Worker;
 import example.pawl.function.WorkflowFunction;
+import example.pawl.internal.Json;
 import example.pawl.internal.Service;
 import example.pawl.internal.codec.MappedCodec;
 import io.micrometer.observation.ObservationRegistry;
@@ -73,16 +74,17 @@ public class PawlAutoConfiguration {
           context.getBean(SslBundles.class).getBundle(properties.sslBundle()).createSslContext());
     }
     context
-        .getBeanProvider(ObjectMapper.class)
+        .getBeanProvider(JsonMapper.class)
         .ifUnique(mapper -> builder.codec(new JacksonCodec(mapper)));
-    if (ClassUtils.isPresent(
-        "tools.jackson.databind.json.JsonMapper", getClass().getClassLoader())) {
-      Jackson3Codec.apply(context, builder);
-    }
     context
         .getBeanProvider(ConnectionCustomizer.class)
         .orderedStream()
         .forEach(customizer -> customizer.customize(builder));
+    if (builder.build().codec() == Json.CODEC && hasJackson2Mapper()) {
+      throw new IllegalStateException(
+          "pawl cannot use the application's ObjectMapper of Jackson 2; declare a JsonMapper of"
+              + " Jackson 3 with the same settings");
+    }
 
     ValueProperties values = context.getBean(ValueProperties.class);
     String defaults = values.defaults();
@@ -92,6 +94,14 @@ public class PawlAutoConfiguration {
       builder.codec(MappedCodec.inMode(builder.build().codec(), MappedCodec.Mode.EXACT));
     }
     return builder.build();
+  }
+
+  /** The default codec would silently ignore the settings of such a mapper. */
+  private boolean hasJackson2Mapper() {
+    String name = "com.fasterxml.jackson.databind.ObjectMapper";
+    ClassLoader loader = context.getClassLoader();
+    return ClassUtils.isPresent(name, loader)
+        && context.getBeanNamesForType(ClassUtils.resolveClassName(name, loader)).length > 0;
   }
 
   @Bean

@@ -2,13 +2,13 @@ package example.pawl.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 import example.pawl.Client;
 import example.pawl.Connection;
 import example.pawl.Definition;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Values under an application's mapper of Jackson 2. A subclass repeats this for Jackson 3. */
+/** Values under an application's mapper. */
 @PawlTest
 @Timeout(300)
 class ValuesTest {
@@ -134,20 +134,12 @@ class ValuesTest {
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private ApplicationContextRunner application;
 
-  ApplicationContextRunner withMapper(ApplicationContextRunner runner) {
-    return runner.withBean(
-        ObjectMapper.class,
-        () ->
-            new ObjectMapper()
-                .findAndRegisterModules()
-                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS));
-  }
-
   @BeforeEach
   void configure(TestNamespace namespace) {
     LOG.setFilter(record -> lines.add(record.getMessage()));
     application =
-        withMapper(new ApplicationContextRunner())
+        new ApplicationContextRunner()
+            .withBean(JsonMapper.class, () -> new JsonMapper())
             .withConfiguration(AutoConfigurations.of(PawlAutoConfiguration.class))
             .withPropertyValues(
                 "pawl.url=" + namespace.connection().url(),
@@ -258,6 +250,43 @@ class ValuesTest {
       run.signal(GO);
       assertThat(run.result()).isEqualTo(INVOICE + " " + PAYMENTS);
     }
+  }
+
+  @Test
+  void anExplicitNullIsStillNoPrimitive() {
+    JsonCodec codec = connect("pawl.exact-values=true").codec();
+    assertThatIOException().isThrownBy(() -> codec.read("{\"age\":null}".getBytes(UTF_8), Before.class));
+  }
+
+  @Test
+  void aMapperOfJackson2IsRejectedUnlessTheApplicationHasChosenAnother() {
+    Class<?> older = com.fasterxml.jackson.databind.ObjectMapper.class;
+    application.withBean(older).run(context -> assertThat(context).hasNotFailed());
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(PawlAutoConfiguration.class))
+        .withBean(older)
+        .run(context -> assertThat(context).getFailure().hasMessageContaining("of Jackson 2"));
+  }
+
+  record Unported(@com.fasterxml.jackson.databind.annotation.JsonSerialize String orderId) {}
+
+  @com.fasterxml.jackson.databind.annotation.JsonNaming
+  @tools.jackson.databind.annotation.JsonNaming
+  record Ported(String orderId) {}
+
+  @Test
+  void aValueThatDependsOnJackson2IsRejected() throws IOException {
+    JsonCodec codec = connect().codec();
+    Object tree = new com.fasterxml.jackson.databind.ObjectMapper().createObjectNode().put("a", 1);
+
+    assertThatIOException().isThrownBy(() -> codec.write(tree)).withMessageContaining("Jackson 2");
+    assertThatIOException()
+        .isThrownBy(() -> codec.write(List.of(new Unported("1"))))
+        .withMessageContaining("JsonSerialize");
+    assertThatIOException()
+        .isThrownBy(() -> codec.read("{}".getBytes(UTF_8), Unported.class))
+        .withMessageContaining("JsonSerialize");
+    assertThat(codec.write(new Ported("1"))).asString(UTF_8).isEqualTo("{\"orderId\":\"1\"}");
   }
 
   @Test

@@ -2,7 +2,7 @@ package example.pawl.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.internal.Json;
 import java.io.File;
 import java.io.IOException;
@@ -66,7 +66,7 @@ record DevCluster(String url, String token) {
         throw new IllegalStateException(
             "pawl dev did not start a gateway: " + line + Files.readString(errors));
       }
-      return new DevCluster(ready.get("url").asText(), ready.path("token").asText());
+      return new DevCluster(ready.get("url").asString(), ready.path("token").asString());
     } catch (IOException e) {
       throw new IllegalStateException(
           "cannot run " + program + " dev; add pawl to PATH, or set the property pawl.program", e);

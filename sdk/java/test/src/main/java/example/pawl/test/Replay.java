@@ -1,6 +1,6 @@
 package example.pawl.test;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;

@@ -1,7 +1,7 @@
 package example.pawl.test;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Connection;
 import example.pawl.Definition;
 import example.pawl.Event;
@@ -139,7 +139,7 @@ public final class Sandbox implements AutoCloseable {
     JsonNode task = engine.humanTasks.getLast();
     run(
         Simulator.request("decide")
-            .put("task", task.path("id").asText())
+            .put("task", task.path("id").asString())
             .set("output", Values.encode(codec, value)));
     engine.humanTasks.remove(task);
   }

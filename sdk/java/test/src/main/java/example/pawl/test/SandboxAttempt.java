@@ -1,6 +1,6 @@
 package example.pawl.test;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.internal.function.Coroutine;
 import example.pawl.internal.function.Deadline;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package example.pawl.test;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Handler;
 import example.pawl.JsonCodec;
 import example.pawl.PawlException;
@@ -63,7 +63,7 @@ final class SandboxWorker implements AutoCloseable {
     }
 
     JsonNode step = engine.assigned.poll();
-    if (step != null && functions.types().contains(step.path("type").asText())) {
+    if (step != null && functions.types().contains(step.path("type").asString())) {
       serveTurn(step);
     } else if (step != null) {
       engine.running.add(attemptAt(step));
@@ -96,14 +96,14 @@ final class SandboxWorker implements AutoCloseable {
   }
 
   private void serveTurn(JsonNode step) throws InterruptedException {
-    String run = step.path("run").asText();
+    String run = step.path("run").asString();
     functionRuns.add(run);
     long number = step.at("/input/turn").asLong();
     Execution execution = cached.remove(run);
     try {
       if (execution == null) {
         execution =
-            functions.execution(step.path("type").asText(), codec, Execution.Checks.SAME_CODE);
+            functions.execution(step.path("type").asString(), codec, Execution.Checks.SAME_CODE);
         ObjectNode read = held(step, Simulator.request("turns")).put("rules", Execution.RULES);
         execution.replay(
             execution.readTurns(after -> engine.ask(read.put("after", after)), 0),
@@ -111,7 +111,7 @@ final class SandboxWorker implements AutoCloseable {
       }
       JsonNode turn =
           execution.takeTurn(
-              number, step.at("/input/inputs"), step.path("fence").asText(), Deadline.IN_TESTS);
+              number, step.at("/input/inputs"), step.path("fence").asString(), Deadline.IN_TESTS);
 
       // A replay for every turn exposes nondeterminism, but a long run can afford only a few.
       boolean isKept =
@@ -127,7 +127,7 @@ final class SandboxWorker implements AutoCloseable {
               step,
               "completed",
               turn == null ? Values.object() : Values.object().set("turn", turn));
-      if (isKept && "accepted".equals(answer.path("turn").asText())) {
+      if (isKept && "accepted".equals(answer.path("turn").asString())) {
         cached.put(run, execution);
       }
     } catch (WorkflowCodeException e) {
@@ -141,22 +141,22 @@ final class SandboxWorker implements AutoCloseable {
   }
 
   private SandboxAttempt attemptAt(JsonNode step) {
-    String type = step.path("type").asText();
+    String type = step.path("type").asString();
     boolean isCompensation =
-        !step.has("operation") && functionRuns.contains(step.path("run").asText());
+        !step.has("operation") && functionRuns.contains(step.path("run").asString());
     if (!mocks.containsKey(type) && !isCompensation) {
       throw new IllegalStateException(
           "the step " + type + " has no handler; call Sandbox.handle before the start");
     }
     Mock mock = mocks.getOrDefault(type, new Mock(Object.class, (input, unused) -> null));
 
-    String key = step.path("idempotencyKey").asText();
+    String key = step.path("idempotencyKey").asString();
     TestStep attempt =
         new TestStep()
             .withType(type)
-            .withWorkflowId(step.path("workflowId").asText())
+            .withWorkflowId(step.path("workflowId").asString())
             .withIdempotencyKey(key)
-            .withBaggage(Baggage.parse(step.path("baggage").asText()))
+            .withBaggage(Baggage.parse(step.path("baggage").asString()))
             .withAttempt(step.path("attempt").asInt())
             .withInput(step.get("input"))
             .withCheckpoint(checkpoints.get(key));

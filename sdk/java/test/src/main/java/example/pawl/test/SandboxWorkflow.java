@@ -1,7 +1,7 @@
 package example.pawl.test;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Definition;
 import example.pawl.Event;
 import example.pawl.PawlException;
@@ -42,11 +42,11 @@ public final class SandboxWorkflow<O extends @Nullable Object> {
   }
 
   public String status() {
-    return box.engine.ask(request("result")).path("status").asText();
+    return box.engine.ask(request("result")).path("status").asString();
   }
 
   String why() {
-    return String.join("; ", box.engine.ask(request("why")).path("waits").findValuesAsText("says"));
+    return String.join("; ", box.engine.ask(request("why")).path("waits").findValuesAsString("says"));
   }
 
   /**
@@ -58,8 +58,8 @@ public final class SandboxWorkflow<O extends @Nullable Object> {
   public O result() {
     JsonNode result =
         box.await(
-            this, request("result"), answer -> FINISHED.contains(answer.path("status").asText()));
-    String status = result.path("status").asText();
+            this, request("result"), answer -> FINISHED.contains(answer.path("status").asString()));
+    String status = result.path("status").asString();
     if (!"completed".equals(status)) {
       String detail =
           "the workflow "

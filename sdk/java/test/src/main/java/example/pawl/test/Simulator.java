@@ -2,8 +2,8 @@ package example.pawl.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Api;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
@@ -56,8 +56,8 @@ final class Simulator implements AutoCloseable {
   /** Returns the exception that a client would get for this problem. */
   static PawlException failure(JsonNode problem) {
     return new PawlException(
-        problem.path("code").asText(),
-        problem.path("detail").asText(),
+        problem.path("code").asString(),
+        problem.path("detail").asString(),
         Outcome.NONE,
         false,
         null,
@@ -97,7 +97,7 @@ final class Simulator implements AutoCloseable {
     }
 
     for (JsonNode warning : response.path("warnings")) {
-      String text = warning.path("source").asText() + ": " + warning.path("message").asText();
+      String text = warning.path("source").asString() + ": " + warning.path("message").asString();
       if (warned.add(text)) {
         Failures.LOG.log(Level.WARNING, text);
       }

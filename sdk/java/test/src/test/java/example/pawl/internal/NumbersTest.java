@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NumbersTest {
-  private final JsonCodec codec = new JacksonCodec(new ObjectMapper());
+  private final JsonCodec codec = new JacksonCodec(new JsonMapper());
 
   record Price(long cents) {}
 

@@ -1,6 +1,6 @@
 package example.pawl.internal.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
 import java.io.IOException;
@@ -193,7 +193,7 @@ final class Losses {
         sent =
             json.isNumber() && direction == Direction.WRITTEN
                 ? time.withZoneSameInstant(ZoneOffset.UTC)
-                : ZonedDateTime.parse(json.asText());
+                : ZonedDateTime.parse(json.asString());
       } catch (DateTimeException e) { // The application has chosen its own format.
         return;
       }

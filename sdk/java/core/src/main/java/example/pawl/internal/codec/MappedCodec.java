@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * and new versions of a function. Each mapper therefore has one codec for each {@link Mode}, and
  * any of them leads to the others. An application's own {@link JsonCodec} has no variants.
  */
-public class MappedCodec implements JsonCodec {
+public final class MappedCodec implements JsonCodec {
   /** The variants of a mapper. PLAIN and TOLERANT differ only where PLAIN fails to read. */
   public enum Mode {
     PLAIN,

@@ -1,7 +1,7 @@
 package example.pawl.internal.codec;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.JsonCodec;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -48,8 +48,8 @@ public final class Members {
       addProperties(mapped, source, "", "");
       isWrapper =
           json.size() == 1
-              && !declares(json.fieldNames().next())
-              && json.elements().next().isObject()
+              && !declares(json.propertyNames().iterator().next())
+              && json.iterator().next().isObject()
               && !keepsExtras;
     } else if (source != null && !(source instanceof Iterable)) {
       kind = Kind.GUESSED;
@@ -118,7 +118,7 @@ public final class Members {
             ? all.toArray()
             : source instanceof Object[] array ? array : null;
     if (items == null) {
-      boolean followsTypeId = json.size() == 2 && json.get(0).isTextual(); // ["card", {...}]
+      boolean followsTypeId = json.size() == 2 && json.get(0).isString(); // ["card", {...}]
       items = new Object[] {null, followsTypeId ? source : null};
     }
     return Arrays.stream(Arrays.copyOf(items, json.size())).map(Members::contentOf).toList();

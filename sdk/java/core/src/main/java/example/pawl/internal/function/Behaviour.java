@@ -1,7 +1,7 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.internal.Defaults;
 import example.pawl.internal.codec.MappedCodec;
@@ -42,8 +42,8 @@ public enum Behaviour {
   /** Returns whether a definition, which can also be of another kind, has safe defaults. */
   static boolean isSafe(JsonNode definition) {
     JsonNode task = definition.at("/do/0/function");
-    return task.path("call").asText().equals("pawl.code")
-        && task.at("/with/defaults").asText().equals(Defaults.SAFE);
+    return task.path("call").asString().equals("pawl.code")
+        && task.at("/with/defaults").asString().equals(Defaults.SAFE);
   }
 
   static Set<Behaviour> of(JsonNode definition) {

@@ -2,9 +2,9 @@ package example.pawl.internal.function;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Failures;
@@ -63,7 +63,7 @@ final class ChangedArguments {
     long id = command.path("id").asLong();
     ObjectNode entry = Values.object().put("operation", id);
     List<String> paths = differences.stream().map(Comparison.Difference::path).toList();
-    add(entry, command.path("name").asText(), digestOf(id, differences), paths, description);
+    add(entry, command.path("name").asString(), digestOf(id, differences), paths, description);
   }
 
   /** Records a probable rename, unless it is accepted. Throws at the limit. */
@@ -136,7 +136,7 @@ final class ChangedArguments {
       return json.properties().stream()
           .map(
               each ->
-                  data.textNode(each.getKey())
+                  data.stringNode(each.getKey())
                       + ":"
                       + canonical(each.getValue(), members.get(each.getKey())))
           .sorted()

@@ -1,7 +1,7 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.internal.Failures;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ record Command(ObjectNode members, @Nullable Object passed) {
   }
 
   private static String kindOf(JsonNode command) {
-    String kind = command.path("command").asText();
+    String kind = command.path("command").asString();
     return "reject".equals(kind) ? "reply" : kind;
   }
 
@@ -75,7 +75,7 @@ record Command(ObjectNode members, @Nullable Object passed) {
     int end = Math.min(data.length(), start + SHOWN_CHARACTERS_MAX);
     return "%s(%s%s%s)"
         .formatted(
-            command.path("name").asText(command.path("command").asText()),
+            command.path("name").asString(command.path("command").asString()),
             start > 0 ? "..." : "",
             data.substring(start, end),
             end < data.length() ? "..." : "");

@@ -1,6 +1,6 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.JsonCodec;
 import example.pawl.internal.codec.Members;
 import java.io.IOException;
@@ -73,8 +73,8 @@ record Comparison(JsonCodec codec, Execution.Checks checks) {
   private List<Difference> ofMembers(
       String path, JsonNode now, JsonNode recorded, Members members) {
     Set<String> names = new TreeSet<>();
-    now.fieldNames().forEachRemaining(names::add);
-    recorded.fieldNames().forEachRemaining(names::add);
+    now.propertyNames().forEach(names::add);
+    recorded.propertyNames().forEach(names::add);
 
     List<Difference> found = new ArrayList<>();
     for (String name : names) {

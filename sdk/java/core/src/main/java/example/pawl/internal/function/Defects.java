@@ -1,7 +1,5 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.function.WorkflowCodeException;
@@ -10,6 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Finds the application's source lines, and describes the defects of a function. */
 public final class Defects {

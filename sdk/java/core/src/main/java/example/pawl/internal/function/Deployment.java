@@ -1,6 +1,6 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;
@@ -111,7 +111,7 @@ public final class Deployment {
   private static void checkLatest(Client client, Code code, Registry registry) {
     boolean isPrerelease = code.version().contains("-"); // It never becomes the latest version.
     JsonNode latest = isPrerelease ? null : fetch(client, code, "");
-    String version = latest == null ? code.version() : latest.path("version").asText();
+    String version = latest == null ? code.version() : latest.path("version").asString();
     if (!registry.types().contains(Registry.typeOf(code.name(), version))) {
       Failures.LOG.log(
           Level.WARNING,

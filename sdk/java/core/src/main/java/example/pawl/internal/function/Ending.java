@@ -1,7 +1,7 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.StepException;
 import example.pawl.function.CancelledException;
 import example.pawl.function.StepFailedException;
@@ -190,14 +190,14 @@ final class Ending {
             Defects.at(
                 message.source(),
                 "this wait has taken the signal "
-                    + message.input().path("type").asText()
+                    + message.input().path("type").asString()
                     + ", which later checks with isDone have missed; take it with ctx.poll before"
                     + " the function returns, and retry"));
       }
 
       String text =
           "the function has received a message "
-              + message.input().path("type").asText()
+              + message.input().path("type").asString()
               + ", but ends without reading it; read its future, or use ctx.poll";
       if (continues) {
         throw program.abort(Defects.at(message.source(), text + ", and retry"));

@@ -1,6 +1,6 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
 import java.util.Map;
@@ -26,11 +26,11 @@ final class Excess {
 
     String subject =
         SUBJECTS.getOrDefault(
-            culprit.path("command").asText(),
+            culprit.path("command").asString(),
             culprit.has("name")
-                ? "the input of " + culprit.get("name").asText()
+                ? "the input of " + culprit.get("name").asString()
                 : "the function's turn");
-    String place = culprit.has("source") ? culprit.get("source").asText() + ": " : "";
+    String place = culprit.has("source") ? culprit.get("source").asString() + ": " : "";
     return new WorkflowCodeException(
         place
             + subject

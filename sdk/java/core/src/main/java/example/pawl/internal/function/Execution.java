@@ -1,10 +1,10 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public final class Execution implements AutoCloseable {
 
   /** Lets replays skip the differences in arguments that an operator has accepted. */
   public void accept(JsonNode digests) {
-    digests.forEach(digest -> changed.accepted.add(digest.asText()));
+    digests.forEach(digest -> changed.accepted.add(digest.asString()));
   }
 
   /** Returns all recorded turns after the given number, and notes the accepted differences. */
@@ -281,7 +281,7 @@ public final class Execution implements AutoCloseable {
         requireRules(turn.path("rules").asInt(1));
       }
 
-      turn.at(EXTRA_MEMBERS).forEach(digest -> knownRenames.add(digest.asText()));
+      turn.at(EXTRA_MEMBERS).forEach(digest -> knownRenames.add(digest.asString()));
       JsonNode events = turn.path("events");
       for (int i = 0; i < events.size(); i++) {
         ObjectNode event = (ObjectNode) events.get(i);
@@ -297,7 +297,7 @@ public final class Execution implements AutoCloseable {
       }
 
       number++;
-      fence = turn.path("fence").asText();
+      fence = turn.path("fence").asString();
       sentSignals = null;
       sentState = null;
     }
@@ -308,11 +308,11 @@ public final class Execution implements AutoCloseable {
    * invalid input of a job by its failure.
    */
   private static JsonNode marked(ObjectNode input, JsonNode next) {
-    String sequel = "start".equals(input.path("input").asText()) ? "fail" : "listen";
+    String sequel = "start".equals(input.path("input").asString()) ? "fail" : "listen";
     boolean mayBeInvalid =
         input.has("signal")
             ? Mailbox.rejectsAsInvalid(next, input)
-            : sequel.equals(next.path("command").asText());
+            : sequel.equals(next.path("command").asString());
     return Values.object().put(WAS_VALID, !mayBeInvalid).setAll(input);
   }
 
@@ -331,7 +331,7 @@ public final class Execution implements AutoCloseable {
     if (!program.accepts(input)) {
       throw mismatch(
           NullNode.instance,
-          "no longer waits for " + input.path("type").asText("operation " + input.path("id")));
+          "no longer waits for " + input.path("type").asString("operation " + input.path("id")));
     }
     try {
       deliver(input, true, patience);
@@ -349,8 +349,8 @@ public final class Execution implements AutoCloseable {
 
     program.noteRenames(
         issued.renames(recorded, program.codec()),
-        now.path("source").asText(),
-        "the arguments of " + now.path("name").asText());
+        now.path("source").asString(),
+        "the arguments of " + now.path("name").asString());
 
     List<Comparison.Difference> differences = issued.differences(recorded, comparison);
     if (!differences.isEmpty()) {
@@ -369,7 +369,7 @@ public final class Execution implements AutoCloseable {
 
   private static String contrast(JsonNode now, JsonNode recorded) {
     String action = now.isNull() ? "waits" : "issues " + Command.shown(now, recorded);
-    String origin = recorded.has("source") ? " from " + recorded.get("source").asText() : "";
+    String origin = recorded.has("source") ? " from " + recorded.get("source").asString() : "";
     return "now " + action + ", but the history has " + Command.shown(recorded, now) + origin;
   }
 
@@ -404,6 +404,6 @@ public final class Execution implements AutoCloseable {
 
   private String located(JsonNode command, String difference) {
     return "%s: in turn %d, the function %s"
-        .formatted(command.path("source").asText(program.code().source()), number + 1, difference);
+        .formatted(command.path("source").asString(program.code().source()), number + 1, difference);
   }
 }

@@ -1,6 +1,6 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Failures;
@@ -127,7 +127,7 @@ public final class Host {
 
     Watchdog watchdog = new Watchdog();
     try {
-      throwNotedDefect(new Position(run.id, offer.path("fence").asText()));
+      throwNotedDefect(new Position(run.id, offer.path("fence").asString()));
       catchUp(run, step, offer, pages, watchdog);
       return propose(
           run,
@@ -147,13 +147,13 @@ public final class Host {
     long number = offer.path("turn").asLong();
     Execution cached = run.execution;
     if (cached != null && cached.number() > 0) {
-      if (cached.number() > number || cached.isAt(number, offer.path("fence").asText())) {
+      if (cached.number() > number || cached.isAt(number, offer.path("fence").asString())) {
         return;
       }
       List<JsonNode> turns = cached.readTurns(pages, cached.number() - 1);
       if (!turns.isEmpty()
           && cached.isAt(
-              turns.get(0).path("number").asLong(), turns.get(0).path("fence").asText())) {
+              turns.get(0).path("number").asLong(), turns.get(0).path("fence").asString())) {
         cached.replay(turns.subList(1, turns.size()), watchdog);
         return;
       }

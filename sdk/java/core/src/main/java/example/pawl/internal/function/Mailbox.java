@@ -1,8 +1,8 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import example.pawl.internal.Failures;
 import java.io.IOException;
 import java.time.Instant;
@@ -52,7 +52,7 @@ public final class Mailbox {
   }
 
   public Operation next(String type, boolean isUpdate, Operation.Decoder decoder) {
-    program.waits().admit(false, type, TextNode.valueOf(type));
+    program.waits().admit(false, type, StringNode.valueOf(type));
     pollsOf(type).supersede().forEach(Wait::checkWithheld);
 
     Wait wait = new Wait(type, isUpdate, decoder);
@@ -74,7 +74,7 @@ public final class Mailbox {
   /** Returns whether a recorded command rejects this input because it did not fit its type. */
   static boolean rejectsAsInvalid(JsonNode command, JsonNode input) {
     return command.path("signal").equals(input.path("signal"))
-        && command.path("message").asText().startsWith(invalid(input.path("type").asText()));
+        && command.path("message").asString().startsWith(invalid(input.path("type").asString()));
   }
 
   /** Histories have only this text to tell such a rejection from the function's own. */
@@ -91,7 +91,7 @@ public final class Mailbox {
   }
 
   void receive(JsonNode input) {
-    Wait wait = listening.get(input.path("type").asText()).iterator().next();
+    Wait wait = listening.get(input.path("type").asString()).iterator().next();
     Message message = new Message(input, program.nextOrder(), wait.source);
     unread.put(message.order(), message);
     wait.offer(message);

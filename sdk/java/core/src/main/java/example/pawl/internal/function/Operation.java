@@ -1,6 +1,6 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.function.CancelledException;
 import example.pawl.function.TimedOutException;
 import java.io.IOException;

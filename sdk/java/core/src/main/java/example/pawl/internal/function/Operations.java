@@ -1,8 +1,8 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Api;
 import example.pawl.function.StepFailedException;
 import example.pawl.internal.Json;
@@ -62,10 +62,10 @@ public final class Operations {
       @Nullable Object passed,
       Operation.Policy policy,
       Operation.Decoder decoder) {
-    if ("compensate".equals(command.path("command").asText())) {
+    if ("compensate".equals(command.path("command").asString())) {
       program.waits().throwPendingCancel(); // A cancelled run compensates in any case.
     } else {
-      program.waits().admit(policy.isWork(), command.path("name").asText(), command);
+      program.waits().admit(policy.isWork(), command.path("name").asString(), command);
     }
     Started started = new Started(command, policy, decoder);
     started.issue(command, passed);
@@ -74,7 +74,7 @@ public final class Operations {
     // Only an operation that follows a cancel is known to be part of a clean-up.
     if (program.waits().isCancelled()
         && started.shield == 0
-        && UNLISTED.contains(command.path("command").asText())) {
+        && UNLISTED.contains(command.path("command").asString())) {
       program.warnOnce(
           "shield",
           started.source,
@@ -147,10 +147,10 @@ public final class Operations {
     private boolean isDismissed;
 
     private Started(ObjectNode command, Policy policy, Decoder decoder) {
-      super(Operations.this.program, command.path("name").asText("the timer"), Defects.caller());
+      super(Operations.this.program, command.path("name").asString("the timer"), Defects.caller());
       this.policy = policy;
       this.decoder = decoder;
-      this.listen = "listen".equals(command.path("command").asText()) ? command : null;
+      this.listen = "listen".equals(command.path("command").asString()) ? command : null;
     }
 
     private void issue(ObjectNode command, @Nullable Object passed) {
@@ -162,7 +162,7 @@ public final class Operations {
     private void receive(JsonNode input) {
       if (state == State.STOPPING) {
         end(afterStop, program.nextOrder());
-      } else if ("error".equals(input.path("input").asText())) {
+      } else if ("error".equals(input.path("input").asString())) {
         mayFail = input.path("mayFail").asBoolean();
         fail(input.path("error"));
       } else {

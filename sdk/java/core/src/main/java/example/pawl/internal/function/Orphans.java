@@ -1,6 +1,6 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.Client;
 import example.pawl.Connection;
 import example.pawl.PawlException;
@@ -36,10 +36,10 @@ public final class Orphans {
 
       Set<String> found = new HashSet<>();
       for (JsonNode each : fetch(connection)) {
-        String key = each.path("definition").asText() + "@" + each.path("version").asText();
+        String key = each.path("definition").asString() + "@" + each.path("version").asString();
         found.add(key);
         if (suspected.contains(key) && reported.add(key)) {
-          Failures.LOG.log(Level.WARNING, each.path("message").asText());
+          Failures.LOG.log(Level.WARNING, each.path("message").asString());
         }
       }
       suspected = found;

@@ -1,7 +1,7 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 import example.pawl.JsonCodec;
 import example.pawl.PawlException;
 import example.pawl.StepException;
@@ -99,10 +99,10 @@ public final class Program {
 
   boolean accepts(JsonNode input) {
     return !isFinished
-        && switch (input.path("input").asText()) {
+        && switch (input.path("input").asString()) {
           case "start" -> start.isNull();
           case "cancel" -> !waits.isCancelled();
-          case "signal" -> wantedSignals().contains(input.path("type").asText());
+          case "signal" -> wantedSignals().contains(input.path("type").asString());
           default -> operations.isOpen(input.path("id").asLong());
         };
   }
@@ -248,7 +248,7 @@ public final class Program {
     do {
       coroutine.suspend();
       enter();
-      switch (current.path("input").asText()) {
+      switch (current.path("input").asString()) {
         case "cancel" -> waits.cancelRun();
         case "signal" -> mailbox.receive(current);
         default -> operations.receive(current);
@@ -439,22 +439,22 @@ public final class Program {
   }
 
   public String workflowId() {
-    return start.path("workflowId").asText();
+    return start.path("workflowId").asString();
   }
 
   public String run() {
-    return start.path("run").asText();
+    return start.path("run").asString();
   }
 
   public String startedBy() {
-    return start.path("startedBy").asText("");
+    return start.path("startedBy").asString("");
   }
 
   public Map<String, String> baggage() {
-    return Baggage.parse(start.path("baggage").asText(""));
+    return Baggage.parse(start.path("baggage").asString(""));
   }
 
   public @Nullable String parentId() {
-    return start.path("parentWorkflowId").textValue();
+    return start.path("parentWorkflowId").stringValue(null);
   }
 }

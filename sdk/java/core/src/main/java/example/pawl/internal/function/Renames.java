@@ -1,7 +1,7 @@
 package example.pawl.internal.function;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import example.pawl.JsonCodec;
 import example.pawl.internal.codec.Members;
 import java.util.ArrayList;
@@ -118,7 +118,7 @@ final class Renames {
     checkObject(prefix, written, recorded, members);
 
     for (Map.Entry<String, JsonNode> member : recorded.properties()) {
-      if (member.getValue().isContainerNode()) {
+      if (member.getValue().isContainer()) {
         String name = member.getKey();
         String inner = members.kind() == Members.Kind.UNTYPED ? path + "[]" : prefix + name;
         visit(inner, written.path(name), member.getValue(), members.get(name));
@@ -138,7 +138,7 @@ final class Renames {
     }
 
     Set<String> added = new TreeSet<>(members.propertyNames());
-    written.fieldNames().forEachRemaining(added::add);
+    written.propertyNames().forEach(added::add);
     added.removeIf(name -> recorded.has(name) || !members.declares(name));
 
     Rename rename = new Rename(prefix, new TreeSet<>(), new TreeSet<>());
@@ -166,7 +166,7 @@ final class Renames {
     } else if (value.isNumber()) {
       return value.doubleValue() == 0;
     }
-    return value.isTextual() ? value.textValue().isEmpty() : !value.booleanValue();
+    return value.isString() ? value.stringValue(null).isEmpty() : !value.booleanValue(false);
   }
 
   private static boolean isUnset(@Nullable Object value) {

@@ -2,13 +2,14 @@ package example.pawl.internal.function;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.databind.util.RawValue;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
+import tools.jackson.databind.util.RawValue;
 import example.pawl.JsonCodec;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
@@ -38,7 +39,7 @@ public final class Values {
   public static JsonNode parse(byte[] json) {
     try {
       return Json.MAPPER.readTree(json);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw Failures.invalid("the value is not JSON", e);
     }
   }
@@ -55,7 +56,7 @@ public final class Values {
           Json.MAPPER
               .writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
               .writeValueAsBytes(value));
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw Failures.invalid("the arguments cannot be serialised", e);
     }
   }

@@ -10,12 +10,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
-import example.pawl.internal.codec.Jackson2Mapper;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -120,14 +119,14 @@ class ComparisonTest {
     assertFalse(cases.isEmpty());
 
     for (JsonNode each : cases) {
-      Type type = types.get(each.get("type").asText());
+      Type type = types.get(each.get("type").asString());
       Object value = Values.decode(Json.CODEC, each.get("value"), type);
       var found = CHANGED.differences(Values.tree(value), each.get("recorded"), value);
 
       assertEquals(
-          each.get("differs").textValue(),
+          each.get("differs").stringValue(null),
           found.isEmpty() ? null : found.get(0).path(),
-          each.get("name").asText());
+          each.get("name").asString());
       if (found.isEmpty()) {
         Values.decode(Json.CODEC, each.get("recorded"), type);
       }
@@ -157,7 +156,7 @@ class ComparisonTest {
 
   @Test
   void fieldsCanAlsoChangeUnderAnApplicationsOwnCodec() {
-    JsonCodec own = new Jackson2Mapper(Json.MAPPER, false);
+    JsonCodec own = new OwnCodec();
     Comparison comparison = new Comparison(own, Execution.Checks.CHANGED_CODE);
     Item now = new Item("a", 2, true);
 

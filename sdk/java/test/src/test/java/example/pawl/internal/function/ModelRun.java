@@ -3,8 +3,8 @@ package example.pawl.internal.function;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowContext;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Json;
@@ -84,7 +84,7 @@ final class ModelRun implements AutoCloseable {
     while (!lastTurn.has("uncaught")) {
       List<JsonNode> inputs =
           pending.stream()
-              .filter(each -> !each.has("type") || signals.contains(each.get("type").asText()))
+              .filter(each -> !each.has("type") || signals.contains(each.get("type").asString()))
               .toList();
       String fence = "f" + (turns.size() + 1);
       Host.Proposal proposal =
@@ -121,12 +121,12 @@ final class ModelRun implements AutoCloseable {
 
   private void accept(JsonNode turn) {
     assertEquals(turns.size() + 1, turn.get("number").asInt());
-    assertEquals(lastTurn.path("fence").asText(), turn.get("previous").asText());
+    assertEquals(lastTurn.path("fence").asString(), turn.get("previous").asString());
     turns.add(turn);
     lastTurn = turn;
-    state = turn.path("oversizedState").asText(turn.path("state").asText(state));
+    state = turn.path("oversizedState").asString(turn.path("state").asString(state));
     if (turn.has("signals")) {
-      signals = turn.get("signals").valueStream().map(JsonNode::asText).toList();
+      signals = turn.get("signals").valueStream().map(JsonNode::asString).toList();
     }
 
     for (JsonNode event : turn.get("events")) {
@@ -139,8 +139,8 @@ final class ModelRun implements AutoCloseable {
 
       int id = event.path("id").asInt();
       open.remove(event.path("operation").asInt());
-      if (Set.of("step", "sleep", "stop").contains(event.path("command").asText())) {
-        open.put(id, event.path("until").asText(event.path("arguments").asText("stop")));
+      if (Set.of("step", "sleep", "stop").contains(event.path("command").asString())) {
+        open.put(id, event.path("until").asString(event.path("arguments").asString("stop")));
       } else if (id != 0) {
         assertNotNull(open.remove(id));
       }
@@ -160,7 +160,7 @@ final class ModelRun implements AutoCloseable {
   }
 
   void assertReturns(Object expected) {
-    assertEquals("return []", lastCommand.path("command").asText() + " " + signals);
+    assertEquals("return []", lastCommand.path("command").asString() + " " + signals);
     assertEquals(Values.tree(expected), lastCommand.get("value"));
   }
 

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import example.pawl.StepType;
 import example.pawl.function.SignalType;
 import example.pawl.function.StepOptions;
@@ -272,8 +272,8 @@ class ModelsTest {
             case 0 -> run.finish(open.remove(index));
             case 1 -> {
               run.give(message(wanted.get(index), number, "malformed"));
-              assertEquals("reject", run.lastCommand.get("command").asText());
-              assertEquals("m" + number, run.lastCommand.get("signal").asText());
+              assertEquals("reject", run.lastCommand.get("command").asString());
+              assertEquals("m" + number, run.lastCommand.get("signal").asString());
             }
             default -> {
               run.give(message(wanted.get(index), number, number));

@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import example.pawl.internal.Json;
-import example.pawl.internal.codec.Jackson2Mapper;
 import example.pawl.internal.function.ComparisonTest.Item;
 import example.pawl.internal.function.ComparisonTest.Order;
 import example.pawl.internal.function.ComparisonTest.Sparse;
@@ -62,13 +61,13 @@ class RenamesTest {
     for (JsonNode each : cases) {
       for (JsonCodec codec : List.of(Json.CODEC, JacksonCodec.exact())) {
         Object value =
-            Values.decode(codec, each.get("value"), types.get(each.get("type").asText()));
+            Values.decode(codec, each.get("value"), types.get(each.get("type").asString()));
         JsonNode recorded = each.get("recorded");
         assertEquals(
-            List.of(each.get("passed").asText(""), each.get("received").asText("")),
+            List.of(each.get("passed").asString(""), each.get("received").asString("")),
             List.of(
                 passed(codec, value, recorded), named(Renames.inReceived(codec, recorded, value))),
-            each.get("name").asText());
+            each.get("name").asString());
       }
     }
   }
@@ -82,7 +81,7 @@ class RenamesTest {
 
   @Test
   void aRenameIsFoundUnderEachCodec() {
-    JsonCodec own = new Jackson2Mapper(Json.MAPPER, false);
+    JsonCodec own = new OwnCodec();
     for (JsonCodec codec : List.of(Json.CODEC, JacksonCodec.exact(), own)) {
       assertEquals("sum > total", passed(codec, new Price(BigDecimal.ZERO), Map.of("sum", 49)));
     }
