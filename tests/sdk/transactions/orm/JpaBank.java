@@ -105,15 +105,14 @@ public class JpaBank {
     }
 
     try {
-      transactions.executeWithoutResult(
-          status -> {
-            for (int amount : plan.amounts()) {
-              Once.run(connection(), step, Receipt.class, () -> book(amount));
-            }
-            if ("no commit".equals(plan.mistake())) {
-              status.setRollbackOnly();
-            }
-          });
+      transactions.executeWithoutResult(status -> {
+        for (int amount : plan.amounts()) {
+          Once.run(connection(), step, Receipt.class, () -> book(amount));
+        }
+        if ("no commit".equals(plan.mistake())) {
+          status.setRollbackOnly();
+        }
+      });
     } catch (ArithmeticException e) {
       System.out.println("ignored: " + e.getMessage());
     }

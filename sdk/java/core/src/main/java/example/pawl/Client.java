@@ -2,8 +2,6 @@ package example.pawl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Caller;
 import example.pawl.internal.Failures;
@@ -20,6 +18,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Starts, inspects and repairs the workflows of one namespace. It is safe for concurrent use. A

@@ -1,6 +1,5 @@
 package example.pawl;
 
-import tools.jackson.databind.json.JsonMapper;
 import example.pawl.internal.Json;
 import example.pawl.internal.codec.MappedCodec;
 import example.pawl.internal.codec.Mapper;
@@ -8,10 +7,11 @@ import example.pawl.internal.codec.WireFormat;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A codec that uses a mapper of Jackson, but never truncates or rounds a number. It logs a
- * warning when the mapper loses something that {@link #exact(JsonMapper)} would keep.
+ * A codec that uses a mapper of Jackson, but never truncates or rounds a number. It logs a warning
+ * when the mapper loses something that {@link #exact(JsonMapper)} would keep.
  */
 public final class JacksonCodec implements JsonCodec {
   static {

@@ -2,7 +2,6 @@ package example.pawl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.SerializationFeature;
 import example.pawl.internal.JpaWork;
 import example.pawl.internal.Json;
 import example.pawl.internal.RunningStep;
@@ -22,6 +21,7 @@ import java.sql.Savepoint;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.SerializationFeature;
 
 /**
  * Commits a step's key and result together with the handler's writes, in PostgreSQL or SQLite.

@@ -1,6 +1,5 @@
 package example.pawl;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.function.SignalType;
 import example.pawl.function.StateType;
 import example.pawl.function.UpdateType;
@@ -22,6 +21,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A handle of one run, or of the newest run with an ID. {@code O} is the type of its output. */
 public final class Workflow<O extends @Nullable Object> {

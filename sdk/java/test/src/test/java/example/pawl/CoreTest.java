@@ -90,11 +90,10 @@ class CoreTest {
     try (Worker worker =
         Worker.builder()
             .connection(namespace.connection())
-            .threadFactory(
-                task -> {
-                  threads.incrementAndGet();
-                  return new Thread(task);
-                })
+            .threadFactory(task -> {
+              threads.incrementAndGet();
+              return new Thread(task);
+            })
             .build()) {
       worker.handle("any", step -> 1).start();
       assertEquals(1, client.execute(ONLY, Map.of()));
@@ -253,21 +252,19 @@ class CoreTest {
         .start();
     client
         .use(Tracing.calls(telemetry))
-        .use(
-            (call, next) -> {
-              sent.set(call.headers().get("traceparent"));
-              next.run();
-            });
+        .use((call, next) -> {
+          sent.set(call.headers().get("traceparent"));
+          next.run();
+        });
     fails("WORKFLOW_FAILED", Outcome.ACCEPTED, () -> client.execute(ONLY, Map.of()));
     List<SpanData> ended = spans.getFinishedSpanItems();
     assertEquals(
         List.of("execute first validation", "pawl execute WORKFLOW_FAILED"),
         ended.stream()
-            .map(
-                span ->
-                    span.getName()
-                        + " "
-                        + span.getAttributes().get(AttributeKey.stringKey("error.type")))
+            .map(span ->
+                span.getName()
+                    + " "
+                    + span.getAttributes().get(AttributeKey.stringKey("error.type")))
             .toList());
     assertTrue(
         attempt.get().contains(ended.get(0).getTraceId() + "-" + ended.get(0).getParentSpanId()));

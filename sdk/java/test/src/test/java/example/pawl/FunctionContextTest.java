@@ -44,17 +44,16 @@ class FunctionContextTest {
   void anAttemptTimeoutCountsFromTheDispatch(
       TestNamespace namespace, Client client, Worker worker) {
     var main =
-        function(
-            (ctx, input) -> {
-              var step = ctx.start(ECHO, 0, ONCE.attemptTimeout(Duration.ofMillis(100)));
-              ctx.sleep(Duration.ofMillis(300));
-              ctx.next(ADD).get().reply(step.isDone() ? 1 : 0);
-              try {
-                return step.get();
-              } catch (StepFailedException e) {
-                return e.shortType();
-              }
-            });
+        function((ctx, input) -> {
+          var step = ctx.start(ECHO, 0, ONCE.attemptTimeout(Duration.ofMillis(100)));
+          ctx.sleep(Duration.ofMillis(300));
+          ctx.next(ADD).get().reply(step.isDone() ? 1 : 0);
+          try {
+            return step.get();
+          } catch (StepFailedException e) {
+            return e.shortType();
+          }
+        });
     worker.register(main).start();
     var run = client.start(main, 0);
     assertEquals(0, run.update(ADD, 0));
@@ -74,13 +73,12 @@ class FunctionContextTest {
   @Test
   void aFreshReadWaitsForSignalsButNotForSteps(Client client, Worker worker) {
     var main =
-        function(
-            (ctx, input) -> {
-              ctx.start(OTHER, 0); // No worker serves it.
-              while (true) {
-                ctx.expose(ctx.next(A).get());
-              }
-            });
+        function((ctx, input) -> {
+          ctx.start(OTHER, 0); // No worker serves it.
+          while (true) {
+            ctx.expose(ctx.next(A).get());
+          }
+        });
     client.deploy(main.definition(client.namespace()));
     var run = client.start(main, 0);
     PawlException timeout =
@@ -135,11 +133,10 @@ class FunctionContextTest {
   @Test
   void anUpdateWithStartHasBaggage(Client client, Worker worker) {
     var main =
-        function(
-            (ctx, input) -> {
-              ctx.next(ADD).get().reply(ctx.baggage().size());
-              return null;
-            });
+        function((ctx, input) -> {
+          ctx.next(ADD).get().reply(ctx.baggage().size());
+          return null;
+        });
     worker.register(main).start();
     assertEquals(
         2,

@@ -59,15 +59,14 @@ class FunctionMisuseTest {
   void anotherRunCannotUseTheContextAndThenTakeItsFallback(Sandbox box) {
     AtomicReference<WorkflowContext> shared = new AtomicReference<>();
     var main =
-        FunctionTest.function(
-            (ctx, input) -> {
-              shared.compareAndSet(null, ctx);
-              try {
-                return shared.get().next(A).get();
-              } catch (Exception e) {
-                return ctx.start(ECHO, "fallback").get();
-              }
-            });
+        FunctionTest.function((ctx, input) -> {
+          shared.compareAndSet(null, ctx);
+          try {
+            return shared.get().next(A).get();
+          } catch (Exception e) {
+            return ctx.start(ECHO, "fallback").get();
+          }
+        });
     box.register(main).handle(ECHO, (input, step) -> input).start(main, 0, "owner");
     assertDefect(box, "own thread", () -> box.start(main, 0));
   }

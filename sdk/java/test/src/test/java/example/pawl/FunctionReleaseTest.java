@@ -86,14 +86,13 @@ class FunctionReleaseTest {
   }
 
   private static WorkflowFunction<Integer, Object> mailing(String subject) {
-    return function(
-        (ctx, input) -> {
-          Stream.of("ada", "lin").forEach(to -> ctx.start(ECHO, new Mail(to, subject)).get());
-          ctx.next(ADD).get().reply(0);
-          ctx.next(ADD).get().reply(0);
-          ctx.next(ADD).get().reply(0);
-          return ctx.next(A).get();
-        });
+    return function((ctx, input) -> {
+      Stream.of("ada", "lin").forEach(to -> ctx.start(ECHO, new Mail(to, subject)).get());
+      ctx.next(ADD).get().reply(0);
+      ctx.next(ADD).get().reply(0);
+      ctx.next(ADD).get().reply(0);
+      return ctx.next(A).get();
+    });
   }
 
   @Test
@@ -130,29 +129,27 @@ class FunctionReleaseTest {
   void furtherWorkersCauseFewReplays(TestNamespace namespace, Client client) {
     AtomicInteger executions = new AtomicInteger();
     var main =
-        function(
-            (ctx, size) -> {
-              executions.incrementAndGet();
-              for (int page = 0; page < 30; page++) {
-                ctx.all(IntStream.range(0, size).mapToObj(i -> ctx.start(ECHO, i)).toList());
-              }
-              return null;
-            });
+        function((ctx, size) -> {
+          executions.incrementAndGet();
+          for (int page = 0; page < 30; page++) {
+            ctx.all(IntStream.range(0, size).mapToObj(i -> ctx.start(ECHO, i)).toList());
+          }
+          return null;
+        });
     List<Worker> workers =
-        Stream.generate(
-                () ->
-                    Worker.builder()
-                        .connection(namespace.connection())
-                        .concurrency(4)
-                        .build()
-                        .register(main)
-                        .handle(
-                            ECHO,
-                            (input, step) -> {
-                              Thread.sleep((Integer) input);
-                              return null;
-                            })
-                        .start())
+        Stream.generate(() ->
+                Worker.builder()
+                    .connection(namespace.connection())
+                    .concurrency(4)
+                    .build()
+                    .register(main)
+                    .handle(
+                        ECHO,
+                        (input, step) -> {
+                          Thread.sleep((Integer) input);
+                          return null;
+                        })
+                    .start())
             .limit(3)
             .toList();
 

@@ -108,17 +108,16 @@ class FunctionRenameTest {
             release(LOAD, new SignalType<After>("paid") {}, SALE),
             "the arguments of load",
             release(LOAD, PAID, new Unrelated(0)));
-    releases.forEach(
-        (place, next) -> {
-          assertEquals(2, Replay.openRuns(namespace.connection(), next));
-          assertOneWarning(place);
+    releases.forEach((place, next) -> {
+      assertEquals(2, Replay.openRuns(namespace.connection(), next));
+      assertOneWarning(place);
 
-          Worker worker = serve(namespace, next);
-          try (worker) {
-            runs.forEach(run -> run.update(ADD, 0));
-          }
-          assertOneWarning(place);
-        });
+      Worker worker = serve(namespace, next);
+      try (worker) {
+        runs.forEach(run -> run.update(ADD, 0));
+      }
+      assertOneWarning(place);
+    });
   }
 
   private static final FunctionOptions SAFE = new FunctionOptions().defaults("safe");

@@ -66,11 +66,10 @@ class FunctionWarningTest {
     StepType<String, String> mail = new StepType<>("mail") {};
     LocalDate today = LocalDate.now();
     var main =
-        function(
-            (ctx, input) -> {
-              ctx.start(mail, "since " + LocalDate.ofInstant(ctx.now(), ZoneOffset.UTC)).get();
-              return ctx.start(mail, "since " + today).get();
-            });
+        function((ctx, input) -> {
+          ctx.start(mail, "since " + LocalDate.ofInstant(ctx.now(), ZoneOffset.UTC)).get();
+          return ctx.start(mail, "since " + today).get();
+        });
     box.register(main).handle(mail, (input, step) -> "sent");
 
     IDS.forEach(id -> box.start(main, 0, id).result());
@@ -92,9 +91,8 @@ class FunctionWarningTest {
   void eachMalformedSignalAndEventIsLogged(Sandbox box) {
     EventType<Integer> paid = new EventType<>("paid") {};
     var main =
-        function(
-            (ctx, input) ->
-                ctx.first(ctx.next(A), ctx.next(paid, Map.of("subject", ctx.workflowId()))).get());
+        function((ctx, input) ->
+            ctx.first(ctx.next(A), ctx.next(paid, Map.of("subject", ctx.workflowId()))).get());
     box.register(main);
 
     for (String id : IDS) {
@@ -110,11 +108,10 @@ class FunctionWarningTest {
   @Test
   void eachSignalThatIsReceivedButNotReadIsLogged(Sandbox box) {
     var main =
-        function(
-            (ctx, input) -> {
-              Stream.of(A, A).forEach(ctx::next);
-              return ctx.after(HOUR).get();
-            });
+        function((ctx, input) -> {
+          Stream.of(A, A).forEach(ctx::next);
+          return ctx.after(HOUR).get();
+        });
     box.register(main);
 
     for (String id : IDS) {
@@ -128,11 +125,10 @@ class FunctionWarningTest {
   @Test
   void theDroppedStepsOfALineAreLoggedOnceForEachRun(Sandbox box) {
     var main =
-        function(
-            (ctx, input) -> {
-              Stream.of(1, 2, 3).forEach(item -> ctx.start(ECHO, item));
-              return null;
-            });
+        function((ctx, input) -> {
+          Stream.of(1, 2, 3).forEach(item -> ctx.start(ECHO, item));
+          return null;
+        });
     box.register(main).handle(ECHO, (input, step) -> input);
 
     IDS.forEach(id -> box.start(main, 0, id).result());

@@ -51,18 +51,17 @@ class FunctionWorkerTest {
   @Test
   void aHandleFollowsContinuations(Client client, Worker worker) {
     var sum =
-        function(
-            (ctx, total) -> {
-              var update = ctx.next(ADD).get();
-              if (update.data() == 0) {
-                update.reject("closed");
-                return total;
-              }
-              total += update.data();
-              ctx.expose(total);
-              update.reply(total);
-              return ctx.continueWith(total);
-            });
+        function((ctx, total) -> {
+          var update = ctx.next(ADD).get();
+          if (update.data() == 0) {
+            update.reject("closed");
+            return total;
+          }
+          total += update.data();
+          ctx.expose(total);
+          update.reply(total);
+          return ctx.continueWith(total);
+        });
     worker.register(sum).start();
 
     var run = client.start(sum, 1);
@@ -85,20 +84,19 @@ class FunctionWorkerTest {
   void anUpdateSeesEarlierSignalsThatTheStateDoesNotHaveYet(Client client, Worker worker) {
     UpdateType<Void, String> read = new UpdateType<>("read") {};
     var main =
-        function(
-            (ctx, input) -> {
-              String seen = "";
-              while (true) {
-                ctx.expose(seen);
-                var query = ctx.next(read);
-                var signal = ctx.next(A);
-                if (ctx.first(query, signal) == query) {
-                  query.get().reply(seen);
-                } else {
-                  seen += ctx.start(ECHO, signal.get()).get();
-                }
-              }
-            });
+        function((ctx, input) -> {
+          String seen = "";
+          while (true) {
+            ctx.expose(seen);
+            var query = ctx.next(read);
+            var signal = ctx.next(A);
+            if (ctx.first(query, signal) == query) {
+              query.get().reply(seen);
+            } else {
+              seen += ctx.start(ECHO, signal.get()).get();
+            }
+          }
+        });
     worker.register(main).handle(ECHO, (input, step) -> input).start().close();
 
     var run = client.start(main, 0);
@@ -114,12 +112,11 @@ class FunctionWorkerTest {
   void aThreadThatUsesAnIdleFunctionOpensAnIncidentWithoutAnInput(Client client, Worker worker) {
     AtomicReference<Runnable> lateWork = new AtomicReference<>();
     var main =
-        function(
-            (ctx, input) -> {
-              ctx.expose("waiting");
-              lateWork.set(() -> ctx.sleep(HOUR));
-              return ctx.next(A).get();
-            });
+        function((ctx, input) -> {
+          ctx.expose("waiting");
+          lateWork.set(() -> ctx.sleep(HOUR));
+          return ctx.next(A).get();
+        });
     worker.register(main).start();
     var run = client.start(main, 0);
     assertEquals("waiting", run.freshState(String.class, Duration.ofMinutes(1)));
@@ -133,12 +130,11 @@ class FunctionWorkerTest {
   @Test
   void aResultIsTheSameInAReplay(TestNamespace namespace, Worker worker) {
     var main =
-        function(
-            (ctx, input) -> {
-              ctx.start(ECHO, ctx.start(OTHER, 0).get().toString()).get();
-              ctx.next(ADD).get().reply(0);
-              return ctx.next(A).get();
-            });
+        function((ctx, input) -> {
+          ctx.start(ECHO, ctx.start(OTHER, 0).get().toString()).get();
+          ctx.next(ADD).get().reply(0);
+          return ctx.next(A).get();
+        });
     worker.handle(
         OTHER,
         (input, step) ->
@@ -153,12 +149,11 @@ class FunctionWorkerTest {
   }
 
   private static WorkflowFunction<Integer, Object> timers(Integer... hours) {
-    return function(
-        (ctx, input) -> {
-          var timers = Stream.of(hours).map(each -> ctx.after(Duration.ofHours(each))).toList();
-          ctx.next(ADD).get().reply(0);
-          return ctx.all(timers);
-        });
+    return function((ctx, input) -> {
+      var timers = Stream.of(hours).map(each -> ctx.after(Duration.ofHours(each))).toList();
+      ctx.next(ADD).get().reply(0);
+      return ctx.all(timers);
+    });
   }
 
   @Test
@@ -197,17 +192,16 @@ class FunctionWorkerTest {
   void evictedFunctionsReleaseTheirThreads(TestNamespace namespace) throws InterruptedException {
     AtomicInteger suspended = new AtomicInteger();
     var main =
-        function(
-            (ctx, input) -> {
-              suspended.incrementAndGet();
-              try {
-                ctx.next(ADD).get().reply(0);
-                ctx.next(A).get();
-                return Thread.currentThread().getClass().getSimpleName();
-              } finally {
-                suspended.decrementAndGet();
-              }
-            });
+        function((ctx, input) -> {
+          suspended.incrementAndGet();
+          try {
+            ctx.next(ADD).get().reply(0);
+            ctx.next(A).get();
+            return Thread.currentThread().getClass().getSimpleName();
+          } finally {
+            suspended.decrementAndGet();
+          }
+        });
 
     try (Worker worker = Worker.builder().connection(namespace.connection()).cacheSize(2).build()) {
       worker.register(main).start();
@@ -225,13 +219,12 @@ class FunctionWorkerTest {
   void aBlockedFunctionStallsOnlyItsRun(TestNamespace namespace) throws InterruptedException {
     CountDownLatch gate = new CountDownLatch(1);
     var main =
-        function(
-            (ctx, input) -> {
-              if (ctx.start(ECHO, input).get().equals(1)) {
-                gate.await();
-              }
-              return input;
-            });
+        function((ctx, input) -> {
+          if (ctx.start(ECHO, input).get().equals(1)) {
+            gate.await();
+          }
+          return input;
+        });
 
     try (Worker worker =
         Worker.builder()
@@ -255,13 +248,12 @@ class FunctionWorkerTest {
       throws InterruptedException {
     CountDownLatch started = new CountDownLatch(1);
     var main =
-        function(
-            (ctx, input) -> {
-              var slow = ctx.start(OTHER, 0, new StepOptions().waitForStop(HOUR));
-              ctx.next(A).get();
-              slow.cancel();
-              return List.of(slow.isDone(), slow.await());
-            });
+        function((ctx, input) -> {
+          var slow = ctx.start(OTHER, 0, new StepOptions().waitForStop(HOUR));
+          ctx.next(A).get();
+          slow.cancel();
+          return List.of(slow.isDone(), slow.await());
+        });
 
     try (Worker worker =
         Worker.builder().connection(namespace.connection()).concurrency(1).build()) {
@@ -338,12 +330,11 @@ class FunctionWorkerTest {
   void aTimeoutSaysWhatTheRunIsWaitingFor(TestNamespace namespace, Client client, Worker worker)
       throws InterruptedException {
     var main =
-        function(
-            (ctx, input) -> {
-              var unserved = ctx.start(OTHER, 0);
-              ctx.next(ADD).get().reply(0);
-              return unserved.get();
-            });
+        function((ctx, input) -> {
+          var unserved = ctx.start(OTHER, 0);
+          ctx.next(ADD).get().reply(0);
+          return unserved.get();
+        });
     worker.register(main).start();
     var run = client.start(main, 0);
     run.update(ADD, 0);
@@ -352,11 +343,10 @@ class FunctionWorkerTest {
     assertEquals("TIMEOUT", timeout.code());
     assertTrue(timeout.getMessage().endsWith("it continues"), timeout::getMessage);
 
-    await(
-        () ->
-            assertThrows(PawlException.class, () -> run.result(Duration.ofSeconds(2)))
-                .getMessage()
-                .matches(".*it continues: .*\\bother\\b.*"));
+    await(() ->
+        assertThrows(PawlException.class, () -> run.result(Duration.ofSeconds(2)))
+            .getMessage()
+            .matches(".*it continues: .*\\bother\\b.*"));
 
     // The cluster rejects the token of the only request that middleware does not see.
     AtomicReference<String> token = new AtomicReference<>();
@@ -367,11 +357,10 @@ class FunctionWorkerTest {
                 .namespace(namespace.name())
                 .tokenSource(() -> Objects.requireNonNullElse(token.getAndSet(null), "expired"))
                 .build())) {
-      other.use(
-          (call, next) -> {
-            token.set(namespace.connection().token());
-            next.run();
-          });
+      other.use((call, next) -> {
+        token.set(namespace.connection().token());
+        next.run();
+      });
       timeout =
           assertThrows(
               PawlException.class, () -> other.workflow(run.id()).result(Duration.ofSeconds(2)));
@@ -382,13 +371,12 @@ class FunctionWorkerTest {
   @Test
   void aPollSeesASignalThatArrivedDuringAStep(Client client, Worker worker) {
     var main =
-        function(
-            (ctx, count) -> {
-              while (ctx.poll(A).isEmpty()) {
-                ctx.start(ECHO, ++count).get();
-              }
-              return count;
-            });
+        function((ctx, count) -> {
+          while (ctx.poll(A).isEmpty()) {
+            ctx.start(ECHO, ++count).get();
+          }
+          return count;
+        });
     worker
         .register(main)
         .handle(

@@ -76,11 +76,10 @@ class LastingCancelTest {
 
   private void pollForever(WorkflowContext ctx) {
     while (true) {
-      swallow(
-          () -> {
-            ctx.start(ECHO, "poll").get();
-            park(ctx);
-          });
+      swallow(() -> {
+        ctx.start(ECHO, "poll").get();
+        park(ctx);
+      });
     }
   }
 
@@ -139,11 +138,10 @@ class LastingCancelTest {
     Consumer<WorkflowContext> body =
         ctx -> {
           for (int seconds = 0; seconds < HOUR.toSeconds(); seconds += 5) {
-            swallow(
-                () -> {
-                  ctx.start(ECHO, "poll").get();
-                  park(ctx);
-                });
+            swallow(() -> {
+              ctx.start(ECHO, "poll").get();
+              park(ctx);
+            });
           }
           ctx.shield(() -> ctx.start(ECHO, "clean-up").get());
         };
@@ -157,11 +155,10 @@ class LastingCancelTest {
     Consumer<WorkflowContext> body =
         ctx -> {
           for (int seconds = 0; seconds < 24 * HOUR.toSeconds(); seconds++) {
-            swallow(
-                () -> {
-                  ctx.start(ECHO, "poll").get();
-                  park(ctx);
-                });
+            swallow(() -> {
+              ctx.start(ECHO, "poll").get();
+              park(ctx);
+            });
           }
           ctx.shield(() -> ctx.start(ECHO, "clean-up").get());
         };

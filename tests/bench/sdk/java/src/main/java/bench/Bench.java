@@ -1,6 +1,5 @@
 package bench;
 
-import tools.jackson.databind.ObjectMapper;
 import example.pawl.Client;
 import example.pawl.Definition;
 import example.pawl.StepType;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The Java worker and client of scripts/bench sdk. Without arguments it is the worker. The
@@ -39,11 +39,10 @@ public final class Bench {
       worker.run();
       return;
     }
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, error) -> {
-          error.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
     Client client = new Client();
     Payload[] documents = new ObjectMapper().readValue(System.in, Payload[].class);
     LongAdder workflows = new LongAdder();

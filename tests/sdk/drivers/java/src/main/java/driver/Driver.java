@@ -3,10 +3,6 @@ package driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.cfg.DateTimeFeature;
-import tools.jackson.databind.json.JsonMapper;
 import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;
@@ -36,16 +32,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the Java SDK for the conformance suite; tests/sdk/README.md has the contract. */
 public final class Driver {
   static final ObjectMapper JSON =
       JsonMapper.builderWithJackson2Defaults()
           .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
-          .changeDefaultPropertyInclusion(
-              all ->
-                  JsonInclude.Value.construct(
-                      JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+          .changeDefaultPropertyInclusion(all ->
+              JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
           .build();
 
   private Driver() {}
@@ -65,14 +63,13 @@ public final class Driver {
         .forEach(header -> connection.header(header.getKey(), header.getValue().asString()));
     String tokenFile = System.getenv("DRIVER_TOKEN_FROM");
     if (tokenFile != null) {
-      connection.tokenSource(
-          () -> {
-            try {
-              return Files.readString(Path.of(tokenFile));
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
+      connection.tokenSource(() -> {
+        try {
+          return Files.readString(Path.of(tokenFile));
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
     }
     if ("worker".equals(words[0])) {
       new Steps(Path.of(words[1]))
@@ -86,11 +83,10 @@ public final class Driver {
       return;
     }
     Client client = new Client(connection.build(), Duration.ofMillis(Long.parseLong(words[1])));
-    client.use(
-        (call, next) -> {
-          call.headers().put("X-Operation", call.operation());
-          next.run();
-        });
+    client.use((call, next) -> {
+      call.headers().put("X-Operation", call.operation());
+      next.run();
+    });
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     PrintStream output = new PrintStream(System.out, true, UTF_8);
     for (String line = input.readLine(); line != null; line = input.readLine()) {

@@ -1,6 +1,5 @@
 package driver;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.StepException;
 import example.pawl.StepType;
 import example.pawl.function.CancelledException;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /** The function of the conformance suite. tests/sdk/functions/README.md describes its programs. */
 record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch> named, int index) {

@@ -2,8 +2,6 @@ package driver;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
@@ -25,6 +23,8 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.StreamHandler;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Answers the lines of the conformance suite, in place of a session around the SDK's own host. */
 public final class Interpreter {

@@ -1,6 +1,5 @@
 package driver;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.Handler;
 import example.pawl.Step;
 import example.pawl.StepException;
@@ -24,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A worker whose function is a random concurrent program. Arguments: ledger, cache size.

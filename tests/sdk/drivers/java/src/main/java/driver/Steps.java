@@ -74,9 +74,8 @@ final class Steps {
 
   void serve(Worker worker) {
     for (String name : List.of("outer", "inner")) {
-      worker.use(
-          (step, next) ->
-              "wrapped".equals(step.type()) ? Map.of(name, next.call(step)) : next.call(step));
+      worker.use((step, next) ->
+          "wrapped".equals(step.type()) ? Map.of(name, next.call(step)) : next.call(step));
     }
     worker.handle(new StepType<Arguments, Object>("ledger.post") {}, this::handle);
     for (String name :
@@ -95,12 +94,11 @@ final class Steps {
     // After SIGTERM, the JVM would exit with 143.
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () -> {
-                  worker.close();
-                  recordState(worker);
-                  Runtime.getRuntime().halt(worker.state() == Worker.State.FAILED ? 1 : 0);
-                }));
+            new Thread(() -> {
+              worker.close();
+              recordState(worker);
+              Runtime.getRuntime().halt(worker.state() == Worker.State.FAILED ? 1 : 0);
+            }));
     try {
       worker.run();
     } catch (PawlException e) {

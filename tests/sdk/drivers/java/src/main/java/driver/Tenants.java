@@ -104,22 +104,14 @@ final class Tenants {
 
   private Thread start(String role, Tenant tenant, Runnable work) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                work.run();
-              } catch (PawlException e) {
-                ledger.write(
-                    "event",
-                    "failed",
-                    "role",
-                    role,
-                    "namespace",
-                    tenant.namespace,
-                    "code",
-                    e.code());
-              }
-            });
+        new Thread(() -> {
+          try {
+            work.run();
+          } catch (PawlException e) {
+            ledger.write(
+                "event", "failed", "role", role, "namespace", tenant.namespace, "code", e.code());
+          }
+        });
     thread.start();
     return thread;
   }

@@ -1,8 +1,8 @@
 package example.pawl.function;
 
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.internal.function.Values;
 import java.time.Duration;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The options of a child workflow. Each method returns a changed copy. */
 public final class ChildOptions {

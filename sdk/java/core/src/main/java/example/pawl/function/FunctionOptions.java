@@ -1,7 +1,5 @@
 package example.pawl.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.StepType;
 import example.pawl.internal.Defaults;
@@ -16,6 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The options of a {@link WorkflowFunction}. Each method returns a changed copy. */
 public final class FunctionOptions {

@@ -1,11 +1,11 @@
 package example.pawl.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.internal.Json;
 import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A kind of human task, with the type of its decision. Create one as {@code new

@@ -1,9 +1,9 @@
 package example.pawl.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.internal.function.Values;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Repeats a step after an exception or the statuses 408, 429 and 5xx, by default without a limit.

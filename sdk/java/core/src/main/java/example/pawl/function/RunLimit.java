@@ -1,8 +1,8 @@
 package example.pawl.function;
 
+import example.pawl.internal.function.Values;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
-import example.pawl.internal.function.Values;
 
 /**
  * Limits the runs of a function that execute at a time. Further runs wait. Each method returns a

@@ -1,7 +1,5 @@
 package example.pawl.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.internal.Json;
 import example.pawl.internal.function.Values;
@@ -9,6 +7,8 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The times at which the cluster starts a function. Each method returns a changed copy. */
 public final class Schedule {

@@ -1,7 +1,5 @@
 package example.pawl.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.StepType;
 import example.pawl.internal.function.Operation;
 import example.pawl.internal.function.Values;
@@ -10,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The options with which a function starts a step. Each method returns a changed copy. */
 public final class StepOptions {

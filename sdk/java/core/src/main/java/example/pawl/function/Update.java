@@ -1,8 +1,8 @@
 package example.pawl.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.internal.function.Program;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** An update that a function has received. Answer it once, or the end of the run rejects it. */
 public final class Update<T extends @Nullable Object, R extends @Nullable Object> {

@@ -2,8 +2,6 @@ package example.pawl.function;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Definition;
 import example.pawl.StepType;
 import example.pawl.Workflow;
@@ -24,6 +22,8 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Gives a function its operations, and values that are the same in every replay. Only the thread
@@ -299,11 +299,10 @@ public final class WorkflowContext {
 
   /** Shields a block without a result, as {@link #shield(Supplier)} does. */
   public void shield(Runnable block) {
-    shield(
-        () -> {
-          block.run();
-          return null;
-        });
+    shield(() -> {
+      block.run();
+      return null;
+    });
   }
 
   /**

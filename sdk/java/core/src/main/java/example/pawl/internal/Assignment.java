@@ -1,12 +1,12 @@
 package example.pawl.internal;
 
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** A step as a poll delivers it. */
 final class Assignment {

@@ -2,8 +2,6 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
 import example.pawl.Outcome;
 import example.pawl.internal.Gateways.Attempt;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 
 /** The attempts of one combined request. Each keeps its own response, timeout and interrupt. */
 final class CallGroup {

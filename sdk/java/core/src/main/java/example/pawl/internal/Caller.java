@@ -1,7 +1,5 @@
 package example.pawl.internal;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import example.pawl.Api;
 import example.pawl.Call;
 import example.pawl.ClientMiddleware;
@@ -20,6 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the calls of a client through its middleware, and retries them. */
 public final class Caller {

@@ -4,8 +4,8 @@ import java.net.http.HttpClient;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An HTTP client of the SDK, which closes when its last holder releases it. Closing it earlier would
- * fail a request that is about to be sent, with an outcome that looks unknown.
+ * An HTTP client of the SDK, which closes when its last holder releases it. Closing it earlier
+ * would fail a request that is about to be sent, with an outcome that looks unknown.
  */
 final class Connections {
   final HttpClient client;
@@ -25,7 +25,8 @@ final class Connections {
 
   void release() {
     if (holders.decrementAndGet() == 0) {
-      client.shutdown(); // close() would also wait for the end of a response that is still streamed.
+      client
+          .shutdown(); // close() would also wait for the end of a response that is still streamed.
     }
   }
 }

@@ -1,10 +1,10 @@
 package example.pawl.internal;
 
-import tools.jackson.databind.node.BinaryNode;
 import example.pawl.Api;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.BinaryNode;
 
 /** The calls for files. */
 public final class FileCalls {

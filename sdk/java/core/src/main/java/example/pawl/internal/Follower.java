@@ -2,9 +2,6 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.NullNode;
 import example.pawl.Api;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
@@ -17,6 +14,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 
 /** Reads the server-sent events of a workflow, across connections. */
 public final class Follower extends Spliterators.AbstractSpliterator<Api.FollowEvent>

@@ -1,6 +1,5 @@
 package example.pawl.internal;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.function.WorkflowCodeException;
@@ -9,6 +8,7 @@ import example.pawl.internal.function.Execution;
 import example.pawl.internal.function.Host;
 import example.pawl.internal.function.Values;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** Connects a task of a session with the host of the functions. */
 record FunctionTask(Host host, Session session, Task task) {

@@ -146,12 +146,11 @@ final class Gateways {
 
   /** Rejects what would fail on every attempt. It does not repeat a value. */
   static void checkHeaders(Map<String, String> headers) {
-    headers.forEach(
-        (name, value) -> {
-          if (value == null || !isPrintable(value)) {
-            throw Failures.invalid("the header " + name + " needs a printable ASCII value");
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (value == null || !isPrintable(value)) {
+        throw Failures.invalid("the header " + name + " needs a printable ASCII value");
+      }
+    });
   }
 
   /** Adds the headers that the SDK controls to the caller's. */

@@ -92,8 +92,7 @@ public final class Numbers {
     }
     double real = Double.parseDouble(text);
     return Double.isFinite(real)
-        && (text.equals(Double.toString(real))
-            || printed(real).compareTo(number) == 0);
+        && (text.equals(Double.toString(real)) || printed(real).compareTo(number) == 0);
   }
 
   /** Returns the number that pawl prints for a double. */

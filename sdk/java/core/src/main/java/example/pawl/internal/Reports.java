@@ -1,8 +1,5 @@
 package example.pawl.internal;
 
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Outcome;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
@@ -18,6 +15,9 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Delivers the results of one session. Only an acknowledgement releases a fence. */
 final class Reports {
@@ -95,11 +95,10 @@ final class Reports {
       } catch (AttemptException e) {
         if (e.foreignStatus / 100 == 4 && e.retryAfterMs == 0) {
           // Reports that have not failed alone go first.
-          tasks.change(
-              () -> {
-                batch.forEach(aside::addFirst);
-                hasAside.signal();
-              });
+          tasks.change(() -> {
+            batch.forEach(aside::addFirst);
+            hasAside.signal();
+          });
           return;
         } else if (isRejection(e) && batch.size() > 1) { // One report spoils the request. Find it.
           List<Task> half = batch.subList(0, batch.size() / 2);
@@ -166,18 +165,17 @@ final class Reports {
     Iterator<JsonNode> each = results.iterator();
     List<Task> sent = List.copyOf(batch);
     batch.clear();
-    tasks.change(
-        () -> {
-          for (Task task : sent) {
-            JsonNode result = each.next();
-            if (result.path("retryable").asBoolean()) {
-              batch.add(task);
-            } else {
-              task.decideTurn("accepted".equals(result.path("turn").stringValue(null)));
-              tasks.release(task);
-            }
-          }
-        });
+    tasks.change(() -> {
+      for (Task task : sent) {
+        JsonNode result = each.next();
+        if (result.path("retryable").asBoolean()) {
+          batch.add(task);
+        } else {
+          task.decideTurn("accepted".equals(result.path("turn").stringValue(null)));
+          tasks.release(task);
+        }
+      }
+    });
     if (!batch.isEmpty()) {
       throw new AttemptException(
           "BUSY", "the cluster has not taken every report", Outcome.UNKNOWN, true, null);
@@ -255,13 +253,12 @@ final class Reports {
                   ? Failures.undeliverable(detail)
                   : new StepException("runtime", detail).effect(StepEffect.UNKNOWN).nonRetryable();
       first.logFailure(replacement);
-      tasks.change(
-          () -> {
-            first.decideTurn(false);
-            first.end = End.FAILED;
-            first.value = Json.write(Failures.problemOf(replacement));
-            first.isReplaced = true;
-          });
+      tasks.change(() -> {
+        first.decideTurn(false);
+        first.end = End.FAILED;
+        first.value = Json.write(Failures.problemOf(replacement));
+        first.isReplaced = true;
+      });
     }
   }
 }

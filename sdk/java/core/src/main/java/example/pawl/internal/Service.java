@@ -111,7 +111,8 @@ public final class Service {
 
   private static Thread unstarted(Thread.Builder builder, Runnable task) {
     Thread thread = builder.inheritInheritableThreadLocals(false).unstarted(task);
-    // It would get the system's class loader, which cannot see into the jar of a Spring application.
+    // It would get the system's class loader, which cannot see into the jar of a Spring
+    // application.
     thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
     return thread;
   }

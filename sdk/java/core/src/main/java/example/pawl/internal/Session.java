@@ -1,6 +1,5 @@
 package example.pawl.internal;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.PawlException;
 import example.pawl.Worker;
 import java.lang.System.Logger.Level;
@@ -12,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The work under one credential and worker ID: its polls, its reports and the final leave. */
 final class Session {

@@ -1,12 +1,12 @@
 package example.pawl.internal;
 
-import tools.jackson.databind.JsonNode;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** Sends the chunks that the handlers of a session stream. */
 final class Streams {

@@ -2,11 +2,11 @@ package example.pawl.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.core.JsonGenerator;
 import example.pawl.StepException;
 import example.pawl.internal.function.Host;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** A step from its arrival until its report is acknowledged. The lock of Tasks guards it. */
 final class Task {

@@ -111,12 +111,11 @@ final class Tasks {
 
   /** Adds the held fences and the number of slots to a poll. */
   void beginPoll(Map<String, Object> poll) {
-    change(
-        () -> {
-          released.clear();
-          poll.put("held", new ArrayList<>(held.keySet()));
-          poll.put("slots", isDraining ? 0 : slots());
-        });
+    change(() -> {
+      released.clear();
+      poll.put("held", new ArrayList<>(held.keySet()));
+      poll.put("slots", isDraining ? 0 : slots());
+    });
   }
 
   /** Returns the concurrency less the handlers of other sessions. */
@@ -126,34 +125,33 @@ final class Tasks {
   }
 
   void endPoll(Assignment.Poll answer, long until) {
-    change(
-        () -> {
-          for (String fence : answer.revoked()) {
-            Task task = held.get(fence);
-            if (task != null && task.cancelled != End.REVOKED) {
-              if (task.hasStarted && task.end == null && Pacer.now() > leaseUntil) {
-                task.logLostLease();
-              }
-              task.cancel(End.REVOKED);
-              if (!task.hasStarted && task.end == null) {
-                end(task, task.reportsItsStop() ? End.RETURNED : End.REVOKED);
-              }
-            }
+    change(() -> {
+      for (String fence : answer.revoked()) {
+        Task task = held.get(fence);
+        if (task != null && task.cancelled != End.REVOKED) {
+          if (task.hasStarted && task.end == null && Pacer.now() > leaseUntil) {
+            task.logLostLease();
           }
-          for (Assignment step : answer.steps()) {
-            if (!held.containsKey(step.fence) && !released.contains(step.fence)) {
-              Task task = new Task(step, service.host.serves(step.type) && step.operation == 0);
-              held.put(step.fence, task);
-              if (task.isTurnStep) {
-                waiting.addFirst(task);
-              } else {
-                waiting.add(task);
-              }
-            }
+          task.cancel(End.REVOKED);
+          if (!task.hasStarted && task.end == null) {
+            end(task, task.reportsItsStop() ? End.RETURNED : End.REVOKED);
           }
-          leaseUntil = until;
-          advance();
-        });
+        }
+      }
+      for (Assignment step : answer.steps()) {
+        if (!held.containsKey(step.fence) && !released.contains(step.fence)) {
+          Task task = new Task(step, service.host.serves(step.type) && step.operation == 0);
+          held.put(step.fence, task);
+          if (task.isTurnStep) {
+            waiting.addFirst(task);
+          } else {
+            waiting.add(task);
+          }
+        }
+      }
+      leaseUntil = until;
+      advance();
+    });
   }
 
   /** Starts or returns the steps that wait. */
@@ -195,11 +193,10 @@ final class Tasks {
 
   private void work() {
     Task task =
-        get(
-            () -> {
-              hasSpare = false;
-              return take();
-            });
+        get(() -> {
+          hasSpare = false;
+          return take();
+        });
     while (task != null) {
       execute(task);
       task = service.settings.reusesThreads() ? get(this::take) : null;
@@ -285,22 +282,21 @@ final class Tasks {
   }
 
   private void conclude(Task task, End end) {
-    change(
-        () -> {
-          task.thread = null;
-          Thread.interrupted(); // A cancellation must not reach the thread's next step.
-          count(task, -1);
-          // A revoked step is still reported if that is evidence of its effect.
-          boolean isCancelled =
-              task.cancelled == End.REVOKED
-                  ? end != End.COMPLETED && !task.provesEffect && !task.reportsItsStop()
-                  : task.cancelled != null && end == End.FAILED;
-          if (isClosed) {
-            task.decideTurn(false);
-          }
-          end(task, isCancelled ? task.cancelled : end);
-          advance();
-        });
+    change(() -> {
+      task.thread = null;
+      Thread.interrupted(); // A cancellation must not reach the thread's next step.
+      count(task, -1);
+      // A revoked step is still reported if that is evidence of its effect.
+      boolean isCancelled =
+          task.cancelled == End.REVOKED
+              ? end != End.COMPLETED && !task.provesEffect && !task.reportsItsStop()
+              : task.cancelled != null && end == End.FAILED;
+      if (isClosed) {
+        task.decideTurn(false);
+      }
+      end(task, isCancelled ? task.cancelled : end);
+      advance();
+    });
   }
 
   private void end(Task task, End end) {
@@ -325,49 +321,44 @@ final class Tasks {
 
   /** Returns the steps that have not started, now and when they arrive. */
   void drain() {
-    change(
-        () -> {
-          isDraining = true;
-          advance();
-        });
+    change(() -> {
+      isDraining = true;
+      advance();
+    });
   }
 
   /** Abandons the unreported turns, because a later session may have to serve their runs. */
   void close() {
-    change(
-        () -> {
-          isClosed = true;
-          held.values().stream()
-              .filter(task -> task.end != null)
-              .forEach(task -> task.decideTurn(false));
-        });
+    change(() -> {
+      isClosed = true;
+      held.values().stream()
+          .filter(task -> task.end != null)
+          .forEach(task -> task.decideTurn(false));
+    });
   }
 
   void cancelAll() {
-    change(
-        () ->
-            held.values().stream()
-                .filter(task -> task.hasStarted && task.cancelled == null)
-                .forEach(task -> task.cancel(End.HANDED_OVER)));
+    change(() ->
+        held.values().stream()
+            .filter(task -> task.hasStarted && task.cancelled == null)
+            .forEach(task -> task.cancel(End.HANDED_OVER)));
   }
 
   /** Returns the fences of the steps that have started and are not acknowledged. */
   List<String> started() {
-    return get(
-        () ->
-            held.values().stream()
-                .filter(task -> task.hasStarted)
-                .map(task -> task.step.fence)
-                .toList());
+    return get(() ->
+        held.values().stream()
+            .filter(task -> task.hasStarted)
+            .map(task -> task.step.fence)
+            .toList());
   }
 
   List<Map<String, Object>> takeDueProgress() {
-    return get(
-        () ->
-            held.values().stream()
-                .filter(task -> task.end == null)
-                .map(task -> task.progress.takeDue(task.step.fence))
-                .filter(Objects::nonNull)
-                .toList());
+    return get(() ->
+        held.values().stream()
+            .filter(task -> task.end == null)
+            .map(task -> task.progress.takeDue(task.step.fence))
+            .filter(Objects::nonNull)
+            .toList());
   }
 }

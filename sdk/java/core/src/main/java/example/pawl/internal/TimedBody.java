@@ -41,11 +41,10 @@ final class TimedBody implements HttpResponse.BodySubscriber<byte[]> {
     subscription.request(Long.MAX_VALUE);
     if (!body.isDone() || body.isCompletedExceptionally()) {
       body.orTimeout(deadline - Pacer.now(), TimeUnit.MILLISECONDS)
-          .exceptionally(
-              error -> {
-                subscription.cancel();
-                return null;
-              });
+          .exceptionally(error -> {
+            subscription.cancel();
+            return null;
+          });
     }
   }
 

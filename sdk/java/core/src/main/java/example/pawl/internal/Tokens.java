@@ -1,6 +1,5 @@
 package example.pawl.internal;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.Connection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The credential of a connection: a fixed token, or a source that rotates it. */
 record Tokens(Supplier<String> source, String origin, boolean rotates) {

@@ -1,6 +1,5 @@
 package example.pawl.spring;
 
-import tools.jackson.databind.json.JsonMapper;
 import example.pawl.Client;
 import example.pawl.ClientMiddleware;
 import example.pawl.Connection;
@@ -30,6 +29,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Creates the client and the worker, and deploys the definitions. */
 @AutoConfiguration

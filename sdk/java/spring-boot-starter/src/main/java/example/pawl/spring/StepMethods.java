@@ -51,19 +51,18 @@ final class StepMethods {
       MethodIntrospector.MetadataLookup<PawlStep> lookup =
           method -> AnnotatedElementUtils.findMergedAnnotation(method, PawlStep.class);
       MethodIntrospector.selectMethods(target, lookup)
-          .forEach(
-              (method, annotation) -> {
-                String type = beans.resolveEmbeddedValue(annotation.value());
-                Method other = found.put(type, method);
-                require(other == null, method, "has the step type " + type + ", like " + other);
-                if (!disabled.contains(type)) {
-                  Object bean = beans.getBean(name);
-                  worker.handle(type, handler(bean, target, method));
-                  if (HAS_TRANSACTIONS) {
-                    CheckedRollback.install(bean, target, method, isSafe);
-                  }
-                }
-              });
+          .forEach((method, annotation) -> {
+            String type = beans.resolveEmbeddedValue(annotation.value());
+            Method other = found.put(type, method);
+            require(other == null, method, "has the step type " + type + ", like " + other);
+            if (!disabled.contains(type)) {
+              Object bean = beans.getBean(name);
+              worker.handle(type, handler(bean, target, method));
+              if (HAS_TRANSACTIONS) {
+                CheckedRollback.install(bean, target, method, isSafe);
+              }
+            }
+          });
     }
     List<String> unknown = disabled.stream().filter(type -> !found.containsKey(type)).toList();
     if (!unknown.isEmpty()) {

@@ -22,10 +22,10 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
-import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -76,17 +76,16 @@ class CheckedRollbackTest {
             "pawl.namespace=" + namespace.name(),
             "pawl.deploy=file:" + definition,
             "pawl.defaults=" + defaults)
-        .run(
-            context -> {
-              JdbcTemplate database = context.getBean(JdbcTemplate.class);
-              Client client = context.getBean(Client.class);
-              database.execute("create table charges (id int)");
+        .run(context -> {
+          JdbcTemplate database = context.getBean(JdbcTemplate.class);
+          Client client = context.getBean(Client.class);
+          database.execute("create table charges (id int)");
 
-              assertThrows(
-                  PawlException.class,
-                  () -> client.execute(ApplicationTest.PAY, Map.of("named", isNamed)));
-              assertThat(database.queryForList("select id from charges")).hasSize(rows);
-              assertThat(log.getAll().contains("so Spring commits")).isEqualTo(warns);
-            });
+          assertThrows(
+              PawlException.class,
+              () -> client.execute(ApplicationTest.PAY, Map.of("named", isNamed)));
+          assertThat(database.queryForList("select id from charges")).hasSize(rows);
+          assertThat(log.getAll().contains("so Spring commits")).isEqualTo(warns);
+        });
   }
 }

@@ -32,17 +32,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.MDC;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.validation.annotation.Validated;
@@ -143,10 +143,8 @@ class LifecycleTest {
     application
         .withPropertyValues(property)
         .withBean(Virtual.class)
-        .run(
-            context ->
-                assertThat(client.execute(Definition.untyped("pay"), Map.of()))
-                    .isEqualTo(isVirtual));
+        .run(context ->
+            assertThat(client.execute(Definition.untyped("pay"), Map.of())).isEqualTo(isVirtual));
   }
 
   @Test
@@ -157,16 +155,15 @@ class LifecycleTest {
     application
         .withBean(WorkflowFunction.class, () -> blocked)
         .withPropertyValues("pawl.functions.stall-timeout=100ms")
-        .run(
-            context -> {
-              await().forever().until(() -> health(context).getStatus().equals(Status.UP));
-              client.start(blocked, 0);
-              await().forever().until(() -> health(context).getDetails().containsKey("functions"));
-              assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
+        .run(context -> {
+          await().forever().until(() -> health(context).getStatus().equals(Status.UP));
+          client.start(blocked, 0);
+          await().forever().until(() -> health(context).getDetails().containsKey("functions"));
+          assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
 
-              gate.complete(1);
-              await().forever().until(() -> health(context).getStatus().equals(Status.UP));
-            });
+          gate.complete(1);
+          await().forever().until(() -> health(context).getStatus().equals(Status.UP));
+        });
   }
 
   @Test
@@ -176,16 +173,15 @@ class LifecycleTest {
       application
           .withBean(Echo.class)
           .withPropertyValues("pawl.url=http://" + relay.address())
-          .run(
-              context -> {
-                assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
-                assertThat(health(context).getDetails())
-                    .containsEntry("worker", "starting")
-                    .containsKey("definitions");
-                relay.isDown = false;
-                await().forever().until(() -> Status.UP.equals(health(context).getStatus()));
-                assertThat(client.execute(PAY, Map.of("a", 1))).isEqualTo(Map.of("a", 1));
-              });
+          .run(context -> {
+            assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
+            assertThat(health(context).getDetails())
+                .containsEntry("worker", "starting")
+                .containsKey("definitions");
+            relay.isDown = false;
+            await().forever().until(() -> Status.UP.equals(health(context).getStatus()));
+            assertThat(client.execute(PAY, Map.of("a", 1))).isEqualTo(Map.of("a", 1));
+          });
     }
   }
 
@@ -194,15 +190,14 @@ class LifecycleTest {
     application
         .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class))
         .withBean(Slow.class)
-        .run(
-            context -> {
-              var workflow = client.start(PAY, Map.of());
-              HikariDataSource source = context.getBean(HikariDataSource.class);
-              context.getBean(Slow.class).started.await();
-              context.close();
-              assertThat(source.isClosed()).isTrue();
-              assertThat(workflow.show().output()).isEqualTo(Map.of("ONE", 1));
-            });
+        .run(context -> {
+          var workflow = client.start(PAY, Map.of());
+          HikariDataSource source = context.getBean(HikariDataSource.class);
+          context.getBean(Slow.class).started.await();
+          context.close();
+          assertThat(source.isClosed()).isTrue();
+          assertThat(workflow.show().output()).isEqualTo(Map.of("ONE", 1));
+        });
   }
 
   @Test
@@ -211,15 +206,14 @@ class LifecycleTest {
         .withPropertyValues("pawl.worker.drain-timeout=1ms")
         .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class))
         .withBean(Stuck.class)
-        .run(
-            context -> {
-              var workflow = client.start(PAY, Map.of());
-              Stuck stuck = context.getBean(Stuck.class);
-              stuck.started.await();
-              context.close();
-              stuck.interrupted.await();
-              assertThat(workflow.show().status()).isEqualTo("running");
-            });
+        .run(context -> {
+          var workflow = client.start(PAY, Map.of());
+          Stuck stuck = context.getBean(Stuck.class);
+          stuck.started.await();
+          context.close();
+          stuck.interrupted.await();
+          assertThat(workflow.show().status()).isEqualTo("running");
+        });
   }
 
   static class Registering {
@@ -238,12 +232,11 @@ class LifecycleTest {
   void aBeanRegistersAHandleWhoseLogFieldsEndWithTheStep(Client client) {
     application
         .withBean(Registering.class)
-        .run(
-            context -> {
-              for (int i = 0; i < 5; i++) {
-                assertThat(client.execute(PAY, Map.of())).isEqualTo(Map.of("clean", true));
-              }
-            });
+        .run(context -> {
+          for (int i = 0; i < 5; i++) {
+            assertThat(client.execute(PAY, Map.of())).isEqualTo(Map.of("clean", true));
+          }
+        });
   }
 
   static class Stuck {
@@ -273,12 +266,11 @@ class LifecycleTest {
     application
         .withConfiguration(AutoConfigurations.of(ValidationAutoConfiguration.class))
         .withBean(Class.forName(getClass().getName() + "$" + name))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining(message)
-                    .hasStackTraceContaining(name + "."));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining(message)
+                .hasStackTraceContaining(name + "."));
   }
 
   @Test
@@ -296,14 +288,11 @@ class LifecycleTest {
             "must be from 1",
             "pawl.worker.disabled-steps=typo",
             "[typo], but the step types are [payment.charge]")
-        .forEach(
-            (property, message) ->
-                application
-                    .withBean(Echo.class)
-                    .withPropertyValues(property)
-                    .run(
-                        context ->
-                            assertThat(context).getFailure().hasStackTraceContaining(message)));
+        .forEach((property, message) ->
+            application
+                .withBean(Echo.class)
+                .withPropertyValues(property)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message)));
   }
 
   @ParameterizedTest
@@ -312,11 +301,10 @@ class LifecycleTest {
     application
         .withBean(Echo.class)
         .withPropertyValues(property)
-        .run(
-            context -> {
-              assertThat(context.getBean(Worker.class).state()).isEqualTo(Worker.State.STOPPED);
-              assertThat(health(context).getStatus()).isEqualTo(Status.UP);
-            });
+        .run(context -> {
+          assertThat(context.getBean(Worker.class).state()).isEqualTo(Worker.State.STOPPED);
+          assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+        });
   }
 
   @Test
@@ -334,10 +322,9 @@ class LifecycleTest {
     Path file = Files.writeString(folder.resolve("token"), cluster.token());
     application
         .withPropertyValues("pawl.token=", "pawl.token-file=" + file, "pawl.headers.X-Tenant=a")
-        .run(
-            context ->
-                assertThat(context.getBean(Connection.class).headers())
-                    .isEqualTo(Map.of("X-Tenant", "a")));
+        .run(context ->
+            assertThat(context.getBean(Connection.class).headers())
+                .isEqualTo(Map.of("X-Tenant", "a")));
     application
         .withPropertyValues("pawl.token=wrong")
         .withBean(ConnectionCustomizer.class, () -> builder -> builder.tokenSource(cluster::token))
@@ -375,12 +362,11 @@ class LifecycleTest {
       secure
           .withPropertyValues("pawl.ssl-bundle=own")
           .run(context -> assertThat(context.getBean(Client.class).count("")).isZero());
-      secure.run(
-          context -> {
-            assertThatThrownBy(() -> context.getBean(Client.class).count(""))
-                .hasMessageContaining("PKIX");
-            assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
-          });
+      secure.run(context -> {
+        assertThatThrownBy(() -> context.getBean(Client.class).count(""))
+            .hasMessageContaining("PKIX");
+        assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
+      });
     }
   }
 }

@@ -19,19 +19,18 @@ final class Relay implements AutoCloseable {
   Relay(ServerSocketFactory factory, String url) throws IOException {
     server = factory.createServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
     URI gateway = URI.create(url);
-    background(
-        () -> {
-          while (true) {
-            Socket near = server.accept();
-            if (isDown) {
-              near.close();
-              continue;
-            }
-            Socket far = new Socket(gateway.getHost(), gateway.getPort());
-            background(() -> copy(near, far));
-            background(() -> copy(far, near));
-          }
-        });
+    background(() -> {
+      while (true) {
+        Socket near = server.accept();
+        if (isDown) {
+          near.close();
+          continue;
+        }
+        Socket far = new Socket(gateway.getHost(), gateway.getPort());
+        background(() -> copy(near, far));
+        background(() -> copy(far, near));
+      }
+    });
   }
 
   private static void copy(Socket from, Socket to) throws IOException {
@@ -43,14 +42,13 @@ final class Relay implements AutoCloseable {
 
   private static void background(Work work) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                work.run();
-              } catch (IOException e) {
-                /* A socket has closed. */
-              }
-            });
+        new Thread(() -> {
+          try {
+            work.run();
+          } catch (IOException e) {
+            /* A socket has closed. */
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

@@ -3,12 +3,12 @@ package example.pawl.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import tools.jackson.databind.json.JsonMapper;
 import example.pawl.Client;
 import example.pawl.Connection;
 import example.pawl.Definition;
@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Values under an application's mapper. */
 @PawlTest
@@ -139,7 +140,9 @@ class ValuesTest {
     LOG.setFilter(record -> lines.add(record.getMessage()));
     application =
         new ApplicationContextRunner()
-            .withBean(JsonMapper.class, () -> new JsonMapper())
+            .withBean(
+                JsonMapper.class,
+                () -> JsonMapper.builder().enable(FAIL_ON_UNKNOWN_PROPERTIES).build())
             .withConfiguration(AutoConfigurations.of(PawlAutoConfiguration.class))
             .withPropertyValues(
                 "pawl.url=" + namespace.connection().url(),
@@ -255,7 +258,8 @@ class ValuesTest {
   @Test
   void anExplicitNullIsStillNoPrimitive() {
     JsonCodec codec = connect("pawl.exact-values=true").codec();
-    assertThatIOException().isThrownBy(() -> codec.read("{\"age\":null}".getBytes(UTF_8), Before.class));
+    assertThatIOException()
+        .isThrownBy(() -> codec.read("{\"age\":null}".getBytes(UTF_8), Before.class));
   }
 
   @Test
@@ -364,9 +368,8 @@ class ValuesTest {
         Object valid = release == old ? new Before("b", 1) : Map.of("id", "b", "gift", true);
 
         Stream.of(invalid, valid)
-            .forEach(
-                data ->
-                    run.signalWithStart(old, new Before("a", 40), new Event("moved").data(data)));
+            .forEach(data ->
+                run.signalWithStart(old, new Before("a", 40), new Event("moved").data(data)));
         run.update(PING, null, new UpdateOptions().timeout(Duration.ofMinutes(1)));
       }
     }

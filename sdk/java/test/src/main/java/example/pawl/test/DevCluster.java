@@ -2,7 +2,6 @@ package example.pawl.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.internal.Json;
 import java.io.File;
 import java.io.IOException;
@@ -15,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** The gateway and an administrator's token of a "pawl dev" that runs until the JVM exits. */
 record DevCluster(String url, String token) {
@@ -67,7 +68,7 @@ record DevCluster(String url, String token) {
             "pawl dev did not start a gateway: " + line + Files.readString(errors));
       }
       return new DevCluster(ready.get("url").asString(), ready.path("token").asString());
-    } catch (IOException e) {
+    } catch (IOException | JacksonException e) {
       throw new IllegalStateException(
           "cannot run " + program + " dev; add pawl to PATH, or set the property pawl.program", e);
     }

@@ -1,6 +1,5 @@
 package example.pawl.test;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Checks changed code against the runs that it will have to continue. */
 public final class Replay {

@@ -1,7 +1,5 @@
 package example.pawl.test;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Connection;
 import example.pawl.Definition;
 import example.pawl.Event;
@@ -24,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs functions on the engine of the pawl program, without a cluster. Time passes only in {@link

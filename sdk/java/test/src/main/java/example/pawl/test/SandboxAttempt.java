@@ -1,11 +1,11 @@
 package example.pawl.test;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.internal.function.Coroutine;
 import example.pawl.internal.function.Deadline;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A call of a handler. It runs only while the test waits for it, so that a test is repeatable. */
 final class SandboxAttempt {

@@ -1,7 +1,5 @@
 package example.pawl.test;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Handler;
 import example.pawl.JsonCodec;
 import example.pawl.PawlException;
@@ -23,6 +21,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the steps of a sandbox one at a time. */
 final class SandboxWorker implements AutoCloseable {

@@ -1,7 +1,5 @@
 package example.pawl.test;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Definition;
 import example.pawl.Event;
 import example.pawl.PawlException;
@@ -14,6 +12,8 @@ import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A workflow in a {@link Sandbox}. The methods work like those of {@link Workflow}, and run it
@@ -46,7 +46,8 @@ public final class SandboxWorkflow<O extends @Nullable Object> {
   }
 
   String why() {
-    return String.join("; ", box.engine.ask(request("why")).path("waits").findValuesAsString("says"));
+    return String.join(
+        "; ", box.engine.ask(request("why")).path("waits").findValuesAsString("says"));
   }
 
   /**

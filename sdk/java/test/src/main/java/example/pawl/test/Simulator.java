@@ -2,8 +2,6 @@ package example.pawl.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Api;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
@@ -22,6 +20,8 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A process of "pawl def simulate", with the work that its engine has dispatched. */
 final class Simulator implements AutoCloseable {

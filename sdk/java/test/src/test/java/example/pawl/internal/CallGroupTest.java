@@ -62,7 +62,9 @@ class CallGroupTest {
         assertTrue(request.startsWith("POST /v1/namespaces/-/calls "));
         assertEquals(
             List.of("b/w", "c/w"),
-            Json.MAPPER.readTree(request.substring(request.indexOf('{'))).findValuesAsString("path"));
+            Json.MAPPER
+                .readTree(request.substring(request.indexOf('{')))
+                .findValuesAsString("path"));
         assertEquals(Outcome.UNKNOWN, interrupt(calls.get(1)));
         String response =
             "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: 999\r\n\r\n"

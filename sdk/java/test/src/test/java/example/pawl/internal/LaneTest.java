@@ -27,10 +27,9 @@ class LaneTest {
   @Test
   void aCrowdedLaneCollectsCallsForLonger() {
     Map.of(128, 0L, 138, 40L, 2000, 250L)
-        .forEach(
-            (requests, delayMs) -> {
-              lane.requests.set(requests);
-              assertEquals(delayMs, lane.extraDelayMs());
-            });
+        .forEach((requests, delayMs) -> {
+          lane.requests.set(requests);
+          assertEquals(delayMs, lane.extraDelayMs());
+        });
   }
 }

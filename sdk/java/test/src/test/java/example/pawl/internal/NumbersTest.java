@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import tools.jackson.databind.json.JsonMapper;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import java.io.IOException;
@@ -12,9 +11,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 class NumbersTest {
-  private final JsonCodec codec = new JacksonCodec(new JsonMapper());
+  private final JsonCodec codec =
+      new JacksonCodec(JsonMapper.builderWithJackson2Defaults().build());
 
   record Price(long cents) {}
 

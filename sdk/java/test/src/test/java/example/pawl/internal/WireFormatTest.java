@@ -57,7 +57,8 @@ class WireFormatTest {
     assertThrows(IOException.class, () -> Json.CODEC.read("3".getBytes(UTF_8), Month.class));
     assertEquals("{\"month\":3}", write(Json.CODEC, new Numbered(Month.APRIL)));
     assertEquals(
-        new Numbered(Month.APRIL), Json.CODEC.read("{\"month\":3}".getBytes(UTF_8), Numbered.class));
+        new Numbered(Month.APRIL),
+        Json.CODEC.read("{\"month\":3}".getBytes(UTF_8), Numbered.class));
   }
 
   @Test

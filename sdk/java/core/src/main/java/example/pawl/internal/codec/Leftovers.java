@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Rejects a class that still depends on Jackson 2. Jackson 3 would ignore its annotations, and write
- * a tree of that release as a list or a bean, so its JSON would change without an error.
+ * Rejects a class that still depends on Jackson 2. Jackson 3 would ignore its annotations, and
+ * write a tree of that release as a list or a bean, so its JSON would change without an error.
  */
 final class Leftovers {
   private static final String OLD = "com.fasterxml.jackson.databind.";

@@ -1,6 +1,5 @@
 package example.pawl.internal.codec;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Warns when a codec that is not exact changes a value.

@@ -158,13 +158,12 @@ public record Mapper(JsonMapper mapper) {
       List<Property> properties = new ArrayList<>();
       serializer
           .properties()
-          .forEachRemaining(
-              each ->
-                  properties.add(
-                      new Property(
-                          each.getName(),
-                          each.getMember() == null ? null : each.getMember().getMember(),
-                          each.getAnnotation(JsonUnwrapped.class))));
+          .forEachRemaining(each ->
+              properties.add(
+                  new Property(
+                      each.getName(),
+                      each.getMember() == null ? null : each.getMember().getMember(),
+                      each.getAnnotation(JsonUnwrapped.class))));
       BeanDescription bean =
           context.lazyIntrospectBeanDescription(context.constructType(type)).get();
       result =

@@ -1,7 +1,6 @@
 package example.pawl.internal.codec;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import tools.jackson.databind.JsonNode;
 import example.pawl.JsonCodec;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Relates the members of a JSON object to the Java value that the object stands for. */
 public final class Members {
@@ -36,11 +36,10 @@ public final class Members {
   public Members(JsonCodec codec, @Nullable Object source, JsonNode json) {
     this.source = source;
     if (source instanceof Map<?, ?> map) {
-      map.forEach(
-          (key, value) ->
-              values.put(
-                  keyOf(key instanceof Enum<?> named ? named.name() : String.valueOf(key)),
-                  () -> value));
+      map.forEach((key, value) ->
+          values.put(
+              keyOf(key instanceof Enum<?> named ? named.name() : String.valueOf(key)),
+              () -> value));
     } else if (source != null
         && MappedCodec.unwrap(codec) instanceof MappedCodec mapped
         && mapped.describe(source.getClass()).isPresent()) {

@@ -1,9 +1,11 @@
 package example.pawl.internal.codec;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import java.io.Serial;
 import java.sql.Date;
 import java.text.DateFormat;
 import java.time.Month;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -23,6 +25,7 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.ext.javatime.ser.YearSerializer;
 import tools.jackson.databind.ext.sql.JavaSqlDateSerializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -75,6 +78,8 @@ public final class WireFormat {
         return EnumSerializer.construct(type, config, bean.get(), null);
       } else if (type == Locale.class) {
         return new ToStringSerializer(type);
+      } else if (found instanceof YearSerializer standard) {
+        return new YearWriter(standard, null, null);
       }
       return found instanceof JavaSqlDateSerializer ? new DayWriter(null, null) : found;
     }
@@ -117,6 +122,25 @@ public final class WireFormat {
       return type.hasRawClass(Locale.class) && isJacksons(found)
           ? new Locales.KeyReader(found)
           : found;
+    }
+  }
+
+  /** Writes a Year as a string, unless dates are timestamps. */
+  private static final class YearWriter extends YearSerializer {
+    YearWriter(
+        YearSerializer base, @Nullable DateTimeFormatter format, @Nullable Boolean isTimestamp) {
+      super(base, format, isTimestamp);
+    }
+
+    @Override
+    protected YearWriter withFormat(
+        @Nullable DateTimeFormatter format, @Nullable Boolean isTimestamp, JsonFormat.Shape shape) {
+      return new YearWriter(this, format, isTimestamp);
+    }
+
+    @Override
+    protected boolean useTimestampFromGlobalDefaults(SerializationContext context) {
+      return context.isEnabled(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS);
     }
   }
 

@@ -2,9 +2,6 @@ package example.pawl.internal.function;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Failures;
@@ -21,6 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Collects the operations of a replay whose arguments differ from the history.
@@ -134,11 +134,10 @@ final class ChangedArguments {
     if (json.isObject()) {
       Members members = new Members(codec, source, json);
       return json.properties().stream()
-          .map(
-              each ->
-                  data.stringNode(each.getKey())
-                      + ":"
-                      + canonical(each.getValue(), members.get(each.getKey())))
+          .map(each ->
+              data.stringNode(each.getKey())
+                  + ":"
+                  + canonical(each.getValue(), members.get(each.getKey())))
           .sorted()
           .collect(Collectors.joining(",", "{", "}"));
     } else if (json.isArray()) {

@@ -1,7 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowFunction;
 import java.lang.reflect.Type;
@@ -9,6 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The runtime's view of a {@link WorkflowFunction}. The first version is the function's own. */
 public record Code(

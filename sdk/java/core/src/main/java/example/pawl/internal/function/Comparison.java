@@ -1,6 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.JsonCodec;
 import example.pawl.internal.codec.Members;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Compares the data of a command with the data that a history has recorded.
@@ -124,10 +124,8 @@ record Comparison(JsonCodec codec, Execution.Checks checks) {
         item -> bySize.computeIfAbsent(sizeOf(item), size -> new ArrayDeque<>()).add(item));
 
     return IntStream.range(0, now.size())
-        .allMatch(
-            i ->
-                bySize.values().stream()
-                    .anyMatch(each -> removeMatch(each, now.get(i), items.get(i))));
+        .allMatch(i ->
+            bySize.values().stream().anyMatch(each -> removeMatch(each, now.get(i), items.get(i))));
   }
 
   private static int sizeOf(JsonNode value) {

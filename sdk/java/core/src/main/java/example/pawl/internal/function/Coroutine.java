@@ -84,7 +84,9 @@ public final class Coroutine {
     }
   }
 
-  /** Java cannot end a thread that catches every error, but one that nothing can wake is garbage. */
+  /**
+   * Java cannot end a thread that catches every error, but one that nothing can wake is garbage.
+   */
   void parkForever() {
     end();
     new Semaphore(0).acquireUninterruptibly();

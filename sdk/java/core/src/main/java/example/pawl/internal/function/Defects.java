@@ -24,7 +24,7 @@ public final class Defects {
   private static final StackWalker WALKER = StackWalker.getInstance(Set.of(), 12);
   private static final List<String> LIBRARIES =
       List.of(
-          "example.pawl.internal.", "example.pawl.function.", "java.", "jdk.", "com.fasterxml.");
+          "example.pawl.internal.", "example.pawl.function.", "java.", "jdk.", "tools.jackson.");
 
   private Defects() {}
 
@@ -47,15 +47,13 @@ public final class Defects {
 
   /** Returns a hash of the application's instructions that have led to this call of the SDK. */
   static long callChain() {
-    return WALKER.walk(
-        frames ->
-            frames
-                .filter(frame -> isApplication(frame.getClassName()))
-                .mapToLong(
-                    frame ->
-                        (long) (frame.getClassName() + frame.getMethodName()).hashCode() << 16
-                            | frame.getByteCodeIndex() & 0xffff)
-                .reduce(0, (hash, frame) -> hash * CHAIN_MULTIPLIER + frame));
+    return WALKER.walk(frames ->
+        frames
+            .filter(frame -> isApplication(frame.getClassName()))
+            .mapToLong(frame ->
+                (long) (frame.getClassName() + frame.getMethodName()).hashCode() << 16
+                    | frame.getByteCodeIndex() & 0xffff)
+            .reduce(0, (hash, frame) -> hash * CHAIN_MULTIPLIER + frame));
   }
 
   private static String lineOf(StackTraceElement frame) {

@@ -1,6 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.Api;
 import example.pawl.Client;
 import example.pawl.Connection;
@@ -11,6 +10,7 @@ import example.pawl.internal.Request;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Deploys the missing versions of a worker's functions, and compares the others with the code. */
 public final class Deployment {

@@ -1,7 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.StepException;
 import example.pawl.function.CancelledException;
 import example.pawl.function.StepFailedException;
@@ -9,6 +7,8 @@ import example.pawl.internal.Failures;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Turns the end of a function into its last command, and accounts for what it has left behind. */
 final class Ending {

@@ -1,9 +1,9 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** Names a value that is too large. The cluster does so for a turn that a request can carry. */
 final class Excess {

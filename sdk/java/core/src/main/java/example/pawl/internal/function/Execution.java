@@ -1,10 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.core.JsonPointer;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
 import java.util.ArrayList;
@@ -16,6 +11,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Takes the turns of one run, and replays the recorded ones. Close it after any exception. */
 public final class Execution implements AutoCloseable {
@@ -404,6 +404,7 @@ public final class Execution implements AutoCloseable {
 
   private String located(JsonNode command, String difference) {
     return "%s: in turn %d, the function %s"
-        .formatted(command.path("source").asString(program.code().source()), number + 1, difference);
+        .formatted(
+            command.path("source").asString(program.code().source()), number + 1, difference);
   }
 }

@@ -1,6 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Failures;
@@ -20,6 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Serves the functions of a worker from a cache of suspended runs. One thread at a time owns a run.
@@ -161,13 +161,12 @@ public final class Host {
 
     run.discard();
     Execution fresh = registry.execution(step.type(), codec, Execution.Checks.CHANGED_CODE);
-    fresh.onMisuse(
-        defect -> {
-          // The function may be waiting for the caller, and keeps its run until then.
-          Thread thread = new Thread(() -> noteDefect(run.id, fresh, defect), "pawl-wake");
-          thread.setDaemon(true);
-          thread.start();
-        });
+    fresh.onMisuse(defect -> {
+      // The function may be waiting for the caller, and keeps its run until then.
+      Thread thread = new Thread(() -> noteDefect(run.id, fresh, defect), "pawl-wake");
+      thread.setDaemon(true);
+      thread.start();
+    });
     run.execution = fresh;
     run.execution.replay(number == 0 ? List.of() : run.execution.readTurns(pages, 0), watchdog);
   }

@@ -1,6 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.StepException;
 import example.pawl.function.CancelledException;
 import example.pawl.internal.Json;
@@ -8,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Rejects the operations of a function that has caught a lasting cancel.

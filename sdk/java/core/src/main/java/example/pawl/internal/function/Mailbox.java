@@ -1,8 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import example.pawl.internal.Failures;
 import java.io.IOException;
 import java.time.Instant;
@@ -17,6 +14,9 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Matches signals and updates with the waits of one call of a function. A wait that loses a race

@@ -1,12 +1,12 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.function.CancelledException;
 import example.pawl.function.TimedOutException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The state behind a future: an operation of the engine, or a wait for a message. */
 public abstract class Operation {

@@ -1,8 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.Api;
 import example.pawl.function.StepFailedException;
 import example.pawl.internal.Json;
@@ -18,6 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The operations that the engine performs for one call of a function, and their commands. */
 public final class Operations {

@@ -1,6 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.Client;
 import example.pawl.Connection;
 import example.pawl.PawlException;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Tells the developer which runs and schedules a release has left without a worker. */
 public final class Orphans {

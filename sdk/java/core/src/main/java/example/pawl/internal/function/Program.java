@@ -1,7 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.NullNode;
 import example.pawl.JsonCodec;
 import example.pawl.PawlException;
 import example.pawl.StepException;
@@ -23,6 +21,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 
 /**
  * One call of a function. It receives an input, runs until it waits, and leaves commands. All of

@@ -1,6 +1,5 @@
 package example.pawl.internal.function;
 
-import tools.jackson.databind.JsonNode;
 import example.pawl.function.CancelledException;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -13,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Suspends a function until its operations end, and delivers the cancel of its run. */
 public final class Waits {
@@ -92,13 +92,12 @@ public final class Waits {
       }
     }
 
-    program.await(
-        () -> {
-          while (!ended.isEmpty() && !test.test(ended.peek())) {
-            ended.remove();
-          }
-          return !ended.isEmpty() || isCancelDue();
-        });
+    program.await(() -> {
+      while (!ended.isEmpty() && !test.test(ended.peek())) {
+        ended.remove();
+      }
+      return !ended.isEmpty() || isCancelDue();
+    });
     operations.forEach(each -> each.onEnd = null);
     throwPendingCancel();
     return ended.element();

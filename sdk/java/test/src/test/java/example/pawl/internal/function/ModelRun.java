@@ -3,8 +3,6 @@ package example.pawl.internal.function;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import example.pawl.function.WorkflowContext;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Json;
@@ -17,6 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Keeps the cluster's books of one run. It gives each turn to one of two hosts, and rejects some

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import example.pawl.StepType;
 import example.pawl.function.SignalType;
 import example.pawl.function.StepOptions;
@@ -26,6 +24,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /** Compares the runtime of functions with simple models, over many short sequences. */
 class ModelsTest {
@@ -302,15 +302,14 @@ class ModelsTest {
         return;
       }
 
-      ctx.shield(
-          () -> {
-            var step = ctx.start(WORK, first);
-            if (this == NESTED) {
-              ctx.shield(() -> step.get());
-            }
-            step.get();
-            ctx.start(WORK, first + 1);
-          });
+      ctx.shield(() -> {
+        var step = ctx.start(WORK, first);
+        if (this == NESTED) {
+          ctx.shield(() -> step.get());
+        }
+        step.get();
+        ctx.start(WORK, first + 1);
+      });
     }
   }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import tools.jackson.databind.JsonNode;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import example.pawl.internal.Json;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Checks which changes of a class look like a rename. */
 class RenamesTest {
