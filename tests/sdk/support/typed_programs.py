@@ -77,7 +77,8 @@ class Main {
   static final Money.Pay WITHOUT_VARIANTS = new Money.Pay(1, null, 1, null, null, null);
 
   public static void main(String[] words) throws Exception {
-    var json = JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
+    var json = JsonMapper.builder()
+        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
     var lenient = JsonMapper.builderWithJackson2Defaults()
         .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES).build();
     Map<String, Definition<Object, ?>> all = Map.of(
