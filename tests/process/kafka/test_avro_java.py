@@ -1,6 +1,7 @@
 """The bridge reads records as Avro's Java library does."""
 import base64
 import json
+import re
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -60,8 +61,11 @@ SCHEMAS: list[list[object]] = [
 def test_random_records_of_unusual_schemas(test: Test) -> None:
     texts = [[one if isinstance(one, str) else json.dumps(one) for one in each] for each in SCHEMAS]
     classpath = maven_classpath(SOURCES / 'pom.xml', Path(test.path('classpath')))
+    # The library no longer accepts a reference such as {"type": "Place"}. Registries still have
+    # such schemas, so only the library gets the plain name.
+    plain = [[re.sub(r'\{"type": ("[A-Z]\w*")\}', r'\1', text) for text in each] for each in texts]
     samples = json.loads(subprocess.check_output(
-        [*JAVA, '-cp', classpath, SOURCES / 'Samples.java'], input=json.dumps(texts).encode()))
+        [*JAVA, '-cp', classpath, SOURCES / 'Samples.java'], input=json.dumps(plain).encode()))
     assert len(samples) == 10 * len(SCHEMAS)
     answers: dict[str, object] = {}
     for number, (*earlier, last) in enumerate(texts, 1):
