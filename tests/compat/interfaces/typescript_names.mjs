@@ -88,6 +88,9 @@ function describe(path, type, supplier, outer) {
   } else if (symbol?.name === 'ErrorOptions') {
     // The SDK spells this type out, because a program with a library before ES2022 has none.
     lines.add(`has ${path}.cause: unknown`);
+  } else if (symbol?.name === 'TemporalDuration') {
+    // Likewise. It stands for a library type, whose members no program supplies.
+    lines.add(`has ${path}: Temporal.Duration`);
   } else if (
     symbol &&
     (symbol.flags & ts.SymbolFlags.Class ||
