@@ -6,7 +6,6 @@
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
 #include "workflow/definition/analysis/missed_failure.h"
-#include "workflow/definition/analysis/read_headers.h"
 #include "workflow/definition/analysis/repeated_child.h"
 #include "workflow/definition/analysis/repeated_write.h"
 #include "workflow/definition/analysis/sql_check.h"
@@ -25,6 +24,7 @@
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/on_migrate.h"
+#include "workflow/definition/read/read_headers.h"
 #include "workflow/definition/read/version.h"
 
 static bool is_alphanumeric(uint8_t c)

@@ -8,8 +8,8 @@
 
 #include "proto/base/array.h"
 #include "proto/reasons/reasons.h"
-#include "workflow/definition/analysis/read_headers.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/read_headers.h"
 #include "workflow/definition/read/secret.h"
 #include "workflow/expression/patterns.h"
 #include "workflow/expression/reads.h"

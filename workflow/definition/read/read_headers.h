@@ -1,7 +1,7 @@
 /* Finds the response headers that a definition reads from errors. Runs record only their values,
  * besides harmless ones (workflow/run/attempts/error_headers.h). */
-#ifndef PAWL_WORKFLOW_DEFINITION_ANALYSIS_READ_HEADERS_H
-#define PAWL_WORKFLOW_DEFINITION_ANALYSIS_READ_HEADERS_H
+#ifndef PAWL_WORKFLOW_DEFINITION_READ_HEADERS_H
+#define PAWL_WORKFLOW_DEFINITION_READ_HEADERS_H
 
 #include "workflow/definition/read/compile.h"
 

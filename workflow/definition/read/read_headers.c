@@ -1,4 +1,4 @@
-#include "workflow/definition/analysis/read_headers.h"
+#include "workflow/definition/read/read_headers.h"
 
 #include "proto/reasons/reasons.h"
 
