@@ -16,7 +16,7 @@ do:
   - extract:
       run:
         container:
-          image: python:3.13-alpine
+          image: python:3.15-alpine
           command: >-
             python -c 'import json, re, sys; t = sys.stdin.read();
             print(json.dumps({"amounts": re.findall(r"[0-9]+[.][0-9][0-9]", t)}))'

@@ -1,4 +1,4 @@
-/* Python 3.11: a TypedDict for each record. */
+/* Python: a TypedDict for each record. */
 #include "programs/cli/types/languages.h"
 
 static const char keywords[] =

@@ -11,11 +11,13 @@ import typing
 from collections.abc import Callable
 from typing import Any, Literal, NamedTuple, TypeVar, cast
 
+from pawl import _annotations
 from pawl._step import Step
-from pawl._values.records import UNIONS, parts
+from pawl._values.records import aliased, parts
 
 _PLAIN_MARK = "_pawl_takes_input"
-_UNINFORMATIVE = (Any, object, types.NoneType, inspect.Parameter.empty, typing.Annotated, *UNIONS)
+_UNINFORMATIVE = (Any, object, types.NoneType, inspect.Parameter.empty, typing.Annotated,
+                  types.UnionType)
 
 
 class Signature(NamedTuple):
@@ -47,13 +49,13 @@ def plain[F: Callable[..., Any]](function: F) -> F:
 
 def needs_instance(function: Callable[..., Any]) -> bool:
     """Whether the function is a method that is not bound."""
-    names = list(inspect.signature(function).parameters)
+    names = list(_annotations.signature(function).parameters)
     return len(names) > 1 and names[0] == "self"
 
 
 def signature_of(function: Callable[..., Any]) -> Signature:
     """Raises TypeError if a worker cannot call the function."""
-    signature = inspect.signature(function)
+    signature = _annotations.signature(function)
     parameters = list(signature.parameters.values())
     found = _first_parameter(function, parameters[0]) if parameters else Signature("step")
 
@@ -92,19 +94,16 @@ def _origin(hint: Any) -> Any:
 def _hint(function: Callable[..., Any], parameter: inspect.Parameter) -> Any:
     """Return an annotation, or its text if it names a type that exists only for mypy."""
     text = parameter.annotation
-    if not isinstance(text, str):
-        return text
-
-    inner = inspect.unwrap(function)
-    while isinstance(inner, functools.partial):
-        inner = inspect.unwrap(inner.func)
-    source = inner if inspect.isroutine(inner) else type(inner).__call__
     try:
-        return eval(text, getattr(source, "__globals__", {}))
+        hint = inner = _annotations.hint(function, text) if isinstance(text, str) else text
     except Exception:
         if "Step[" in text:  # Its input would stay unconverted.
             raise
         return Step if text.rpartition(".")[2] == "Step" else text
+
+    while named := aliased(inner):
+        inner = named
+    return inner if _origin(inner) is Step else hint
 
 
 def _can_be_step(hint: Any) -> bool:

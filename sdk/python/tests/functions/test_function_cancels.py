@@ -132,3 +132,66 @@ def test_work_of_an_older_task_that_newer_code_wakes_gets_a_warning(caplog):
     with Sandbox(flow, mocks={hold: str}) as box:
         box.start(flow).result()
     assert caplog.text.count("keeps the effect of hold") == 1
+
+
+async def failing_worker():
+    try:
+        await asyncio.sleep(3600)
+    finally:
+        raise KeyError
+
+
+async def alone(work):
+    await work
+
+
+async def in_a_group(work):
+    async with asyncio.TaskGroup() as group:
+        group.create_task(work)
+
+
+async def until_a_timeout(work):
+    with contextlib.suppress(TimeoutError):
+        await asyncio.wait_for(work, 0.5)
+    await asyncio.sleep(3600)
+
+
+async def as_a_loser(work):
+    task = asyncio.create_task(work)
+    await asyncio.sleep(0.5)
+    task.cancel()
+    await asyncio.sleep(3600)
+
+
+@pytest.mark.parametrize("run", [alone, in_a_group, until_a_timeout, as_a_loser])
+@pytest.mark.parametrize("is_shielded", [True, False])
+def test_a_group_whose_task_fails_in_its_clean_up_raises_no_second_cancel(run, is_shielded):
+    async def flow(ctx, _):
+        async def job():
+            try:
+                await in_a_group(failing_worker())
+            except* KeyError:
+                pass
+            finally:
+                for each in ("disk", "machine"):
+                    await (ctx.shield(note(each)) if is_shielded else note(each))
+
+        await run(job())
+
+    assert cancelled(flow) == (["disk", "machine"], False)
+
+
+@pytest.mark.parametrize("wrap", [lambda work: work, asyncio.shield, asyncio.gather])
+def test_a_failed_clean_up_in_a_group_is_reported_unless_it_is_caught(wrap):
+    async def broken():
+        try:
+            await asyncio.sleep(10)
+        finally:
+            await note("tidying")
+            raise KeyError("machine")
+
+    async def flow(ctx, _):
+        await wrap(in_a_group(broken()))
+
+    with pytest.raises(pawl.WorkflowCodeError, match="KeyError|TaskGroup"):
+        cancelled(flow)

@@ -2,6 +2,7 @@
 import asyncio
 import contextlib
 import gc
+import itertools
 
 import pytest
 
@@ -294,3 +295,65 @@ def test_a_task_does_not_keep_the_tasks_that_led_to_it():
 
     with Sandbox(flow) as box:
         assert box.start(flow).result() < 10
+
+
+async def cancel_group(delays, around=contextlib.nullcontext):
+    async def book(delay):
+        async with around():
+            await hold(delay)
+            await asyncio.sleep(delay)
+            group.cancel()
+
+    async with asyncio.TaskGroup() as group:
+        for delay in delays:
+            group.create_task(book(delay))
+
+
+async def cancel_all_tasks(delays):
+    async def book(delay):
+        await hold(delay)
+        await asyncio.sleep(delay)
+        for task in tasks:
+            task.cancel()
+
+    tasks = [asyncio.create_task(book(delay)) for delay in delays]
+    await asyncio.wait(tasks)
+
+
+async def cancel_group_within_timeouts(delays):
+    await cancel_group(delays, lambda: asyncio.timeout(60))
+
+
+async def race_after_a_caught_cancel(delays):
+    async def book(delay):
+        await hold(delay)
+        await asyncio.sleep(delay)
+
+    asyncio.current_task().cancel()
+    with contextlib.suppress(asyncio.CancelledError):
+        await asyncio.sleep(1)
+    tasks = [asyncio.create_task(book(delay)) for delay in delays]
+    await race(tasks)
+    await cancel(tasks)
+
+
+async def cancel_group_and_time_out(delays):
+    async def parent():
+        await cancel_group(delays)
+        await asyncio.sleep(3600)
+
+    with contextlib.suppress(TimeoutError):
+        await asyncio.wait_for(asyncio.create_task(parent()), 60)
+
+
+@pytest.mark.parametrize("delays", list(itertools.permutations((1, 8, 9))), ids=str)
+@pytest.mark.parametrize("compete", [
+    cancel_group, cancel_all_tasks, cancel_group_within_timeouts, race_after_a_caught_cancel,
+    cancel_group_and_time_out,
+])
+def test_a_winner_that_cancels_the_others_lists_exactly_their_work(compete, delays):
+    @pawl.function("flow", "1.0.0")
+    async def flow(ctx, _):
+        await asyncio.create_task(compete(delays))
+
+    assert count_listed(flow) == 2

@@ -45,9 +45,7 @@ CONTAINERS = {
     "optional": as_itself(lambda kind: kind | None),
     "annotated": as_itself(lambda kind: Annotated[kind, "note"]),
 }
-# Pydantic rejects the TypedDict of `typing` before Python 3.12.
-PAIRS = [pair for pair in itertools.product(CONTAINERS, repeat=2)
-         if pair != ("model", "typed dict")]
+PAIRS = list(itertools.product(CONTAINERS, repeat=2))
 
 
 def nestings(outer_name):

@@ -5,6 +5,7 @@ import gc
 import hashlib
 import itertools
 import json
+import math
 import random
 import uuid
 import weakref
@@ -15,6 +16,7 @@ import pytest
 import pawl
 from pawl._declared.delivery import Warnings
 from pawl._function.execution import Execution
+from pawl._function.rules import Rules
 
 work, other, go = pawl.step("work"), pawl.step("other"), pawl.signal("go")
 PROBLEM = {"type": "validation", "status": 402, "detail": "no"}
@@ -31,8 +33,10 @@ def execution_of(body):
 class Run:
     """Records the turns of a function as the cluster does."""
 
-    def __init__(self, body, value=None):
+    def __init__(self, body, value=None, rules=Rules.FIRST, is_of_0_8=False):
+        self.rules = rules
         self.execution, self.turns, self.open, self.now = execution_of(body), [], {}, 1000
+        self.execution._program.loop.follows_0_8 = is_of_0_8
         self.give(input="start", value=value, run="run", workflowId="id")
 
     def give(self, **input):
@@ -41,7 +45,8 @@ class Run:
         return self.commands
 
     def take(self, inputs):
-        self.turn = self.execution.take_turn(len(self.turns), inputs, f"f{len(self.turns)}")
+        number = len(self.turns)
+        self.turn = self.execution.take_turn(number, inputs, f"f{number}", self.rules)
         turn = json.loads(json.dumps(self.turn)) | {"fence": f"f{len(self.turns)}"}
         turn["events"] = [inputs[0] if "input" in each else each for each in turn["events"]]
         self.turns.append(turn)
@@ -77,15 +82,16 @@ def names(commands):
     return [command.get("name", command["command"]) for command in commands]
 
 
-def random_program(seed):
+def random_program(seed, kinds):
     """Every step receives the shared trace's length, so any other order changes the commands."""
     async def flow(ctx, _):
         choose, trace = random.Random(seed), []
         gate, lock, event = asyncio.Semaphore(2), asyncio.Lock(), asyncio.Event()
+        condition = asyncio.Condition()
         ctx.on(go, lambda data: (trace.append(data), event.set()))
 
         async def node(depth):
-            kind = choose.randrange(10 if depth else 4)
+            kind = choose.randrange(kinds if depth else 4)
             children = [lambda: node(depth - 1)] * choose.randrange(1, 4)
             with contextlib.suppress(pawl.StepFailed, TimeoutError, ExceptionGroup):
                 try:
@@ -123,11 +129,39 @@ def random_program(seed):
             elif kind == 8:
                 for each in asyncio.as_completed([asyncio.create_task(c()) for c in children]):
                     await each
-            else:
+            elif kind == 9:
                 try:
                     await children[0]()
                 finally:
                     await other(len(trace))
+            elif kind == 10:
+                async with asyncio.timeout(choose.randrange(1, 4)), condition:
+                    await condition.wait()
+                await work(len(trace))
+            elif kind == 11:
+                await children[0]()
+                async with condition:
+                    condition.notify(choose.randrange(1, 3))
+            elif kind == 12:
+                try:
+                    async with asyncio.TaskGroup() as group:
+                        for child in children:
+                            group.create_task(fail_in_clean_up(child))
+                finally:
+                    await ctx.shield(other(len(trace)))
+                    await ctx.shield(other(len(trace)))
+            else:
+                async with asyncio.TaskGroup() as group:
+                    for child in children:
+                        task = group.create_task(child(), eager_start=choose.random() < 0.5)
+                        task.add_done_callback(lambda _: group.cancel())
+
+        async def fail_in_clean_up(child):
+            try:
+                await child()
+            except asyncio.CancelledError:
+                await other(len(trace))
+                raise TimeoutError from None
 
         for _ in range(3):
             await asyncio.gather(node(3), node(3))
@@ -135,14 +169,18 @@ def random_program(seed):
     return flow
 
 
-def test_random_programs_replay_in_the_recorded_order(start):
+@pytest.mark.parametrize(("kinds", "rules", "expected"), [
+    (10, Rules.FIRST, "f61212892b805596"), (14, Rules.SECOND, "d81235df30a39c25"),
+])
+def test_random_programs_replay_in_the_recorded_order(start, kinds, rules, expected):
     turns, digest = 0, hashlib.sha256()
     for seed in range(100):
-        choose, run, is_cancelled = random.Random(seed), start(random_program(seed)), False
+        program = random_program(seed, kinds)
+        choose, run, is_cancelled = random.Random(seed), start(program, None, rules), False
         while not run.execution.is_finished:
             chance = choose.random()
             if chance < 0.02 and not is_cancelled:
-                is_cancelled, run.open = True, {}
+                is_cancelled, run.open = True, {} if rules is Rules.FIRST else run.open
                 run.give(input="cancel")
             elif chance < 0.1 and run.signals:
                 run.give(input="signal", type="go", signal=f"s{len(run.turns)}", value=1)
@@ -150,7 +188,7 @@ def test_random_programs_replay_in_the_recorded_order(start):
                 id = choose.choice(list(run.open))
                 fails = run.open[id]["command"] == "step" and chance > 0.8
                 run.finish(id, error=PROBLEM if fails else None)
-        assert run.replay(random_program(seed)), seed
+        assert run.replay(program), seed
         turns += len(run.turns)
         digest.update(repr([
             (event.get("command") or event["input"], event.get("id"), event.get("arguments"))
@@ -158,7 +196,7 @@ def test_random_programs_replay_in_the_recorded_order(start):
         ]).encode())
     assert turns > 1000
     # Open runs depend on this order, in every release and in every version of Python.
-    assert digest.hexdigest()[:16] == "f61212892b805596"
+    assert digest.hexdigest()[:16] == expected
 
 
 def test_an_evicted_function_sends_nothing_to_another_run(start):
@@ -438,3 +476,87 @@ def test_a_handler_starts_at_the_time_of_its_message_and_a_cancel_rejects_it(sta
 
     replies = [each for each in run.give(input="cancel") if each["command"] == "reject"]
     assert sorted(each["signal"] for each in replies) == ["s1", "s2"]
+
+
+async def with_a_failing_clean_up(ctx, _):
+    async def child():
+        try:
+            await go()
+        finally:
+            raise KeyError
+
+    with contextlib.suppress(TimeoutError):
+        async with asyncio.timeout(1):
+            try:
+                async with asyncio.TaskGroup() as group:
+                    group.create_task(child())
+            except* KeyError:
+                pass
+            finally:
+                await ctx.shield(work(1))
+                await ctx.shield(work(2))
+    await other(3)
+    await other(4)
+
+
+async def with_an_eager_task(ctx, _):
+    task = asyncio.create_task(work(1), eager_start=True)
+    await other(2)
+    await task
+    await other(3)
+
+
+def finish_steps(run, count=math.inf):
+    """Finish the oldest operations. Return the arguments of all steps so far."""
+    while run.open and count > 0:
+        run.finish(min(run.open))
+        count -= 1
+    return [event["arguments"] for turn in run.turns for event in turn["events"]
+            if event.get("command") == "step"]
+
+
+@pytest.mark.parametrize(("flow", "now", "earlier"), [
+    (with_a_failing_clean_up, [1, 2, 3, 4], [1, 3, 4]),
+    (with_an_eager_task, [1, 2, 3], [2, 1, 3]),
+])
+def test_a_run_of_0_8_continues_as_it_was_recorded(start, flow, now, earlier):
+    run = start(flow, None, Rules.SECOND)
+    assert finish_steps(run) == now and run.replay(flow)
+
+    run = start(flow, None, Rules.SECOND, True)
+    finish_steps(run, 2)
+    run.execution.close()
+    with contextlib.closing(execution_of(flow)) as run.execution:
+        run.execution.replay(run.turns)
+        assert finish_steps(run) == earlier and run.replay(flow)
+
+    run.turns[-1]["events"].append({"command": "commit"})
+    with pytest.raises(pawl.WorkflowCodeError, match="the history has"):
+        run.replay(flow)
+
+
+def test_an_eager_task_runs_before_its_creator_continues(start):
+    async def flow(ctx, _):
+        async def note(number):
+            seen.append(number)
+
+        seen = []
+        finished = asyncio.create_task(note(1), eager_start=True)
+        async with asyncio.TaskGroup() as group:
+            group.create_task(note(4))
+            group.create_task(note(2), eager_start=True)
+            seen.append(3 if finished.done() else None)
+        return seen
+
+    assert start(flow).commands[-1]["value"] == [1, 2, 3, 4]
+
+
+@pytest.mark.filterwarnings("error")
+def test_a_mismatch_shows_the_part_of_long_arguments_that_differs(start):
+    def flow_with(middle):
+        async def flow(ctx, _):
+            await work("a" * 500 + middle + "z" * 500)
+        return flow
+
+    with pytest.raises(pawl.WorkflowCodeError, match=r"issues work\(\.\.\.a{100}Nz{99}\.\.\.\)"):
+        start(flow_with("O")).replay(flow_with("N"))

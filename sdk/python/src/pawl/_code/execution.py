@@ -28,6 +28,7 @@ from pawl._errors import StepError
 from pawl._function.context import Context
 from pawl._values import convert, to_json
 from pawl._values.comparison import changes, is_compatible
+from pawl._values.differences import excerpt
 from pawl._values.defaults import Defaults
 
 # Entries without a revision are from release 0.4.0, which converted values differently.
@@ -59,9 +60,7 @@ def problem_of(error: StepError | StepFailed) -> Json:
 def _shown(entry: Json, other: Json) -> str:
     """Return an operation as a call, with the part of its arguments that differs from `other`."""
     texts = [json.dumps(each["arguments"], sort_keys=True) for each in (entry, other)]
-    start = max(len(os.path.commonprefix(texts)) - 100, 0)
-    text = texts[0][start:]
-    return f"{entry['operation']}({'...' * (start > 0)}{text[:200]}{'...' * (len(text) > 200)})"
+    return f"{entry['operation']}({excerpt(*texts)})"
 
 
 def _passed(operation: Operation[Any]) -> Any:

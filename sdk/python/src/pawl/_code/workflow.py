@@ -7,8 +7,9 @@ import types
 from collections.abc import Callable, Coroutine, Sequence
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pawl._annotations import hint, signature
 from pawl._code.definition import PREFIX, RESERVED, generate
-from pawl._declared.declarations import Declaration, hint
+from pawl._declared.declarations import Declaration
 from pawl._declared.guards import source_line
 from pawl._declared.operations import USE_FUNCTION
 from pawl._function.context import Context
@@ -43,16 +44,16 @@ class WorkflowFunction[Input, Output](Definition[Input, Output]):
         secrets: Sequence[str], function: Callable[[Context, Input], Coroutine[Any, Any, Output]],
     ) -> None:
         super().__init__(name)
-        signature, inner = inspect.signature(function), inspect.unwrap(function)
-        if not inspect.iscoroutinefunction(inner) or len(signature.parameters) != 2:
+        declared, inner = signature(function), inspect.unwrap(function)
+        if not inspect.iscoroutinefunction(inner) or len(declared.parameters) != 2:
             raise TypeError(f"the workflow {name!r} must be an `async def` of (ctx, input)")
         self.version = self._start_version = version
         self.function = function
         self._versions = (version, *also)
         self._secrets = secrets
         self._source = source_line(inner.__code__.co_filename, inner.__code__.co_firstlineno)
-        self._input_type = hint(function, list(signature.parameters.values())[1].annotation)
-        self._output_type = hint(function, signature.return_annotation)
+        self._input_type = hint(function, list(declared.parameters.values())[1].annotation)
+        self._output_type = hint(function, declared.return_annotation)
         self.__orig_class__ = types.GenericAlias(Definition, (self._input_type, self._output_type))
         self._uses: dict[str, Declaration] = {}
         for use in uses:

@@ -3,7 +3,6 @@
 import contextlib
 import copy
 import functools
-import inspect
 import re
 import types
 import typing
@@ -11,20 +10,13 @@ from collections.abc import Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Self, overload
 
+from pawl._annotations import hint, signature
 from pawl._declared.operations import Duration, Json, Operation, converter, given, milliseconds
 from pawl._signature import needs_instance, signature_of
 from pawl._step import Step
 from pawl._typed import Definition, Invariant, StepType, name_of, types_of
 from pawl._values import to_json
 from pawl._values.conversion import unsupported
-
-
-def hint(function: Callable[..., Any], annotation: Any) -> Any:
-    if isinstance(annotation, str):
-        annotation = eval(annotation, getattr(inspect.unwrap(function), "__globals__", {}))
-    if annotation is inspect.Signature.empty:
-        return Any
-    return types.NoneType if annotation is None else annotation
 
 
 class Declaration:
@@ -97,7 +89,7 @@ class DeclaredStep[Input, Output](Declaration, Invariant[Input, Output]):
             raise ValueError(f"the step {self.name!r} already has a handler")
         self.handler = arguments
         if self._result_type is Any:
-            self._result_type = hint(arguments, inspect.signature(arguments).return_annotation)
+            self._result_type = hint(arguments, signature(arguments).return_annotation)
         return typing.cast(Operation[Output], self)  # `_UntypedStep` has the true type.
 
 

@@ -1,6 +1,6 @@
 """Everything that depends on how asyncio is implemented.
 
-asyncio has no interface for these four needs. Each has a test that uses the real asyncio.
+asyncio has no interface for these five needs. Each has a test that uses the real asyncio.
 
 - It does not tell a loop that a task is shielded, so a cancel would end shielded work.
 - The loop never sees the future of `gather`. Its tasks would miss a shield around it, and its hash
@@ -8,6 +8,7 @@ asyncio has no interface for these four needs. Each has a test that uses the rea
 - `as_completed` starts coroutines in the order of their addresses. Unless the call is rejected, the
   run has effects, and then fails its first replay.
 - It does not tell a loop what will complete a future, so a wait for a thread would go unnoticed.
+- A `TaskGroup` whose tasks fail cancels its cancelled parent again, which would end a clean-up.
 """
 
 import asyncio
@@ -85,6 +86,10 @@ def is_in_as_completed(frame: FrameType | None) -> bool:
             return True
         frame = frame.f_back
     return False
+
+
+def is_in_task_group(frame: FrameType) -> bool:
+    return frame.f_globals is vars(asyncio.taskgroups)
 
 
 class Completer(enum.Enum):

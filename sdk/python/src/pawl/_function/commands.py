@@ -1,14 +1,13 @@
 """Turns operations into the commands of a turn, and compares commands with recorded ones."""
 
 import json
-import os
 from collections.abc import Container, Iterator
 from dataclasses import dataclass
 from typing import Any
 
 from pawl._declared.operations import Json, Operation, given
 from pawl._function.rules import Rules
-from pawl._values.differences import Difference, Origin, differences
+from pawl._values.differences import Difference, Origin, differences, excerpt
 from pawl._values.renames import Rename, renames
 
 # Options, durations, messages and source lines can change while a run is open.
@@ -16,7 +15,6 @@ _IDENTIFYING = ("command", "id", "name", "type", "call", "workflow", "workflowId
                 "operation")
 _DATA = ("arguments", "value", "values", "correlate")
 _ANSWERS = ("reply", "reject")
-_SHOWN_CHARACTERS_MAX = 200
 
 
 @dataclass(slots=True)
@@ -55,11 +53,8 @@ def _data(command: Json) -> str:
 
 def shown(command: Json, other: Json | None = None) -> str:
     """Return a command as a call, with the part of its data that differs from `other`."""
-    data = _data(command)
-    start = max(len(os.path.commonprefix([data, _data(other or {})])) - 100, 0)
-    end = start + _SHOWN_CHARACTERS_MAX
     name = command.get("name", command["command"])
-    return f"{name}({'...' * (start > 0)}{data[start:end]}{'...' * (len(data) > end)})"
+    return f"{name}({excerpt(_data(command), _data(other or {}))})"
 
 
 def _step(operation: Operation[Any], use: Json, calls: Container[str], rules: Rules) -> Json:

@@ -6,9 +6,9 @@ import functools
 import hashlib
 import logging
 import typing
-import uuid
 from collections.abc import Awaitable, Callable, Mapping
 from typing import TYPE_CHECKING, Any, NoReturn, Unpack, overload
+from uuid import UUID
 
 from pawl._baggage import read_baggage
 from pawl._code.context import Combinators
@@ -56,9 +56,9 @@ class Context(Combinators):
         """Return a number from 0 to less than 1. It is not secret."""
         return int.from_bytes(self._random_bytes("random")[:6]) / (1 << 48)
 
-    def uuid(self) -> uuid.UUID:
+    def uuid(self) -> UUID:
         """Return a new UUID. It is not secret."""
-        return uuid.UUID(bytes=self._random_bytes("uuid")[:16], version=4)
+        return UUID(bytes=self._random_bytes("uuid")[:16], version=4)
 
     def sleep(self, duration: Duration) -> Operation[None]:
         """Wait for a number of seconds or a timedelta."""

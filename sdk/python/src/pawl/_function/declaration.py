@@ -8,8 +8,9 @@ from collections.abc import Callable, Coroutine, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal, Protocol
 
+from pawl._annotations import hint, signature
 from pawl._code.definition import call_task
-from pawl._declared.declarations import DeclaredStep, check_supported, hint
+from pawl._declared.declarations import DeclaredStep, check_supported
 from pawl._declared.guards import source_line
 from pawl._declared.operations import Duration, Json, given, milliseconds
 from pawl._function.context import Context
@@ -70,8 +71,8 @@ class Function[Input, Output](Definition[Input, Output]):
         may_fail: bool = False,
     ) -> None:
         super().__init__(name)
-        signature, inner = inspect.signature(function), inspect.unwrap(function)
-        if not inspect.iscoroutinefunction(inner) or len(signature.parameters) != 2:
+        declared, inner = signature(function), inspect.unwrap(function)
+        if not inspect.iscoroutinefunction(inner) or len(declared.parameters) != 2:
             raise TypeError(f"the function {name!r} must be an `async def` of (ctx, input)")
         if isinstance(also, str) or isinstance(secrets, str):
             raise TypeError(f"also and secrets of the function {name!r} must be lists")
@@ -95,8 +96,8 @@ class Function[Input, Output](Definition[Input, Output]):
         if len(self._calls) < len(calls):
             raise ValueError(f"two calls of {name!r} have the same name; pass name= to one")
 
-        self._input_type = hint(function, list(signature.parameters.values())[1].annotation)
-        self._output_type = hint(function, signature.return_annotation)
+        self._input_type = hint(function, list(declared.parameters.values())[1].annotation)
+        self._output_type = hint(function, declared.return_annotation)
         self.__orig_class__ = types.GenericAlias(Definition, (self._input_type, self._output_type))
         check_supported(self._input_type, f"the input of {name}")
         check_supported(self._output_type, f"the output of {name}")

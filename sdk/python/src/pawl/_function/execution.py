@@ -1,5 +1,6 @@
 """Takes the turns of one run, and replays those that the cluster has recorded."""
 
+import functools
 import threading
 import time
 from collections.abc import Callable, Container, Iterable, Sequence
@@ -43,16 +44,20 @@ class Execution:
         check_served: Callable[[Any], None] = lambda _step: None,
         behaviour: Behaviour | None = None,
     ) -> None:
-        self.number = 0
-        self.fence = ""
         self.is_usable = True
         self.activity: Activity | None = None
         self._workflow_id = ""
         self._name = function.name
         self._source = function._source
         self._warnings = warnings
-        self._program = Program(function, version, warnings, check_served,
-                                behaviour or behaviour_of(function._defaults))
+        self._new_program = functools.partial(Program, function, version, warnings, check_served,
+                                              behaviour or behaviour_of(function._defaults))
+        self._begin()
+
+    def _begin(self) -> None:
+        self.number = 0
+        self.fence = ""
+        self._program = self._new_program()
         self._known_renames: set[str] = set()  # the digests that need no further report
         self._operations = self._program.operations
         self.unrecorded = self._program.loop.unrecorded
@@ -197,6 +202,29 @@ class Execution:
 
         `accepted` has the digests of the changed arguments that an operator has accepted.
         """
+        is_from_start = self.number == 0
+        try:
+            self._replay(turns, accepted)
+        except WorkflowCodeError:
+            may_be_of_0_8 = is_from_start and self._program.loop.has_departed_from_0_8
+            if not (may_be_of_0_8 and self._replays_as_0_8(turns, accepted)):
+                raise
+
+    def _replays_as_0_8(self, turns: Sequence[Json], accepted: Container[str]) -> bool:
+        """Start again, with asyncio as release 0.8.0 ran it. The run then keeps that behaviour."""
+        on_defect, self.unrecorded.on_defect = self.unrecorded.on_defect, None
+        self.close()
+        self._begin()
+        self.unrecorded.on_defect = on_defect
+        self._program.loop.follows_0_8 = True
+
+        try:
+            self._replay(turns, accepted)
+        except WorkflowCodeError:
+            return False
+        return True
+
+    def _replay(self, turns: Sequence[Json], accepted: Container[str]) -> None:
         changes = Changes(accepted)
         try:
             self._repeat_turns(turns, changes)

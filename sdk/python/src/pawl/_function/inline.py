@@ -8,7 +8,8 @@ import types
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from pawl._declared.declarations import Declaration, InlineOptions, hint, step
+from pawl._annotations import hint, signature
+from pawl._declared.declarations import Declaration, InlineOptions, step
 from pawl._declared.delivery import Warnings, delivered
 from pawl._handlers import Handler
 from pawl._step import Step
@@ -23,13 +24,16 @@ NO_INPUT: Any = ...
 def annotated_result(closure: Callable[..., Any]) -> Any:
     while isinstance(closure, functools.partial):
         closure = closure.func
-    annotations = getattr(closure, "__annotations__", {})
-    return hint(closure, annotations.get("return", Any))
+    # Most closures are lambdas, whose signature is not worth its cost. A class annotates fields.
+    is_annotated = getattr(closure, "__annotate__", None) or getattr(closure, "__annotations__", {})
+    if not is_annotated or isinstance(closure, type):
+        return Any
+    return hint(closure, signature(closure).return_annotation)
 
 
 def _takes_step(closure: Callable[..., Any]) -> bool:
     try:
-        inspect.signature(closure).bind()
+        signature(closure).bind()
     except ValueError:  # Some builtins, such as `time.time`, have no signature.
         return False
     except TypeError:

@@ -63,6 +63,8 @@ class Loop(Guarded, NumberingLoop):
         self.unrecorded = Unrecorded()
         self.now_ms = 0
         self.is_evicted = False
+        self.follows_0_8 = False
+        self.has_departed_from_0_8 = False
         self._start_timer = start_timer
         self._budget = 0
         self._expired: _Timer | None = None
@@ -118,6 +120,14 @@ class Loop(Guarded, NumberingLoop):
             return False
         self._expired.has_cancelled = True
         return True
+
+    def departs_from_0_8(self) -> bool:
+        """Return whether to start a task eagerly, or to keep a group from cancelling twice.
+
+        Release 0.8.0 did neither, and the runs that it has recorded on Python 3.15 can show that.
+        """
+        self.has_departed_from_0_8 = not self.follows_0_8
+        return self.has_departed_from_0_8
 
     def evict(self) -> None:
         """Unwind every task. The caller must discard what they ask for meanwhile."""
@@ -202,8 +212,9 @@ class Loop(Guarded, NumberingLoop):
 
         self.last_number += 1
         variables = options.get("context")
+        is_eager = bool(options.get("eager_start")) and self.departs_from_0_8()
         task = Task(self, coro, options.get("name"),
-                    contextvars.copy_context() if variables is None else variables)
+                    contextvars.copy_context() if variables is None else variables, is_eager)
         self._tasks[task] = None
         asyncio.Task.add_done_callback(task, self._remove)  # The loop is not one of its waiters.
         return task

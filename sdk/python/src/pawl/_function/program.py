@@ -11,6 +11,7 @@ import weakref
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, NoReturn
 
+from pawl._annotations import signature
 from pawl._declared.declarations import Declaration, DeclaredUpdate, check_supported
 from pawl._declared.delivery import Warnings, delivered
 from pawl._declared.guards import caller
@@ -74,7 +75,7 @@ async def _reject_input(error: Exception) -> Any:
 
 def _takes_data(handler: Callable[..., Any]) -> bool:
     try:
-        return bool(inspect.signature(handler).parameters)
+        return bool(signature(handler).parameters)
     except ValueError:  # Some builtins, such as `set.add`, have no signature.
         return True
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from pawl._declared.guards import is_application, own_line, source_line
 from pawl._declared.operations import Operation
-from pawl._function.asyncio_support import Numbered, Shieldable
+from pawl._function.asyncio_support import Numbered, Shieldable, is_in_task_group
 
 if TYPE_CHECKING:
     from pawl._function.loop import Loop
@@ -91,9 +91,12 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
     _is_error_owed = False
     _is_interrupted = False
     _ignores_next_cancel = False
+    _last_number_at_cancel = 0
+    _must_cancel: bool  # asyncio has yet to raise a requested cancel in the task.
 
     def __init__(
-        self, loop: Loop, coroutine: Any, name: str | None, variables: contextvars.Context
+        self, loop: Loop, coroutine: Any, name: str | None, variables: contextvars.Context,
+        is_eager: bool,
     ) -> None:
         self.number = loop.last_number  # The constructor already adds the task to a set.
         self.variables = variables
@@ -103,7 +106,7 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
         self.branch = Branch(next(iter(current_lineage()), None))
         self._is_unawaited_operation = isinstance(coroutine, Operation)
         self._own_loop = loop
-        super().__init__(coroutine, loop=loop, name=name, context=variables)
+        super().__init__(coroutine, loop=loop, name=name, context=variables, eager_start=is_eager)
 
     @property
     def is_protected(self) -> bool:
@@ -123,14 +126,37 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
             return True
 
         sender = asyncio.current_task(self._own_loop)
-        is_passed_on = sender and sender.cancelling()
+        is_passed_on = isinstance(sender, Task) and sender._passes_cancel_to(self)
         # An idle consumer of a queue has no open wait, and the function has used all of its work.
         is_at_work = self.branch.waits or self.branch.is_unread
-        if is_at_work and not (is_timeout or is_passed_on):
+        if is_at_work and not (is_timeout or is_passed_on or sender is self):
             self._is_interrupted = True
 
         self.has_met_cancel = True
+        self._last_number_at_cancel = self._own_loop.last_number
         return super().cancel(msg)
+
+    def _passes_cancel_to(self, other: Task) -> bool:
+        """Whether this task only reacts to a cancel of its own, which accounts for `other` too.
+
+        It cannot react to one that it has not received, as when `TaskGroup.cancel` has begun with
+        its caller. That cancel also says nothing about the tasks that were started after it.
+        """
+        has_received = self.cancelling() > 0 and not self._must_cancel
+        return has_received and other.number <= self._last_number_at_cancel
+
+    def cancelling(self) -> int:
+        count = super().cancelling()
+        # A group asks only to decide whether it cancels the task a second time.
+        if count and is_in_task_group(sys._getframe(1)) and self._own_loop.departs_from_0_8():
+            return 0
+        return count
+
+    def uncancel(self) -> int:
+        count = super().uncancel()
+        if not count:  # The task continues, as the parent of a cancelled group does.
+            self._is_interrupted = False
+        return count
 
     def cancel_once(self) -> None:
         """Cancel the task before its owner does. A second error would interrupt its clean-up."""
@@ -168,6 +194,8 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
         return super().result()
 
     def exception(self) -> BaseException | None:
+        if is_in_task_group(sys._getframe(1)):  # Unlike `gather`, it always raises the error.
+            self._is_error_owed = False
         self._note_read()
         return super().exception()
 

@@ -4,12 +4,13 @@ import collections
 import datetime
 import enum
 import json
+import types
 import typing
 from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass
 from typing import Any
 
-from pawl._values.records import UNIONS, fields, is_model, is_record, parts, unwrapped
+from pawl._values.records import fields, is_model, is_record, parts, unwrapped
 
 SEQUENCES = (list, tuple, collections.deque)
 
@@ -32,7 +33,7 @@ class Change:
         """Whether one class of a union within `target` has become another."""
         return self.sent is not self.arrived and is_record(self.sent) and any(
             {self.sent, self.arrived} <= set(typing.get_args(part))
-            for part in parts(target) if typing.get_origin(part) in UNIONS
+            for part in parts(target) if typing.get_origin(part) is types.UnionType
         )
 
 

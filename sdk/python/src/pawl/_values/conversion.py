@@ -22,13 +22,15 @@ from pawl._shapes import as_integer, check_record
 from pawl._values.encoding import encode, to_json
 from pawl._values.models import is_pydantic_type, to_model, to_pydantic_type
 from pawl._values.records import (
-    UNIONS,
     aliased,
+    extra_items,
     fields,
     hints,
     is_model,
     is_named_tuple,
     is_record,
+    is_typed_dict,
+    is_unresolved,
     parts,
 )
 
@@ -63,10 +65,10 @@ _FROM_ARRAY: dict[Any, Any] = {
     abc.Set: set, abc.MutableSet: set,
 }
 _FROM_OBJECT: dict[Any, Any] = {
-    dict: dict, abc.Mapping: dict, abc.MutableMapping: dict,
+    dict: dict, frozendict: frozendict, abc.Mapping: dict, abc.MutableMapping: dict,
     collections.OrderedDict: collections.OrderedDict,
 }
-_PLAIN = (*_SCALARS, Any, object, list, dict, typing.Literal, *UNIONS)
+_PLAIN = (*_SCALARS, Any, object, list, dict, typing.Literal, types.UnionType)
 
 
 def _name(target: Any) -> str:
@@ -87,15 +89,21 @@ def unsupported(target: Any) -> str | None:
 
 
 @functools.lru_cache(maxsize=1024)
-def _converted_members(typed_dict: Any) -> dict[str, Any]:
-    """Return the members of a TypedDict whose types JSON lacks. The others are not checked."""
-    def is_plain(part: Any) -> bool:
-        return (typing.get_origin(part) or part) in _PLAIN or typing.is_typeddict(part)
+def _converted_items(typed_dict: Any) -> tuple[dict[str, Any], Any]:
+    """Return the types to which a TypedDict's named members and its other items are converted.
 
-    with contextlib.suppress(Exception):  # An annotation may work only in a type checker.
-        return {name: hint for name, hint in hints(typed_dict).items()
-                if not all(map(is_plain, parts(hint))) and not unsupported(hint)}
-    return {}
+    Only the types that JSON lacks are converted, so the others are not checked.
+    """
+    def is_plain(part: Any) -> bool:
+        return ((typing.get_origin(part) or part) in _PLAIN or is_typed_dict(part)
+                or is_unresolved(part))
+
+    def target_of(hint: Any) -> Any:
+        is_converted = hint and not (all(map(is_plain, parts(hint))) or unsupported(hint))
+        return hint if is_converted else Any
+
+    named = {name: target_of(hint) for name, hint in hints(typed_dict).items()}
+    return named, target_of(extra_items(typed_dict))
 
 
 def _count_missing(value: Any, other: Any) -> int:
@@ -110,9 +118,10 @@ def _count_missing(value: Any, other: Any) -> int:
 
 def _misfit(value: Any, result: Any, choice: Any) -> tuple[int, int]:
     """Return how many members a choice of a union has dropped, and how many it has added."""
-    if typing.is_typeddict(choice):
-        return (len(value.keys() - choice.__required_keys__ - choice.__optional_keys__),
-                len(choice.__required_keys__ - value.keys()))
+    if is_typed_dict(choice):
+        required = (typing.get_origin(choice) or choice).__required_keys__
+        unknown = () if extra_items(choice) else value.keys() - hints(choice).keys()
+        return len(unknown), len(required - value.keys())
     if isinstance(result, datetime.datetime):
         return 0, int(len(str(value)) <= len("2030-01-31"))  # It has added the time of day.
     try:
@@ -143,15 +152,15 @@ class _Converter:
             return to_model(value, target)
 
         kind, arguments = typing.get_origin(target) or target, typing.get_args(target)
-        if kind in UNIONS:
+        if kind is types.UnionType:
             return self._to_union(value, arguments, path)
         if inner := aliased(target):
             return self.convert(value, inner, path)
         if dataclasses.is_dataclass(kind):
             if isinstance(value, dict):
-                return self._to_dataclass(value, kind, path)
+                return self._to_dataclass(value, target, path)
         elif typing.is_typeddict(kind):
-            return self._to_typed_dict(self.convert(value, dict, path), kind, path)
+            return self._to_typed_dict(self.convert(value, dict, path), target, path)
         elif kind in _FROM_OBJECT:
             if isinstance(value, dict):
                 return _FROM_OBJECT[kind](self._to_dict(value, arguments, path))
@@ -160,7 +169,7 @@ class _Converter:
                 return _FROM_ARRAY[kind](self._to_items(value, kind, arguments, path))
         elif is_named_tuple(kind):
             if isinstance(value, list):
-                return self._to_named_tuple(value, kind, path)
+                return self._to_named_tuple(value, target, path)
         elif kind is typing.Literal:
             for choice in arguments:
                 if isinstance(choice, enum.Enum) and choice.value == value and not self.is_legacy:
@@ -183,6 +192,8 @@ class _Converter:
             return to_pydantic_type(value, target)
         elif kind is typing.Annotated:
             return self.convert(value, arguments[0], path)
+        elif isinstance(target, typing.ForwardRef):
+            raise TypeError(f"cannot convert {path}; import {target.__forward_arg__} at run time")
         elif kind not in _SCALARS:
             raise TypeError(f"cannot convert {path} to {target!r}; use a Pydantic model")
         raise ValueError(f"{path} must be {_name(target)}, not {reprlib.repr(value)}")
@@ -208,18 +219,19 @@ class _Converter:
             return fits[0][0]
 
         misfits = [_misfit(value, *fit) for fit in fits]
-        if any(type(result) is dict and not typing.is_typeddict(choice) for result, choice in fits):
+        if any(type(result) is dict and not is_typed_dict(choice) for result, choice in fits):
             misfits = [(dropped, 0) for dropped, _ in misfits]  # A class may still use defaults.
         best = [fit[0] for fit, each in zip(fits, misfits, strict=True) if each == min(misfits)]
         if len(best) > 1 and is_record(type(best[0])) and is_record(type(best[1])):
             _warn_of_tie(type(best[0]).__name__, type(best[1]).__name__)
         return best[0]
 
-    def _to_dataclass(self, value: dict[str, Any], kind: Any, path: str) -> Any:
+    def _to_dataclass(self, value: dict[str, Any], target: Any, path: str) -> Any:
+        kind, members = typing.get_origin(target) or target, hints(target)
         arguments: dict[str, Any] = {}
         generated: dict[str, Any] = {}
         for field in fields(kind):
-            name, hint = field.name, hints(kind)[field.name]
+            name, hint = field.name, members[field.name]
             if name not in value:
                 if field.is_required:
                     raise ValueError(f"{path}.{name} is missing")
@@ -233,19 +245,21 @@ class _Converter:
             object.__setattr__(result, name, member)
         return result
 
-    def _to_typed_dict(self, value: dict[str, Any], kind: Any, path: str) -> dict[str, Any]:
-        result = check_record(value, kind, path)
+    def _to_typed_dict(self, value: dict[str, Any], target: Any, path: str) -> dict[str, Any]:
+        result = check_record(value, target, path)
         if not self.is_legacy:
-            for name, hint in _converted_members(kind).items():
-                if result.get(name) is not None:
-                    result[name] = self.convert(result[name], hint, f"{path}.{name}")
+            named, extra = _converted_items(target)
+            for name, item in result.items():
+                if item is not None and (hint := named.get(name, extra)) is not Any:
+                    result[name] = self.convert(item, hint, f"{path}.{name}")
         return result
 
-    def _to_named_tuple(self, value: list[Any], kind: Any, path: str) -> Any:
+    def _to_named_tuple(self, value: list[Any], target: Any, path: str) -> Any:
+        kind, members = typing.get_origin(target) or target, hints(target)
         names = kind._fields
         if not len(names) - len(kind._field_defaults) <= len(value) <= len(names):
             raise ValueError(f"{path} must have {len(names)} items, not {len(value)}")
-        return kind(*(self.convert(item, hints(kind).get(name, Any), f"{path}.{name}")
+        return kind(*(self.convert(item, members.get(name, Any), f"{path}.{name}")
                       for name, item in zip(names, value, strict=False)))
 
     def _to_key(self, key: str, target: Any, path: str) -> Any:

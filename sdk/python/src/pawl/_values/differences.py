@@ -17,9 +17,18 @@ from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import Any, NamedTuple
 
 from pawl._values.encoding import to_json
-from pawl._values.records import UNIONS, aliased, fields, hints, is_record, unwrapped
+from pawl._values.records import (
+    aliased,
+    fields,
+    hints,
+    is_record,
+    is_typed_dict,
+    item_hints,
+    unwrapped,
+)
 
 ABSENT: Any = ...
+_EXCERPT_CHARACTERS_MAX = 200
 
 
 class Difference(NamedTuple):
@@ -39,22 +48,22 @@ def bare(target: Any) -> Any:
     """Return a type without its aliases, its metadata and `| None`."""
     kind = typing.get_origin(target)
     choices = [each for each in typing.get_args(target) if each is not types.NoneType]
-    if choices and (kind is typing.Annotated or (kind in UNIONS and len(choices) == 1)):
+    if choices and (kind is typing.Annotated or (kind is types.UnionType and len(choices) == 1)):
         return bare(choices[0])
     return bare(inner) if (inner := aliased(target)) else target
 
 
-def annotations_of(kind: Any) -> dict[str, Any]:
-    with contextlib.suppress(Exception):  # An annotation may work only in a type checker.
-        return hints(kind)
-    return dict.fromkeys(kind.__annotations__, Any)
+def field_hints(origin: Origin) -> dict[str, Any]:
+    """Only the annotation of a generic record has its type arguments."""
+    kind = type(origin.value)
+    return hints(origin.target if typing.get_origin(origin.target) is kind else kind)
 
 
-def _declared(origin: Origin) -> dict[str, Origin] | None:
+def _declared(origin: Origin, recorded: dict[str, Any]) -> dict[str, Origin] | None:
     """Return the members that the object's type can write, or None if it is untyped."""
     value, kind = origin.value, type(origin.value)
     if is_record(kind):
-        annotations, infos = annotations_of(kind), getattr(kind, "model_fields", {})
+        annotations, infos = field_hints(origin), getattr(kind, "model_fields", {})
         names = {field.written_key: field.name for field in fields(kind)
                  if not (field.name in infos and infos[field.name].exclude)}
         names |= {info.alias or name: name
@@ -62,9 +71,9 @@ def _declared(origin: Origin) -> dict[str, Origin] | None:
         return {key: Origin(getattr(value, name, None), annotations.get(name, Any))
                 for key, name in names.items()}
 
-    if isinstance(value, Mapping) and typing.is_typeddict(origin.target):
+    if isinstance(value, Mapping) and is_typed_dict(origin.target):
         return {key: Origin(value.get(key), hint)
-                for key, hint in annotations_of(origin.target).items()}
+                for key, hint in item_hints(origin.target, recorded).items()}
     return None
 
 
@@ -88,7 +97,7 @@ def _was_only_omitted(recorded: Any, origin: Origin) -> bool:
 def _of_objects(
     now: dict[str, Any], recorded: dict[str, Any], origin: Origin, path: str
 ) -> Iterator[Difference]:
-    declared = _declared(origin)
+    declared = _declared(origin, recorded)
     origins = _entries(now, origin) | (declared or {})
 
     for key in sorted(now.keys() | recorded.keys()):
@@ -148,3 +157,12 @@ def differences(now: Any, recorded: Any, origin: Origin, path: str = "") -> Iter
         yield from _of_arrays(now, recorded, origin, path)
     else:
         yield Difference(path, now, recorded)
+
+
+def excerpt(text: str, other: str) -> str:
+    """Return the part of a text around its first difference from another."""
+    pairs = enumerate(zip(text, other, strict=False))
+    first = next((i for i, (mine, theirs) in pairs if mine != theirs), min(len(text), len(other)))
+    start = max(first - _EXCERPT_CHARACTERS_MAX // 2, 0)
+    end = start + _EXCERPT_CHARACTERS_MAX
+    return f"{'...' * (start > 0)}{text[start:end]}{'...' * (len(text) > end)}"

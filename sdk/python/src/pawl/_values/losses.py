@@ -85,9 +85,10 @@ def certain_losses(target: Any, path: str, outer: tuple[Any, ...] = ()) -> Itera
         if not (any(map(is_model, outer)) and _accepts_mask(target)):
             yield f"{path} is a {kind.__name__}, which JSON cannot carry; {SECRET_REMEDY}"
     elif is_record(kind):
+        members = hints(target)
         for field in fields(kind):
             if field.is_required:
-                yield from certain_losses(hints(kind)[field.name], f"{path}.{field.name}", outer)
+                yield from certain_losses(members[field.name], f"{path}.{field.name}", outer)
     elif inner := aliased(target):
         yield from certain_losses(inner, path, outer)
     elif isinstance(kind, type) and issubclass(kind, Collection):

@@ -2,11 +2,12 @@
 
 import functools
 import importlib
+import types
 import typing
 from typing import Any
 
 from pawl._values.encoding import encode
-from pawl._values.records import UNIONS, fields, hints, is_model, parts
+from pawl._values.records import aliased, fields, hints, is_model, parts
 
 
 @functools.lru_cache(maxsize=1024)
@@ -39,7 +40,9 @@ def _renamed(value: Any, target: Any) -> Any:
     kind, arguments = typing.get_origin(target) or target, typing.get_args(target)
     if kind is typing.Annotated:
         return _renamed(value, arguments[0])
-    if kind in UNIONS:
+    if inner := aliased(target):
+        return _renamed(value, inner)
+    if kind is types.UnionType:
         return functools.reduce(_renamed, arguments, value)
     if getattr(kind, "__pydantic_root_model__", False):
         return _renamed(value, hints(kind)["root"])

@@ -15,8 +15,8 @@ import typing
 from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import Any, NamedTuple
 
-from pawl._values.differences import Origin, annotations_of, bare
-from pawl._values.records import fields, is_record, unwrapped
+from pawl._values.differences import Origin, bare, field_hints
+from pawl._values.records import fields, is_record, is_typed_dict, item_hints, unwrapped
 
 _SIMILAR_CHARACTERS_MIN = 3
 
@@ -53,12 +53,12 @@ def _members(origin: Origin) -> dict[str, Origin] | None:
     """Return the declared members, or None if the object is untyped. It computes no field."""
     value, kind = origin.value, type(origin.value)
     if is_record(kind):
-        hints = annotations_of(kind)
+        hints = field_hints(origin)
         return {each.written_key: Origin(getattr(value, each.name, None), hints.get(each.name, Any))
                 for each in fields(kind)}
-    if isinstance(value, Mapping) and typing.is_typeddict(origin.target):
+    if isinstance(value, Mapping) and is_typed_dict(origin.target):
         return {key: Origin(value.get(key), hint)
-                for key, hint in annotations_of(origin.target).items()}
+                for key, hint in item_hints(origin.target, origin.value).items()}
     return None
 
 

@@ -83,6 +83,8 @@ def with_sorted_sets(value: Any) -> Any:
         return kind(map(with_sorted_sets, value))
     if kind is collections.deque:
         return kind(map(with_sorted_sets, value), value.maxlen)
+    if kind is frozendict:
+        return kind({key: with_sorted_sets(item) for key, item in value.items()})
     if is_named_tuple(kind):
         return kind._make(map(with_sorted_sets, value))
 
