@@ -181,5 +181,5 @@ func retryAfter(headers http.Header) time.Duration {
 	if err != nil {
 		now = time.Now()
 	}
-	return longer(0, date.Sub(now))
+	return max(0, date.Sub(now))
 }

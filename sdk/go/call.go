@@ -189,12 +189,12 @@ func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Heade
 	outcome, retries := OutcomeNone, c.gateways.retries()
 	hasRenewed, hasWarned, burstEnd := false, false, time.Now().Add(mailboxWait)
 	for {
-		a.timeout = shorter(attemptTimeout, c.timeout/3)
+		a.timeout = min(attemptTimeout, c.timeout/3)
 		if !r.persistent {
-			a.timeout = shorter(a.timeout, time.Until(deadline))
+			a.timeout = min(a.timeout, time.Until(deadline))
 		}
 		if r.wait > 0 {
-			a.wait = longer(time.Second, c.gateways.allowedWait(r.wait).Truncate(time.Second))
+			a.wait = max(time.Second, c.gateways.allowedWait(r.wait).Truncate(time.Second))
 			a.timeout += a.wait
 		}
 		a.timeout += time.Duration(r.fileBytes/fileBytesPerMillisecondMin) * time.Millisecond
@@ -209,7 +209,7 @@ func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Heade
 			continue
 		}
 		// The timeout does not count one wait, so that a call can follow up on a wait that broke.
-		waited := shorter(time.Since(sent), freeWait)
+		waited := min(time.Since(sent), freeWait)
 		deadline, freeWait = deadline.Add(waited), freeWait-waited
 		if r.method != http.MethodGet && failure.Outcome == OutcomeUnknown {
 			outcome = OutcomeUnknown
@@ -224,7 +224,7 @@ func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Heade
 				continue
 			}
 		}
-		hasTime := time.Until(deadline)-pause > shorter(c.timeout/4, attemptTimeoutMin)
+		hasTime := time.Until(deadline)-pause > min(c.timeout/4, attemptTimeoutMin)
 		if !isTransient || r.isInternal || (!hasTime && !r.persistent) {
 			break
 		}

@@ -1,10 +1,12 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"log"
 	"net/http"
 	"regexp"
@@ -77,8 +79,8 @@ func (c *Client) Start(ctx context.Context, r api.StartRequest, opts ...CallOpti
 }
 
 // Execute starts a workflow and waits for its output, in one request if it finishes soon.
-func Execute[Output any](
-	ctx context.Context, c *Client, r api.StartRequest, opts ...CallOption,
+func (c *Client) Execute[Output any](
+	ctx context.Context, r api.StartRequest, opts ...CallOption,
 ) (output Output, err error) {
 	request := call{
 		operation: "execute", method: http.MethodPost, path: "workflows", members: startMembers,
@@ -104,9 +106,9 @@ func Execute[Output any](
 	}
 
 	why.stop() // Result has its own.
-	output, err = Result[Output](ctx, &Workflow{ID: started.WorkflowID, Run: started.Run, client: c})
-	var failure *Error
-	if errors.As(err, &failure) {
+	run := &Workflow{ID: started.WorkflowID, Run: started.Run, client: c}
+	output, err = run.Result[Output](ctx)
+	if failure, ok := errors.AsType[*Error](err); ok {
 		failure.Outcome = OutcomeAccepted
 	}
 	return output, err
@@ -163,7 +165,7 @@ func (c *Client) FailStep(
 
 	for problem := problemOf(cause); ; {
 		finished, err := send(problem)
-		if failure := (*Error)(nil); !errors.As(err, &failure) || failure.Code != "INVALID" {
+		if failure, ok := errors.AsType[*Error](err); !ok || failure.Code != "INVALID" {
 			return finished, err
 		}
 		if problem = forOlderGateway(problem); problem == nil {
@@ -181,10 +183,9 @@ type SearchOptions struct {
 }
 
 // Search returns an iterator over the matching runs, newest first. It ends after an error.
-// From Go 1.23 on, use it with range.
 func (c *Client) Search(
 	ctx context.Context, options SearchOptions,
-) func(yield func(api.WorkflowSummary, error) bool) {
+) iter.Seq2[api.WorkflowSummary, error] {
 	return func(yield func(api.WorkflowSummary, error) bool) {
 		request := call{
 			operation: "search", method: http.MethodGet, path: "workflows", members: searchMembers,
@@ -232,7 +233,7 @@ func (c *Client) Upload(
 	return do[api.FileReference](ctx, c, call{
 		operation: "upload", method: http.MethodPost, path: "files", members: fileMembers,
 		query: queryOf("name", name), raw: content, fileBytes: int64(len(content)),
-		mediaType: firstOf(mediaType, "application/octet-stream"),
+		mediaType: cmp.Or(mediaType, "application/octet-stream"),
 	})
 }
 
@@ -269,7 +270,7 @@ type HumanTaskOptions struct {
 // Show and Form. It ends after an error.
 func (c *Client) HumanTasks(
 	ctx context.Context, options HumanTaskOptions,
-) func(yield func(api.HumanTask, error) bool) {
+) iter.Seq2[api.HumanTask, error] {
 	return func(yield func(api.HumanTask, error) bool) {
 		request := call{
 			operation: "humanTasks", method: http.MethodGet, path: "tasks", members: humanTasksMembers,

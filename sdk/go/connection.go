@@ -1,10 +1,9 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
-	"crypto/rand"
 	"crypto/tls"
-	"encoding/hex"
 	"fmt"
 	"net"
 	"net/http"
@@ -13,6 +12,7 @@ import (
 	"os"
 	"strings"
 	"time"
+	"uuid"
 )
 
 const (
@@ -42,15 +42,6 @@ type Connection struct {
 	HTTPClient *http.Client
 }
 
-func firstOf(texts ...string) string {
-	for _, text := range texts {
-		if text = strings.TrimSpace(text); text != "" {
-			return text
-		}
-	}
-	return ""
-}
-
 func isPrintable(text string) bool {
 	return strings.IndexFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) < 0
 }
@@ -77,14 +68,14 @@ func parseURLs(list string) ([]*url.URL, error) {
 
 // open completes the connection from the environment and validates it. It does not dial.
 func (c Connection) open() (*gateways, error) {
-	urls, err := parseURLs(firstOf(c.URL, os.Getenv("PAWL_URL")))
+	urls, err := parseURLs(cmp.Or(c.URL, os.Getenv("PAWL_URL")))
 	if err != nil {
 		return nil, err
 	}
 	if c.HTTPClient != nil && c.TLS != nil {
 		return nil, invalid("Connection.TLS has no effect on HTTPClient; configure its transport")
 	}
-	g := &gateways{namespace: firstOf(c.Namespace, os.Getenv("PAWL_NAMESPACE"), "default")}
+	g := &gateways{namespace: cmp.Or(c.Namespace, os.Getenv("PAWL_NAMESPACE"), "default")}
 	g.base = "/v1/namespaces/" + segment(g.namespace) + "/"
 	if g.tokens, err = c.tokens(); err != nil {
 		return nil, err
@@ -155,22 +146,14 @@ func segment(id string) string {
 	return url.PathEscape(id)
 }
 
-func newUUID() string {
-	var id [16]byte
-	if _, err := rand.Read(id[:]); err != nil {
-		panic("pawl: the system has no randomness: " + err.Error())
-	}
-	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
-	text := hex.EncodeToString(id[:])
-	return text[:8] + "-" + text[8:12] + "-" + text[12:16] + "-" + text[16:20] + "-" + text[20:]
-}
+func newUUID() string { return uuid.NewV4().String() }
 
 // proxyFor returns the proxy that the environment specifies for a gateway, or nil.
 // [net/http.ProxyFromEnvironment] differs from the other SDKs: it prefers the upper-case variables,
 // applies them to subdomains of localhost, and ignores an invalid value.
 func proxyFor(gateway *url.URL) (*url.URL, error) {
 	variable := func(name string) string {
-		return firstOf(os.Getenv(name), os.Getenv(strings.ToUpper(name)))
+		return cmp.Or(os.Getenv(name), os.Getenv(strings.ToUpper(name)))
 	}
 	name := gateway.Scheme + "_proxy"
 	text := variable(name)
@@ -194,7 +177,7 @@ func proxyFor(gateway *url.URL) (*url.URL, error) {
 // isExempt reports whether a list in the format of no_proxy matches the gateway.
 func isExempt(gateway *url.URL, list string) bool {
 	host := strings.TrimSuffix(strings.ToLower(gateway.Hostname()), ".")
-	port := firstOf(gateway.Port(), map[string]string{"http": "80", "https": "443"}[gateway.Scheme])
+	port := cmp.Or(gateway.Port(), map[string]string{"http": "80", "https": "443"}[gateway.Scheme])
 	address, _ := netip.ParseAddr(host)
 	address = address.Unmap()
 	for _, entry := range strings.Split(strings.ToLower(list), ",") {
@@ -249,7 +232,7 @@ func (c Connection) tokens() (tokens, error) {
 		}
 		return tokens{source: c.TokenSource, origin: "Connection.TokenSource"}, nil
 	}
-	if token := firstOf(given, trimToken(os.Getenv("PAWL_TOKEN"))); token != "" {
+	if token := cmp.Or(given, trimToken(os.Getenv("PAWL_TOKEN"))); token != "" {
 		if !isPrintable(token) {
 			return tokens{}, invalid("the token contains invalid characters")
 		}

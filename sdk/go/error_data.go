@@ -32,8 +32,7 @@ func (e *StepError) WithData(data any) error {
 func dataOf(err error) any {
 	defer func() { _ = recover() }() // Unwrap may panic on a nil pointer in the interface
 
-	var carrier *dataError
-	if errors.As(err, &carrier) && carrier.failure == AsStepError(err) {
+	if carrier, ok := errors.AsType[*dataError](err); ok && carrier.failure == AsStepError(err) {
 		return carrier.data
 	}
 	return nil

@@ -50,7 +50,7 @@ func ExampleExecute() {
 		log.Fatal(err)
 	}
 	request := api.StartRequest{Definition: "hello", Input: map[string]string{"name": "Ada"}}
-	output, err := pawl.Execute[struct{ Said string }](context.Background(), client, request)
+	output, err := client.Execute[struct{ Said string }](context.Background(), request)
 	if failure := new(pawl.Error); errors.As(err, &failure) {
 		log.Fatalf("%s, with the outcome %s", failure.Code, failure.Outcome)
 	}

@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -118,7 +119,7 @@ func describeError(err error) (failure *StepError, message string) {
 		Effect: EffectUnknown,
 	}
 	defer func() { _ = recover() }() // Unwrap may panic on such a pointer too
-	if raised := (*StepError)(nil); errors.As(err, &raised) && raised != nil {
+	if raised, ok := errors.AsType[*StepError](err); ok && raised != nil {
 		return raised, ""
 	}
 	text := failure.Detail
@@ -129,7 +130,7 @@ func describeError(err error) (failure *StepError, message string) {
 		failure.Detail += "\nCaused by: " + typeName(cause) + ": " +
 			errorText(fmt.Sprint(cause), causeBytesMax)
 	}
-	if panicked := (*panicError)(nil); errors.As(err, &panicked) {
+	if panicked, ok := errors.AsType[*panicError](err); ok {
 		failure.Title = "panic"
 		failure.Detail += "\n" + panicked.stack
 	}
@@ -201,7 +202,7 @@ func problemOf(err error) []byte {
 		Data        *json.RawMessage `json:"data,omitempty"`
 		DataOmitted bool             `json:"dataOmitted,omitempty"`
 	}{
-		cut(firstOf(failure.Type, "runtime")), failure.Status, cut(failure.Title),
+		cut(cmp.Or(failure.Type, "runtime")), failure.Status, cut(failure.Title),
 		cut(failure.Detail), retryableOf(failure), failure.RetryAfter.Milliseconds(),
 		effectOf(failure), message, data, isOmitted,
 	})

@@ -46,7 +46,7 @@ func (s *service) deploy(ctx context.Context) error {
 		if err == nil || ctx.Err() != nil {
 			return nil
 		}
-		if failure := (*Error)(nil); !errors.As(err, &failure) || !failure.Retryable {
+		if failure, ok := errors.AsType[*Error](err); !ok || !failure.Retryable {
 			return err
 		}
 

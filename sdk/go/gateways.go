@@ -108,7 +108,7 @@ func (g *gateways) send(ctx context.Context, a attempt, out any) *Error {
 // allowedWait shortens a wait that a proxy would end.
 func (g *gateways) allowedWait(wait time.Duration) time.Duration {
 	if limit := g.limit.Load(); limit != nil && time.Now().Before(limit.until) {
-		return shorter(wait, limit.wait)
+		return min(wait, limit.wait)
 	}
 	return wait
 }

@@ -2,30 +2,29 @@ package pawl
 
 import (
 	"bytes"
-	"encoding"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"reflect"
 	"sync"
-	"unicode/utf8"
 
 	"pawl.example/pawl/internal/exact"
 )
 
-// A gateway rejects values that are nested more deeply.
-const depthMax = 256
-
 var errInvalidString = errors.New("a string is not valid UTF-8; send bytes as a []byte")
+
+var encodeOptions = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
 
 // encode is json.Marshal, but does not replace invalid UTF-8 with U+FFFD, and rejects a number that
 // pawl would round.
 func encode(value any) ([]byte, error) {
-	text, err := json.Marshal(value)
+	text, err := jsonv2.Marshal(value, encodeOptions)
 	if err != nil {
-		return nil, err
-	}
-	mayBeAltered := bytes.Contains(text, []byte(`\ufffd`)) || bytes.Contains(text, []byte("\uFFFD"))
-	if !utf8.Valid(text) || (mayBeAltered && hasInvalidString(reflect.ValueOf(value), depthMax)) {
+		// Only a second attempt shows whether the stricter option was the cause.
+		if _, err := json.Marshal(value); err != nil {
+			return nil, err
+		}
 		return nil, errInvalidString
 	}
 	if err := exact.CheckNumbers(text); err != nil {
@@ -45,51 +44,6 @@ func payloadOf(value any) any {
 }
 
 func (p payload) MarshalJSON() ([]byte, error) { return encode(p.value) }
-
-// hasInvalidString looks at the parts of a value that encoding/json writes by itself.
-func hasInvalidString(value reflect.Value, depth int) bool {
-	if !value.IsValid() || depth == 0 || encodesItself(value) {
-		return false
-	}
-	found := false
-	visit := func(part reflect.Value) { found = found || hasInvalidString(part, depth-1) }
-	switch value.Kind() {
-	case reflect.String:
-		return !utf8.ValidString(value.String())
-	case reflect.Pointer, reflect.Interface:
-		visit(value.Elem())
-	case reflect.Slice, reflect.Array:
-		for i := 0; i < value.Len(); i++ {
-			visit(value.Index(i))
-		}
-	case reflect.Map:
-		for entry := value.MapRange(); entry.Next(); {
-			visit(entry.Key())
-			visit(entry.Value())
-		}
-	case reflect.Struct:
-		for i := 0; i < value.NumField(); i++ {
-			field := value.Type().Field(i)
-			if (field.IsExported() || field.Anonymous) && field.Tag.Get("json") != "-" {
-				visit(value.Field(i))
-			}
-		}
-	}
-	return found
-}
-
-func encodesItself(value reflect.Value) bool {
-	if value.CanAddr() {
-		value = value.Addr()
-	}
-	if value.CanInterface() {
-		switch value.Interface().(type) {
-		case json.Marshaler, encoding.TextMarshaler:
-			return true
-		}
-	}
-	return false
-}
 
 // decode is json.Unmarshal, but keeps the numbers in interface values exact, and no reference to data.
 func decode(data []byte, out any) error {

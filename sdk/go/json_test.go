@@ -169,3 +169,23 @@ func TestTheScannerAgreesWithEncodingJSON(t *testing.T) {
 		`{"retryable":false}],"index":7}`, true)
 	agree[reportsResponse](t, `{"results":[{"retryable": true}]}`, false)
 }
+
+func TestAnEmbeddedMapGetsOnlyTheOtherMembers(t *testing.T) {
+	type price struct {
+		Cents int64 `json:"cents"`
+	}
+	type offer struct {
+		Price  price            `json:",embed"`
+		Others map[string]price `json:",embed"`
+	}
+
+	var got offer
+	err := decodePayload([]byte(`{"cents":1,"tax":{"cents":5,"Cents":5000}}`), &got)
+	if want := (offer{price{1}, map[string]price{"tax": {5}}}); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	err = decodePayload([]byte(`{"cents":1,"Cents":1000}`), &got)
+	if err == nil || !strings.Contains(err.Error(), `"Cents"`) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}

@@ -50,7 +50,7 @@ func (all lanes) of(a attempt) *lane {
 // one also share requests.
 func (l *lane) extraDelay() time.Duration {
 	excess := time.Duration(l.requests.Load() - crowdedRequests)
-	return shorter(longer(excess*delayPerRequest, 0), extraDelayMax)
+	return min(max(excess*delayPerRequest, 0), extraDelayMax)
 }
 
 // acquire takes a slot. It leaves at least half of the timeout for the request.

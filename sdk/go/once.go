@@ -67,11 +67,11 @@ func Once[Input, Output any](
 	return onceIn(ctx, sqlTransaction{tx}, number == 1, step, work)
 }
 
-// OncePgx is [Once] for a pgx.Tx. Before Go 1.21, call it as OncePgx[pgx.Rows].
+// OncePgx is [Once] for a pgx.Tx.
 func OncePgx[Rows PgxRows, Input, Output any](
 	ctx context.Context, tx PgxTx[Rows], step Step[Input], work func() (Output, error),
 ) (Output, error) {
-	return onceIn[Input, Output](ctx, pgxTransaction[Rows]{tx}, false, step, work)
+	return onceIn(ctx, pgxTransaction[Rows]{tx}, false, step, work)
 }
 
 func onceIn[Input, Output any](

@@ -153,7 +153,7 @@ func TestWorker(t *testing.T) {
 		go func(input int64) {
 			defer group.Done()
 			request := api.StartRequest{Definition: "twice", Input: input}
-			if output, err := pawl.Execute[int64](ctx, client, request); output != input+2 {
+			if output, err := client.Execute[int64](ctx, request); output != input+2 {
 				t.Errorf("%d: got %d, %v", input, output, err)
 			}
 		}(i)
@@ -163,14 +163,14 @@ func TestWorker(t *testing.T) {
 		"nil path": "runtime", "caused": "Caused by: *fs.PathError: open a", "not JSON": "serialised",
 		strings.Repeat("[", 500) + strings.Repeat("]", 500): "runtime",
 	} {
-		_, err := pawl.Execute[any](ctx, client, api.StartRequest{Definition: "misbehave", Input: input})
+		_, err := client.Execute[any](ctx, api.StartRequest{Definition: "misbehave", Input: input})
 		problem := wantCode(t, err, "WORKFLOW_FAILED").Problem
 		if !strings.Contains(problem.Type+" "+problem.Detail, want) {
 			t.Errorf("%.20v: got %+v, want %s", input, problem, want)
 		}
 	}
 	deploy(client, "timed", "{only: {call: misbehave, timeout: {after: PT1S}}}")
-	_, err := pawl.Execute[any](ctx, client, api.StartRequest{Definition: "timed", Input: "deadline"})
+	_, err := client.Execute[any](ctx, api.StartRequest{Definition: "timed", Input: "deadline"})
 	if problem := wantCode(t, err, "WORKFLOW_FAILED").Problem; !strings.HasSuffix(problem.Type, "timeout") {
 		t.Errorf("got %+v, want a timeout", problem)
 	}
@@ -195,10 +195,10 @@ func TestClient(t *testing.T) {
 	}
 	must(workflow.Move(ctx, api.MoveRequest{Task: "second", Input: 0}))
 	must(workflow.Skip(ctx, api.SkipRequest{Output: uint64(1<<62 + 1)}))
-	if output := must(pawl.Result[any](ctx, workflow)); output != json.Number("4611686018427387905") {
+	if output := must(workflow.Result[any](ctx)); output != json.Number("4611686018427387905") {
 		t.Fatalf("got %v", output)
 	}
-	if _, err := pawl.Result[string](ctx, workflow); err == nil {
+	if _, err := workflow.Result[string](ctx); err == nil {
 		t.Fatal("a number was decoded into a string")
 	}
 
@@ -239,7 +239,7 @@ func TestExecuteReportsThatItStartedTheWorkflow(t *testing.T) {
 		}))
 		connection := pawl.Connection{URL: server.URL, Token: "t"}
 		client := must(pawl.NewClient(pawl.ClientOptions{Connection: connection}))
-		_, err := pawl.Execute[any](ctx, client, api.StartRequest{Definition: "d"})
+		_, err := client.Execute[any](ctx, api.StartRequest{Definition: "d"})
 		if got := wantCode(t, err, "WORKFLOW_FAILED").Outcome; got != pawl.OutcomeAccepted {
 			t.Errorf("%s: got the outcome %q", name, got)
 		}

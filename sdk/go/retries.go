@@ -2,7 +2,7 @@ package pawl
 
 import (
 	"context"
-	"math/rand"
+	"math/rand/v2"
 	"time"
 )
 
@@ -23,16 +23,16 @@ func (r *retries) pauseAfter(failure *Error) time.Duration {
 	if r.untrusted++; !isUntrusted(failure) {
 		r.untrusted = 0
 	}
-	r.retryAfter = longer(r.retryAfter, failure.RetryAfter)
+	r.retryAfter = max(r.retryAfter, failure.RetryAfter)
 	if r.failures++; r.failures%r.gateways != 0 {
 		return 0
 	}
-	pause, requested := time.Second, shorter(r.retryAfter, retryAfterMax)
+	pause, requested := time.Second, min(r.retryAfter, retryAfterMax)
 	if rounds := r.failures / r.gateways; rounds < 6 {
 		pause = 25 * time.Millisecond << rounds
 	}
 	r.retryAfter = 0
-	return longer(requested, pause/2+time.Duration(rand.Int63n(int64(pause/2))))
+	return max(requested, pause/2+rand.N(pause/2))
 }
 
 // isOutage reports whether every gateway has failed.
@@ -50,22 +50,8 @@ type pacer struct {
 // pause returns immediately the first time, after a full wait, and when ctx is done.
 func (p *pacer) pause(ctx context.Context) {
 	sleep(ctx, time.Until(p.earliest))
-	p.interval = shorter(longer(2*p.interval, 50*time.Millisecond), time.Second)
+	p.interval = min(max(2*p.interval, 50*time.Millisecond), time.Second)
 	p.earliest = time.Now().Add(p.interval)
-}
-
-func shorter(a, b time.Duration) time.Duration {
-	if a < b {
-		return a
-	}
-	return b
-}
-
-func longer(a, b time.Duration) time.Duration {
-	if a > b {
-		return a
-	}
-	return b
 }
 
 // sleep returns early if ctx is done.

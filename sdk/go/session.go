@@ -53,13 +53,6 @@ type pollRequest struct {
 	PID      int      `json:"pid"`
 }
 
-// valuesOnly has the values of a context, but is never done.
-type valuesOnly struct{ context.Context }
-
-func (valuesOnly) Deadline() (time.Time, bool) { return time.Time{}, false }
-func (valuesOnly) Done() <-chan struct{}       { return nil }
-func (valuesOnly) Err() error                  { return nil }
-
 func newSession(owner *service, token string, values context.Context) *session {
 	host, _ := os.Hostname()
 	request := pollRequest{
@@ -164,7 +157,7 @@ func isFinal(failure *Error) bool {
 func (s *session) pauseAfter(retries *retries, failure *Error) time.Duration {
 	pause := retries.pauseAfter(failure)
 	if s.holdsSteps() {
-		return shorter(pause, s.lease/3)
+		return min(pause, s.lease/3)
 	}
 	return pause
 }
@@ -265,6 +258,6 @@ func (s *session) leave() {
 		if failure == nil || !failure.Retryable {
 			return
 		}
-		sleep(ctx, shorter(retries.pauseAfter(failure), leaveTimeout/10))
+		sleep(ctx, min(retries.pauseAfter(failure), leaveTimeout/10))
 	}
 }

@@ -36,17 +36,17 @@ func (d Definition[Input, Output]) Start(
 	return c.Start(ctx, r, opts...)
 }
 
-// Execute is [Execute] with this definition and input. The other members of r are its options.
+// Execute is [Client.Execute] with this definition and input. The other members of r are its options.
 func (d Definition[Input, Output]) Execute(
 	ctx context.Context, c *Client, input Input, r api.StartRequest, opts ...CallOption,
 ) (Output, error) {
 	r.Definition, r.Input = d.Name, payloadOf(input)
-	return d.output(Execute[json.RawMessage](ctx, c, r, opts...))
+	return d.output(c.Execute[json.RawMessage](ctx, r, opts...))
 }
 
-// Result is [Result] for a workflow of this definition.
+// Result is [Workflow.Result] for a workflow of this definition.
 func (d Definition[Input, Output]) Result(ctx context.Context, w *Workflow) (Output, error) {
-	return d.output(Result[json.RawMessage](ctx, w))
+	return d.output(w.Result[json.RawMessage](ctx))
 }
 
 func (d Definition[Input, Output]) output(data json.RawMessage, err error) (output Output, _ error) {

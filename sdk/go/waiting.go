@@ -104,5 +104,5 @@ func waitBeforeDeadline(ctx context.Context) time.Duration {
 	if !hasDeadline {
 		return longPoll
 	}
-	return shorter(longPoll, longer(0, time.Until(deadline)-answerMargin).Truncate(time.Second))
+	return min(longPoll, max(0, time.Until(deadline)-answerMargin).Truncate(time.Second))
 }

@@ -211,7 +211,7 @@ func (s *service) run(ctx context.Context) error {
 	var rejection *Error
 	var sessions sync.WaitGroup
 	for token != "" {
-		current := newSession(s, token, valuesOnly{ctx})
+		current := newSession(s, token, context.WithoutCancel(ctx))
 		token, rejection = current.serve(serving)
 		sessions.Add(1)
 		go func(isRejected bool) {

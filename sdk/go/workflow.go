@@ -1,6 +1,7 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -66,7 +67,7 @@ func (w *Workflow) post(action string, body any) call {
 // returns the output. If the workflow fails, the [*Error] has the code "WORKFLOW_FAILED" and the
 // workflow's Problem. If the deadline of ctx ends a wait of two seconds or more, the error's message
 // states what the run is waiting for.
-func Result[Output any](ctx context.Context, w *Workflow) (output Output, err error) {
+func (w *Workflow) Result[Output any](ctx context.Context) (output Output, err error) {
 	request := (&Workflow{ID: w.ID, Run: w.Run}).call("result", http.MethodGet, "/result")
 	request.wait, request.persistent = longPoll, true
 	if w.WaitThroughIncidents {
@@ -141,17 +142,18 @@ func (w *Workflow) SignalWithStart(
 // SignalAndWait sends an event to the workflow, and waits for its pawl.reply or until ctx is done.
 // If the run finishes first, the [*Error] has the code "CONFLICT". A call with the same
 // [IdempotencyKey] reads the same reply.
-func SignalAndWait[Reply any](
-	ctx context.Context, w *Workflow, event api.CloudEvent, opts ...CallOption,
+func (w *Workflow) SignalAndWait[Reply any](
+	ctx context.Context, event api.CloudEvent, opts ...CallOption,
 ) (reply Reply, err error) {
 	request := w.recipient().post("signals", &event)
 	request.operation = "signal-and-wait"
 	return awaitReply[Reply](ctx, w, request, opts)
 }
 
-// SignalWithStartAndWait is [Workflow.SignalWithStart], and then waits like [SignalAndWait].
-func SignalWithStartAndWait[Reply any](
-	ctx context.Context, w *Workflow, r api.SignalWithStartRequest, opts ...CallOption,
+// SignalWithStartAndWait is [Workflow.SignalWithStart], and then waits like
+// [Workflow.SignalAndWait].
+func (w *Workflow) SignalWithStartAndWait[Reply any](
+	ctx context.Context, r api.SignalWithStartRequest, opts ...CallOption,
 ) (Reply, error) {
 	request := (&Workflow{ID: w.ID}).post("signal-with-start", &r)
 	request.operation = "signal-with-start-and-wait"
@@ -166,7 +168,7 @@ func awaitReply[Reply any](
 	for _, option := range opts {
 		option(&request)
 	}
-	request.key = firstOf(request.key, newUUID())
+	request.key = cmp.Or(request.key, newUUID())
 
 	why := newExplainer(ctx)
 	defer why.stop()

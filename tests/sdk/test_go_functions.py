@@ -9,7 +9,7 @@ from gateway import token_of
 from required_defaults import check_accepted
 
 MODULE = f'''module example
-go 1.19
+go 1.27
 require pawl.example/pawl v0.0.0
 replace pawl.example/pawl => "{ROOT}/sdk/go"
 '''
@@ -64,7 +64,7 @@ func TestTheOtherExamples(t *testing.T) {
 
     box, mailing := start(t, runMailing, []string{"1m", "1m", "1m"})
     box.Skip(90 * time.Second)
-    workflowtest.Signal(mailing, halt, None{})
+    mailing.Signal(halt, None{})
     expect("halted<nil> 2", fmt.Sprint(mailing.Result()), len(box.Calls))
 
     box, invoice := start(t, runInvoice, "1")
@@ -84,8 +84,8 @@ func TestTheOtherExamples(t *testing.T) {
     expect("cancelled machine.delete", video.Status(), box.Calls[1].Type)
 
     box, visits := start(t, runVisits, 0)
-    for i := 0; i < 101; i++ { workflowtest.Signal(visits, visit, None{}) }
-    expect("101", workflowtest.State[int](visits))
+    for i := 0; i < 101; i++ { visits.Signal(visit, None{}) }
+    expect("101", visits.State[int]())
 
     older := welcome
     older.Version = "1.0.0"

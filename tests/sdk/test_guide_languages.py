@@ -7,7 +7,7 @@ from cluster import ROOT
 from reader import Reader, read
 
 GO_MODULE = f"""module example
-go 1.19
+go 1.27
 require pawl.example/pawl v0.0.0
 replace pawl.example/pawl => "{ROOT}/sdk/go"
 """

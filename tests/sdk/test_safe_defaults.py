@@ -32,7 +32,7 @@ DECLARATIONS = {'python': r'@pawl\.function\(', 'ts': r'= workflow\(',
 LANGUAGES = [*list(SPELLINGS)[:-1], pytest.param('java', marks=pytest.mark.slow)]
 SINGLE_OPTIONS = r'exactValues|ExactValues|exact-values|lastingCancel|Codec\.exact|unwind: true'
 GO_MODULE = f'''module example
-go 1.19
+go 1.27
 require pawl.example/pawl v0.0.0
 replace pawl.example/pawl => "{ROOT}/sdk/go"
 '''

@@ -131,7 +131,7 @@ class Project:
         self.write('tsconfig.json', json.dumps({'compilerOptions': {
             'strict': True, 'exactOptionalPropertyTypes': True, 'skipLibCheck': True,
             'target': 'es2022', 'lib': ['es2022'], 'module': 'nodenext', 'types': ['node']}}))
-        self.write('go.mod', 'module example\ngo 1.19\nrequire pawl.example/pawl v0.0.0\n'
+        self.write('go.mod', 'module example\ngo 1.27\nrequire pawl.example/pawl v0.0.0\n'
                              f'replace pawl.example/pawl => {ROOT}/sdk/go\n')
         source = f'{ROOT}/sdk/python/src'
         self.environment = test.environment | {

@@ -1,6 +1,6 @@
 module pawl.example/shipping
 
-go 1.19
+go 1.27
 
 require pawl.example/pawl v0.0.0
 

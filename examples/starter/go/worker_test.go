@@ -34,7 +34,7 @@ func TestAnOrderShipsAndIsChargedOnce(t *testing.T) {
 
 	order := map[string]any{"item": "book", "amount": 20, "address": "1 Main St"}
 	request := api.StartRequest{Definition: "order", Input: order}
-	output, err := pawl.Execute[map[string]string](ctx, namespace.Client, request)
+	output, err := namespace.Client.Execute[map[string]string](ctx, request)
 	if output["shippedTo"] != "1 Main St" {
 		t.Fatal(output, err)
 	}

@@ -1,4 +1,4 @@
-/* Go 1.19: a struct for each record, in the layout of gofmt. */
+/* Go: a struct for each record, in the layout of gofmt. */
 #include <ctype.h>
 
 #include "programs/cli/types/languages.h"

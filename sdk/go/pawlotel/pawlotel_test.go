@@ -66,7 +66,7 @@ func TestSpans(t *testing.T) {
 	namespace.HTTPClient = &http.Client{Transport: sent}
 	client, _ := pawl.NewClient(pawl.ClientOptions{Connection: namespace.Connection})
 	client.Use(pawlotel.ClientTracing(pawlotel.WithTracerProvider(provider)))
-	_, err := pawl.Execute[any](ctx, client, api.StartRequest{Definition: "pay"})
+	_, err := client.Execute[any](ctx, api.StartRequest{Definition: "pay"})
 	failure, spans := err.(*pawl.Error), recorder.Ended()
 	step, call := spans[0], spans[len(spans)-1]
 	given := "00-" + strings.Repeat("1", 32) + "-" + strings.Repeat("2", 16) + "-01"

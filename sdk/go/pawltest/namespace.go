@@ -89,9 +89,7 @@ func Namespace(t testing.TB) *TestNamespace {
 		t.Fatal(shared.err)
 	}
 	var suffix [6]byte
-	if _, err := rand.Read(suffix[:]); err != nil {
-		t.Fatal(err)
-	}
+	rand.Read(suffix[:]) // It never fails.
 	connection := shared.connection
 	connection.Namespace = fmt.Sprintf("test-%x", suffix)
 	client, err := pawl.NewClient(pawl.ClientOptions{Connection: connection})

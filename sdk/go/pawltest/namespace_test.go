@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"pawl.example/pawl"
 	"pawl.example/pawl/api"
 )
 
@@ -76,7 +75,7 @@ func TestNamespacesAreSeparate(t *testing.T) {
 			namespace.Deploy(fmt.Appendf(nil, document, "parent",
 				"{run: {workflow: {namespace: shop, name: child, version: '1.0.0'}}}"))
 			request := api.StartRequest{Definition: "parent", WorkflowID: "same"}
-			got, err := pawl.Execute[map[string]string](context.Background(), namespace.Client, request)
+			got, err := namespace.Client.Execute[map[string]string](context.Background(), request)
 			if got["variant"] != variant {
 				t.Errorf("got %v, %v", got, err)
 			}

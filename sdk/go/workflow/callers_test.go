@@ -147,7 +147,7 @@ func TestAFunctionRejectsAndFailsWithData(t *testing.T) {
 	var errs [4]error
 	_, errs[0] = add.Send(background, run, 1)
 	_, errs[1] = subject.Result(background, run)
-	_, errs[2] = workflowtest.Update(simulated.Run, add, 1)
+	_, errs[2] = simulated.Run.Update(add, 1)
 	_, errs[3] = simulated.Result()
 	for i, err := range errs {
 		equal(t, fmt.Sprint(i, " true true false"), i, dataOf(err))

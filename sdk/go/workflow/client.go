@@ -40,12 +40,12 @@ func (f Function[Input, Output]) Start(
 func (f Function[Input, Output]) Execute(
 	ctx context.Context, c *pawl.Client, input Input, r api.StartRequest, opts ...pawl.CallOption,
 ) (Output, error) {
-	return pawl.Execute[Output](ctx, c, f.request(input, r), opts...)
+	return c.Execute[Output](ctx, f.request(input, r), opts...)
 }
 
-// Result is [pawl.Result] for a workflow of this function.
+// Result is [pawl.Workflow.Result] for a workflow of this function.
 func (f Function[Input, Output]) Result(ctx context.Context, w *pawl.Workflow) (Output, error) {
-	return pawl.Result[Output](ctx, w)
+	return w.Result[Output](ctx)
 }
 
 // Send sends the signal, and returns once it is durable.
@@ -71,7 +71,7 @@ func (u Update[Data, Reply]) Send(
 	ctx context.Context, w *pawl.Workflow, data Data, opts ...pawl.CallOption,
 ) (Reply, error) {
 	event := api.CloudEvent{Type: u.Type, Data: payload{&data}}
-	reply, err := pawl.SignalAndWait[Reply](ctx, w, event, opts...)
+	reply, err := w.SignalAndWait[Reply](ctx, event, opts...)
 	return reply, asRejection(err)
 }
 
@@ -81,15 +81,14 @@ func (u Update[Data, Reply]) SendWithStart(
 	opts ...pawl.CallOption,
 ) (Reply, error) {
 	r.Event = &api.CloudEvent{Type: u.Type, Data: payload{&data}}
-	reply, err := pawl.SignalWithStartAndWait[Reply](ctx, w, r, opts...)
+	reply, err := w.SignalWithStartAndWait[Reply](ctx, r, opts...)
 	return reply, asRejection(err)
 }
 
 func init() { bridge.AsRejection = asRejection }
 
 func asRejection(err error) error {
-	var failure *pawl.Error
-	if errors.As(err, &failure) && failure.Reason() == "signal-rejected" {
+	if failure, ok := errors.AsType[*pawl.Error](err); ok && failure.Reason() == "signal-rejected" {
 		return &RejectedError{Message: failure.Message, cause: err}
 	}
 	return err

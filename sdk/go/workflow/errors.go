@@ -95,7 +95,7 @@ func (e *RejectedError) Error() string { return "workflow: the update was reject
 
 // DecodeData is [pawl.Error.DecodeData] for the data of [Request.RejectWith].
 func (e *RejectedError) DecodeData(out any) (found bool, err error) {
-	if failure := (*pawl.Error)(nil); errors.As(e.cause, &failure) {
+	if failure, ok := errors.AsType[*pawl.Error](e.cause); ok {
 		return failure.DecodeData(out)
 	}
 	return false, nil

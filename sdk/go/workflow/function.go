@@ -101,11 +101,9 @@ func (f Function[Input, Output]) Handle(
 		return &output, err
 	}
 
-	// With the method value f.document, Go 1.19 leaves the receiver on this stack.
-	document := func(namespace, version string) ([]byte, error) { return f.document(namespace, version) }
 	function.Register(worker, &function.Definition{
 		Name: f.Name, Version: f.Version, Also: f.Also, Defaults: f.Defaults, Source: function.Caller(),
-		Document: document, Body: body, FailOn: f.FailOn,
+		Document: f.document, Body: body, FailOn: f.FailOn,
 	})
 }
 

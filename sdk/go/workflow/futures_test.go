@@ -83,7 +83,7 @@ func TestALoopOverRacesLosesNoSignal(t *testing.T) {
 			return seen, nil
 		})
 		for value, signal := range []workflow.Signal[int]{right, left, right, left, left} {
-			workflowtest.Signal(run.Run, signal, value)
+			run.Run.Signal(signal, value)
 		}
 		run.returns("[0 1 2 3 4]")
 	}
@@ -105,9 +105,9 @@ func TestAContinuationLosesNoSignal(t *testing.T) {
 	}
 
 	suspended, forgotten := begin(t, body(true)), begin(t, body(false))
-	workflowtest.Signal(suspended.Run, left, 7)
+	suspended.Run.Signal(left, 7)
 	suspended.returns("7")
-	workflowtest.Signal(forgotten.Run, left, 7)
+	forgotten.Run.Signal(left, 7)
 	forgotten.fails(incident, "the continuation would lose")
 }
 
@@ -130,7 +130,7 @@ func TestATimeoutOfZeroTakesTheWaitingSignals(t *testing.T) {
 		}
 	})
 	for value := 1; value <= 3; value++ {
-		workflowtest.Signal(run.Run, left, value)
+		run.Run.Signal(left, value)
 	}
 	run.returns("6")
 }
@@ -140,9 +140,9 @@ func TestMalformedAndUnansweredUpdatesAreRejected(t *testing.T) {
 		request, err := add.Next(ctx).Get()
 		return request.Data, err
 	})
-	_, err := workflowtest.Update(run.Run, workflow.Update[string, int]{Type: add.Type}, "one")
+	_, err := run.Run.Update(workflow.Update[string, int]{Type: add.Type}, "one")
 	contains(t, err, "was rejected", "does not match")
-	_, err = workflowtest.Update(run.Run, add, 2)
+	_, err = run.Run.Update(add, 2)
 	contains(t, err, "was rejected", "without a reply")
 	run.returns("2")
 }
@@ -250,11 +250,11 @@ func TestAMessageStartsItsFunctionOnlyOnce(t *testing.T) {
 	run := workflowtest.Workflow[int](workflowtest.New(t, worker), "c")
 
 	for _, want := range []string{"11 <nil>", "12 <nil>"} {
-		reply, err := workflowtest.UpdateWithStart(run, add, 1, counter, 10)
+		reply, err := run.UpdateWithStart(add, 1, counter, 10)
 		equal(t, want, reply, err)
 	}
 	for _, want := range []string{"12 <nil>", "100 <nil>"} {
-		workflowtest.SignalWithStart(run, left, 0, counter, 100)
+		run.SignalWithStart(left, 0, counter, 100)
 		output, err := run.Result()
 		equal(t, want, output, err)
 	}

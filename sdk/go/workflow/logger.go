@@ -1,5 +1,3 @@
-//go:build go1.21
-
 package workflow
 
 import (
@@ -8,7 +6,6 @@ import (
 )
 
 // Logger returns [slog.Default] with the attributes workflowId and run. It is silent in replays.
-// Before Go 1.21, use [Context.Logf].
 func (ctx *Context) Logger() *slog.Logger {
 	handler := replayFilter{slog.Default().Handler(), ctx}
 	return slog.New(handler).With("workflowId", ctx.WorkflowID(), "run", ctx.Run())

@@ -137,8 +137,8 @@ func TestAnEvictionCannotBeRecoveredAndRunsNoDeferredStep(t *testing.T) {
 	run.called()
 	equal(t, "", run.log)
 
-	workflowtest.Signal(run.Run, left, 0)
-	workflowtest.Signal(run.Run, left, 0)
+	run.Run.Signal(left, 0)
+	run.Run.Signal(left, 0)
 	run.returns("done")
 	run.called("deferred 0", "deferred 1")
 	awaitFunctions(t, 0)

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"pawl.example/pawl/workflow"
-	"pawl.example/pawl/workflow/workflowtest"
 )
 
 func drain(ctx *workflow.Context) (values []int, _ error) {
@@ -46,7 +45,7 @@ func TestPollTakesAnUpdateAndReportsACancel(t *testing.T) {
 			_ = ctx.Sleep(time.Hour)
 		}
 	})
-	reply, err := workflowtest.Update(run.Run, add, 1)
+	reply, err := run.Run.Update(add, 1)
 	equal(t, "2 <nil>", reply, err)
 	run.Cancel()
 	run.fails("is cancelled")
@@ -65,10 +64,10 @@ func TestASignalThatDoneHasMissedPausesTheRunUntilPollTakesIt(t *testing.T) {
 		return nil, nil
 	})
 
-	workflowtest.Signal(run.Run, left, 1)
+	run.Run.Signal(left, 1)
 	run.box.Skip(time.Hour)
 	contains(t, run.log, line, "use Poll")
-	workflowtest.Signal(run.Run, left, 2)
+	run.Run.Signal(left, 2)
 	run.fails(incident, line, "later checks with Done have missed")
 	equal(t, "1", strings.Count(run.log.String(), "use Poll"))
 
@@ -89,7 +88,7 @@ func TestKeptWaitsCanBeCheckedInAnyOrder(t *testing.T) {
 		return workflow.All(ctx, []*workflow.Future[int]{first, second})
 	})
 	for value := 1; value <= 2; value++ {
-		workflowtest.Signal(run.Run, left, value)
+		run.Run.Signal(left, value)
 		run.box.Skip(time.Hour)
 	}
 	run.returns("[1 2]")

@@ -2,6 +2,7 @@ package workflow
 
 import (
 	"context"
+	"iter"
 	"net/http"
 	"net/url"
 
@@ -30,7 +31,7 @@ func (f Function[Input, Output]) OwnSchedule(c *pawl.Client) ScheduleHandle[Inpu
 // Schedules returns an iterator over the schedules of the function. It ends after an error.
 func (f Function[Input, Output]) Schedules(
 	ctx context.Context, c *pawl.Client,
-) func(yield func(api.Schedule, error) bool) {
+) iter.Seq2[api.Schedule, error] {
 	return func(yield func(api.Schedule, error) bool) {
 		for query := (url.Values{"definition": {f.Name}}); ; {
 			var page api.ScheduleList

@@ -29,7 +29,7 @@ STAYS = {'python': 'stay.py', 'typescript': 'stay.mjs'}
 GUESTS = ('cleaning', 'unanswered', 'waiting')  # how far the cancel of each run has come
 WIDTH = 30  # of wide.py
 GO_MODULE = '''module trip
-go 1.19
+go 1.27
 require pawl.example/pawl v0.0.0
 replace pawl.example/pawl => %s/sdk/go
 '''

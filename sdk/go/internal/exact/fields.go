@@ -1,10 +1,11 @@
 package exact
 
 import (
-	"encoding"
+	"cmp"
 	"encoding/json"
 	"net/url"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -17,6 +18,7 @@ type field struct {
 	index      []int  // for reflect.Value.FieldByIndex
 	shape      string // empty for a handwritten field
 	isRequired bool
+	omitsZero  bool
 }
 
 // ignoresNull reports whether null means absent. An expression gives null for a missing value.
@@ -26,18 +28,17 @@ func (f field) ignoresNull() bool {
 
 // layout describes how a type is decoded.
 type layout struct {
-	fields      []field // the least deeply embedded come first
+	fields []field // the least deeply embedded come first
+	// others is an embedded map or json.RawMessage. It has the members that match no field.
+	others      *field
 	isGenerated bool
-	isOpaque    bool // the type has a handwritten UnmarshalJSON
+	isOpaque    bool // the type has a handwritten method that decodes it
 	hasOddNames bool // the type has a generated one, which matches names exactly
 
-	encodesItself bool // the type has a handwritten MarshalJSON or MarshalText
+	encodesItself bool // the type has a handwritten method that encodes it
 }
 
-var (
-	layouts     sync.Map // from reflect.Type to *layout
-	unmarshaler = reflect.TypeOf((*json.Unmarshaler)(nil)).Elem()
-)
+var layouts sync.Map // from reflect.Type to *layout
 
 func layoutOf(kind reflect.Type) *layout {
 	if known, ok := layouts.Load(kind); ok {
@@ -51,25 +52,24 @@ func layoutOf(kind reflect.Type) *layout {
 			queue = append(queue, l.addFields(next.kind, next.index)...)
 		}
 	}
-	l.isOpaque = reflect.PointerTo(kind).Implements(unmarshaler) && !l.hasOddNames
-	switch reflect.Zero(reflect.PointerTo(kind)).Interface().(type) {
-	case json.Marshaler, encoding.TextMarshaler:
-		l.encodesItself = !l.hasOddNames
-	}
+	l.isOpaque = decodesItself(kind) && !l.hasOddNames
+	l.encodesItself = EncodesItself(kind) && !l.hasOddNames
 	layouts.Store(kind, l)
 	return l
 }
 
 // addFields adds the fields of a struct, and returns the structs that it embeds.
 func (l *layout) addFields(kind reflect.Type, outer []int) (embedded []field) {
-	for i := 0; i < kind.NumField(); i++ {
-		member := kind.Field(i)
+	for member := range kind.Fields() {
 		tag := member.Tag.Get("json")
-		f := field{kind: member.Type, index: append(outer[:len(outer):len(outer)], i)}
+		f := field{kind: member.Type, index: slices.Concat(outer, member.Index)}
 		f.name, _, _ = strings.Cut(tag, ",")
-		inner, _ := indirect(member.Type)
-		if f.name == "" && member.Anonymous && inner.Kind() == reflect.Struct {
+		f.omitsZero = hasOption(member, "omitzero")
+		if inner, _ := indirect(member.Type); IsEmbedded(member) && inner.Kind() == reflect.Struct {
 			embedded = append(embedded, field{kind: inner, index: f.index})
+			continue
+		} else if IsEmbedded(member) {
+			l.others = cmp.Or(l.others, &f)
 			continue
 		}
 		if f.name == "" {
@@ -87,6 +87,37 @@ func (l *layout) addFields(kind reflect.Type, outer []int) (embedded []field) {
 		}
 	}
 	return embedded
+}
+
+func hasOption(member reflect.StructField, option string) bool {
+	return slices.Contains(strings.Split(member.Tag.Get("json"), ",")[1:], option)
+}
+
+// IsEmbedded reports whether encoding/json writes the members of a field into its struct's object.
+func IsEmbedded(member reflect.StructField) bool {
+	name, _, _ := strings.Cut(member.Tag.Get("json"), ",")
+	inner, _ := indirect(member.Type)
+	isTagged := member.IsExported() && hasOption(member, "embed")
+	switch {
+	case name != "":
+		return false
+	case inner.Kind() == reflect.Struct:
+		return isTagged || member.Anonymous
+	case inner.Kind() == reflect.Map:
+		return isTagged && inner.Key().Kind() == reflect.String
+	default:
+		return isTagged && inner == reflect.TypeFor[json.RawMessage]()
+	}
+}
+
+// otherItems returns the type of the members that match no field, or nil.
+func (l *layout) otherItems() reflect.Type {
+	if l.others != nil {
+		if kind, _ := indirect(l.others.kind); kind.Kind() == reflect.Map {
+			return kind.Elem()
+		}
+	}
+	return nil
 }
 
 // find returns the index of the field into which a member is decoded, or -1.

@@ -56,14 +56,19 @@ func (w *walker) overwrite(start int, replacement string) {
 }
 
 // hide replaces a quoted name with commas, which no json tag can match.
-func (w *walker) hide(l *layout, start, end int) {
+func (w *walker) hide(l *layout, start, end int) (fault string) {
 	if end-start < len(`""`) || end > len(w.text) {
-		return
+		return ""
+	}
+	if l.others != nil { // The commas would become one of its keys.
+		return fmt.Sprintf(" has the member %s, which fits neither its field nor the embedded map",
+			w.text[start:end])
 	}
 	commas := strings.Repeat(",", end-start-2)
 	if _, isField := l.find([]byte(commas)); !isField {
 		w.overwrite(start+1, commas)
 	}
+	return ""
 }
 
 func (w *walker) result() []byte {
@@ -194,7 +199,14 @@ func (w *walker) members(l *layout) (fault string) {
 	isPresent := make([]bool, len(l.fields))
 	for w.at++; w.peek() != '}'; {
 		start := w.at
-		i, isExact := l.find(w.name())
+		name := w.name()
+		i, isExact := l.find(name)
+		if items := l.otherItems(); i < 0 && items != nil {
+			if fault := w.value(items, ""); fault != "" {
+				return "." + string(name) + fault
+			}
+			continue
+		}
 		if !isExact {
 			if i >= 0 && !w.isOutgoing {
 				inexact = append(inexact, match{i, start, w.at})
@@ -204,7 +216,9 @@ func (w *walker) members(l *layout) (fault string) {
 		}
 		isPresent[i] = true
 		if end := w.at; !w.isOutgoing && w.peek() == 'n' && l.fields[i].ignoresNull() {
-			w.hide(l, start, end)
+			if fault := w.hide(l, start, end); fault != "" {
+				return fault
+			}
 			w.skip()
 			continue
 		}
@@ -217,7 +231,9 @@ func (w *walker) members(l *layout) (fault string) {
 		f := l.fields[m.field]
 		w.at = m.nameEnd
 		if isPresent[m.field] || f.shape != "" {
-			w.hide(l, m.nameStart, m.nameEnd)
+			if fault := w.hide(l, m.nameStart, m.nameEnd); fault != "" {
+				return fault
+			}
 		} else if fault := w.value(f.kind, ""); fault != "" {
 			return "." + f.name + fault
 		}

@@ -1,6 +1,7 @@
 package exact
 
 import (
+	"cmp"
 	"encoding"
 	"reflect"
 	"strconv"
@@ -50,16 +51,27 @@ func originOfValue(value reflect.Value) Origin {
 				o.add(f.name, part)
 			}
 		}
-	case reflect.Map:
-		for entry := value.MapRange(); entry.Next(); {
-			o.add(keyText(entry.Key()), entry.Value())
+		if l := layoutOf(o.kind); l.otherItems() != nil {
+			if others, err := value.FieldByIndexErr(l.others.index); err == nil {
+				o.addEntries(reflect.Indirect(others))
+			}
 		}
+	case reflect.Map:
+		o.addEntries(value)
 	default:
 		for i := 0; i < value.Len(); i++ {
 			o.add(strconv.Itoa(i), value.Index(i))
 		}
 	}
 	return o
+}
+
+func (o *Origin) addEntries(entries reflect.Value) {
+	if entries.IsValid() { // An embedded pointer can be nil.
+		for key, item := range entries.Seq2() {
+			o.add(keyText(key), item)
+		}
+	}
 }
 
 func (o *Origin) add(name string, value reflect.Value) {
@@ -73,11 +85,18 @@ func (o *Origin) add(name string, value reflect.Value) {
 
 // keyText returns the name that encoding/json writes for the key of a map.
 func keyText(key reflect.Value) string {
-	switch own, hasText := key.Interface().(encoding.TextMarshaler); {
+	appender, _ := reflect.TypeAssert[encoding.TextAppender](key)
+	marshaler, _ := reflect.TypeAssert[encoding.TextMarshaler](key)
+	switch {
 	case key.Kind() == reflect.String:
 		return key.String()
-	case hasText && !(key.Kind() == reflect.Pointer && key.IsNil()):
-		text, _ := own.MarshalText() // It has succeeded before.
+	case key.Kind() == reflect.Pointer && key.IsNil():
+		return ""
+	case appender != nil:
+		text, _ := appender.AppendText(nil) // It has succeeded before.
+		return string(text)
+	case marshaler != nil:
+		text, _ := marshaler.MarshalText()
 		return string(text)
 	case key.CanInt():
 		return strconv.FormatInt(key.Int(), 10)
@@ -93,6 +112,19 @@ func (o Origin) IsUntyped() bool { return o.kind == nil }
 
 // IsStruct reports whether the text was written field by field from a struct.
 func (o Origin) IsStruct() bool { return o.kind != nil && o.kind.Kind() == reflect.Struct }
+
+// IsData reports whether a member of an object is the entry of a map, which may be embedded in a
+// struct. Otherwise it is a field, or was one in another release.
+func (o Origin) IsData(name string) bool {
+	return !o.IsStruct() || (layoutOf(o.kind).others != nil && o.Field(name) == nil)
+}
+
+// OmitsZero reports whether the field with this name in JSON has the option omitzero.
+func (o Origin) OmitsZero(name string) bool {
+	l := layoutOf(o.kind)
+	i, isExact := l.find([]byte(name))
+	return isExact && l.fields[i].omitsZero
+}
 
 // FieldNames returns the names in JSON of a struct's fields.
 func (o Origin) FieldNames() (names []string) {
@@ -121,7 +153,7 @@ func (o Origin) Part(name string) Origin {
 	if hasElements(o.kind) {
 		return OriginOfType(o.kind.Elem())
 	}
-	if kind := o.Field(name); kind != nil {
+	if kind := cmp.Or(o.Field(name), layoutOf(o.kind).otherItems()); kind != nil {
 		return OriginOfType(kind)
 	}
 	return Origin{}

@@ -2,6 +2,7 @@ package exact
 
 import (
 	"encoding"
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"sync"
@@ -21,7 +22,7 @@ type Traits struct {
 
 var (
 	knownTraits     sync.Map // from reflect.Type to *Traits
-	textUnmarshaler = reflect.TypeOf((*encoding.TextUnmarshaler)(nil)).Elem()
+	textUnmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
 )
 
 // TraitsOf returns the traits of a type.
@@ -43,8 +44,10 @@ func TraitsOf(kind reflect.Type) *Traits {
 // noteDecoding reports whether encoding/json decodes the parts of a type.
 func (t *Traits) noteDecoding(kind reflect.Type, place string) bool {
 	if layoutOf(kind).isOpaque {
-		// A time is parsed, and a type without a size, such as workflow.None, keeps nothing.
-		t.SeesSpelling = t.SeesSpelling || (kind != reflect.TypeOf(time.Time{}) && kind.Size() > 0)
+		// A time is parsed, MayBeRespelled covers a number, and a type without a size, such as
+		// workflow.None, keeps nothing.
+		isKnown := kind == reflect.TypeFor[time.Time]() || kind == reflect.TypeFor[json.Number]()
+		t.SeesSpelling = t.SeesSpelling || (!isKnown && kind.Size() > 0)
 		return false
 	}
 
@@ -68,6 +71,9 @@ func visit(
 	}
 	for _, f := range layoutOf(kind).fields {
 		visit(f.kind, "the field "+f.name, seen, enter)
+	}
+	if others := layoutOf(kind).others; others != nil {
+		visit(others.kind, place, seen, enter)
 	}
 }
 

@@ -1,6 +1,7 @@
 package function
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -99,7 +100,7 @@ func (c *cluster) record(text []byte, fence string) {
 	c.equal(json.Unmarshal(text, &turn), nil)
 	c.equal([]any{turn.Number, turn.Previous}, []any{len(c.turns) + 1, c.last.Fence})
 	c.turns, c.last, c.signals = append(c.turns, turn.Turn), turn, turn.Signals
-	if c.state = firstOf(string(turn.State), c.state); turn.OversizedState > 0 {
+	if c.state = cmp.Or(string(turn.State), c.state); turn.OversizedState > 0 {
 		c.state = fmt.Sprint(turn.OversizedState)
 	}
 
@@ -136,7 +137,7 @@ func labelOf(command *Event) string {
 	if command.Until != 0 {
 		return fmt.Sprint(command.Until)
 	}
-	return firstOf(command.Name, command.Command)
+	return cmp.Or(command.Name, command.Command)
 }
 
 func (c *cluster) labels() (labels []string) {
@@ -177,7 +178,7 @@ func (c *cluster) lastCommand() *Event { return c.commands[len(c.commands)-1] }
 func (c *cluster) returns(want any) {
 	c.t.Helper()
 	c.equal([]any{c.lastCommand().Command, c.signals}, "[return []]")
-	c.equal(firstOf(string(c.lastCommand().Value), "null"), string(marshal(want)))
+	c.equal(cmp.Or(string(c.lastCommand().Value), "null"), string(marshal(want)))
 }
 
 // outcome has the operation's ID as its time.

@@ -100,7 +100,7 @@ func compareItems(now, recorded []any, origin exact.Origin) (changes []*change) 
 func compareMembers(now, recorded map[string]any, origin exact.Origin) (changes []*change) {
 	var names []string
 	for name := range now {
-		if _, isRecorded := recorded[name]; isRecorded || !origin.IsStruct() {
+		if _, isRecorded := recorded[name]; isRecorded || origin.IsData(name) {
 			names = append(names, name)
 		}
 	}
@@ -124,15 +124,30 @@ func compareMembers(now, recorded map[string]any, origin exact.Origin) (changes 
 func explainsAbsence(origin exact.Origin, name string, recorded any) bool {
 	kind := origin.Field(name)
 	if kind == nil {
-		return origin.IsStruct()
+		return !origin.IsData(name)
 	}
 
 	pointer := reflect.New(kind)
 	if json.Unmarshal(marshal(recorded), pointer.Interface()) != nil {
 		return false
 	}
+	if own := zeroerOf(pointer); own != nil && origin.OmitsZero(name) {
+		return own.IsZero()
+	}
 	if kind.Kind() == reflect.Slice || kind.Kind() == reflect.Map {
 		return pointer.Elem().Len() == 0
 	}
 	return pointer.Elem().IsZero()
+}
+
+type zeroer interface{ IsZero() bool }
+
+// zeroerOf returns the value behind a pointer if it has the method that omitzero calls, or else nil.
+func zeroerOf(pointer reflect.Value) zeroer {
+	for ; pointer.Kind() == reflect.Pointer && !pointer.IsNil(); pointer = pointer.Elem() {
+		if own, hasMethod := reflect.TypeAssert[zeroer](pointer); hasMethod {
+			return own
+		}
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package function
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -221,7 +222,7 @@ func (e *Execution) warnOf(futures []*Future, format string) {
 // problemOf returns the error of a `fail` command.
 func problemOf(given api.WorkflowError) *api.WorkflowError {
 	problem := &api.WorkflowError{
-		Type: firstOf(given.Type, "runtime"), Status: given.Status,
+		Type: cmp.Or(given.Type, "runtime"), Status: given.Status,
 		Title: shortened(given.Title), Detail: shortened(given.Detail),
 		Message: given.Message, Data: given.Data, DataOmitted: given.DataOmitted,
 	}

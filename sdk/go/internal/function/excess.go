@@ -1,6 +1,9 @@
 package function
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // commandBytesMax allows for JSON having six bytes for each byte that the cluster stores. The
 // cluster names a smaller command that is too large.
@@ -19,9 +22,9 @@ func (e *Execution) checkSize(command *Event, size int) error {
 		return nil
 	}
 
-	return defectAt(firstOf(command.Source, e.definition.Source),
+	return defectAt(cmp.Or(command.Source, e.definition.Source),
 		"%s has %d bytes, and the limit is 1 MiB; pass large data by reference, and retry",
-		firstOf(subjects[command.Command], "the input of "+command.Name), size)
+		cmp.Or(subjects[command.Command], "the input of "+command.Name), size)
 }
 
 // Expose sets the callback that returns the state.

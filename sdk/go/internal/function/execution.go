@@ -1,6 +1,7 @@
 package function
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"runtime"
@@ -132,7 +133,7 @@ func (e *Execution) awaitIdle() {
 	}
 
 	source, trace := locate(e)
-	e.defect.CompareAndSwap(nil, defectAt(firstOf(source, e.definition.Source),
+	e.defect.CompareAndSwap(nil, defectAt(cmp.Or(source, e.definition.Source),
 		"the function has computed or blocked for %v; wait only for futures, and move other work "+
 			"into a step%s", e.options.StallTimeout, trace))
 }
@@ -154,7 +155,7 @@ func (e *Execution) run(start *Event) {
 
 	defer func() {
 		if value := recover(); value != nil {
-			e.defect.Store(defectAt(firstOf(Caller(), e.source), "panic: %v%s", value, traceback()))
+			e.defect.Store(defectAt(cmp.Or(Caller(), e.source), "panic: %v%s", value, traceback()))
 		} else if e.phase != finished && !e.isDiscarded.Load() {
 			e.defect.CompareAndSwap(nil, defectAt(Caller(), "the function has exited its goroutine"))
 		}
@@ -170,7 +171,7 @@ func (e *Execution) run(start *Event) {
 func (e *Execution) Enter() error {
 	at := callSite()
 	if caller := tags.owner(at.tag); caller != e {
-		found := defectAt(firstOf(at.source, e.definition.Source), "the context or a future is used "+
+		found := defectAt(cmp.Or(at.source, e.definition.Source), "the context or a future is used "+
 			"outside its function's goroutine; start several operations and wait for their "+
 			"futures, or start child workflows")
 		if e.defect.CompareAndSwap(nil, found) {
@@ -197,7 +198,7 @@ func (e *Execution) Enter() error {
 	}
 
 	e.exitIfAbandoned()
-	e.source = firstOf(at.source, e.source)
+	e.source = cmp.Or(at.source, e.source)
 	return nil
 }
 

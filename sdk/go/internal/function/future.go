@@ -1,9 +1,11 @@
 package function
 
 import (
+	"cmp"
 	"container/list"
 	"encoding/json"
-	"sort"
+	"maps"
+	"slices"
 )
 
 // Handling has the options of an operation that the SDK implements itself.
@@ -62,12 +64,7 @@ func (f *Future) isWork() bool {
 
 // inOrder returns the values by their keys, because commands must not depend on a map's order.
 func inOrder[Value any](values map[int]Value) []Value {
-	keys := make([]int, 0, len(values))
-	for key := range values {
-		keys = append(keys, key)
-	}
-	sort.Ints(keys)
-
+	keys := slices.Sorted(maps.Keys(values))
 	sorted := make([]Value, len(keys))
 	for i, key := range keys {
 		sorted[i] = values[key]
@@ -78,7 +75,7 @@ func inOrder[Value any](values map[int]Value) []Value {
 // Start starts an operation.
 func (e *Execution) Start(command *Event, handling Handling) *Future {
 	f := &Future{
-		Name: firstOf(command.Name, command.Command), Handling: handling,
+		Name: cmp.Or(command.Name, command.Command), Handling: handling,
 		kind: command.Command, source: e.source,
 	}
 	if e.admit(f) {

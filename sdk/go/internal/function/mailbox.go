@@ -1,6 +1,7 @@
 package function
 
 import (
+	"cmp"
 	"container/list"
 	"encoding/json"
 	"fmt"
@@ -145,7 +146,7 @@ func (e *Execution) Reply(message *Message, value json.RawMessage) {
 
 // Reject rejects a message. The data may be nil.
 func (e *Execution) Reject(message *Message, reason string, data any) {
-	command := &Event{Command: "reject", Message: shortened(firstOf(reason, "rejected"))}
+	command := &Event{Command: "reject", Message: shortened(cmp.Or(reason, "rejected"))}
 	command.Data, command.DataOmitted = bridge.ErrorData(data)
 	e.answer(message, command)
 }

@@ -7,6 +7,7 @@
 package function
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -117,7 +118,7 @@ func (f *Failure) WarnOfErrTimeout() {
 }
 
 func (f *Failure) Error() string {
-	return f.Name + " failed: " + firstOf(f.Problem.Detail, f.Problem.Title, f.Problem.Type)
+	return f.Name + " failed: " + cmp.Or(f.Problem.Detail, f.Problem.Title, f.Problem.Type)
 }
 
 // defect is a mistake in a function, or a difference from its history. It opens an incident.
@@ -134,13 +135,4 @@ type uncaught int
 
 func (id uncaught) Error() string {
 	return fmt.Sprintf("the function does not handle the error of operation %d", int(id))
-}
-
-func firstOf(texts ...string) string {
-	for _, text := range texts {
-		if text != "" {
-			return text
-		}
-	}
-	return ""
 }

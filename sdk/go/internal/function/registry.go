@@ -105,7 +105,7 @@ type deployed struct {
 
 func fetch(ctx context.Context, client *pawl.Client, name, suffix string) (found deployed, _ error) {
 	err := client.Request(ctx, http.MethodGet, "definitions/"+url.PathEscape(name)+suffix, nil, &found)
-	if failure := (*pawl.Error)(nil); errors.As(err, &failure) && failure.Code == "NOT_FOUND" {
+	if failure, ok := errors.AsType[*pawl.Error](err); ok && failure.Code == "NOT_FOUND" {
 		return found, nil
 	}
 	return found, err
@@ -143,7 +143,7 @@ func deploy(ctx context.Context, client *pawl.Client, d *Definition, namespace s
 	}
 
 	_, err = client.Deploy(ctx, text)
-	if failure := (*pawl.Error)(nil); errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*pawl.Error](err); ok {
 		failure.Message += remedyOf(failure, d, existing)
 	}
 	return err

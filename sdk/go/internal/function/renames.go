@@ -12,8 +12,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
-	"sort"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -104,7 +105,7 @@ func (s *renameSearch) visit(now, recorded any, origin exact.Origin, path string
 		}
 		for _, name := range sortedNames(other) {
 			inner := path + "[]"
-			if origin.IsStruct() {
+			if !origin.IsData(name) {
 				inner = prefix + name
 			}
 			if part := origin.Part(name); !part.IsUntyped() {
@@ -117,7 +118,7 @@ func (s *renameSearch) visit(now, recorded any, origin exact.Origin, path string
 func (s *renameSearch) visitStruct(now, recorded map[string]any, origin exact.Origin, prefix string) {
 	var removed []string
 	for name, value := range recorded {
-		if origin.Field(name) == nil && !isEmpty(value) {
+		if origin.Field(name) == nil && !origin.IsData(name) && !isEmpty(value) {
 			removed = append(removed, name)
 		}
 	}
@@ -143,14 +144,7 @@ func (s *renameSearch) visitStruct(now, recorded map[string]any, origin exact.Or
 	}
 }
 
-func sortedNames(members map[string]any) []string {
-	names := make([]string, 0, len(members))
-	for name := range members {
-		names = append(names, name)
-	}
-	sort.Strings(names)
-	return names
-}
+func sortedNames(members map[string]any) []string { return slices.Sorted(maps.Keys(members)) }
 
 func isEmpty(value any) bool {
 	switch typed := value.(type) {

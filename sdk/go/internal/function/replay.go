@@ -1,6 +1,7 @@
 package function
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -84,7 +85,7 @@ func (j *journal) replayCommand(recorded *Event) error {
 		return j.mismatch(now, recorded)
 	}
 	renames := renamesInArguments(now.Arguments, recorded.Arguments, now.Origin)
-	j.execution.noteRenames(renames, now.Source, "the arguments of "+firstOf(now.Name, now.Type))
+	j.execution.noteRenames(renames, now.Source, "the arguments of "+cmp.Or(now.Name, now.Type))
 	if err := j.checkArguments(now, recorded); err != nil {
 		return err
 	}
@@ -151,7 +152,7 @@ func details(command *Event) string {
 	if command.Until != 0 {
 		return fmt.Sprint("until ", command.Until)
 	}
-	data := firstOf(string(comparedData(command)), string(command.Value), string(command.Values))
+	data := cmp.Or(string(comparedData(command)), string(command.Value), string(command.Values))
 	return strings.TrimSpace(command.WorkflowID + " " + data)
 }
 
@@ -168,7 +169,7 @@ func shown(command, other *Event) string {
 	if common > shownBytesMax/2 {
 		text = "..." + text[common-shownBytesMax/2:]
 	}
-	return firstOf(command.Name, command.Command) + "(" + abridged(text) + ")"
+	return cmp.Or(command.Name, command.Command) + "(" + abridged(text) + ")"
 }
 
 func abridged(text string) string {
@@ -195,7 +196,7 @@ func (j *journal) mismatch(now, recorded *Event) error {
 }
 
 func (j *journal) difference(source, text string) error {
-	return defectAt(firstOf(source, j.execution.source), "in turn %d, %s; restore the code or make "+
+	return defectAt(cmp.Or(source, j.execution.source), "in turn %d, %s; restore the code or make "+
 		"it deterministic (use ctx.Now and ctx.Rand, and do not range over a map), and retry",
 		j.turn+1, text)
 }

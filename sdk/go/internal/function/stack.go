@@ -24,7 +24,7 @@ var frames sync.Map
 func isLibrary(function string) bool {
 	for _, prefix := range [...]string{
 		"pawl.example/pawl/workflow.", "pawl.example/pawl/internal/", "pawl.example/pawl.",
-		"runtime.", "internal/", "sync.", "time.", "math/rand.", "encoding/json.",
+		"runtime.", "internal/", "sync.", "time.", "math/rand.", "encoding/json.", "encoding/json/",
 	} {
 		if strings.HasPrefix(function, prefix) {
 			return true

@@ -1,10 +1,10 @@
 package function
 
 import (
-	"encoding"
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strings"
 	"sync"
 
 	"pawl.example/pawl"
@@ -63,7 +63,8 @@ func Decode[Value any](data json.RawMessage) (value Value, err error) {
 // checkedTypes maps a reflect.Type to the result of CheckType.
 var checkedTypes sync.Map
 
-// CheckType rejects a type with a part that encoding/json would silently write as {}.
+// CheckType rejects a type with a part that encoding/json would silently write as {}, or
+// would reject only after a step has run.
 func CheckType(kind reflect.Type) error {
 	result, isKnown := checkedTypes.Load(kind)
 	if !isKnown && kind != nil {
@@ -80,10 +81,10 @@ func checkType(kind reflect.Type, seen map[reflect.Type]bool) error {
 	}
 	seen[kind] = true
 
-	switch reflect.Zero(reflect.PointerTo(kind)).Interface().(type) {
-	case json.Marshaler, encoding.TextMarshaler:
+	if exact.EncodesItself(kind) {
 		return nil
-	case *error:
+	}
+	if kind == reflect.TypeFor[error]() {
 		return fmt.Errorf("JSON cannot carry an error; send its text")
 	}
 
@@ -99,14 +100,13 @@ func checkType(kind reflect.Type, seen map[reflect.Type]bool) error {
 
 func checkFields(kind reflect.Type, seen map[reflect.Type]bool) error {
 	hidden := 0
-	for i := 0; i < kind.NumField(); i++ {
-		field := kind.Field(i)
+	for field := range kind.Fields() {
 		if field.Tag.Get("json") == "-" {
 			continue
 		}
 		if !field.IsExported() && !field.Anonymous {
 			hidden++
-		} else if err := checkType(field.Type, seen); err != nil {
+		} else if err := checkField(kind, field, seen); err != nil {
 			return err
 		}
 	}
@@ -115,6 +115,23 @@ func checkFields(kind reflect.Type, seen map[reflect.Type]bool) error {
 		return fmt.Errorf("%v has no exported field, so it would arrive empty", kind)
 	}
 	return nil
+}
+
+func checkField(owner reflect.Type, field reflect.StructField, seen map[reflect.Type]bool) error {
+	if strings.Contains(field.Tag.Get("json"), ",format:") {
+		return fmt.Errorf("encoding/json rejects the option format of %v.%s; give the field a type "+
+			"that encodes itself", owner, field.Name)
+	}
+	if inner := field.Type; exact.IsEmbedded(field) && !field.Anonymous {
+		if inner.Kind() == reflect.Pointer {
+			inner = inner.Elem()
+		}
+		if inner.Kind() == reflect.Struct && exact.EncodesItself(inner) {
+			return fmt.Errorf("encoding/json ignores the methods of %v.%s, because it has the option "+
+				"embed; give the field a name instead", owner, field.Name)
+		}
+	}
+	return checkType(field.Type, seen)
 }
 
 // DecodeState decodes the exposed state of a run, unless the run has only its size.

@@ -68,7 +68,7 @@ func replay(
 	if err == nil {
 		shown, err = handle.Show(ctx)
 	}
-	if failure := (*pawl.Error)(nil); errors.As(err, &failure) && failure.Code == "NOT_FOUND" {
+	if failure, ok := errors.AsType[*pawl.Error](err); ok && failure.Code == "NOT_FOUND" {
 		return nil // The run has been deleted since the search.
 	} else if err != nil {
 		return err

@@ -38,14 +38,14 @@ func Workflow[Output any](box *Sandbox, id string) *Run[Output] {
 }
 
 // Signal sends a signal.
-func Signal[Data, Output any](run *Run[Output], signal workflow.Signal[Data], data Data) {
+func (run *Run[Output]) Signal[Data any](signal workflow.Signal[Data], data Data) {
 	run.box.t.Helper()
 	run.box.check(run.box.act(run.box.message(run.ID, signal.Type, &data), nil))
 }
 
-// SignalWithStart is [Signal], but first starts the function if the ID has no open run.
-func SignalWithStart[Data, Input, Output any](
-	run *Run[Output], signal workflow.Signal[Data], data Data,
+// SignalWithStart is [Run.Signal], but first starts the function if the ID has no open run.
+func (run *Run[Output]) SignalWithStart[Data, Input any](
+	signal workflow.Signal[Data], data Data,
 	f workflow.Function[Input, Output], input Input,
 ) {
 	box := run.box
@@ -54,16 +54,16 @@ func SignalWithStart[Data, Input, Output any](
 }
 
 // Update sends an update, and skips time until its reply or a [*workflow.RejectedError].
-func Update[Data, Reply, Output any](
-	run *Run[Output], update workflow.Update[Data, Reply], data Data,
+func (run *Run[Output]) Update[Data, Reply any](
+	update workflow.Update[Data, Reply], data Data,
 ) (Reply, error) {
 	run.box.t.Helper()
 	return replyOf[Reply](run.box.update(run.ID, run.box.message(run.ID, update.Type, &data)))
 }
 
-// UpdateWithStart is [Update], but first starts the function if the ID has no open run.
-func UpdateWithStart[Data, Reply, Input, Output any](
-	run *Run[Output], update workflow.Update[Data, Reply], data Data,
+// UpdateWithStart is [Run.Update], but first starts the function if the ID has no open run.
+func (run *Run[Output]) UpdateWithStart[Data, Reply, Input any](
+	update workflow.Update[Data, Reply], data Data,
 	f workflow.Function[Input, Output], input Input,
 ) (Reply, error) {
 	box := run.box
@@ -97,7 +97,7 @@ func replyOf[Reply any](text json.RawMessage, err error) (reply Reply, _ error) 
 }
 
 // State returns what the function has exposed.
-func State[Value, Output any](run *Run[Output]) Value {
+func (run *Run[Output]) State[Value any]() Value {
 	run.box.t.Helper()
 	shown := run.box.show(run.ID)
 	value, err := function.DecodeState[Value](shown.State, shown.OversizedState)

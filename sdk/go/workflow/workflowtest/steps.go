@@ -170,7 +170,7 @@ func (box *Sandbox) report(step *assignment, report object) bool {
 
 	var answer struct{ Turn string }
 	err := box.ask(object{"request": "report", "report": report}, &answer)
-	if failure := (*pawl.Error)(nil); errors.As(err, &failure) && failure.Code == "INVALID" {
+	if failure, ok := errors.AsType[*pawl.Error](err); ok && failure.Code == "INVALID" {
 		box.check(err)
 	}
 	return answer.Turn == "accepted"

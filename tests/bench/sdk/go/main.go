@@ -92,7 +92,7 @@ func main() {
 			for ; ; workflows.Add(1) {
 				input := documents[int(workflows.Load())%len(documents)]
 				request := api.StartRequest{Definition: "steps", Input: input}
-				output, err := pawl.Execute[payload](context.Background(), client, request)
+				output, err := client.Execute[payload](context.Background(), request)
 				if err != nil || output.Data.ID != input.Data.ID || output.Data.Stage != 3 {
 					log.Fatalf("got %v, %v", output.Data, err)
 				}

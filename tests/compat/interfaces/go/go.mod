@@ -1,3 +1,3 @@
 module pawl.example/names
 
-go 1.19
+go 1.27

@@ -103,7 +103,7 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 			"existing": started.Existing, "error": started.Error,
 		}, nil
 	case "result":
-		output, err := pawl.Result[any](ctx, workflow)
+		output, err := workflow.Result[any](ctx)
 		text, _ := json.Marshal(output)
 		return object{"outputJson": string(text)}, err
 	case "show":
@@ -118,7 +118,7 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		request := api.SignalWithStartRequest{Definition: c.Definition, Event: &event}
 		return workflow.SignalWithStart(ctx, request)
 	case "signal-and-wait":
-		reply, err := pawl.SignalAndWait[any](ctx, workflow, event)
+		reply, err := workflow.SignalAndWait[any](ctx, event)
 		return object{"reply": reply}, err
 	case "publish":
 		return client.Publish(ctx, event, 0)

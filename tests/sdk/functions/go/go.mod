@@ -1,7 +1,7 @@
 // This path lets the interpreter import the SDK's internal packages.
 module pawl.example/pawl/conformance
 
-go 1.19
+go 1.27
 
 require pawl.example/pawl v0.0.0
 

@@ -26,7 +26,7 @@ func bookInPgx(tx pgx.Tx, amount int) (Receipt, error) {
 
 func depositInPgx(ctx context.Context, step pawl.Step[Deposit]) (receipt Receipt, err error) {
 	err = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
-		receipt, err = pawl.OncePgx[pgx.Rows](ctx, tx, step, func() (Receipt, error) {
+		receipt, err = pawl.OncePgx(ctx, tx, step, func() (Receipt, error) {
 			return bookInPgx(tx, step.Input.Amount)
 		})
 		return err
@@ -43,7 +43,7 @@ func carelessInPgx(ctx context.Context, step pawl.Step[Plan]) (any, error) {
 
 	for _, amount := range step.Input.Amounts {
 		work := func() (Receipt, error) { return bookInPgx(tx, amount) }
-		if _, err := pawl.OncePgx[pgx.Rows](ctx, tx, step, work); err != nil && err != errNegative {
+		if _, err := pawl.OncePgx(ctx, tx, step, work); err != nil && err != errNegative {
 			return nil, err
 		}
 	}
@@ -69,7 +69,7 @@ func fallibleInPgx(ctx context.Context, step pawl.Step[string]) (any, error) {
 
 		_, _ = bookInPgx(tx, 1)
 		survive(func(ctx context.Context, cancel func()) {
-			_, _ = pawl.OncePgx[pgx.Rows](ctx, tx, step, func() (any, error) { return work(cancel) })
+			_, _ = pawl.OncePgx(ctx, tx, step, func() (any, error) { return work(cancel) })
 		})
 		if rows != nil {
 			rows.Close()
