@@ -28,7 +28,7 @@ CHANGES = {
         ('pawl/_worker.py', r'self, type: str\) ->', 'self, type: str, added: int) ->',
          'now needs pawl.Worker.step: added'),
         ('pawl/_client.py', r'(?s)(def result\(.*?-> )Any', r'\1_T',
-         'now needs pawl.Workflow.result: a caller that expects ~_T'),
+         'now needs pawl.Workflow.result: a caller that expects T'),
         ('pawl/_errors.py', r'self\.title = ', 'self.name = ',
          'no longer has pawl.StepError.title'),
         ('pawl/testing.py', r'attempt: int = 1', 'attempt: int = 0',

@@ -145,7 +145,9 @@ def _with_todays_sdks(test, released, language):
     tree = Path(test.path('tree'))
     shutil.copytree(released / 'tests/sdk/drivers', tree / 'tests/sdk/drivers')
     (tree / 'sdk').symlink_to(ROOT / 'sdk')
-    if language == 'go':
+    if language == 'go':  # The first command is the changelog's step.
+        subprocess.run(['go', 'mod', 'edit', '-go=1.27'], cwd=tree / 'tests/sdk/drivers/go',
+                       check=True)
         subprocess.run(['go', 'build', '-buildvcs=false', '-o', tree / GO_DRIVER],
                        cwd=tree / 'tests/sdk/drivers/go', check=True)
     if language == 'java':  # the driver is not compiled again

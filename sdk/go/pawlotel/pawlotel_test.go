@@ -35,7 +35,7 @@ func traceparent(span trace.SpanContext) string {
 func attributeOf(span sdk.ReadOnlySpan, name attribute.Key) string {
 	set := attribute.NewSet(span.Attributes()...)
 	value, _ := set.Value(name)
-	return value.Emit()
+	return value.String()
 }
 
 type recordingTransport struct{ traceparents []string }

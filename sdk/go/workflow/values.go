@@ -1,7 +1,6 @@
 package workflow
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -24,9 +23,14 @@ func (None) MarshalJSON() ([]byte, error) { return []byte("null"), nil }
 // UnmarshalJSON implements [encoding/json.Unmarshaler].
 func (*None) UnmarshalJSON([]byte) error { return nil }
 
+// ordered has no floats, because NaN keys have no order.
+type ordered interface {
+	~string | ~int | ~int8 | ~int16 | ~int32 | ~int64 | ~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64
+}
+
 // SortedKeys returns the keys of a map in ascending order. Range over them instead of the map,
 // whose order differs in a replay.
-func SortedKeys[Key cmp.Ordered, Value any](values map[Key]Value) []Key {
+func SortedKeys[Key ordered, Value any](values map[Key]Value) []Key {
 	keys := slices.AppendSeq(make([]Key, 0, len(values)), maps.Keys(values)) // never nil, which is null
 	slices.Sort(keys)
 	return keys

@@ -1,5 +1,6 @@
 """Prints the public interface of the package pawl in a folder, in the format of names.py."""
 
+import annotationlib
 import collections.abc
 import importlib
 import inspect
@@ -10,6 +11,8 @@ import types
 import typing
 
 PROTOCOLS = re.compile(r'__(init|call|a?(enter|exit|iter|next))__')
+# The prefix of a TypeVar, which a type parameter of the same name does not have.
+TYPE_VARIABLE = re.compile(r"(?<![\w'])[~+]?_?(?=[A-Z])")
 
 
 def alternatives(annotation):
@@ -17,11 +20,17 @@ def alternatives(annotation):
     origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
     if origin in (typing.Union, types.UnionType, typing.NotRequired, typing.Required):
         return [text for each in arguments for text in alternatives(each)]
+    if isinstance(annotation, typing.TypeVar):  # No caller depends on its name.
+        return ['T']
+    if isinstance(origin, typing.TypeAliasType):
+        return alternatives(origin.__value__[arguments])
     if origin is typing.Literal:
         return [repr(each) for each in arguments]
     if origin is collections.abc.Iterable:
         return [f'Iterable[{text}]' for text in alternatives(arguments[0])]
+    annotation = getattr(annotation, '__forward_arg__', annotation)
     text = annotation if isinstance(annotation, str) else inspect.formatannotation(annotation)
+    text = TYPE_VARIABLE.sub('', text).replace("'", '')  # Lazy annotations need no quotes.
     return [re.sub(r'\b(\w+\.)+(?=\w)', '', text).replace('NoneType', 'None')]
 
 
@@ -32,7 +41,8 @@ def describe_value(name, annotation):
 
 
 def describe_function(name, function):
-    signature = inspect.signature(function)
+    # In 0.8.0, the method `uuid` hides the module from its own annotation.
+    signature = inspect.signature(function, annotation_format=annotationlib.Format.FORWARDREF)
     print(f'has {name}: {"async" if inspect.iscoroutinefunction(function) else "def"}')
     for position, parameter in enumerate(signature.parameters.values()):
         path = f'{name}({parameter.name})'

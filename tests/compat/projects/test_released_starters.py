@@ -55,6 +55,7 @@ def _build_typescript(project):
 
 def _build_go(project):
     (project / 'pawl-sdk').symlink_to(ROOT / 'sdk/go')
+    subprocess.run(['go', 'mod', 'edit', '-go=1.27'], cwd=project, check=True)  # see the changelog
     subprocess.run(['go', 'build', '-buildvcs=false', '-o', 'worker'], cwd=project, check=True)
     return [project / 'worker']
 

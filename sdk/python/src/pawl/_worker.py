@@ -381,7 +381,7 @@ class Worker:
         return middleware
 
     @overload
-    def step[F: Callable[..., Any]](self, type: str) -> Callable[[F], F]: ...
+    def step[Function: Callable[..., Any]](self, type: str) -> Callable[[Function], Function]: ...
 
     @overload
     def step[Input, Output](

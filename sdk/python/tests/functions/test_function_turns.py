@@ -82,6 +82,38 @@ def names(commands):
     return [command.get("name", command["command"]) for command in commands]
 
 
+async def newer_branch(ctx, kind, children, choose, trace, condition):
+    """Conditions, failing clean-ups, eager starts, and groups that their tasks cancel."""
+    async def fail_in_clean_up(child):
+        try:
+            await child()
+        except asyncio.CancelledError:
+            await other(len(trace))
+            raise TimeoutError from None
+
+    if kind == 10:
+        async with asyncio.timeout(choose.randrange(1, 4)), condition:
+            await condition.wait()
+        await work(len(trace))
+    elif kind == 11:
+        await children[0]()
+        async with condition:
+            condition.notify(choose.randrange(1, 3))
+    elif kind == 12:
+        try:
+            async with asyncio.TaskGroup() as group:
+                for child in children:
+                    group.create_task(fail_in_clean_up(child))
+        finally:
+            await ctx.shield(other(len(trace)))
+            await ctx.shield(other(len(trace)))
+    else:
+        async with asyncio.TaskGroup() as group:
+            for child in children:
+                task = group.create_task(child(), eager_start=choose.random() < 0.5)
+                task.add_done_callback(lambda _: group.cancel())
+
+
 def random_program(seed, kinds):
     """Every step receives the shared trace's length, so any other order changes the commands."""
     async def flow(ctx, _):
@@ -134,34 +166,8 @@ def random_program(seed, kinds):
                     await children[0]()
                 finally:
                     await other(len(trace))
-            elif kind == 10:
-                async with asyncio.timeout(choose.randrange(1, 4)), condition:
-                    await condition.wait()
-                await work(len(trace))
-            elif kind == 11:
-                await children[0]()
-                async with condition:
-                    condition.notify(choose.randrange(1, 3))
-            elif kind == 12:
-                try:
-                    async with asyncio.TaskGroup() as group:
-                        for child in children:
-                            group.create_task(fail_in_clean_up(child))
-                finally:
-                    await ctx.shield(other(len(trace)))
-                    await ctx.shield(other(len(trace)))
             else:
-                async with asyncio.TaskGroup() as group:
-                    for child in children:
-                        task = group.create_task(child(), eager_start=choose.random() < 0.5)
-                        task.add_done_callback(lambda _: group.cancel())
-
-        async def fail_in_clean_up(child):
-            try:
-                await child()
-            except asyncio.CancelledError:
-                await other(len(trace))
-                raise TimeoutError from None
+                await newer_branch(ctx, kind, children, choose, trace, condition)
 
         for _ in range(3):
             await asyncio.gather(node(3), node(3))

@@ -12,8 +12,12 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
+
+// iterator matches the name of a function type. Each can be assigned to the other.
+var iterator = regexp.MustCompile(`iter\.Seq2\[(.*?)\]`)
 
 func has(name, fact string) {
 	fmt.Printf("has %s\nhas %s: %s\n", name, name, fact)
@@ -27,7 +31,7 @@ func text(expression ast.Expr) string {
 		}
 		return true
 	})
-	return types.ExprString(expression)
+	return iterator.ReplaceAllString(types.ExprString(expression), "func(func($1) bool)")
 }
 
 func unnamed(fields *ast.FieldList) *ast.FieldList {

@@ -7,7 +7,7 @@ import hashlib
 import logging
 import typing
 from collections.abc import Awaitable, Callable, Mapping
-from typing import TYPE_CHECKING, Any, NoReturn, Unpack, overload
+from typing import Any, NoReturn, Unpack, overload
 from uuid import UUID
 
 from pawl._baggage import read_baggage
@@ -19,8 +19,7 @@ from pawl._function.inline import NO_INPUT, Inline
 from pawl._function.logger import FunctionLogger
 from pawl._step import Step
 
-if TYPE_CHECKING:
-    from pawl._function.program import Program
+lazy from pawl._function.program import Program
 
 _EPOCH = datetime.datetime.fromtimestamp(0, datetime.UTC)
 _MILLISECOND = datetime.timedelta(milliseconds=1)
