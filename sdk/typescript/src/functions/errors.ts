@@ -66,7 +66,7 @@ derive(StepFailedError, {
 export class WorkflowCodeError extends Error {
   override name = 'WorkflowCodeError';
   /** The data of the incident's error. */
-  declare '~data'?: object;
+  declare '~data'?: unknown;
 }
 
 /** Thrown where a function waits, when its run or its scope is cancelled. */

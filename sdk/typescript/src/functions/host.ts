@@ -49,7 +49,7 @@ function stepErrorOf(cause: unknown, type?: string): StepError {
     ...details,
     ...(type && { type }),
     cause,
-    data: { ...cause['~data'], runtime: runtime() },
+    data: { ...(cause['~data'] as object | undefined), runtime: runtime() },
   });
 }
 
