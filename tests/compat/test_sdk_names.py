@@ -140,3 +140,14 @@ def test_check_detects_an_error_that_takes_no_cause(release, language, tmp_path)
 
     found = names.breaks(old, names.read(language, copy))
     assert 'no longer has index.RejectedError(1).cause: unknown' in found
+
+
+@pytest.mark.parametrize('language', ['typescript'])
+def test_check_detects_a_duration_that_takes_only_numbers(language, tmp_path):
+    copy = shutil.copytree(names.folder(language, ROOT), tmp_path / 'sdk')
+    old = names.read(language, copy)
+    duration = copy / 'duration.d.ts'
+    duration.write_text(duration.read_text().replace('number | TemporalDuration;', 'number;'))
+
+    found = names.breaks(old, names.read(language, copy))
+    assert any(line.endswith(': Temporal.Duration') for line in found), found
