@@ -19,32 +19,16 @@ struct fit {
     size_t new_terms;
 };
 
-/* As far as is known here: a configuration is committed when another one follows it. */
-static raft_index committed_index(const struct raft *raft)
-{
-    return raft->settled.index > raft->commit_index ? raft->settled.index : raft->commit_index;
-}
-
-/* The leader's entry at index cannot be what is committed here. Of what has been cut only the
- * highest term is known. */
-static bool is_other_than_committed(const struct raft *raft, raft_index index, raft_term term)
-{
-    const struct raft_log *log = &raft->log;
-    if (index > committed_index(raft)) /* then its term is not below that of what is committed */
-        return term < raft_log_term(log, committed_index(raft));
-    return index >= log->base_index ? raft_log_term(log, index) != term : term > log->base_term;
-}
-
 /* Every leader holds all that was ever committed (thesis 3.6.3), unless a majority has lost it. */
 static bool lacks_committed(const struct raft *raft, const struct raft_message *message)
 {
-    if (is_other_than_committed(raft, message->previous_index, message->previous_term))
+    if (raft_contradicts_committed(raft, message->previous_index, message->previous_term))
         return true;
     for (size_t i = 0; i < message->entry_count; i++) {
         const raft_index index = message->previous_index + 1 + i;
-        if (index > committed_index(raft))
+        if (index > raft_known_commit_index(raft))
             return false;
-        if (is_other_than_committed(raft, index, message->entries[i].term))
+        if (raft_contradicts_committed(raft, index, message->entries[i].term))
             return true;
     }
     return false;
@@ -143,6 +127,7 @@ static void hear_leader(struct raft *raft, const struct raft_message *message)
     raft_become_follower(raft, message->term, message->from);
     raft->leader_heard_ms = raft->now_ms;
     raft->was_late = false;
+    raft->leaderless_count = 0;
     raft_be_patient(raft);
     raft_arm_election(raft);
     if (message->round > raft->leader_round)
@@ -209,7 +194,7 @@ enum raft_error raft_take_append(struct raft *raft, const struct raft_message *m
 /* ---- The leader takes the answer. ---- */
 
 /* A refusal at or past what is already being tried, or below what is known to match, is an old one.
- */
+ * A follower that really has less learns that from the next heartbeat, and withholds its vote. */
 static void back_up(struct raft *raft, struct raft_peer *peer, const struct raft_message *message)
 {
     raft_index agreement = raft_log_agreement(&raft->log, message->hint_index, message->hint_term);
@@ -228,6 +213,9 @@ static void advance(const struct raft *raft, struct raft_peer *peer,
     if (RAFT_MUTANT(PROBE_WAITED_FOR) && peer->is_probe_out &&
         message->match_index < peer->next_index)
         return;
+    if (message->match_index > peer->match_index ||
+        message->match_index >= raft->heartbeat_commit_index)
+        peer->accepted_ms = raft->now_ms;
     raft_peer_matched(peer, message->match_index);
     if (!peer->is_replicating && peer->match_index + 1 == peer->next_index)
         raft_peer_replicate(peer);

@@ -114,8 +114,10 @@ static void check_configuration(const struct raft *raft)
     assert(!raft_is_settling(raft));
     assert(raft->members.nodes[raft->self] == raft->options.self);
     assert((raft->told & raft_slots_of(raft->self)) == 0);
+    assert((raft->disagreeing & ~raft->answered) == 0);
     for (uint32_t slot = 0; slot < raft->members.count; slot++) {
         raft_node node = raft->members.nodes[slot];
+        assert(raft->bounds[slot].index == 0 || raft->bounds[slot].node == node);
         assert(node == 0 || slot == raft->self ||
                raft_configuration_has(&raft->latest.configuration, node) ||
                raft_configuration_has(&raft->settled.configuration, node));

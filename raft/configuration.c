@@ -17,6 +17,11 @@ static void forget_slots(struct raft *raft, raft_slots slots)
     raft->promised &= ~slots;
     raft->told &= ~slots;
     raft->answered &= ~slots;
+    raft->disagreeing &= ~slots;
+    for (uint32_t slot = 0; slot < RAFT_SLOTS_MAX; slot++) {
+        if ((slots & raft_slots_of(slot)) != 0)
+            raft->bounds[slot] = (struct raft_bound){0};
+    }
     for (uint32_t slot = 0; raft->role == RAFT_LEADER && slot < raft->members.count; slot++) {
         if ((slots & raft_slots_of(slot)) != 0)
             raft_peer_reset(&raft->peers[slot], raft->log.last_index + 1, raft->now_ms);
@@ -71,6 +76,22 @@ bool raft_may_campaign(const struct raft *raft)
            raft_covers_told_log(raft, raft->log.last_index, raft_log_last_term(&raft->log)) &&
            (!raft->has_resigned || RAFT_MUTANT(RESIGNED_CAMPAIGNS)) &&
            (!raft_is_removed(raft) || RAFT_MUTANT(REMOVED_CAMPAIGNS));
+}
+
+static uint64_t sum_of(const raft_node *nodes, uint32_t count)
+{
+    uint64_t sum = 0;
+    for (uint32_t i = 0; i < count; i++)
+        sum += raft_prng_next(&(struct raft_prng){nodes[i]});
+    return sum;
+}
+
+/* Releases compare this value, so its definition cannot change. */
+uint64_t raft_voters_digest(const struct raft *raft)
+{
+    const struct raft_configuration *is = &raft->latest.configuration;
+    return (sum_of(is->voters, is->voter_count) + 3 * sum_of(is->old_voters, is->old_voter_count)) |
+           1;
 }
 
 const struct raft_configured *raft_configuration(const struct raft *raft)

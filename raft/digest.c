@@ -87,6 +87,13 @@ static uint64_t mix_waiting(uint64_t digest, const struct raft *raft)
     return mix(digest, raft->leader != 0 ? raft->now_ms - raft->leader_heard_ms : 0);
 }
 
+static uint64_t mix_rollback(uint64_t digest, const struct raft *raft)
+{
+    for (uint32_t slot = 0; slot < raft->members.count; slot++)
+        digest = mix(mix(digest, raft->bounds[slot].index), raft->bounds[slot].term);
+    return mix(mix(mix(digest, raft->is_rolled_back), raft->disagreeing), raft->leaderless_count);
+}
+
 uint64_t raft_digest(const struct raft *raft)
 {
     uint64_t digest = mix(UINT64_C(0xcbf29ce484222325), raft->options.self);
@@ -102,6 +109,7 @@ uint64_t raft_digest(const struct raft *raft)
     digest = mix(digest, raft->is_vote_withheld ? raft->ask_due_ms - raft->now_ms : 0);
     digest = mix(mix(digest, raft->told), raft->answered);
     digest = mix(mix(mix(digest, raft->told_log.node), raft->told_log.index), raft->told_log.term);
+    digest = mix_rollback(digest, raft);
     digest = mix_term(mix_log(digest, &raft->log), raft);
     return raft->role == RAFT_LEADER ? mix_leader(digest, raft) : mix_waiting(digest, raft);
 }

@@ -36,6 +36,9 @@ enum raft_mutant {
     RAFT_MUTANT_WINDOW_BYTES_KEPT,       /* in flight, though the window was emptied */
     RAFT_MUTANT_WINDOW_LOST,             /* heartbeats do not find that it was */
     RAFT_MUTANT_UNCOMMITTED_KEPT,        /* bytes count as such after their commit */
+    RAFT_MUTANT_ROLLBACK_IGNORED,        /* a node below its bound votes and counts */
+    RAFT_MUTANT_BOUND_UNCOMMITTED,       /* a bound includes entries that may yet be truncated */
+    RAFT_MUTANT_PROBATION_UNASKED,       /* it begins before every voter has answered */
 };
 
 /* Of every core in the process; for tests. */

@@ -41,6 +41,7 @@ void raft_peer_reset(struct raft_peer *peer, raft_index next_index, uint64_t now
                                .target_ms = now_ms,
                                .current_ms = now_ms,
                                .last_heard_ms = now_ms,
+                               .accepted_ms = now_ms,
                                .window = peer->window};
     raft_peer_probe(peer, next_index);
 }

@@ -38,7 +38,8 @@ struct raft_peer {
     uint64_t current_ms; /* when the last target that it has reached was set, or the first one */
     bool has_reached_target;
     uint64_t last_heard_ms;
-    uint64_t round; /* the latest read round that it has answered */
+    uint64_t accepted_ms; /* as in struct raft_progress */
+    uint64_t round;       /* the latest read round that it has answered */
     struct raft_window window;
 };
 

@@ -72,6 +72,7 @@ static void restore_configuration(struct raft *raft, const struct raft_restored 
             !is_lost)
             raft_configure(raft, index, restored->entries[i].configuration);
     }
+    raft_restore_bounds(raft, restored->bounds);
     if (raft_is_settling(raft))
         raft_settle_configuration(raft);
 }
@@ -93,6 +94,7 @@ static bool restore_log(struct raft *raft, const struct raft_restored *restored)
     raft->handed = raft->hard;
     raft->durable = raft->hard;
     raft->is_vote_withheld = restored->is_vote_withheld;
+    raft->is_rolled_back = restored->is_vote_withheld && restored->is_rolled_back;
     return true;
 }
 
@@ -174,6 +176,9 @@ static enum raft_error take_message(struct raft *raft, const struct raft_message
 {
     if (!raft_message_is_sound(raft, message))
         return RAFT_DROPPED;
+    raft_learn_bounds(raft, message);
+    if (raft_detect_rollback(raft, message))
+        return RAFT_OK; /* as if the message were lost: an error in it must not undo this step */
     raft_note_told_term(raft, message);
     switch ((enum raft_message_kind)message->kind) {
     case RAFT_MSG_PRE_VOTE:
@@ -263,6 +268,7 @@ enum raft_error raft_step(struct raft *raft, const struct raft_input *input,
     if (error != RAFT_OK)
         return error;
     raft_change_further(raft);
+    raft_review_rollback(raft);
     raft_persist(raft);
     raft_outbox_finish(raft);
     *outputs_out = (struct raft_outputs){raft->outbox.outputs, raft->outbox.count};
@@ -335,6 +341,7 @@ static struct raft_progress progress_of_self(const struct raft *raft)
         .next_index = raft->log.last_index + 1,
         .is_replicating = true,
         .last_heard_ms = raft->now_ms,
+        .accepted_ms = raft->now_ms,
         .current_ms = raft->now_ms,
         .is_caught_up = true,
     };
@@ -354,6 +361,7 @@ bool raft_progress_of(const struct raft *raft, raft_node node, struct raft_progr
                               .is_replicating = peer->is_replicating,
                               .in_flight_bytes = peer->window.bytes,
                               .last_heard_ms = peer->last_heard_ms,
+                              .accepted_ms = peer->accepted_ms,
                               .current_ms = peer->current_ms,
                               .is_caught_up = raft_is_caught_up(raft, (uint32_t)slot),
                               .wants_snapshot = peer->wants_snapshot,

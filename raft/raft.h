@@ -59,6 +59,27 @@ struct raft_entry {
     const struct raft_configuration *configuration;
 };
 
+/* A lower bound of one node's log: the entry (index, term) is committed, and the node has had it on
+ * its disk. A correct node never loses it, so the bound is true whichever node reports it. */
+struct raft_bound {
+    raft_node node;
+    raft_index index;
+    raft_term term;
+};
+
+struct raft_bounds {
+    struct raft_bound at[RAFT_NODES_MAX];
+    size_t count;
+};
+
+/* The state of a node whose log was found to be older than what it had acknowledged. */
+enum raft_rollback {
+    RAFT_ROLLBACK_NONE,
+    RAFT_ROLLBACK_WAITING,   /* non-voting, until a leader refills it or all voters have answered */
+    RAFT_ROLLBACK_PROBATION, /* no leader was elected without it, so it votes for the best log */
+    RAFT_ROLLBACK_STRANDED,  /* waiting, and the answers of all voters do not allow a probation */
+};
+
 struct raft_options {
     raft_node self;
     /* With which the cluster began. Without members: this node joins, and learns from the log who
@@ -93,8 +114,10 @@ struct raft_restored {
     /* The newest configuration that lies in (or before) the log no later than commit_index; later
      * ones are taken from the entries. NULL: that of the options. */
     const struct raft_configured *configured;
-    bool is_vote_withheld; /* the log lost its end: no vote and no acknowledgement until
+    bool is_vote_withheld;            /* the log lost its end: no vote and no acknowledgement until
                                    RAFT_IN_READMIT (architecture: durability) */
+    bool is_rolled_back;              /* ... since RAFT_OUT_ROLLED_BACK, and for no other reason */
+    const struct raft_bounds *bounds; /* an earlier raft_bounds(); NULL: none */
 };
 
 enum raft_message_kind {
@@ -123,7 +146,8 @@ struct raft_message {
     uint64_t round; /* read round and liveness: rises, echoed by the reply (thesis 6.4) */
     /* replies */
     bool is_rejected;
-    raft_index match_index; /* append accepted: durable on the follower up to here */
+    raft_index match_index; /* append accepted: durable on the follower up to here. append: as far
+                               as the leader knows that; hint_term is the term there, or 0 */
     raft_index hint_index;  /* append rejected: retry with previous_index at most this ... */
     raft_term hint_term;    /* ... the follower's term there (conflict-term backtracking) */
     bool is_withheld;       /* append: the sender's vote is withheld. What it acknowledged before
@@ -133,7 +157,10 @@ struct raft_message {
      * replies: it knows who belongs as of this index, and whether the receiver does not. */
     raft_index configuration_index;
     bool is_removed;
-    bool is_transfer; /* vote: the leader itself asked for it */
+    bool is_transfer;       /* vote: the leader itself asked for it */
+    uint64_t voters_digest; /* pre-vote reply: of the sender's voters; 0: not known */
+    /* The sender's raft_bounds(), which its host adds; borrowed. NULL in outputs. */
+    const struct raft_bounds *bounds;
 };
 
 /* A node whose vote is withheld asks the voters for their terms and logs at least this often. A
@@ -204,6 +231,7 @@ enum raft_output_kind {
     RAFT_OUT_READ_STARTED,   /* read.round for this RAFT_IN_READ */
     RAFT_OUT_READ_CONFIRMED, /* read.round and every earlier round: this node led when they began */
     RAFT_OUT_READMITTED,     /* the withheld vote is back */
+    RAFT_OUT_ROLLED_BACK, /* the vote is withheld from now on; persist that before what follows */
 };
 
 struct raft_persist {
@@ -304,6 +332,11 @@ bool raft_is_removed(const struct raft *raft);
 /* Returns the voter whose log a candidate must match to get this node's vote, if this node's own
  * log is older; otherwise 0. See RAFT_IN_VOUCH. */
 raft_node raft_awaited_voter(const struct raft *raft);
+enum raft_rollback raft_rollback(const struct raft *raft);
+/* The best known bounds of the members. The host stores them, and adds them to messages. */
+void raft_bounds(const struct raft *raft, struct raft_bounds *bounds_out);
+/* Rises whenever a bound does. */
+uint64_t raft_bounds_version(const struct raft *raft);
 /* Leadership is being handed to this node; 0: it is not. Proposals are refused meanwhile. */
 raft_node raft_transferee(const struct raft *raft);
 /* This node leads because the leader before it handed that over. */
@@ -314,10 +347,11 @@ struct raft_progress {
     bool is_replicating;      /* else probing */
     uint64_t in_flight_bytes; /* payloads sent and not acknowledged; replicating */
     uint64_t last_heard_ms;
-    uint64_t current_ms; /* it has what was committed by then; never before this node led it */
-    bool is_caught_up;   /* as of the last heartbeat; a learner may trail by an election timeout */
-    bool wants_snapshot; /* it needs entries that have been cut here */
-    bool is_withheld;    /* its log has lost its end, as it said last */
+    uint64_t accepted_ms; /* when it last acknowledged new entries, or all that are committed */
+    uint64_t current_ms;  /* it has what was committed by then; never before this node led it */
+    bool is_caught_up;    /* as of the last heartbeat; a learner may trail by an election timeout */
+    bool wants_snapshot;  /* it needs entries that have been cut here */
+    bool is_withheld;     /* its log has lost its end, as it said last */
 };
 bool raft_progress_of(const struct raft *raft, raft_node node, struct raft_progress *progress_out);
 

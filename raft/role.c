@@ -98,6 +98,13 @@ void raft_become_follower(struct raft *raft, raft_term term, raft_node leader)
     announce(raft, RAFT_FOLLOWER, leader);
 }
 
+bool raft_spend_vote(struct raft *raft)
+{
+    if (raft->hard.vote == 0 && raft->hard.term > 0)
+        raft->hard.vote = raft->options.self;
+    return raft->durable.term == raft->hard.term && raft->durable.vote == raft->hard.vote;
+}
+
 void raft_become_pre_candidate(struct raft *raft)
 {
     be_less_early(raft);

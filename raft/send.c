@@ -40,6 +40,10 @@ static void send_append(struct raft *raft, uint32_t slot, size_t entry_count)
     message->commit_index = raft->commit_index;
     message->entry_count = entry_count;
     message->round = raft->round;
+    if (entry_count == 0) {
+        message->match_index = raft->peers[slot].match_index;
+        message->hint_term = raft_log_term(&raft->log, message->match_index);
+    }
 }
 
 /* False: nothing more can leave for this peer now. */

@@ -107,6 +107,12 @@ struct raft {
         raft_index index;
         raft_term term;
     } told_log;
+
+    struct raft_bound bounds[RAFT_SLOTS_MAX]; /* by slot; index 0: none */
+    uint64_t bounds_version;
+    bool is_rolled_back;       /* until it is refilled. If its vote is not withheld: on probation */
+    raft_slots disagreeing;    /* of `answered`: those that have other voters */
+    uint32_t leaderless_count; /* election timeouts without a leader since all voters answered */
 };
 
 /* Who votes by the configuration in force, or by the one that may come back. */
@@ -126,6 +132,12 @@ static inline bool raft_covers_told_log(const struct raft *raft, raft_index inde
 {
     const struct raft_told_log *told = &raft->told_log;
     return term > told->term || (term == told->term && index >= told->index);
+}
+
+/* As far as this node knows: see RAFT_IN_READMIT. */
+static inline bool raft_is_only_voter(const struct raft *raft)
+{
+    return raft_voters(raft) == raft_slots_of(raft->self);
 }
 
 static inline bool raft_is_peer(const struct raft *raft, uint32_t slot)
@@ -156,6 +168,9 @@ void raft_settle_configuration(struct raft *raft);
 /* This node may win an election: it votes, or its removal may yet be undone. */
 bool raft_may_campaign(const struct raft *raft);
 
+/* Equal for equal sets of voters in the configuration in force; never 0. */
+uint64_t raft_voters_digest(const struct raft *raft);
+
 /* persist.c: what has changed since the last time. */
 void raft_persist(struct raft *raft);
 void raft_forget_from(struct raft *raft, raft_index first_index);
@@ -177,6 +192,41 @@ void raft_commit_to(struct raft *raft, raft_index index);
 enum raft_error raft_read(struct raft *raft);
 void raft_read_confirm(struct raft *raft);
 
+/* role.c */
+void raft_become_follower(struct raft *raft, raft_term term, raft_node leader);
+void raft_become_pre_candidate(struct raft *raft);
+void raft_become_candidate(struct raft *raft);
+void raft_become_leader(struct raft *raft);
+void raft_arm_election(struct raft *raft);
+/* Makes sure that this node gives no further vote in this term. Returns whether that is durable. */
+bool raft_spend_vote(struct raft *raft);
+/* The host holds it for gone. */
+void raft_lose_peer(struct raft *raft, raft_node node);
+/* Somebody else leads, or is about to: campaigns wait as usual. */
+void raft_be_patient(struct raft *raft);
+/* A leader has been heard within the least election timeout (thesis 4.2.3), and nothing has said
+ * since that it is gone. */
+bool raft_is_leader_live(const struct raft *raft);
+
+/* rollback.c */
+/* As far as is known here: a configuration is committed when another one follows it. */
+raft_index raft_known_commit_index(const struct raft *raft);
+/* An entry of this index and term cannot belong to the log that is committed here. */
+bool raft_contradicts_committed(const struct raft *raft, raft_index index, raft_term term);
+void raft_restore_bounds(struct raft *raft, const struct raft_bounds *bounds);
+void raft_learn_bounds(struct raft *raft, const struct raft_message *message);
+/* Leader: derives them from what the members have acknowledged. */
+void raft_raise_bounds(struct raft *raft);
+bool raft_is_below_own_bound(const struct raft *raft);
+/* Returns whether a log with this last entry can contain the entries of all known bounds. */
+bool raft_covers_bounds(const struct raft *raft, raft_index index, raft_term term);
+/* Returns true if the message proves a rollback. The node has then withheld its vote. */
+bool raft_detect_rollback(struct raft *raft, const struct raft_message *message);
+/* The election timeout of a node whose vote is withheld has passed. */
+void raft_count_leaderless(struct raft *raft);
+/* After each step: makes the change of state that is due, if any. */
+void raft_review_rollback(struct raft *raft);
+
 /* withheld.c */
 void raft_note_told_term(struct raft *raft, const struct raft_message *message);
 /* Withheld: the voters that have yet to tell their term or their log. */
@@ -187,20 +237,6 @@ void raft_enter_told_term(struct raft *raft, raft_term leader_term);
 void raft_take_readmit(struct raft *raft, raft_index index);
 void raft_take_vouch(struct raft *raft);
 void raft_readmit_if_filled(struct raft *raft);
-
-/* role.c */
-void raft_become_follower(struct raft *raft, raft_term term, raft_node leader);
-void raft_become_pre_candidate(struct raft *raft);
-void raft_become_candidate(struct raft *raft);
-void raft_become_leader(struct raft *raft);
-void raft_arm_election(struct raft *raft);
-/* The host holds it for gone. */
-void raft_lose_peer(struct raft *raft, raft_node node);
-/* Somebody else leads, or is about to: campaigns wait as usual. */
-void raft_be_patient(struct raft *raft);
-/* A leader has been heard within the least election timeout (thesis 4.2.3), and nothing has said
- * since that it is gone. */
-bool raft_is_leader_live(const struct raft *raft);
 
 /* transfer.c */
 enum raft_error raft_transfer(struct raft *raft, raft_node node);

@@ -62,6 +62,7 @@ static void tick_leader(struct raft *raft, bool is_forgiven)
         raft_peer_aim(&raft->peers[slot], raft->commit_index, raft->now_ms);
     }
     raft->heartbeat_commit_index = raft->commit_index;
+    raft_raise_bounds(raft);
     raft_heartbeat_to_all(raft);
     raft_transfer_if_ready(raft);
 }
@@ -80,6 +81,7 @@ static void tick_withheld(struct raft *raft)
         raft_ask_terms(raft);
     }
     if (raft->now_ms >= raft->election_due_ms) {
+        raft_count_leaderless(raft);
         lose_leader(raft);
         raft_ask_standing(raft);
     }

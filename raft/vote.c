@@ -45,6 +45,9 @@ static raft_slots voters(const struct raft *raft)
 
 static void count_promise(struct raft *raft, raft_node voter)
 {
+    /* Voters that would elect a log without a committed entry have lost that entry. */
+    if (!raft_covers_bounds(raft, raft->log.last_index, raft_log_last_term(&raft->log)))
+        return;
     raft->promised |= raft_slots_of((uint32_t)raft_members_slot(&raft->members, voter));
     if (raft_quorum_reached(&raft->members, raft->promised))
         raft_become_candidate(raft);
@@ -106,7 +109,8 @@ static bool is_log_good_enough(const struct raft *raft, const struct raft_messag
 {
     return RAFT_MUTANT(VOTE_OLDER_LOG) ||
            (raft_log_is_covered(&raft->log, message->previous_index, message->previous_term) &&
-            raft_covers_told_log(raft, message->previous_index, message->previous_term));
+            raft_covers_told_log(raft, message->previous_index, message->previous_term) &&
+            raft_covers_bounds(raft, message->previous_index, message->previous_term));
 }
 
 static struct raft_message *reply(struct raft *raft, enum raft_message_kind kind, raft_node to,
@@ -176,6 +180,7 @@ enum raft_error raft_take_pre_vote(struct raft *raft, const struct raft_message 
         give_way(raft);
     struct raft_message *answer = reply(raft, RAFT_MSG_PRE_VOTE_REPLY, message->from, is_granted);
     answer->is_removed = is_removed(raft, message);
+    answer->voters_digest = raft_voters_digest(raft);
     answer->previous_index = raft->stable_index;
     answer->previous_term = raft_log_term(&raft->log, raft->stable_index);
     if (is_granted)

@@ -49,8 +49,12 @@ void raft_note_told_log(struct raft *raft, const struct raft_message *reply)
     } else if (raft->is_vote_withheld && (raft_voters(raft) & sender) != 0) {
         raft->told_log = log;
     }
-    if (raft->is_vote_withheld)
-        raft->answered |= sender;
+    if (!raft->is_vote_withheld)
+        return;
+    raft->answered |= sender;
+    raft->disagreeing &= ~sender;
+    if (reply->voters_digest != raft_voters_digest(raft))
+        raft->disagreeing |= sender;
 }
 
 void raft_take_readmit(struct raft *raft, raft_index index)
@@ -62,12 +66,6 @@ void raft_take_readmit(struct raft *raft, raft_index index)
     raft_readmit_if_filled(raft);
 }
 
-/* As far as this node knows: see RAFT_IN_READMIT. */
-static bool is_only_voter(const struct raft *raft)
-{
-    return raft_voters(raft) == raft_slots_of(raft->self);
-}
-
 /* Filled means: all that was ever committed is durable here. What was committed in earlier terms
  * lies below any commit of this term. What was committed in this term with an acknowledgement that
  * this node has lost lies above what it held, so its leader had heard of the loss before an append
@@ -76,7 +74,7 @@ static bool is_filled(const struct raft *raft)
 {
     raft_index needed = raft->leader_commit_index;
     if (untold(raft) != 0 || raft->durable.term != raft->hard.term ||
-        raft_log_term(&raft->log, needed) != raft->hard.term)
+        raft_log_term(&raft->log, needed) != raft->hard.term || raft_is_below_own_bound(raft))
         return false;
     if (needed < raft->readmit_index)
         needed = raft->readmit_index;
@@ -96,7 +94,7 @@ void raft_enter_told_term(struct raft *raft, raft_term leader_term)
 
 static void give_back(struct raft *raft)
 {
-    raft->is_vote_withheld = false;
+    raft->is_vote_withheld = raft->is_rolled_back = false;
     raft->is_readmission_asked = false;
     (void)raft_emit(raft, RAFT_OUT_READMITTED);
 }
@@ -108,11 +106,9 @@ void raft_readmit_if_filled(struct raft *raft)
 {
     if (!raft->is_vote_withheld || !raft->is_readmission_asked || raft_voters(raft) == 0)
         return;
-    if (!is_only_voter(raft) && (raft->hard.term < raft->told_term || !is_filled(raft)))
+    if (!raft_is_only_voter(raft) && (raft->hard.term < raft->told_term || !is_filled(raft)))
         return;
-    if (raft->hard.vote == 0 && raft->hard.term > 0)
-        raft->hard.vote = raft->options.self;
-    if (raft->durable.term != raft->hard.term || raft->durable.vote != raft->hard.vote)
+    if (!raft_spend_vote(raft))
         return;
     raft->told_log = (struct raft_told_log){0}; /* its own log has all that was committed */
     give_back(raft);
@@ -124,8 +120,7 @@ void raft_take_vouch(struct raft *raft)
         return;
 
     /* An older copy may also have forgotten its vote of this term. */
-    if (raft->hard.vote == 0 && raft->hard.term > 0)
-        raft->hard.vote = raft->options.self;
+    (void)raft_spend_vote(raft);
     give_back(raft);
     raft_arm_election(raft);
 }

@@ -16,6 +16,11 @@ static void check_running(struct report *report, const struct replica_status *st
     report_add(report, "leader", problem_if(status->leader == 0, "no leader is known"));
     report_add(report, "data_corruption", status->quarantined);
     report_add(
+        report, "replication",
+        status->is_vote_withheld
+            ? BYTES_LITERAL("this node is non-voting while it recovers")
+            : problem_if(status->is_stalled, "this node accepts no entries from the leader"));
+    report_add(
         report, "drain",
         problem_if(status->is_drained, "this node is drained; resume it to return it to service"));
 }

@@ -64,6 +64,48 @@ static void say_fitness(struct notices *notices, const struct replica_status *st
             replica_role_name(status->role));
 }
 
+static void say_rollback(struct notices *notices, const struct replica_status *status)
+{
+    const unsigned long long last_index = status->last_index;
+    if (status->rollback == notices->rollback)
+        return;
+    notices->rollback = status->rollback;
+
+    switch (status->rollback) {
+    case RAFT_ROLLBACK_WAITING:
+        say(SAY_WARNING,
+            "this node has less than it once acknowledged, probably because it was started from an "
+            "older copy; it is non-voting until it has caught up",
+            "last_index=%llu", last_index);
+        return;
+    case RAFT_ROLLBACK_PROBATION:
+        say(SAY_WARNING,
+            "no leader was elected without this node, so it votes for the most recent log of all "
+            "voters; work that only rolled-back nodes had stored is lost",
+            "last_index=%llu", last_index);
+        return;
+    case RAFT_ROLLBACK_STRANDED:
+        say(SAY_ERROR,
+            "the other voters cannot show that they have what this node has lost; run pawl cluster "
+            "status",
+            "last_index=%llu", last_index);
+        return;
+    case RAFT_ROLLBACK_NONE:
+        say(SAY_INFO, "this node has caught up after its rollback", "last_index=%llu", last_index);
+        return;
+    }
+}
+
+/* A snapshot has its own lines. */
+static void say_stall(struct notices *notices, const struct replica_status *status)
+{
+    if (status->is_stalled && !notices->is_stalled && notices->snapshot_due_us == 0)
+        say(SAY_WARNING,
+            "this node accepts no entries from the leader; check its disk and its network",
+            "last_index=%llu", (unsigned long long)status->last_index);
+    notices->is_stalled = status->is_stalled;
+}
+
 /* Logs a total that has risen, at most once a minute. */
 static inline void say_total(struct logged_total *logged, uint64_t total, uint64_t now_us,
                              enum say_level level, const char *message)
@@ -140,6 +182,8 @@ void notices_say(struct notices *notices, const struct notify *notify,
     say_clock(notices, status);
     say_fitness(notices, status);
     say_transfers(notices, replica, status->clock_us);
+    say_rollback(notices, status);
+    say_stall(notices, status);
     say_total(&notices->unknown_outcomes, status->runs_with_unknown_outcomes, status->clock_us,
               SAY_WARNING, "runs finished with unknown outcomes; pawl events names them");
     say_total(&notices->child_starts_rejected, status->child_starts_rejected, status->clock_us,

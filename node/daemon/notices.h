@@ -14,7 +14,8 @@ struct notices { /* that were said last */
     } unknown_outcomes, child_starts_rejected, starts_missed, starts_skipped, log_misses;
     uint64_t snapshot_restarts;
     uint64_t snapshot_due_us, backup_due_us; /* of the next line on its progress; 0: none runs */
-    bool is_clock_off, is_disputed;
+    enum raft_rollback rollback;
+    bool is_clock_off, is_disputed, is_stalled;
     const char *trouble; /* NULL: none */
 };
 

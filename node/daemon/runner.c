@@ -9,6 +9,7 @@
 
 #include "node/host/crash.h"
 #include "node/host/say.h"
+#include "node/replica/io/bounds_file.h"
 #include "node/replica/io/guarded_jobs.h"
 #include "node/replica/io/log_queue.h"
 #include "node/replica/io/page_jobs.h"
@@ -42,6 +43,7 @@ struct runner {
     pthread_mutex_t done_mutex;
     struct job_list done;
     bool is_store_full; /* it was said */
+    int bounds_error;   /* the same, of the last write of the bounds */
     int done_fd; /* a semaphore: written once when done is filled, read once when it is taken */
 };
 
@@ -169,6 +171,7 @@ static void *log_main(void *user)
     bool is_full = false;
     while (gather_log_jobs(lane, &queue)) {
         struct job_list done = {0};
+        FAILPOINT("log-append");
         enum pawl_error error = log_queue_run(&queue, runner->options.wal, &done);
         if (error != PAWL_OK && error != PAWL_E_DISK_FULL)
             die("cannot write the log; exiting", queue.appends.first);
@@ -253,6 +256,17 @@ static void run_stage(struct runner *runner, struct job *job)
     die_if_failed("cannot write the received snapshot; exiting", job);
 }
 
+static void run_bounds(struct runner *runner, struct job *job)
+{
+    const int error =
+        bounds_file_write(&runner->options.disk, job->bounds.cluster, job->bounds.all);
+    if (error != 0 && error != runner->bounds_error)
+        say(SAY_WARNING,
+            "cannot write log/bounds; after a restart, this node may miss another node's rollback",
+            "error=\"%s\"", strerror(error));
+    runner->bounds_error = job->bounds.error = error;
+}
+
 static void *store_main(void *user)
 {
     struct lane *lane = user;
@@ -263,6 +277,8 @@ static void *store_main(void *user)
                 run_scrub(lane->runner, job);
             else if (job->kind == JOB_STAGE)
                 run_stage(lane->runner, job);
+            else if (job->kind == JOB_BOUNDS)
+                run_bounds(lane->runner, job);
             else
                 run_flush(lane->runner, job);
             finish_one(lane->runner, job);
@@ -411,6 +427,7 @@ static void submit(void *self, struct job *job)
     case JOB_FLUSH:
     case JOB_SCRUB:
     case JOB_STAGE:
+    case JOB_BOUNDS:
         lane_put(&runner->store, job);
         return;
     case JOB_LOAD:

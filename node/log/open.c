@@ -98,6 +98,7 @@ static enum pawl_error partitions_list(const struct wal *wal, struct arena *aren
             .last_index = wal_index_last(&slot->index),
             .incarnation = slot->now.incarnation,
             .is_vote_withheld = slot->now.is_vote_withheld,
+            .is_rolled_back = slot->now.is_rolled_back,
         };
     }
     return PAWL_OK;

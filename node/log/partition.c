@@ -127,7 +127,8 @@ void wal_state_apply(struct wal_state *state, const struct wal_record_header *re
         break;
     case WAL_INCARNATION:
         state->incarnation = record->term;
-        state->is_vote_withheld = record->index != 0;
+        state->is_vote_withheld = record->index != WAL_VOTING;
+        state->is_rolled_back = record->index == WAL_ROLLED_BACK;
         break;
     case WAL_STATE:
         break;
@@ -180,7 +181,7 @@ void wal_state_encode(const struct wal_slot *slot, struct wal_record_header *hea
     le64_put(body_out, WAL_MUTANT(HARD_STATE_UNCARRIED) ? 0 : state->term);
     le64_put(body_out + 8, WAL_MUTANT(HARD_STATE_UNCARRIED) ? 0 : state->vote);
     le64_put(body_out + 16, state->incarnation);
-    le64_put(body_out + 24, state->is_vote_withheld ? 1 : 0);
+    le64_put(body_out + 24, state->is_rolled_back ? WAL_ROLLED_BACK : state->is_vote_withheld);
     *header_out = (struct wal_record_header){
         .body_bytes = WAL_STATE_BODY_BYTES,
         .kind = WAL_STATE,
@@ -197,7 +198,8 @@ void wal_state_decode(const struct wal_record_header *header,
         .term = le64_get(body),
         .vote = le64_get(body + 8),
         .incarnation = le64_get(body + 16),
-        .is_vote_withheld = le64_get(body + 24) != 0,
+        .is_vote_withheld = le64_get(body + 24) != WAL_VOTING,
+        .is_rolled_back = le64_get(body + 24) == WAL_ROLLED_BACK,
         .last_index = header->index,
         .last_term = header->term,
     };

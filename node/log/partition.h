@@ -15,7 +15,7 @@
 struct wal_state {
     uint64_t term, vote;
     uint64_t incarnation;
-    bool is_vote_withheld;
+    bool is_vote_withheld, is_rolled_back;
     uint64_t last_index, last_term; /* of the last entry, or of the base */
 };
 

@@ -384,6 +384,7 @@ static enum pawl_error incarnation_begin(struct wal *wal, const struct stop *sto
         struct wal_slot *slot = &wal->slots.slot[i];
         slot->now.incarnation = wal->incarnation;
         slot->now.is_vote_withheld = true;
+        slot->now.is_rolled_back = false;
         slot->durable = slot->now;
         slot->is_durable = true;
     }

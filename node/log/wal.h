@@ -44,11 +44,13 @@ enum wal_record_kind {
     WAL_INCARNATION, /* this node's life number; raised when the end of the log was lost */
 };
 
+/* The `vote` of an incarnation record. Every release takes any value but 0 for a withheld vote. */
+enum { WAL_VOTING, WAL_WITHHELD, WAL_ROLLED_BACK };
+
 struct wal_record {
     enum wal_record_kind kind;
     uint32_t partition;
-    uint64_t term, vote; /* hard state; incarnation in term, and vote 1: its vote is withheld, 0: it
-                            takes part again */
+    uint64_t term, vote;    /* hard state; of an incarnation, its number and a value above */
     struct wal_entry entry; /* entry, truncate, start; payload borrowed for the call */
 };
 
@@ -67,6 +69,7 @@ struct wal_partition {
     uint64_t incarnation;
     bool is_vote_withheld; /* of this incarnation, in this life or an earlier one: until the host
                               appends a WAL_INCARNATION that says otherwise */
+    bool is_rolled_back;   /* ... and the record said WAL_ROLLED_BACK */
 };
 
 struct wal_recovery {

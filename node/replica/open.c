@@ -11,6 +11,7 @@
 #include "node/replica/admin/new_rules.h"
 #include "node/replica/admin/surveys.h"
 #include "node/replica/base/entry_cache.h"
+#include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/base/tally.h"
 #include "node/replica/clients.h"
@@ -142,7 +143,9 @@ static struct raft *raft_of(const struct replica *replica, const struct replica_
         .commit_index = restored->mark.index < restored->log.last_index ? restored->mark.index
                                                                         : restored->log.last_index,
         .configured = restored->configured,
-        .is_vote_withheld = restored->is_vote_withheld};
+        .is_vote_withheld = restored->is_vote_withheld,
+        .is_rolled_back = restored->log.is_rolled_back,
+        .bounds = NODE_MUTANT(BOUNDS_FORGOTTEN) ? NULL : &restored->bounds};
     return raft_new(&raft, &kept, replica_now_ms(replica));
 }
 
@@ -182,9 +185,12 @@ static enum pawl_error partition_open(struct replica *replica,
     struct partition *partition = &replica->partition;
     *partition = (struct partition){.replica = replica, .number = restored->log.partition};
     members_init(partition, restored);
-    const bool is_elsewhere = !restored->is_vote_withheld && members_miss_self(partition);
+    /* A probation must not skip the check for a second process, so that check comes first. */
+    const bool is_elsewhere = (!restored->is_vote_withheld || restored->log.is_rolled_back) &&
+                              members_miss_self(partition);
     struct replica_restored withheld = *restored;
     withheld.is_vote_withheld |= is_elsewhere;
+    withheld.log.is_rolled_back &= !is_elsewhere;
     const struct memory_options memory = {.clean_bytes_max = replica->options.clean_bytes_max,
                                           .hash_seed = replica->seed[0]};
     partition->raft = raft_of(replica, &withheld);

@@ -14,6 +14,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/base/tally.h"
 #include "node/replica/clients.h"
+#include "node/replica/consensus/bounds.h"
 #include "node/replica/consensus/consensus.h"
 #include "node/replica/consensus/filling.h"
 #include "node/replica/consensus/flows.h"
@@ -119,10 +120,20 @@ static void weigh_damage(struct partition *partition, struct job *job)
     follow_role(partition);
 }
 
+static void take_flush(struct partition *partition, struct job *job_take)
+{
+    if (job_take->flush.sums != NULL && job_take->flush.is_common)
+        comparing_stored(partition, job_take->flush.mark.index, job_take->flush.sums);
+    follow_role(partition);
+    const struct rows_size size = job_take->flush.size;
+    flush_finished(partition, job_take);
+    compacting_measured(partition, &size);
+    reads_go_on(partition);
+}
+
 static void job_done(struct replica *replica, struct job *job)
 {
     struct partition *partition = &replica->partition;
-    struct rows_size size;
     uint64_t token;
     assert(replica->jobs_out > 0);
     replica->jobs_out--;
@@ -145,13 +156,7 @@ static void job_done(struct replica *replica, struct job *job)
         job_free(job);
         return;
     case JOB_FLUSH:
-        if (job->flush.sums != NULL && job->flush.is_common)
-            comparing_stored(partition, job->flush.mark.index, job->flush.sums);
-        follow_role(partition);
-        size = job->flush.size;
-        flush_finished(partition, job);
-        compacting_measured(partition, &size);
-        reads_go_on(partition);
+        take_flush(partition, job);
         return;
     case JOB_SCRUB:
         scrubbing_finished(partition, job);
@@ -174,6 +179,9 @@ static void job_done(struct replica *replica, struct job *job)
         return;
     case JOB_STAGE:
         filling_staged(partition, job);
+        return;
+    case JOB_BOUNDS:
+        bounds_stored(partition, job);
         return;
     case JOB_ENDED:
         forgetting_found(partition, job);
@@ -335,6 +343,7 @@ void replica_turn(struct replica *replica, const struct replica_input *inputs, s
     release_answers(partition);
     clients_expel(replica);
     clients_shed(replica);
+    bounds_due(partition);
     flush_due(partition);
     scrubbing_due(partition);
     comparing_due(partition);
@@ -383,7 +392,7 @@ uint64_t replica_deadline_us(const struct replica *replica)
         forgetting_deadline_us(partition), surveys_deadline_us(partition),
         feeds_deadline_us(partition),      batches_deadline_us(partition),
         backlog_deadline_us(partition),    remote_requests_deadline_us(partition),
-        new_rules_deadline_us(partition)};
+        new_rules_deadline_us(partition),  bounds_deadline_us(partition)};
     const bool is_due = reads_are_due(partition) || window_is_remembering(partition);
     const uint64_t resume_us = partition->reads.resume_us;
     uint64_t deadline_us = is_due ? 0 : resume_us != 0 ? resume_us : UINT64_MAX;

@@ -147,6 +147,7 @@ struct replica_options {
 /* What the disk held, as replica_restore found it. */
 struct replica_restored {
     struct wal_partition log;
+    struct raft_bounds bounds; /* the host reads them after replica_restore (io/bounds_file.h) */
     bool is_vote_withheld;
     bool has_lost_entries; /* the log ended before the store */
     bool is_store_lost;    /* nothing of the store can be used. It is taken for one that has all up
@@ -258,6 +259,8 @@ struct replica_status {
     bool is_clock_off;         /* by more than a second, for some seconds */
     bool is_active;            /* leads and has applied its own no-op */
     bool is_vote_withheld;
+    enum raft_rollback rollback;
+    bool is_stalled; /* it follows a leader, and has long accepted none of its entries */
     bool is_out_of_space;
     bool is_failed; /* a committed entry cannot be read; end the process */
     bool is_drained;

@@ -10,6 +10,7 @@
 #include "node/host/crash.h"
 #include "node/host/disk_aside.h"
 #include "node/host/say.h"
+#include "node/replica/io/bounds_file.h"
 #include "node/storage/takeover.h"
 #include "node/store/rows_lost.h"
 #include "node/store/rows_sum.h"
@@ -298,6 +299,8 @@ enum pawl_error storage_open(struct storage *storage, struct arena *arena,
     struct wal_recovery recovery;
     TRY(load_or_repair(storage, &recovery, arena, restored_out, diag));
     TRY(check_loss(storage, restored_out, diag));
+    const struct disk_port disk = disk_posix_port(storage->log_disk);
+    bounds_file_read(&disk, storage->identity->cluster, &restored_out->bounds);
     if (restored_out->is_store_lost)
         TRY(do_without_store(storage, &recovery, restored_out, diag));
     say_damage(storage, &recovery, restored_out);

@@ -59,6 +59,13 @@ groups:
         annotations:
           summary: The leader has not heard from node {{ $labels.peer }} for a minute
           runbook: docs/operating/alerts.md#pawlpeersilent
+      - alert: PawlFollowerBehind
+        expr: pawl_raft_peer_lag_seconds > 30 and pawl_raft_peer_silent_seconds < 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.peer }} answers the leader, but stays behind
+          runbook: docs/operating/alerts.md#pawlfollowerbehind
       - alert: PawlStandbyLagging
         expr: max by (cluster, standby) (pawl_standby_lag_seconds) > 5
         for: 1m

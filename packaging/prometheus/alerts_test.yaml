@@ -45,6 +45,32 @@ tests:
         eval_time: 80m
         exp_samples: [{labels: '{alertname="PawlBackupMissed"}', value: 2}]
 
+  - name: one follower stays behind, one catches up, one is busy, and one is down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pawl", instance="a"}', values: 1x20}
+      - {series: 'pawl_raft_has_leader{instance="a"}', values: 1x20}
+      - {series: 'pawl_raft_peer_lag_seconds{peer="2"}', values: 0+60x20}
+      - {series: 'pawl_raft_peer_silent_seconds{peer="2"}', values: 0x20}
+      - {series: 'pawl_raft_peer_lag_seconds{peer="3"}', values: 0+60x4 0x15}
+      - {series: 'pawl_raft_peer_silent_seconds{peer="3"}', values: 0x20}
+      - {series: 'pawl_raft_peer_lag_seconds{peer="4"}', values: 30x20}
+      - {series: 'pawl_raft_peer_silent_seconds{peer="4"}', values: 0x20}
+      - {series: 'pawl_raft_peer_lag_seconds{peer="5"}', values: 0+60x20}
+      - {series: 'pawl_raft_peer_silent_seconds{peer="5"}', values: 0+60x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="PawlPeerSilent"}', value: 1}]
+    alert_rule_test:
+      - alertname: PawlFollowerBehind
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, peer: "2"}
+            exp_annotations:
+              summary: Node 2 answers the leader, but stays behind
+              runbook: docs/operating/alerts.md#pawlfollowerbehind
+
   - name: service discovery has lost all nodes
     interval: 1m
     input_series:

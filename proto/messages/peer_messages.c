@@ -82,6 +82,10 @@ static const struct field raft_fields[] = {
     FIELD(struct msg_raft, level, 30, FIELD_U32, .meaning = "what the sender understands"),
     FIELD(struct msg_raft, level_max, 31, FIELD_U32, .meaning = "the sender's max-cluster-version"),
     FIELD(struct msg_raft, is_drained, 32, FIELD_BOOL, .meaning = "the sender is drained"),
+    FIELD(struct msg_raft, bounds, 33, FIELD_BINARY, .max = 1024,
+          .meaning = "for each member, a committed entry that it has stored"),
+    FIELD(struct msg_raft, voters_digest, 34, FIELD_U64,
+          .meaning = "in replies to pre-votes: of the sender's voters"),
 };
 SCHEMA_LOOPS(raft)
 const struct schema schema_raft = SCHEMA_LOOPED("raft", struct msg_raft, raft);

@@ -195,7 +195,9 @@ struct msg_raft {
     bool is_drained;           /* an operator is the reason; only for metrics */
     bool is_filling; /* append: what the receiver lacks is gone here; it asks for pages of rows */
     uint32_t level;  /* what the sender's release understands */
-    uint32_t level_max; /* its max-cluster-version; 0: none */
+    uint32_t level_max;     /* its max-cluster-version; 0: none */
+    struct bytes bounds;    /* of the members' logs (node/replica/io/bounds_file.h); may be empty */
+    uint64_t voters_digest; /* pre-vote reply */
 };
 
 /* A piece of a row of messages, and the answer to it (node/replica/consensus/flow.h). */

@@ -182,6 +182,13 @@ bool legacy_is_superseded(struct bytes stopped_because)
            bytes_have_prefix(stopped_because, BYTES_LITERAL("superseded: "));
 }
 
+bool legacy_has_moved(struct bytes waiting_for)
+{
+    const struct bytes end = BYTES_LITERAL("at its new address");
+    return waiting_for.size >= end.size &&
+           bytes_equal(bytes_of(waiting_for.data + waiting_for.size - end.size, end.size), end);
+}
+
 struct bytes legacy_code_detail(struct bytes detail)
 {
     const struct bytes prefix = BYTES_LITERAL("'pawl-code' failed: ");

@@ -25,6 +25,8 @@ const char *legacy_remedy(const char *message);
 bool legacy_is_termination(struct bytes detail);
 /* Returns whether a node has stopped for another cluster. */
 bool legacy_is_superseded(struct bytes stopped_because);
+/* Returns whether a node that reports no `recoveryCause` is non-voting because it has moved. */
+bool legacy_has_moved(struct bytes waiting_for);
 /* Returns the detail of an incident without the generated task of a workflow written as code. */
 struct bytes legacy_code_detail(struct bytes detail);
 /* Returns the digits in the detail of a completed compensation, or no bytes. */

@@ -58,6 +58,7 @@ UNSEEN_FIELDS = {
     'Compensation.inputOmitted', 'FeedEvent.valueOmitted', 'NodeStatus.waitingFor',
     'NodeStatus.stoppedReason', 'NodeStatus.quarantineReason', 'NodeStatus.divergence',
     'NodeStatus.daysUntilFull', 'ClusterNode.daysUntilFull', 'NodeStatus.quarantinedVersions',
+    'NodeStatus.recoveryCause', 'NodeStatus.stalled',
     'NodeStatus.verifyingStore', 'ControlResult.lastingWorkPartial',
     # Checked in tests/process/engine/test_deletion.py:
     'ControlResult.deletedChildCount', 'ControlResult.remainingChildCount',

@@ -12,7 +12,8 @@
 enum { NODES_MAX = 5, TEXT_BYTES = 4096 };
 
 /* Members are n1, n2, ... with these roles, one letter each: voter, learner, arriving, leaving, old
- * (says nothing of it), match (a voter that the leader says to have 4990 entries). */
+ * (says nothing of it), match (a voter that the leader says to have 4990 entries), stalled (a
+ * voter that the leader says to be). */
 static void members_write(const char *roles, char *text, size_t size)
 {
     size_t at = (size_t)snprintf(text, size, "\"members\":[");
@@ -26,14 +27,22 @@ static void members_write(const char *roles, char *text, size_t size)
                                : roles[i] == 'a' ? "arriving"
                                : roles[i] == 'g' ? "leaving"
                                : roles[i] == 'm' ? "voter"
+                               : roles[i] == 's' ? "voter"
                                                  : "learner",
-                               roles[i] == 'm' ? "\"matchIndex\":4990," : "", i + 1, i + 1);
+                               roles[i] == 'm'   ? "\"matchIndex\":4990,"
+                               : roles[i] == 's' ? "\"stalled\":true,"
+                                                 : "",
+                               i + 1, i + 1);
     snprintf(text + at, size - at, "]");
 }
 
 #define VERSIONS(current, max)                                                                     \
     "\"clusterVersion\":" #current ",\"supportedClusterVersion\":12,\"maxClusterVersion\":" #max
 #define PARTS(state)       "\"parts\":[{\"name\":\"sso\",\"state\":\"" state "\",\"restarts\":1}]"
+#define RECOVERING(cause)  "\"voteWithheld\":true,\"recoveryCause\":\"" cause "\""
+#define NEEDS_LEADER       ",\"needsLeader\":true"
+#define CORRUPT            RECOVERING("lost-data") NEEDS_LEADER ",\"quarantinedBecause\":\"gone\""
+#define LOG(term, index)   "\"lastTerm\":" #term ",\"lastIndex\":" #index
 #define HOLD(name, reason) "{\"name\":\"" name "\",\"reason\":\"" reason "\"}"
 
 static const struct report_row {
@@ -141,6 +150,47 @@ static const struct report_row {
      {"\"voteWithheld\":true", "\"waitingFor\":\"an election\"", "\"voteWithheld\":true"},
      "\"formed\":true,\"votersWanted\":3",
      {"there is no leader", "2 of 3 voters are permanently lost", "recover from a remaining node"}},
+    {"two have moved, and the third only has to be started",
+     "vvv",
+     {NULL, RECOVERING("moved"), RECOVERING("moved")},
+     "\"formed\":true,\"votersWanted\":3",
+     {"n2 has a new address", "cannot process requests\"]"}},
+    {"two nodes of an older release have moved",
+     "vvv",
+     {NULL, "", ""},
+     "\"formed\":true,\"votersWanted\":3,\"voteWithheld\":true,"
+     "\"waitingFor\":\"a quorum; it is non-voting until all reach it at its new address\"",
+     {"cannot process requests\"]"}},
+    {"two are rolled back, and the third only has to be started",
+     "vvv",
+     {NULL, RECOVERING("rolled-back"), RECOVERING("rolled-back")},
+     "\"formed\":true,\"votersWanted\":3",
+     {"n3 was started from an older copy", "cannot process requests\"]"}},
+    {"two are rolled back, and no node has what they have lost",
+     "vvv",
+     {"", RECOVERING("rolled-back") NEEDS_LEADER, RECOVERING("rolled-back") NEEDS_LEADER},
+     "\"formed\":true,\"votersWanted\":3",
+     {"2 of 3 voters are permanently lost"}},
+    {"all have moved, and the most recent log has lost its store",
+     "vvv",
+     {LOG(2, 50) "," CORRUPT, LOG(2, 40) ",\"awaitedNode\":1", LOG(1, 60) ",\"awaitedNode\":1"},
+     "\"formed\":true,\"votersWanted\":3",
+     {"n1 has a corrupt store", "n1 has the most recent log but a corrupt store", "quorum-lost"}},
+    {"an intact node has the same log as the corrupt one",
+     "vvv",
+     {LOG(2, 50) "," CORRUPT, LOG(2, 50), LOG(1, 60) ",\"awaitedNode\":1"},
+     "\"formed\":true,\"votersWanted\":3",
+     {"cannot process requests\"]"}},
+    {"a follower that accepts no entries does not count, however little it is behind",
+     "vvv",
+     {"\"role\":\"leader\"", "", "\"stalled\":true"},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"survives\":0", "\"restartNext\":null", "n3 accepts no entries", "node-stalled"}},
+    {"nor does one of which only the leader knows that",
+     "vvs",
+     {"\"role\":\"leader\"", "", ""},
+     "\"formed\":true,\"votersWanted\":3",
+     {"\"survives\":0", "\"restartNext\":null", "n3 accepts no entries"}},
     {"it is not formed",
      "vl",
      {"\"role\":\"leader\"", ""},

@@ -4,6 +4,7 @@ pawl_test(raft_peer_test SOURCES peer_test.c ROOMS raft)
 pawl_test(raft_message_test SOURCES message_test.c ROOMS raft)
 pawl_test(raft_step_test SOURCES step_test.c ROOMS raft)
 pawl_test(raft_lost_test SOURCES lost_test.c ROOMS raft)
+pawl_test(raft_rollback_test SOURCES rollback_test.c ROOMS raft)
 pawl_test(raft_transcript_test SOURCES transcript_test.c ../transcripts/transcript.c film.c host.c
   show.c
           ROOMS raft ARGS tests/transcripts/raft)

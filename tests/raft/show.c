@@ -143,6 +143,9 @@ void show_output(FILE *out, raft_node node, const struct raft_output *output)
         fprintf(out, "confirms round %" PRIu64 " at %" PRIu64 "\n", output->read.round,
                 output->read.index);
         return;
+    case RAFT_OUT_ROLLED_BACK:
+        fprintf(out, "is rolled back\n");
+        return;
     case RAFT_OUT_READMITTED:
         fprintf(out, "is readmitted\n");
         return;

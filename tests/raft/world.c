@@ -160,6 +160,9 @@ static void carry_out(struct world *world, uint32_t at, const struct raft_output
     case RAFT_OUT_READ_CONFIRMED:
         world_check_read(world, at, output->read.round);
         return;
+    case RAFT_OUT_ROLLED_BACK:
+        world_fail(world, "a node takes itself for rolled back", at + 1);
+        return;
     case RAFT_OUT_READMITTED:
         world->counts.readmissions++;
         return;

@@ -14,7 +14,7 @@ add_executable(sim
   check/engine/checkpoints.c
   actors/workload.c actors/handlers.c actors/repairs.c actors/gateway.c actors/remote_worker.c
   actors/batch_loops.c mix.c
-  world/machines.c check/cluster/silent_workers.c
+  world/machines.c world/rollbacks.c check/cluster/silent_workers.c
   actors/signals.c check/engine/signals.c
   actors/clerk.c check/engine/inboxes.c ../workflow/support/inbox.c
   actors/eraser.c check/engine/erasures.c

@@ -120,6 +120,7 @@ static void begin(struct sim *sim, uint64_t seed, const struct mix *mix, bool is
     begin_hosts(sim);
     faults_begin(sim);
     rot_begin(sim);
+    rollbacks_begin(sim);
     events_put(&sim->events, (struct event){.at_us = SECONDS(1), .kind = EVENT_CHECK});
     events_put(&sim->events, (struct event){.at_us = sim->plan.fault_until_us, .kind = EVENT_HEAL});
 }
@@ -136,7 +137,7 @@ static bool are_nodes_even(const struct sim *sim)
         const struct sim_node *node = &sim->nodes[i];
         if (node->is_lost)
             continue;
-        if (!node->is_up || node->rot != ROT_NONE ||
+        if (!node->is_up || node->rot != ROT_NONE || node->rollback != RAFT_ROLLBACK_NONE ||
             raft_commit_index(replica_raft(node->replica)) < index ||
             sim->chain.shadows[i].flushed_index < index)
             return false;
@@ -305,6 +306,9 @@ static void happen(struct sim *sim, const struct event *event)
     case EVENT_STORE_ROT:
         rot_strike(sim, event);
         break;
+    case EVENT_ROLLBACK:
+        rollbacks_go_on(sim);
+        break;
     case EVENT_FAULT_BEGIN:
         faults_strike(sim, event);
         break;
@@ -344,6 +348,7 @@ void sim_done(struct sim *sim)
     chain_done(&sim->chain);
     membership_done(&sim->membership);
     restoration_done(&sim->restoration);
+    rollbacks_done(&sim->rollbacks);
     workload_done(&sim->workload);
     events_done(&sim->events);
 }

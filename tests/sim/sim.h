@@ -39,6 +39,7 @@
 #include "tests/sim/world/node.h"
 #include "tests/sim/world/random.h"
 #include "tests/sim/world/restoration.h"
+#include "tests/sim/world/rollbacks.h"
 
 enum { SIM_FAILURE_BYTES = 1024 };
 
@@ -66,6 +67,7 @@ struct sim {
     struct beginnings beginnings;
     struct quotas quotas;
     struct membership membership;
+    struct rollbacks rollbacks;
     struct restoration restoration;
     struct workload workload;
     struct totals totals;   /* of this run */

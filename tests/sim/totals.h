@@ -26,6 +26,9 @@
     X(CUTS_IN_START, "starts without them that were cut short")                                    \
     X(ENDS_BY_ERROR, "processes ended by a disk error")                                            \
     X(VOTES_WITHHELD, "boots with the vote withheld")                                              \
+    X(ROLLBACKS, "nodes rolled back")                                                              \
+    X(DOUBLE_ROLLBACKS, "times that two went back together")                                       \
+    X(PROBATIONS, "probations")                                                                    \
     X(PAGES, "pages of rows staged")                                                               \
     X(NODES_FILLED, "nodes filled with pages")                                                     \
     X(STARTS, "starts acknowledged")                                                               \

@@ -569,6 +569,20 @@ static double silence_of(const struct partition *partition, const struct raft_pr
     return (double)(replica_now_ms(partition->replica) - progress->last_heard_ms) / 1e3;
 }
 
+/* A peer that rejects appends may once have acknowledged everything. */
+static double delay_of(const struct partition *partition, const struct raft_progress *progress)
+{
+    const uint64_t since_ms =
+        progress->current_ms < progress->accepted_ms ? progress->current_ms : progress->accepted_ms;
+    return (double)(replica_now_ms(partition->replica) - since_ms) / 1e3;
+}
+
+static void write_peer_delay(const char *name, const struct partition *partition,
+                             struct buffer *out)
+{
+    write_peers(name, partition, out, delay_of);
+}
+
 static void write_peer_lag(const char *name, const struct partition *partition, struct buffer *out)
 {
     write_peers(name, partition, out, lag_of);

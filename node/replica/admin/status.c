@@ -50,6 +50,8 @@ struct replica_status replica_status(const struct replica *replica)
         .is_clock_off = partition->timekeeper.watch.is_off,
         .is_active = partition->role.is_active,
         .is_vote_withheld = consensus_lacks_vote(&partition->consensus),
+        .rollback = raft_rollback(partition->raft),
+        .is_stalled = catch_up_is_stalled(partition),
         .is_out_of_space = members_lack_space(partition),
         .is_failed = partition->window.is_failed,
         .is_drained = partition->fitness.is_drained,
@@ -119,7 +121,8 @@ static void put_members(struct buffer *out, const struct replica *replica)
         const bool is_known = raft_progress_of(partition->raft, member->node, &progress);
         uint64_t lag_ms = 0;
         const bool has_lag = members_standby_lag(partition, member, &lag_ms);
-        pack_map(out, (is_known ? 7u : 5u) + has_lag);
+        const bool is_stalled = is_known && catch_up_is_peer_stalled(partition, &progress);
+        pack_map(out, (is_known ? 7u : 5u) + has_lag + is_stalled);
         pack_pair_unsigned(out, "node", member->node);
         pack_pair_string(out, "name", member->name);
         pack_pair_string(out, "peerAddress", member->peer_address);
@@ -133,6 +136,7 @@ static void put_members(struct buffer *out, const struct replica *replica)
         }
         if (has_lag)
             pack_pair_unsigned(out, "lagMs", lag_ms);
+        pack_optional_flag(out, "stalled", is_stalled);
     }
 }
 
@@ -153,19 +157,24 @@ static void describe_vote(const struct partition *partition, char *text, size_t 
     const raft_node awaited = raft_awaited_voter(partition->raft);
     const struct configuration *configuration = &partition->members.latest.is;
     const size_t place = configuration_place(configuration, awaited);
+    const enum raft_rollback rollback = raft_rollback(partition->raft);
 
     if (partition->consensus.is_elsewhere) {
         snprintf(text, size,
                  "; this node is non-voting until all other voters reach it at its new address");
-    } else if (partition->consensus.is_vote_withheld) {
+    } else if (rollback == RAFT_ROLLBACK_WAITING) {
+        snprintf(text, size,
+                 "; this node was started from an older copy of its data, and is non-voting until "
+                 "a leader has refilled it or all other voters are running");
+    } else if (partition->consensus.is_vote_withheld && rollback != RAFT_ROLLBACK_PROBATION) {
         snprintf(text, size,
                  "; this node is non-voting until it has caught up with a leader; the cluster "
                  "status shows whether one can be elected");
     } else if (place < configuration->member_count) {
         const struct bytes name = configuration->members[place].name;
         snprintf(text, size,
-                 "; this node has moved, and elects only a node whose log is as recent as that of "
-                 "%.*s; if no such node can lead, the quorum is lost",
+                 "; this node elects only a node whose log is as recent as that of %.*s; the "
+                 "cluster status shows whether one can be elected",
                  (int)name.size, (const char *)name.data);
     } else {
         text[0] = '\0';
@@ -185,6 +194,30 @@ static void put_waiting(struct buffer *out, const struct partition *partition)
              answering, all, answering == 1 ? "answers" : "answer", needed, vote);
     pack_text(out, "waitingFor");
     pack_text(out, text);
+}
+
+/* The facts from which the cluster's status concludes whether a leader can be elected. */
+static void put_vote(struct buffer *out, const struct partition *partition,
+                     const struct replica_status *status)
+{
+    const struct consensus *consensus = &partition->consensus;
+    const bool is_rolled_back = status->rollback != RAFT_ROLLBACK_NONE;
+    const raft_node awaited = raft_awaited_voter(partition->raft);
+
+    pack_text(out, "voteWithheld");
+    pack_bool(out, status->is_vote_withheld);
+    if (status->is_vote_withheld)
+        pack_pair_string(out, "recoveryCause",
+                         bytes_string(consensus->is_elsewhere ? "moved"
+                                      : is_rolled_back        ? "rolled-back"
+                                                              : "lost-data"));
+    pack_optional_flag(out, "needsLeader",
+                       is_rolled_back ? status->rollback == RAFT_ROLLBACK_STRANDED
+                                      : consensus->is_vote_withheld && !consensus->is_elsewhere);
+    if (awaited != 0 && status->leader == 0)
+        pack_pair_unsigned(out, "awaitedNode", awaited);
+    pack_pair_unsigned(out, "lastTerm", raft_term_at(partition->raft, status->last_index));
+    pack_optional_flag(out, "stalled", status->is_stalled);
 }
 
 /* And what its clients know it by. */
@@ -339,8 +372,7 @@ struct bytes status_answer(const struct replica *replica, struct arena *arena)
     pack_bool(&out, status.is_out_of_space);
     pack_text(&out, "drained");
     pack_bool(&out, status.is_drained);
-    pack_text(&out, "voteWithheld");
-    pack_bool(&out, status.is_vote_withheld);
+    put_vote(&out, partition, &status);
     pack_pair_unsigned(&out, "memoryBytes",
                        partition->cache.bytes + status.memory.clean_bytes +
                            status.memory.dirty_bytes);

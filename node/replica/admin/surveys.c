@@ -22,11 +22,33 @@ static uint64_t *gone_place(struct surveys *surveys, uint64_t node)
     return NULL;
 }
 
+/* Returns the other node at this place, or 0. A node that has lost its store may know no members,
+ * and its status matters most just then, so it deals with the nodes that have spoken to it. */
+static uint64_t other_at(const struct partition *partition, size_t place)
+{
+    const struct members *members = &partition->members;
+    if (members->count == 0)
+        return partition->surveys.heard[place];
+    const uint64_t node = place < members->count ? members->at[place].who.node : 0;
+    return node != partition->replica->options.node ? node : 0;
+}
+
+static bool is_other(const struct partition *partition, uint64_t node)
+{
+    for (size_t i = 0; i < MEMBERS_MAX; i++)
+        if (other_at(partition, i) == node)
+            return true;
+    return false;
+}
+
 void surveys_peer_here(struct partition *partition, uint64_t node)
 {
     uint64_t *place = gone_place(&partition->surveys, node);
     if (place != NULL)
         *place = 0;
+    for (size_t i = 0; partition->members.count == 0 && i < MEMBERS_MAX; i++)
+        if (partition->surveys.heard[i] == 0 && !is_other(partition, node))
+            partition->surveys.heard[i] = node;
 }
 
 void surveys_peer_gone(struct partition *partition, uint64_t node)
@@ -53,10 +75,9 @@ static bool has_told(const struct survey *survey, uint64_t node)
 
 static bool is_complete(struct partition *partition, const struct survey *survey)
 {
-    for (size_t i = 0; i < partition->members.count; i++) {
-        const uint64_t node = partition->members.at[i].who.node;
-        if (node != partition->replica->options.node && !has_told(survey, node) &&
-            gone_place(&partition->surveys, node) == NULL)
+    for (size_t i = 0; i < MEMBERS_MAX; i++) {
+        const uint64_t node = other_at(partition, i);
+        if (node != 0 && !has_told(survey, node) && gone_place(&partition->surveys, node) == NULL)
             return false;
     }
     return true;
@@ -123,9 +144,9 @@ void surveys_begin(struct partition *partition, struct origin origin)
     LIST_APPEND(&surveys->open, survey, link);
     surveys->count++;
     const struct msg_survey question = {.partition = partition->number, .number = survey->number};
-    for (size_t i = 0; i < partition->members.count; i++)
-        if (partition->members.at[i].who.node != partition->replica->options.node)
-            send(partition, partition->members.at[i].who.node, &question);
+    for (size_t i = 0; i < MEMBERS_MAX; i++)
+        if (other_at(partition, i) != 0)
+            send(partition, other_at(partition, i), &question);
 }
 
 /* ---- hearing ---- */
@@ -160,7 +181,7 @@ void surveys_heard(struct partition *partition, struct bytes body, uint64_t from
     struct msg_survey message;
     if (codec_decode(&schema_survey, body, &partition->replica->turn_arena, &message, NULL) !=
             PAWL_OK ||
-        message.partition != partition->number || members_find(partition, from) == NULL)
+        message.partition != partition->number || !is_other(partition, from))
         return; /* no correct member sends it */
     if (message.status.size == 0)
         answer_question(partition, &message, from);

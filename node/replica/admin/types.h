@@ -37,7 +37,8 @@ struct surveys {
     LIST_OF(struct survey) open; /* oldest first */
     size_t count;
     uint64_t last_number;
-    uint64_t gone[MEMBERS_MAX]; /* members to whom no link leads; 0: nobody */
+    uint64_t heard[MEMBERS_MAX]; /* stand in for the members while none are known; 0: free */
+    uint64_t gone[MEMBERS_MAX];  /* members to whom no link leads; 0: nobody */
 };
 
 struct forgetting {

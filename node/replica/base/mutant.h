@@ -61,6 +61,9 @@ enum node_mutant {
     NODE_MUTANT_STANDBY_PROMOTED,
     NODE_MUTANT_STANDBY_NOT_INHERITED, /* by its replacement */
     NODE_MUTANT_RESUME_DISPATCHES_AT_ONCE,
+    NODE_MUTANT_BOUNDS_ONLY_FROM_LEADER, /* elections do not carry them */
+    NODE_MUTANT_BOUNDS_FORGOTTEN,        /* by a restart */
+    NODE_MUTANT_ROLLBACK_FORGOTTEN,      /* by a restart during the refill */
 };
 
 #ifdef PAWL_MUTANTS

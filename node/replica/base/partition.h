@@ -33,6 +33,7 @@ struct partition {
     struct role role;
     struct rounds rounds;
     struct consensus consensus;
+    struct bounds bounds;
     struct catch_up catch_up;
     struct flows flows;
     struct members members;

@@ -4,7 +4,7 @@
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
 
-enum { LAG_US_MAX = 5 * 1000 * 1000 };
+enum { LAG_US_MAX = 5 * 1000 * 1000, STALL_US_MIN = 3 * 1000 * 1000 };
 
 static bool has_target(const struct partition *partition)
 {
@@ -12,11 +12,53 @@ static bool has_target(const struct partition *partition)
     return partition->window.applied_index >= index && raft_stable_index(partition->raft) >= index;
 }
 
+/* Progress counts, not distance, so neither load nor a slow link makes a node look stalled. */
+static uint64_t stall_us(const struct partition *partition)
+{
+    const uint64_t elections_us =
+        2000 * (uint64_t)partition->replica->options.election_timeout_ms_max;
+    return elections_us > STALL_US_MIN ? elections_us : STALL_US_MIN;
+}
+
+static void watch_progress(struct partition *partition, uint64_t commit_index)
+{
+    struct catch_up *state = &partition->catch_up;
+    const uint64_t now_us = partition->replica->now_us;
+    const uint64_t committed = raft_commit_index(partition->raft);
+    const uint64_t stable = raft_stable_index(partition->raft);
+    const uint64_t held = committed < stable ? committed : stable;
+
+    if (held >= commit_index)
+        state->stuck_since_us = 0;
+    else if (held > state->held_index || state->stuck_since_us == 0)
+        state->stuck_since_us = now_us;
+    state->held_index = held;
+    state->is_stalled =
+        state->stuck_since_us != 0 && now_us - state->stuck_since_us > stall_us(partition);
+}
+
 void catch_up_observe(struct partition *partition, uint64_t commit_index)
 {
     struct catch_up *state = &partition->catch_up;
-    if (has_target(partition))
-        *state = (struct catch_up){commit_index, partition->replica->now_us, state->target_us};
+    watch_progress(partition, commit_index);
+    if (!has_target(partition))
+        return;
+    state->previous_us = state->target_us;
+    state->target_index = commit_index;
+    state->target_us = partition->replica->now_us;
+}
+
+bool catch_up_is_stalled(const struct partition *partition)
+{
+    return partition->role.kind == RAFT_FOLLOWER && partition->role.leader != 0 &&
+           partition->catch_up.is_stalled;
+}
+
+bool catch_up_is_peer_stalled(const struct partition *partition,
+                              const struct raft_progress *progress)
+{
+    return (replica_now_ms(partition->replica) - progress->accepted_ms) * 1000 >
+           stall_us(partition);
 }
 
 static bool is_lagging(const struct partition *partition)

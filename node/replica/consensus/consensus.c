@@ -6,6 +6,7 @@
 #include "node/replica/base/mutant.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/base/rounds.h"
+#include "node/replica/consensus/bounds.h"
 #include "node/replica/consensus/catch_up.h"
 #include "node/replica/consensus/filling.h"
 #include "node/replica/consensus/flows.h"
@@ -130,28 +131,42 @@ static void persist(struct partition *partition, const struct raft_persist *pers
     submit_append(partition, job);
 }
 
-/* The vote is back; a restart must not withhold it again. */
-static void readmitted(struct partition *partition)
+static void record_standing(struct partition *partition, uint64_t standing)
 {
     struct job *job = job_new(JOB_LOG_APPEND, partition->number);
-    partition->consensus.is_vote_withheld = partition->consensus.is_elsewhere = false;
-    if (job == NULL || (job->append.records = ARENA_NEW(&job->arena, struct wal_record)) == NULL) {
-        job_free(job); /* then it is withheld once more after a restart: safe, only slower */
-        return;
-    }
+    assert(job != NULL); /* without memory for its log a node cannot go on */
+    job->append.records = ARENA_NEW(&job->arena, struct wal_record);
+    assert(job->append.records != NULL);
     job->append.records[job->append.record_count++] =
         (struct wal_record){.kind = WAL_INCARNATION,
                             .partition = partition->number,
-                            .term = partition->consensus.incarnation};
+                            .term = partition->consensus.incarnation,
+                            .vote = standing};
     job->append.token = partition->consensus.last_token;
     submit_append(partition, job);
+}
+
+/* The vote is back; a restart must not withhold it again. */
+static void readmitted(struct partition *partition)
+{
+    partition->consensus.is_vote_withheld = partition->consensus.is_elsewhere = false;
+    record_standing(partition, WAL_VOTING);
     partition->consensus.appends_unadmitted = partition->consensus.appends_out;
+}
+
+/* The record precedes every entry of the refill, so no restart finds those without it. */
+static void rolled_back(struct partition *partition)
+{
+    partition->consensus.is_vote_withheld = partition->consensus.is_readmission_asked = true;
+    record_standing(partition, NODE_MUTANT(ROLLBACK_FORGOTTEN) ? WAL_VOTING : WAL_ROLLED_BACK);
+    partition->consensus.appends_unwithheld = partition->consensus.appends_out;
 }
 
 void consensus_appended(struct partition *partition, struct job *job)
 {
     partition->consensus.appends_out--;
     partition->consensus.appends_unadmitted -= partition->consensus.appends_unadmitted > 0;
+    partition->consensus.appends_unwithheld -= partition->consensus.appends_unwithheld > 0;
     partition->consensus.sync_count += job->append.sync_count;
     struct raft_input input = {.kind = RAFT_IN_SYNCED, .synced = job->append.token};
     job_free(job);
@@ -196,6 +211,7 @@ static struct msg_raft message_of(const struct partition *partition,
         .configuration_index = from->configuration_index,
         .is_removed = from->is_removed,
         .is_transfer = from->is_transfer,
+        .voters_digest = from->voters_digest,
         .takes_configurations = true,
         .level = replica->options.level,
         .level_max = replica->options.level_max,
@@ -213,16 +229,19 @@ static struct msg_raft message_of(const struct partition *partition,
 }
 
 /* Its entries' payloads are where they are: they go from there to the connection. */
-static void send_message(struct partition *partition, const struct msg_raft *message)
+static void send_message(struct partition *partition, struct msg_raft *message)
 {
     struct replica *replica = partition->replica;
     const struct links_port *links = &replica->options.links;
     struct bytes *parts;
     size_t part_count;
+    uint8_t bounds[BOUNDS_BYTES_MAX];
+    message->bounds = bounds_for_message(partition, message, bounds);
     if (raft_message_encode(message, &replica->scratch, &replica->frame, &parts, &part_count) ==
             PAWL_OK && /* else as if the network had lost it */
         !flows_take(partition, message, parts, part_count))
         links->peer_send(links->self, message->to, FRAME_PEER_RAFT, parts, part_count);
+    message->bounds = bytes_of(NULL, 0);
 }
 
 /* Some of the entries have left the cache: they are read from the log, and the message leaves when
@@ -317,6 +336,9 @@ static void carry_out(struct partition *partition, const struct raft_outputs *ou
         case RAFT_OUT_READMITTED:
             readmitted(partition);
             break;
+        case RAFT_OUT_ROLLED_BACK:
+            rolled_back(partition);
+            break;
         }
     }
     window_apply(partition, raft_commit_index(partition->raft));
@@ -331,7 +353,9 @@ static void observe(struct partition *partition, const struct msg_raft *message)
     if (message->kind == RAFT_MSG_APPEND && message->term >= raft_current_term(partition->raft))
         timekeeper_follow(partition, message);
     if (message->kind == RAFT_MSG_APPEND && message->from == partition->role.leader) {
-        filling_want(partition, message->is_filling);
+        /* Like an entry, a snapshot must not become durable before the record of a rollback. */
+        filling_want(partition,
+                     message->is_filling && partition->consensus.appends_unwithheld == 0);
         catch_up_observe(partition, message->commit_index);
     }
 }
@@ -401,6 +425,8 @@ void consensus_message(struct partition *partition, struct bytes body, uint64_t 
             return;
     if (message.kind == RAFT_MSG_APPEND_REPLY && message.is_rejected)
         flows_refused(partition, from);
+    struct raft_bounds bounds;
+    bounds_decode(message.bounds, &bounds);
     struct raft_input input = {.kind = RAFT_IN_MESSAGE,
                                .message = {.kind = message.kind,
                                            .from = message.from,
@@ -419,7 +445,9 @@ void consensus_message(struct partition *partition, struct bytes body, uint64_t 
                                            .is_withheld = message.is_withheld,
                                            .configuration_index = message.configuration_index,
                                            .is_removed = message.is_removed,
-                                           .is_transfer = message.is_transfer}};
+                                           .is_transfer = message.is_transfer,
+                                           .voters_digest = message.voters_digest,
+                                           .bounds = &bounds}};
     const enum raft_error error = stopped_is_other(partition, &message)
                                       ? RAFT_LEADER_BEHIND
                                       : step(partition, &input, &message);

@@ -258,6 +258,7 @@ static enum pawl_error begin_again(struct wal *wal, const struct wal_recovery *r
     if (!log->is_vote_withheld)
         log->incarnation = recovery->incarnation + 1;
     log->is_vote_withheld = true;
+    log->is_rolled_back = false;
     const struct wal_record incarnation = {
         .kind = WAL_INCARNATION, .partition = log->partition, .term = log->incarnation, .vote = 1};
     TRY(wal_append(wal, &incarnation));

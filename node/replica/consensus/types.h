@@ -27,6 +27,15 @@ struct role {
 struct catch_up {
     uint64_t target_index, target_us; /* the index, and when it was received; 0: never */
     uint64_t previous_us;             /* the same time of the previous target */
+    uint64_t held_index;              /* the last committed entry that was durable here */
+    uint64_t stuck_since_us; /* since then the leader has had more, and it has not risen; 0: no */
+    bool is_stalled;         /* ... for so long that this node does not count */
+};
+
+struct bounds {
+    uint64_t stored_version; /* of raft_bounds_version */
+    uint64_t next_us;        /* the next write starts no earlier */
+    bool is_storing;
 };
 
 struct consensus {
@@ -38,6 +47,7 @@ struct consensus {
     struct raft_synced last_token; /* of the newest append handed out */
     uint32_t appends_out;          /* to the log, and not reported yet */
     uint32_t appends_unadmitted;   /* of those, up to the one that says that the vote is back */
+    uint32_t appends_unwithheld;   /* ... and up to the one that records a rollback */
     uint64_t sync_count;
 };
 

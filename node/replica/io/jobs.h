@@ -31,6 +31,7 @@ enum job_kind {
     JOB_QUERY,   /* a read that wants a snapshot */
     JOB_PAGE,    /* rows for a node that is filled */
     JOB_STAGE,   /* ... which stages them */
+    JOB_BOUNDS,  /* the file of bounds_file.h, on the store's thread */
     JOB_ENDED,   /* runs that have ended, for which something is due */
     JOB_BATCHES, /* to which runs batches come next */
     JOB_BACKLOG, /* queues and gates, or deployed names, for metrics */
@@ -178,6 +179,12 @@ struct job {
             uint64_t *hashes; /* brought back: one for each row */
             size_t count;
         } keys;
+        struct {
+            struct id128 cluster;
+            const struct raft_bounds *all;
+            uint64_t version;
+            int error; /* brought back: an errno value. It ends no process; the loop tries again */
+        } bounds;
         struct computations computations; /* brought back: the result of the last */
     };
 };

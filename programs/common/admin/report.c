@@ -24,6 +24,7 @@ struct node {
     struct bytes name, role;
     uint64_t behind;
     bool votes, voted; /* among the voters, and, while they change, among those before */
+    bool is_stalled;   /* it accepts no entries, by its own word or the leader's */
     bool is_sound;     /* it has a leader, and would count in an election now */
 };
 
@@ -96,8 +97,18 @@ static bool is_leading(struct bytes status)
     return is_text(text_of(status, "role"), "leader");
 }
 
+/* A node that has lost its store may know none. */
+static bool knows_members(struct bytes status)
+{
+    struct value_cursor cursor = value_cursor_of(value_map_part(status, BYTES_LITERAL("members")));
+    struct value_head head;
+    return value_next(&cursor, &head) == PAWL_OK && head.count > 0;
+}
+
 static bool is_better(struct bytes status, struct bytes than)
 {
+    if (knows_members(status) != knows_members(than))
+        return knows_members(status);
     if (is_leading(status) != is_leading(than))
         return is_leading(status);
     if (is_leading(status))
@@ -135,7 +146,9 @@ static void look_at(struct scene *scene, struct node *node)
     node->voted = is_text(role, "voter") || is_text(role, "leaving");
     node->role = node->votes && node->status.size > 0 ? text_of(node->status, "role") : role;
     node->behind = scene->commit_index > has ? scene->commit_index - has : 0;
-    node->is_sound = node->status.size > 0 && !flag_of(node->status, "voteWithheld") &&
+    node->is_stalled = flag_of(node->status, "stalled") || flag_of(node->member, "stalled");
+    node->is_sound = node->status.size > 0 && !node->is_stalled &&
+                     !flag_of(node->status, "voteWithheld") &&
                      !flag_of(node->status, "verifyingStore") &&
                      text_of(node->status, "stoppedBecause").size == 0 &&
                      text_of(node->status, "quarantinedBecause").size == 0 &&
@@ -240,7 +253,7 @@ static bool is_before(const struct scene *scene, const struct node *a, const str
 /* A distant node is many entries behind whenever the cluster is busy. */
 static bool is_current_standby(const struct node *node)
 {
-    return is_text(node->role, "standby") && node->status.size > 0 &&
+    return is_text(node->role, "standby") && node->status.size > 0 && !node->is_stalled &&
            number_of(node->member, "lagMs") <= STANDBY_LAG_MS_MAX;
 }
 
@@ -333,6 +346,14 @@ static void maintenance_problem(struct scene *scene, const struct node *node)
             is_idle ? "idle" : "is finishing its running steps");
 }
 
+static const char *recovery_text(const struct node *node)
+{
+    const struct bytes cause = text_of(node->status, "recoveryCause");
+    if (is_text(cause, "moved"))
+        return "has a new address";
+    return is_text(cause, "rolled-back") ? "was started from an older copy" : "lost data";
+}
+
 static void node_problems(struct scene *scene, const struct node *node)
 {
     const struct bytes waits = text_of(node->status, "waitingFor");
@@ -366,12 +387,16 @@ static void node_problems(struct scene *scene, const struct node *node)
                 "%.*s waits for %.*s", TEXT(node->name), TEXT(waits));
     else if (flag_of(node->status, "voteWithheld"))
         problem(scene, REASON_WITH(&scene->arena, NODE_RECOVERING, named_text("node", node->name)),
-                "%.*s lost data and is non-voting until it has caught up", TEXT(node->name));
+                "%.*s %s and is non-voting until it has caught up", TEXT(node->name),
+                recovery_text(node));
     else if (node->votes && node->behind > LEVEL_ENTRIES)
         problem(scene,
                 REASON_WITH(&scene->arena, NODE_BEHIND, named_text("node", node->name),
                             named_number("entries", node->behind)),
                 "%.*s is %llu entries behind", TEXT(node->name), (unsigned long long)node->behind);
+    else if (node->is_stalled)
+        problem(scene, REASON_WITH(&scene->arena, NODE_STALLED, named_text("node", node->name)),
+                "%.*s accepts no entries from the leader; see that node's log", TEXT(node->name));
     if (text_of(node->status, "rowsDisputed").size > 0)
         problem(scene, REASON_WITH(&scene->arena, DATA_DIFFERS, named_text("node", node->name)),
                 "%.*s has data that differs from another node: %.*s", TEXT(node->name),
@@ -473,29 +498,104 @@ static void setting_problem(struct scene *scene, const struct node *node)
             TEXT(node->name), setting, (unsigned long long)scene->version);
 }
 
-/* A withheld vote comes back from a leader alone, and who has stopped votes no more. */
+/* ---- whether a leader can be elected ----
+ *
+ * A node that does not answer may only have to be started, so everything is assumed in its favour.
+ */
+
+/* Only a leader could give this node its vote back. */
+static bool is_vote_lost(const struct node *node)
+{
+    if (text_of(node->status, "stoppedBecause").size > 0)
+        return true;
+    if (text_of(node->status, "recoveryCause").size > 0)
+        return flag_of(node->status, "needsLeader");
+    return flag_of(node->status, "voteWithheld") &&
+           !legacy_has_moved(text_of(node->status, "waitingFor"));
+}
+
+static bool can_lead(const struct node *node)
+{
+    return !is_vote_lost(node) && text_of(node->status, "quarantinedBecause").size == 0;
+}
+
+static bool has_older_log(const struct node *node, const struct node *than)
+{
+    const uint64_t term = number_of(node->status, "lastTerm");
+    const uint64_t other_term = number_of(than->status, "lastTerm");
+    if (term == 0 || other_term == 0) /* not reported */
+        return false;
+    return term != other_term
+               ? term < other_term
+               : number_of(node->status, "lastIndex") < number_of(than->status, "lastIndex");
+}
+
+static bool would_elect(const struct scene *scene, const struct node *voter,
+                        const struct node *candidate)
+{
+    const uint64_t awaited = number_of(voter->status, "awaitedNode");
+    for (const struct node *at = scene->nodes; at < scene->nodes + scene->node_count; at++)
+        if (number_of(at->member, "node") == awaited && has_older_log(candidate, at))
+            return false;
+    return !is_vote_lost(voter) && !has_older_log(candidate, voter);
+}
+
+static bool is_voter_of(const struct node *node, bool of_before)
+{
+    return of_before ? node->voted : node->votes;
+}
+
+static bool can_elect(const struct scene *scene, bool of_before, size_t quorum)
+{
+    const struct node *end = scene->nodes + scene->node_count;
+    for (const struct node *candidate = scene->nodes; candidate < end; candidate++) {
+        size_t votes = 0;
+        for (const struct node *voter = scene->nodes; voter < end; voter++)
+            votes += is_voter_of(voter, of_before) && would_elect(scene, voter, candidate);
+        if ((candidate->votes || candidate->voted) && can_lead(candidate) && votes >= quorum)
+            return true;
+    }
+    return false;
+}
+
 static void votes_problem(struct scene *scene, bool of_before)
 {
     size_t voters = 0, lost = 0;
+    const struct node *newest = NULL; /* of the voters that cannot lead */
     for (size_t i = 0; i < scene->node_count; i++) {
         const struct node *node = &scene->nodes[i];
-        const bool is_voter = of_before ? node->voted : node->votes;
-        const struct bytes why = text_of(node->status, "stoppedBecause");
-        if (legacy_is_superseded(why))
+        if (legacy_is_superseded(text_of(node->status, "stoppedBecause")))
             return; /* a recovery would create yet another cluster */
-        voters += is_voter;
-        lost += is_voter && (flag_of(node->status, "voteWithheld") ||
-                             text_of(node->status, "stoppedBecause").size > 0);
+        if (!is_voter_of(node, of_before))
+            continue;
+        voters++;
+        lost += is_vote_lost(node);
+        if (!can_lead(node) && (newest == NULL || has_older_log(newest, node)))
+            newest = node;
     }
-    if (voters - lost < voters / 2 + 1)
-        problem(scene,
-                REASON_WITH(&scene->arena, QUORUM_LOST, named_number("lost", lost),
-                            named_number("voters", voters)),
+
+    const size_t quorum = voters / 2 + 1;
+    if (newest == NULL || can_elect(scene, of_before, quorum))
+        return;
+    const struct reason reason = REASON_WITH(&scene->arena, QUORUM_LOST, named_number("lost", lost),
+                                             named_number("voters", voters));
+    if (voters - lost < quorum)
+        problem(scene, reason,
                 "%zu of %zu voters are permanently lost, so no leader can be elected; stop all "
                 "nodes, then restore copies of their data directories, or recover from a remaining "
                 "node",
                 lost, voters);
+    else
+        problem(scene, reason,
+                "no leader can be elected, because %.*s has the most recent log but %s; stop all "
+                "nodes, then recover from an intact node",
+                TEXT(newest->name),
+                is_vote_lost(newest) && text_of(newest->status, "quarantinedBecause").size == 0
+                    ? "cannot be the leader"
+                    : "a corrupt store");
 }
+
+/* ---- the list of problems ---- */
 
 static void version_problems(struct scene *scene)
 {

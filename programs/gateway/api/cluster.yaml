@@ -368,8 +368,14 @@ components:
         drained: {type: boolean}
         recovering:
           type: boolean
-          description: The node lost data and is non-voting until it has caught up.
+          description: The node is non-voting until it has caught up.
           x-from: voteWithheld
+        recoveryCause:
+          type: string
+          description: 'Why it is recovering: `lost-data`, `rolled-back` or `moved`.'
+        stalled:
+          type: boolean
+          description: The node has accepted no entries for seconds; otherwise absent.
         clockOffsetMs: {<<: *count, description: The offset from other nodes., x-from: clockOffMs}
         clockSkewed: {type: boolean, x-from: clockOff}
         waitingFor: {type: string, description: Why the node has no leader.}

@@ -91,6 +91,9 @@ static void submit(void *self, struct job *job_take)
     case JOB_STAGE:
         job_list_put(&node->waiting[WORK_STORE], job_take);
         return;
+    case JOB_BOUNDS: /* no node restarts here */
+        job_list_put(&node->done, job_take);
+        return;
     case JOB_LOAD:
     case JOB_QUERY:
     case JOB_PAGE:

@@ -204,6 +204,7 @@ static void run(struct single *single, struct job *job)
         (void)job_run_scrub(&rows, job);
         return;
     case JOB_STAGE: /* nothing was staged */
+    case JOB_BOUNDS:
         return;
     case JOB_LOAD:
     case JOB_QUERY:

@@ -231,7 +231,7 @@ def case_moved_and_the_most_recent_log_has_a_corrupt_store(test, moving):
 
     def explains():
         status = test.pawl('-o', 'json', 'cluster', 'status', nodes=cluster.addresses)
-        return f'as recent as that of {ahead.name}; if no such node can lead' in status.out
+        return f'{ahead.name} has the most recent log but a corrupt store' in status.out
     wait_until('the status to name the cause', explains)
 
     for node in cluster.nodes:

@@ -153,7 +153,8 @@ static void run_jobs(struct member *member)
             (void)job_run_flush(&rows, job);
         } else if (job->kind == JOB_SCRUB) {
             (void)job_run_scrub(&rows, job);
-        } else if (job->kind != JOB_STAGE) { /* the log is too short to need a snapshot */
+        } else if (job->kind != JOB_STAGE && job->kind != JOB_BOUNDS) {
+            /* The log is too short to need a snapshot, and no node is rolled back. */
             job_run_read(&rows, member->world->engine, job);
         }
         job_list_put(&member->finished_jobs, job);

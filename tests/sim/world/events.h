@@ -25,6 +25,7 @@ enum sim_event_kind {
     EVENT_HOST_TICK,   /* target: host: its core's deadline */
     EVENT_ACTOR,       /* target: host, detail: the actor's own */
     EVENT_STORE_ROT,   /* target: node; rows of its store change or are gone */
+    EVENT_ROLLBACK,    /* a node may be copied, or go back to its copy */
     EVENT_FAULT_BEGIN, /* target: fault */
     EVENT_FAULT_END,   /* target: fault */
     EVENT_CHECK,       /* the whole state */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/replica/io/bounds_file.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/world/rot.h"
@@ -117,6 +118,7 @@ static void submit(void *self, struct job *job_take)
     case JOB_FLUSH:
     case JOB_SCRUB:
     case JOB_STAGE:
+    case JOB_BOUNDS:
         job_list_put(&node->lanes[LANE_FLUSH].waiting, job_take);
         flush_start(node);
         break;
@@ -239,6 +241,14 @@ static void scrub_run(struct sim_node *node, struct job *job)
     store_goes_on(node);
 }
 
+static void bounds_run(struct sim_node *node, struct job *job)
+{
+    const struct disk_port disk = sim_disk_port(node->disk);
+    job->bounds.error = bounds_file_write(&disk, job->bounds.cluster, job->bounds.all);
+    node->stored_bounds = job->bounds.error == 0 ? *job->bounds.all : (struct raft_bounds){0};
+    store_goes_on(node);
+}
+
 static void run_one_flush(struct sim_node *node, struct job *job, bool is_cut)
 {
     const struct rows_port rows = rot_rows(node);
@@ -287,6 +297,8 @@ void sim_node_lane_done(struct sim *sim, const struct event *event)
         log_run(node);
     else if (job->kind == JOB_SCRUB)
         scrub_run(node, job);
+    else if (job->kind == JOB_BOUNDS)
+        bounds_run(node, job);
     else
         flush_run(node, job);
 }

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "node/replica/io/bounds_file.h"
 #include "tests/sim/check/cluster/handover.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
@@ -238,7 +239,7 @@ static bool votes_freely(const struct sim_node *node)
 bool sim_node_is_whole(const struct sim_node *node)
 {
     return node->is_up && !node->is_damaged && !node->is_without_store && node->rot == ROT_NONE &&
-           !has_rot_unseen(node) && votes_freely(node);
+           !has_rot_unseen(node) && node->owed_index == 0 && votes_freely(node);
 }
 
 struct file_choice {
@@ -350,6 +351,7 @@ void sim_node_damage(struct sim_node *node, uint64_t boot_after_us)
     if (!membership_survives(node->sim, node))
         return;
     sim_node_kill(node, boot_after_us);
+    node->stored_bounds.count = 0;
     struct random random = random_fork_named(&node->random, BYTES_LITERAL("header"));
     if (random_chance(&random, 250000))
         lose_header(node);
@@ -398,6 +400,8 @@ static enum pawl_error open_log(struct sim_node *node, struct replica_restored *
     error = staging_install(node, &recovery, diag);
     if (error == PAWL_OK)
         error = rot_restore(node, &recovery, restored, diag);
+    if (error == PAWL_OK)
+        bounds_file_read(&options.disk, options.cluster, &restored->bounds);
     if (error != PAWL_OK) {
         wal_close(node->wal);
         node->wal = NULL;
@@ -509,6 +513,7 @@ void sim_node_boot(struct sim *sim, const struct event *event)
         return;
     }
     chain_node_boots(&sim->chain, sim, node, &restored);
+    rollbacks_node_boots(node, &restored);
     error = new_replica(node, &restored);
     assert(error == PAWL_OK);
     if (places_is_astray(node) && !replica_status(node->replica).is_vote_withheld)
@@ -670,6 +675,7 @@ void sim_node_turn(struct sim *sim, const struct event *event)
     free(inputs);
     node->is_damaged = node->is_damaged && replica_status(node->replica).is_vote_withheld;
     rot_turned(node);
+    rollbacks_node_turned(node);
     chain_node_turned(&sim->chain, sim, node);
     handover_look(node);
     node->busy_until_us = sim->events.now_us + node->turn_us + INPUT_US * count;

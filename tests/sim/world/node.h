@@ -80,6 +80,12 @@ struct sim_node {
     bool is_without_store;    /* it runs with its log alone, until it is filled */
     bool has_begun;           /* ever; as its identity remembers */
     bool wants_cuts_in_start; /* until a start without what was lost gets through */
+    bool was_rolled_back;     /* ever */
+    uint64_t owed_index;      /* committed and durable here before a rollback; 0: restored */
+    uint64_t boot_index; /* the end of its log when it last started */
+    uint32_t answered;        /* bit i: node i + 1 has answered a pre-vote of this process */
+    enum raft_rollback rollback;      /* after its last turn */
+    struct raft_bounds stored_bounds; /* certainly on its disk */
     struct random random;
     struct host_clock clock;
     struct sim_disk *disk;

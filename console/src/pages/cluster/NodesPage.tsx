@@ -124,7 +124,7 @@ function NodeDetails({ name }: { name: string }) {
                 ['Clock offset', status.clockOffsetMs !== undefined && `${status.clockOffsetMs}ms`],
                 [
                   'State',
-                  (['drained', 'defragmenting', 'recovering'] as const)
+                  (['drained', 'defragmenting', 'recovering', 'stalled'] as const)
                     .filter((flag) => status[flag])
                     .join(', '),
                 ],

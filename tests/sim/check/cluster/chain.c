@@ -500,6 +500,7 @@ void chain_peer_sends(struct chain *chain, struct sim *sim, const struct sim_nod
         sim_fail(sim, "frames", "node %u sends what nobody can read", number(node));
         return;
     }
+    rollbacks_node_sends(node, &message);
     if (message.is_rejected)
         return;
     if (message.kind == RAFT_MSG_VOTE_REPLY) {
@@ -568,7 +569,8 @@ void chain_node_boots(struct chain *chain, struct sim *sim, struct sim_node *nod
     else
         promises_kept(shadow, sim, node, restored);
     /* Its readmission may have been lost with the power; then it asks once more. */
-    if (restored->is_vote_withheld && !node->was_damaged)
+    if (restored->is_vote_withheld && !node->was_damaged &&
+        !(node->was_rolled_back && restored->log.is_rolled_back))
         sim_fail(sim, "P13", "node %u takes its log for damaged", number(node));
     flushes(chain, sim, node);
     shadow->commit_index = shadow->checked_index = restored->mark.index;
