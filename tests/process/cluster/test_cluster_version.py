@@ -49,14 +49,14 @@ def test_one_learner_holds_the_version_until_it_is_removed(test):
     wait_until('no problem', lambda: _report(test)['problems'] == [])
 
     test.pawl_ok('cluster', 'remove', 'n2', at=leader)
-    _wait_for_log(leader, 'msg="cluster version" version=16')
+    _wait_for_log(leader, 'msg="cluster version" version=17')
     test.pawl_ok(*NEW_FEATURE, at=leader)
 
 
 def test_setting_does_not_lower_the_version_of_a_backup(test):
     (old,), backup = test.cluster(1).form().nodes, test.path('backup')
     test.pawl_ok('backup', 'create', backup)
-    assert 'clusterVersion: 16\n' in test.pawl_ok('backup', 'inspect', backup).out
+    assert 'clusterVersion: 17\n' in test.pawl_ok('backup', 'inspect', backup).out
     old.kill()
     ports = (int(address.split(':')[1]) for address in (old.peer, old.client))
     node = Node(test, 'renamed', test.path('restored'), *ports)
@@ -67,4 +67,4 @@ def test_setting_does_not_lower_the_version_of_a_backup(test):
     _wait_for_log(node, 'max-cluster-version cannot lower the cluster version')
     _wait_for_log(node, 'a member cannot be renamed')
     test.pawl_ok(*NEW_FEATURE)
-    assert any('is already 16' in problem for problem in _report(test)['problems'])
+    assert any('is already 17' in problem for problem in _report(test)['problems'])
