@@ -91,6 +91,7 @@ static uint64_t mix_rollback(uint64_t digest, const struct raft *raft)
 {
     for (uint32_t slot = 0; slot < raft->members.count; slot++)
         digest = mix(mix(digest, raft->bounds[slot].index), raft->bounds[slot].term);
+    digest = mix(digest, raft->needs_vouch);
     return mix(mix(mix(digest, raft->is_rolled_back), raft->disagreeing), raft->leaderless_count);
 }
 

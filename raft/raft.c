@@ -95,6 +95,7 @@ static bool restore_log(struct raft *raft, const struct raft_restored *restored)
     raft->durable = raft->hard;
     raft->is_vote_withheld = restored->is_vote_withheld;
     raft->is_rolled_back = restored->is_vote_withheld && restored->is_rolled_back;
+    raft->needs_vouch = restored->is_vote_withheld && restored->needs_vouch;
     return true;
 }
 

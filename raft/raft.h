@@ -114,9 +114,10 @@ struct raft_restored {
     /* The newest configuration that lies in (or before) the log no later than commit_index; later
      * ones are taken from the entries. NULL: that of the options. */
     const struct raft_configured *configured;
-    bool is_vote_withheld;            /* the log lost its end: no vote and no acknowledgement until
+    bool is_vote_withheld; /* the log lost its end: no vote and no acknowledgement until
                                    RAFT_IN_READMIT (architecture: durability) */
-    bool is_rolled_back;              /* ... since RAFT_OUT_ROLLED_BACK, and for no other reason */
+    bool is_rolled_back;   /* ... since RAFT_OUT_ROLLED_BACK, and not for a lost log */
+    bool needs_vouch;      /* ... until RAFT_IN_VOUCH at least, unless a leader readmits the node */
     const struct raft_bounds *bounds; /* an earlier raft_bounds(); NULL: none */
 };
 

@@ -159,7 +159,7 @@ static void forget_answers(struct raft *raft)
 
 static void withhold(struct raft *raft)
 {
-    assert(!raft->is_vote_withheld);
+    assert(!raft->is_vote_withheld || raft->needs_vouch);
     if (raft->role != RAFT_FOLLOWER)
         raft_become_follower(raft, raft->hard.term, 0);
 
@@ -170,10 +170,13 @@ static void withhold(struct raft *raft)
     (void)raft_emit(raft, RAFT_OUT_ROLLED_BACK);
 }
 
-/* No node could refill the only voter. */
+/* No node could refill the only voter. A node that is non-voting only for its new address has to
+ * record its rollback too, because the refill can bring a configuration with that address. */
 static bool can_withhold(const struct raft *raft)
 {
-    return !raft->is_vote_withheld && !raft_is_only_voter(raft) && !RAFT_MUTANT(ROLLBACK_IGNORED);
+    const bool is_unrecorded =
+        !raft->is_vote_withheld || (raft->needs_vouch && !raft->is_rolled_back);
+    return is_unrecorded && !raft_is_only_voter(raft) && !RAFT_MUTANT(ROLLBACK_IGNORED);
 }
 
 /* A node on probation is below its bound, and knows it. */
@@ -207,7 +210,7 @@ static bool do_answers_allow_probation(const struct raft *raft)
 
 void raft_count_leaderless(struct raft *raft)
 {
-    if (raft->is_rolled_back && have_all_answered(raft) &&
+    if (raft->is_rolled_back && !raft->needs_vouch && have_all_answered(raft) &&
         raft->leaderless_count < LEADERLESS_COUNT_MAX)
         raft->leaderless_count++;
 }

@@ -111,6 +111,7 @@ struct raft {
     struct raft_bound bounds[RAFT_SLOTS_MAX]; /* by slot; index 0: none */
     uint64_t bounds_version;
     bool is_rolled_back;       /* until it is refilled. If its vote is not withheld: on probation */
+    bool needs_vouch;          /* as in struct raft_restored */
     raft_slots disagreeing;    /* of `answered`: those that have other voters */
     uint32_t leaderless_count; /* election timeouts without a leader since all voters answered */
 };

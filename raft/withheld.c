@@ -94,7 +94,7 @@ void raft_enter_told_term(struct raft *raft, raft_term leader_term)
 
 static void give_back(struct raft *raft)
 {
-    raft->is_vote_withheld = raft->is_rolled_back = false;
+    raft->is_vote_withheld = raft->is_rolled_back = raft->needs_vouch = false;
     raft->is_readmission_asked = false;
     (void)raft_emit(raft, RAFT_OUT_READMITTED);
 }
@@ -117,6 +117,10 @@ void raft_readmit_if_filled(struct raft *raft)
 void raft_take_vouch(struct raft *raft)
 {
     if (!raft->is_vote_withheld)
+        return;
+
+    raft->needs_vouch = false;
+    if (raft->is_rolled_back) /* then it needs a refill or a probation too */
         return;
 
     /* An older copy may also have forgotten its vote of this term. */

@@ -116,7 +116,8 @@ static void defaults(struct replica_options *options)
         options->flush_bytes = options->window_bytes_busy / 2;
 }
 
-static struct raft *raft_of(const struct replica *replica, const struct replica_restored *restored)
+static struct raft *raft_of(const struct replica *replica, const struct replica_restored *restored,
+                            bool is_elsewhere)
 {
     const struct replica_options *options = &replica->options;
     struct raft_options raft = {.self = options->node,
@@ -145,6 +146,7 @@ static struct raft *raft_of(const struct replica *replica, const struct replica_
         .configured = restored->configured,
         .is_vote_withheld = restored->is_vote_withheld,
         .is_rolled_back = restored->log.is_rolled_back,
+        .needs_vouch = is_elsewhere,
         .bounds = NODE_MUTANT(BOUNDS_FORGOTTEN) ? NULL : &restored->bounds};
     return raft_new(&raft, &kept, replica_now_ms(replica));
 }
@@ -185,15 +187,14 @@ static enum pawl_error partition_open(struct replica *replica,
     struct partition *partition = &replica->partition;
     *partition = (struct partition){.replica = replica, .number = restored->log.partition};
     members_init(partition, restored);
-    /* A probation must not skip the check for a second process, so that check comes first. */
+    /* A probation must not skip the check for a second process. */
     const bool is_elsewhere = (!restored->is_vote_withheld || restored->log.is_rolled_back) &&
                               members_miss_self(partition);
     struct replica_restored withheld = *restored;
     withheld.is_vote_withheld |= is_elsewhere;
-    withheld.log.is_rolled_back &= !is_elsewhere;
     const struct memory_options memory = {.clean_bytes_max = replica->options.clean_bytes_max,
                                           .hash_seed = replica->seed[0]};
-    partition->raft = raft_of(replica, &withheld);
+    partition->raft = raft_of(replica, &withheld, is_elsewhere);
     partition->memory = memory_new(&memory);
     partition->engine = engine_new();
     if (partition->engine != NULL) {

@@ -11,7 +11,8 @@
 enum { TERM = 2, LAST = 4 };
 
 /* The voters are 1 to `voter_count`. The log has the terms 1, 1, 2, 2, and is committed up to 2. */
-static struct raft *node_new(uint8_t voter_count, const struct raft_bounds *stored)
+static struct raft *node_start(uint8_t voter_count, const struct raft_bounds *stored,
+                               bool has_moved)
 {
     static const struct raft_entry entries[LAST] = {{.term = 1, .kind = RAFT_ENTRY_NOOP},
                                                     {.term = 1, .kind = RAFT_ENTRY_COMMAND},
@@ -28,11 +29,21 @@ static struct raft *node_new(uint8_t voter_count, const struct raft_bounds *stor
         .window_bytes_max = 250,
         .uncommitted_bytes_max = 1000,
         .configuration = {.voters = {1, 2, 3}, .voter_count = voter_count}};
-    const struct raft_restored restored = {
-        .term = TERM, .entries = entries, .entry_count = LAST, .commit_index = 2, .bounds = stored};
+    const struct raft_restored restored = {.term = TERM,
+                                           .entries = entries,
+                                           .entry_count = LAST,
+                                           .commit_index = 2,
+                                           .bounds = stored,
+                                           .is_vote_withheld = has_moved,
+                                           .needs_vouch = has_moved};
     struct raft *raft = raft_new(&options, &restored, 0);
     assert_non_null(raft);
     return raft;
+}
+
+static struct raft *node_new(uint8_t voter_count, const struct raft_bounds *stored)
+{
+    return node_start(voter_count, stored, false);
 }
 
 /* The disk syncs immediately. Returns the last message that the input itself caused. */
@@ -257,6 +268,22 @@ static void test_a_certain_loss_or_other_voters_allow_no_probation(void **)
     }
 }
 
+static void test_a_moved_copy_notices_its_rollback_and_still_needs_a_vouch(void **)
+{
+    struct raft *raft = node_start(2, nullptr, true);
+    const struct raft_bounds bounds = bound_of(1, 8, TERM);
+    (void)ask(raft, 9, &bounds);
+    answer(raft, 2, 8, true);
+    wait_long(raft);
+    assert_int_equal(raft_rollback(raft), RAFT_ROLLBACK_WAITING);
+
+    (void)step(raft, (struct raft_input){.kind = RAFT_IN_VOUCH});
+    assert_false(grants(raft, 8));
+    wait_long(raft);
+    assert_true(grants(raft, 8));
+    raft_free(raft);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -268,6 +295,7 @@ int main(void)
         cmocka_unit_test(test_a_probation_needs_every_voter_and_elects_the_best_log),
         cmocka_unit_test(test_one_of_two_voters_recovers_without_reusing_a_vote),
         cmocka_unit_test(test_a_certain_loss_or_other_voters_allow_no_probation),
+        cmocka_unit_test(test_a_moved_copy_notices_its_rollback_and_still_needs_a_vouch),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

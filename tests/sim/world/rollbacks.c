@@ -203,11 +203,10 @@ static bool have_all_voters_answered(const struct sim_node *node)
     return true;
 }
 
-/* A node that has moved is non-voting for that reason first, and takes entries meanwhile. */
 void rollbacks_node_boots(struct sim_node *node, const struct replica_restored *restored)
 {
-    const bool is_in_refill = node->rollback != RAFT_ROLLBACK_NONE && node->move_count == 0 &&
-                              node->owed_index != 0 && restored->log.last_index > node->boot_index;
+    const bool is_in_refill = node->rollback != RAFT_ROLLBACK_NONE && node->owed_index != 0 &&
+                              restored->log.last_index > node->boot_index;
     if (is_in_refill && !restored->is_vote_withheld)
         sim_fail(node->sim, "P16", "node %u restarts as a voter in the middle of its refill",
                  (unsigned)node->index + 1);
