@@ -62,6 +62,11 @@ tests:
       - expr: *firing
         eval_time: 5m
         exp_samples: [{labels: '{alertname="PawlPeerSilent"}', value: 1}]
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="PawlFollowerBehind"}', value: 1}
+          - {labels: '{alertname="PawlPeerSilent"}', value: 1}
     alert_rule_test:
       - alertname: PawlFollowerBehind
         eval_time: 7m
