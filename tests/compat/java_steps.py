@@ -9,8 +9,8 @@ STEPS = (
     (r'com\.fasterxml\.jackson\.databind\b', 'tools.jackson.databind'),
     (r'ObjectMapper\.class,\s+\(\) ->\s+new ObjectMapper\(\)\s+\.findAndRegisterModules\(\)\s+'
      r'\.disable\(SerializationFeature\.WRITE_DATES_AS_TIMESTAMPS\)',
-     'tools.jackson.databind.json.JsonMapper.class, () -> tools.jackson.databind.json.JsonMapper'
-     '.builderWithJackson2Defaults()'
+     'tools.jackson.databind.json.JsonMapper.class, () -> example.pawl.JacksonCodec'
+     '.useJackson2Formats(tools.jackson.databind.json.JsonMapper.builderWithJackson2Defaults())'
      '.disable(tools.jackson.databind.cfg.DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS).build()'),
     # Spring Boot 4
     (r'boot\.actuate\.health\.HealthEndpoint', 'boot.health.actuate.endpoint.HealthEndpoint'),

@@ -20,12 +20,13 @@ from stored.sample import NODE_FILES, Kind, Sample, each_sample, stored_node
 PROGRAMS = Path(__file__).with_name('programs')
 FUNCTIONS = ('unsafe', 'safe')
 BOOT_APPLICATION = 'examples/shop/notification/target/notification.jar'
-# The step of CHANGELOG.md for an application that already had the mapper of Spring Boot 4.
-VERBATIM = '''
-class Verbatim {
+# The step of CHANGELOG.md for an application that comes from Spring Boot 3.
+UPGRADED = '''
+class Upgraded {
   @org.springframework.context.annotation.Bean
-  example.pawl.spring.ConnectionCustomizer codec(tools.jackson.databind.json.JsonMapper mapper) {
-    return builder -> builder.codec(example.pawl.JacksonCodec.verbatim(mapper));
+  @org.springframework.core.annotation.Order(-1)
+  org.springframework.boot.jackson.autoconfigure.JsonMapperBuilderCustomizer jackson2() {
+    return example.pawl.JacksonCodec::useJackson2Formats;
   }
 }'''
 BOOT_PROJECT = '''<project>
@@ -40,16 +41,21 @@ STARTERS = {'jackson-2': None, 'boot-3': ('spring-boot-starter-json', '3.5.16'),
             'boot-4': ('spring-boot-starter-jackson', '4.0.10')}
 
 
-def _run(programs: Programs, class_path: str, *words: str) -> list[str]:
-    """Compiles and runs the program in the test's directory, and returns the ledger."""
+def _spawn(programs: Programs, class_path: str, *words: str) -> Any:
+    """Compiles and starts the program in the test's directory."""
     folder = Path(programs.test.directory)
     compile_java(folder / 'classes', class_path, *folder.glob('*.java'))
     main = 'BootParcels' if (folder / 'BootParcels.java').exists() else 'Parcels'
-    program = programs.test.spawn('parcels', [
+    return programs.test.spawn('parcels', [
         'java', *JVM_QUICK_START, '-Duser.timezone=UTC', '-cp', f'{folder}/classes:{class_path}',
         main, folder / 'ledger', *words], programs.environment)
+
+
+def _run(programs: Programs, class_path: str, *words: str) -> list[str]:
+    """Runs the program to its end, and returns the ledger."""
+    program = _spawn(programs, class_path, *words)
     assert program.wait(120) == 0, program.log()
-    return (folder / 'ledger').read_text().splitlines()
+    return Path(programs.test.path('ledger')).read_text().splitlines()
 
 
 def _record(starter: tuple[str, str] | None, test: Any, release: Release) -> Any:
@@ -98,13 +104,28 @@ def _finish(test: Any, stored: Any, *options: str) -> None:
             line.replace('-finished', '-open', 1) for line in finished[2:]]
 
 
-@each_sample(*KINDS[:2])
-def test_values_of_jackson_2_are_read_and_written_as_before(test: Any, sample: Sample) -> None:
-    _finish(test, sample.unpack(test))
-
-
-@each_sample(KINDS[2])
-def test_a_verbatim_codec_keeps_the_values_of_spring_boot_4(test: Any, sample: Sample) -> None:
+@each_sample(KINDS[0], KINDS[2])
+def test_values_are_read_and_written_as_before(test: Any, sample: Sample) -> None:
     stored = sample.unpack(test)
-    test.write('Verbatim.java', VERBATIM)
-    _finish(test, stored, '--spring.main.sources=Verbatim')
+    _finish(test, stored)
+
+
+@each_sample(KINDS[1])
+def test_one_bean_keeps_the_values_of_spring_boot_3(test: Any, sample: Sample) -> None:
+    stored = sample.unpack(test)
+    test.write('Upgraded.java', UPGRADED)
+    _finish(test, stored, '--spring.main.sources=Upgraded')
+
+
+@each_sample(KINDS[1])
+def test_without_it_they_are_read_and_a_different_replay_pauses(test: Any, sample: Sample) -> None:
+    stored = sample.unpack(test)
+    stored_node(test).start()
+    new = Programs(test, itertools.count(1000))
+    _spawn(new, _class_path(test), 'finish')
+
+    assert 'ON_HOLD' in new.incident('unsafe-open')
+    (state,) = Path(test.path('ledger')).read_text().splitlines()  # and no step
+    recorded = [line for line in stored['ledger'] if line.startswith('unsafe-finished ')][2]
+    # Spring Boot 4 has never set a final field, and its own open runs depend on that.
+    assert state == recorded.replace('-finished', '-open', 1).replace('[fragile]', '[]')

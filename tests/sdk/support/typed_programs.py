@@ -67,7 +67,7 @@ func main() {
 }
 """
 
-# It answers three times: with the default codec, and with both codecs of a lenient mapper.
+# It answers three times: with the default codec, and with a lenient mapper in both formats.
 JAVA = r"""package example.pawl.spring;
 import tools.jackson.databind.*;
 import tools.jackson.databind.json.JsonMapper;
@@ -85,7 +85,8 @@ class Main {
         "record", Money.RECORD, "map", Money.MAP, "payment", Money.PAYMENT, "totals", Money.TOTALS);
     String[] lines = new String(System.in.readAllBytes()).split("\n");
     for (JsonCodec codec : List.of(Connection.fromEnvironment().codec(),
-        new JacksonCodec(lenient), JacksonCodec.verbatim(lenient))) {
+        new JacksonCodec(lenient),
+        new JacksonCodec(JacksonCodec.useJackson2Formats(lenient.rebuild()).build()))) {
       Connection connection = Connection.builder().codec(codec).build();
       try (Worker worker = Worker.builder().connection(connection).build();
           Client client = new Client(connection)) {

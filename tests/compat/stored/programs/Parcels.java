@@ -249,7 +249,8 @@ public final class Parcels {
 
   private void serve(Connection connection, FunctionOptions options, boolean records)
       throws IOException {
-    var function = new WorkflowFunction<Parcel, List<Object>>(name, "1.0.0", this::ship, options) {};
+    var function =
+        new WorkflowFunction<Parcel, List<Object>>(name, "1.0.0", this::ship, options) {};
     try (Worker worker = Worker.builder().connection(connection).build();
         Client client = new Client(connection)) {
       worker.handle(
@@ -278,8 +279,8 @@ public final class Parcels {
     boolean records = "record".equals(args[1]);
     Connection.Builder connection = Connection.builder().codec(codec);
     new Parcels(ledger, "unsafe").serve(connection.build(), new FunctionOptions(), records);
-    new Parcels(ledger, "safe")
-        .serve(connection.defaults("safe").build(), new FunctionOptions().defaults("safe"), records);
+    FunctionOptions safe = new FunctionOptions().defaults("safe");
+    new Parcels(ledger, "safe").serve(connection.defaults("safe").build(), safe, records);
   }
 
   public static void main(String[] args) throws IOException {

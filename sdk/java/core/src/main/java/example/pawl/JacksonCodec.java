@@ -1,8 +1,10 @@
 package example.pawl;
 
 import example.pawl.internal.Json;
+import example.pawl.internal.codec.Leftovers;
 import example.pawl.internal.codec.MappedCodec;
 import example.pawl.internal.codec.Mapper;
+import example.pawl.internal.codec.Spellings;
 import example.pawl.internal.codec.WireFormat;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -21,20 +23,20 @@ public final class JacksonCodec implements JsonCodec {
   private final MappedCodec mapped;
 
   /**
-   * Uses a copy of the mapper that writes enums, months, locales, dates and the names of getters as
-   * the default codec does, so that all Java programs of a cluster can read each other's values.
+   * Writes what the mapper writes. Reads enums, locales and the names of properties as either
+   * Jackson 2 or 3 spells them, so that Java programs with different mappers can exchange them.
    */
   public JacksonCodec(JsonMapper mapper) {
-    this(new Mapper(WireFormat.applyTo(mapper.rebuild()).build()));
+    JsonMapper.Builder copy = Spellings.applyTo(mapper.rebuild()).addModule(Leftovers.module());
+    mapped = new MappedCodec(new Mapper(copy.build()));
   }
 
-  private JacksonCodec(Mapper mapper) {
-    mapped = new MappedCodec(mapper);
-  }
-
-  /** Returns a codec in which the mapper also decides about those values and names. */
-  public static JacksonCodec verbatim(JsonMapper mapper) {
-    return new JacksonCodec(new Mapper(mapper));
+  /**
+   * Makes a mapper treat enums, months, years, locales, dates, final fields and names such as
+   * getURL as Jackson 2 and the default codec do. Apply your own settings afterwards.
+   */
+  public static JsonMapper.Builder useJackson2Formats(JsonMapper.Builder builder) {
+    return WireFormat.applyTo(builder);
   }
 
   /** Returns the {@linkplain #exact(JsonMapper) exact} variant of the default codec. */

@@ -195,7 +195,9 @@ public final class Worker implements AutoCloseable {
     private Duration drainTimeout = Duration.ofSeconds(25);
     private String name = "java";
     private String version = "";
-    private ThreadFactory threadFactory = task -> Service.virtualThread("pawl-step", task);
+    // A virtual thread yields only when it blocks, so one computing handler for each processor
+    // would stall all other handlers, and every function of the process.
+    private ThreadFactory threadFactory = task -> Service.thread("pawl-step", task);
     private boolean reusesThreads = true;
     private int cacheSize = Host.Settings.DEFAULT.cacheSize();
     private Duration stallTimeout = Host.Settings.DEFAULT.stallTimeout();
@@ -237,10 +239,7 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Sets the source of the handlers' threads, which are virtual by default. Handlers that compute
-     * for long need platform threads, because a virtual thread yields only when it blocks.
-     */
+    /** Sets the source of the handlers' threads, such as virtual threads. */
     public Builder threadFactory(ThreadFactory value) {
       threadFactory = value;
       return this;

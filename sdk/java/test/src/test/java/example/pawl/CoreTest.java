@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import example.pawl.function.WorkflowFunction;
 import example.pawl.otel.Tracing;
 import example.pawl.test.PawlTest;
 import example.pawl.test.TestNamespace;
@@ -28,9 +29,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -102,8 +105,7 @@ class CoreTest {
   }
 
   @Test
-  void aHandlerHasAVirtualThreadAndTheApplicationsClassLoader(
-      TestNamespace namespace, Client client) {
+  void aHandlerHasTheApplicationsClassLoader(TestNamespace namespace, Client client) {
     deploy(namespace, "1.0.0", "a: {call: any}");
     Thread starter = Thread.currentThread();
     ClassLoader before = starter.getContextClassLoader();
@@ -111,16 +113,46 @@ class CoreTest {
 
     starter.setContextClassLoader(application);
     try (Worker worker = Worker.builder().connection(namespace.connection()).build()) {
-      worker.handle(
-          "any",
-          step -> {
-            Thread own = Thread.currentThread();
-            return (own.isVirtual() ? 1 : 0) + (own.getContextClassLoader() == application ? 2 : 0);
-          });
+      worker.handle("any", step -> Thread.currentThread().getContextClassLoader() == application);
       worker.start();
-      assertEquals(3, client.execute(ONLY, Map.of()));
+      assertEquals(true, client.execute(ONLY, Map.of()));
     } finally {
       starter.setContextClassLoader(before);
+    }
+  }
+
+  @Test
+  void computingHandlersStallNeitherStepsNorFunctions(TestNamespace namespace, Client client)
+      throws InterruptedException {
+    deploy(namespace, "1.0.0", "a: {call: compute}");
+    int processors = Runtime.getRuntime().availableProcessors();
+    CountDownLatch computing = new CountDownLatch(processors);
+    AtomicBoolean isReleased = new AtomicBoolean();
+    StepType<Integer, Integer> increment = new StepType<>("increment") {};
+    WorkflowFunction<Integer, Integer> further =
+        new WorkflowFunction<>("further", "1.0.0", (ctx, n) -> ctx.start(increment, n).get()) {};
+
+    try (Worker worker =
+        Worker.builder().connection(namespace.connection()).concurrency(processors + 2).build()) {
+      worker.handle(
+          "compute",
+          step -> {
+            computing.countDown();
+            while (!isReleased.get()) {
+              Thread.onSpinWait();
+            }
+            return 0;
+          });
+      worker.handle(increment, (n, step) -> n + 1).register(further).start();
+      try {
+        for (int i = 0; i < processors; i++) {
+          client.start(ONLY, Map.of());
+        }
+        computing.await();
+        assertEquals(2, client.execute(further, 1));
+      } finally {
+        isReleased.set(true);
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import example.pawl.JsonShape;
+import example.pawl.internal.codec.Leftovers;
 import example.pawl.internal.codec.WireFormat;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
@@ -24,6 +25,7 @@ public final class Json {
   /** Stored digests depend on its text, which escapes a surrogate pair as Jackson 2 did. */
   public static final JsonMapper MAPPER =
       WireFormat.applyTo(JsonMapper.builderWithJackson2Defaults())
+          .addModule(Leftovers.module())
           .disable(
               DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
               DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -32,7 +34,7 @@ public final class Json {
               DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
           .build();
 
-  public static final JsonCodec CODEC = JacksonCodec.verbatim(MAPPER);
+  public static final JsonCodec CODEC = new JacksonCodec(MAPPER);
   static final byte[] NULL = "null".getBytes(UTF_8);
 
   private Json() {}

@@ -101,16 +101,12 @@ public final class Service {
 
   /** Returns a daemon thread that inherits no thread-local values. */
   public static Thread thread(String name, Runnable task) {
-    return unstarted(Thread.ofPlatform().daemon().name(name), task);
-  }
-
-  /** Returns a virtual thread that inherits no thread-local values. */
-  public static Thread virtualThread(String name, Runnable task) {
-    return unstarted(Thread.ofVirtual().name(name), task);
-  }
-
-  private static Thread unstarted(Thread.Builder builder, Runnable task) {
-    Thread thread = builder.inheritInheritableThreadLocals(false).unstarted(task);
+    Thread thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name(name)
+            .inheritInheritableThreadLocals(false)
+            .unstarted(task);
     // It would get the system's class loader, which cannot see into the jar of a Spring
     // application.
     thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());

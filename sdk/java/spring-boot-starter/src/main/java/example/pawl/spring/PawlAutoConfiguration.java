@@ -8,7 +8,6 @@ import example.pawl.Middleware;
 import example.pawl.Worker;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Json;
-import example.pawl.internal.Service;
 import example.pawl.internal.codec.MappedCodec;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
@@ -44,7 +43,10 @@ public class PawlAutoConfiguration {
   /** An outage delays the start of the application, or a health check, by this much. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final String VIRTUAL_THREADS = "spring.threads.virtual.enabled";
+  /** Spring Boot's use-jackson2-defaults would still change months, years, locales and names. */
+  private static final String KEEP_JSON =
+      "to keep the JSON of Jackson 2 for open runs and expressions, declare `@Bean @Order(-1)"
+          + " JsonMapperBuilderCustomizer jackson2() { return JacksonCodec::useJackson2Formats; }`";
 
   private final PawlProperties properties;
   private final ApplicationContext context;
@@ -53,7 +55,8 @@ public class PawlAutoConfiguration {
     // It would start, but without the health indicator and the application's mapper.
     if (SpringBootVersion.getVersion().startsWith("3.")) {
       throw new IllegalStateException(
-          "pawl needs Spring Boot 4, but the application has " + SpringBootVersion.getVersion());
+          "pawl needs Spring Boot 4, but the application has %s; upgrade it, and %s"
+              .formatted(SpringBootVersion.getVersion(), KEEP_JSON));
     }
     this.properties = properties;
     this.context = context;
@@ -83,7 +86,7 @@ public class PawlAutoConfiguration {
     if (builder.build().codec() == Json.CODEC && hasJackson2Mapper()) {
       throw new IllegalStateException(
           "pawl cannot use the application's ObjectMapper of Jackson 2; declare a JsonMapper of"
-              + " Jackson 3 with the same settings");
+              + " Jackson 3 with the same settings, after JacksonCodec.useJackson2Formats");
     }
 
     ValueProperties values = context.getBean(ValueProperties.class);
@@ -130,9 +133,6 @@ public class PawlAutoConfiguration {
     FunctionProperties functions = context.getBean(FunctionProperties.class);
     if (functions.cacheSize() != null) {
       builder.cacheSize(functions.cacheSize());
-    }
-    if (!context.getEnvironment().getProperty(VIRTUAL_THREADS, Boolean.class, true)) {
-      builder.threadFactory(task -> Service.thread("pawl-step", task));
     }
     return builder
         .stallTimeout(functions.stallTimeout())

@@ -30,8 +30,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.Mockito;
 import org.slf4j.MDC;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
@@ -136,15 +138,26 @@ class LifecycleTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"unrelated=1, true", "spring.threads.virtual.enabled=false, false"})
-  void handlersHaveVirtualThreadsUnlessTheApplicationDisablesThem(
-      String property, boolean isVirtual, Client client) {
+  @Test
+  void handlersKeepPlatformThreadsInAnApplicationWithVirtualOnes(Client client) {
     application
-        .withPropertyValues(property)
+        .withPropertyValues("spring.threads.virtual.enabled=true")
         .withBean(Virtual.class)
         .run(context ->
-            assertThat(client.execute(Definition.untyped("pay"), Map.of())).isEqualTo(isVirtual));
+            assertThat(client.execute(Definition.untyped("pay"), Map.of())).isEqualTo(false));
+  }
+
+  @Test
+  void underSpringBoot3TheErrorNamesTheUpgradeStep() {
+    try (var version = Mockito.mockStatic(SpringBootVersion.class)) {
+      version.when(SpringBootVersion::getVersion).thenReturn("3.5.16");
+      application.run(context ->
+          assertThat(context)
+              .getFailure()
+              .rootCause()
+              .hasMessageContainingAll(
+                  "Spring Boot 4", "3.5.16", "JacksonCodec::useJackson2Formats"));
+    }
   }
 
   @Test

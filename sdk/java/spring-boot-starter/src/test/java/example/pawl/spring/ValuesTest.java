@@ -7,12 +7,14 @@ import static tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROP
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import example.pawl.Client;
 import example.pawl.Connection;
 import example.pawl.Definition;
 import example.pawl.Event;
+import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import example.pawl.StepType;
 import example.pawl.UpdateOptions;
@@ -29,10 +31,14 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Duration;
+import java.time.Month;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -44,7 +50,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.jackson.autoconfigure.JsonMapperBuilderCustomizer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.annotation.Order;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Values under an application's mapper. */
@@ -270,6 +280,61 @@ class ValuesTest {
         .withConfiguration(AutoConfigurations.of(PawlAutoConfiguration.class))
         .withBean(older)
         .run(context -> assertThat(context).getFailure().hasMessageContaining("of Jackson 2"));
+  }
+
+  static class Upgraded {
+    @Bean
+    @Order(-1)
+    JsonMapperBuilderCustomizer jackson2() {
+      return JacksonCodec::useJackson2Formats;
+    }
+  }
+
+  @Test
+  void theFormatsOfJackson2YieldToTheApplicationsSettings(TestNamespace namespace) {
+    List<Object> value = List.of(Month.MARCH, Locale.US, ChronoUnit.DAYS);
+    ApplicationContextRunner boot =
+        new ApplicationContextRunner()
+            .withConfiguration(
+                AutoConfigurations.of(JacksonAutoConfiguration.class, PawlAutoConfiguration.class))
+            .withPropertyValues(
+                "pawl.url=" + namespace.connection().url(),
+                "pawl.token=" + namespace.connection().token());
+    ApplicationContextRunner upgraded = boot.withUserConfiguration(Upgraded.class);
+    String setting = "spring.jackson.datatype.enum.write-enums-using-to-string=true";
+
+    Map.of(
+            boot,
+            "[3,'en-US','Days']",
+            boot.withPropertyValues("spring.jackson.use-jackson2-defaults=true"),
+            "[2,'en-US','DAYS']",
+            upgraded,
+            "['MARCH','en_US','DAYS']",
+            upgraded.withPropertyValues(setting),
+            "['MARCH','en_US','Days']")
+        .forEach((runner, json) ->
+            runner.run(context ->
+                assertThat(context.getBean(Connection.class).codec().write(value))
+                    .asString(UTF_8)
+                    .isEqualTo(json.replace('\'', '"'))));
+  }
+
+  static final class Label {
+    private final List<String> lines = new ArrayList<>();
+
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public final List<String> derived = new ArrayList<>();
+
+    public List<String> getLines() {
+      return lines;
+    }
+  }
+
+  @Test
+  void aListThatTheMapperCannotSetIsLogged() throws IOException {
+    new JacksonCodec(new JsonMapper())
+        .read("{\"lines\":[\"a\"],\"derived\":[\"b\"]}".getBytes(UTF_8), Label.class);
+    assertThat(lines).singleElement().asString().contains("lines arrives empty");
   }
 
   record Unported(@com.fasterxml.jackson.databind.annotation.JsonSerialize String orderId) {}

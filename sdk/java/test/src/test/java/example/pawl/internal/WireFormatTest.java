@@ -70,14 +70,12 @@ class WireFormatTest {
             out.writeString(value.getLanguage());
           }
         };
-    JsonMapper mapper =
-        JsonMapper.builder()
-            .addModule(new SimpleModule().addSerializer(Locale.class, languages))
-            .build();
+    JsonMapper.Builder builder =
+        JsonMapper.builder().addModule(new SimpleModule().addSerializer(Locale.class, languages));
+    JsonMapper mapper = JacksonCodec.useJackson2Formats(builder).build();
     List<Object> value = List.of(Locale.US, Month.MARCH);
 
     assertEquals("[\"en\",\"MARCH\"]", write(new JacksonCodec(mapper), value));
-    assertEquals("[\"en\",3]", write(JacksonCodec.verbatim(mapper), value));
   }
 
   @Test

@@ -40,22 +40,22 @@ final class AccessorNames extends AccessorNamingStrategy.Provider {
   }
 
   /** Lowers all leading capitals. */
+  static @Nullable String lowered(@Nullable String name) {
+    if (name == null) {
+      return null;
+    }
+    char[] letters = name.toCharArray();
+    for (int i = 0; i < letters.length && Character.isUpperCase(letters[i]); i++) {
+      letters[i] = Character.toLowerCase(letters[i]);
+    }
+    return new String(letters);
+  }
+
   private static final class LowerCase extends AccessorNamingStrategy {
     private final AccessorNamingStrategy inner;
 
     LowerCase(AccessorNamingStrategy inner) {
       this.inner = inner;
-    }
-
-    private static @Nullable String lowered(@Nullable String name) {
-      if (name == null) {
-        return null;
-      }
-      char[] letters = name.toCharArray();
-      for (int i = 0; i < letters.length && Character.isUpperCase(letters[i]); i++) {
-        letters[i] = Character.toLowerCase(letters[i]);
-      }
-      return new String(letters);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,8 @@ final class Losses {
     TYPE_ID(
         "loses its type ID in a collection or a generic class",
         "put it into a record that declares its type"),
-    FIELD("is not sent, because the field has no getter", "add a getter");
+    FIELD("is not sent, because the field has no getter", "add a getter"),
+    ITEMS("arrives empty, because the mapper cannot set the field", "add a setter");
 
     private final String text;
     private final String remedy;
@@ -180,10 +182,27 @@ final class Losses {
         if (!isBean || inner != value && value.getClass().getTypeParameters().length > 0) {
           checkTypeId(inner, member.getValue());
         }
+        if (isBean
+            && direction == Direction.READ
+            && !member.getValue().isEmpty()
+            && isEmpty(inner)) {
+          checkItems(value, json, member.getKey());
+        }
         visit(isBean ? nameOf(value, member.getKey()) : place, inner, member.getValue());
       }
       if (isBean && direction == Direction.WRITTEN && !(value instanceof Record)) {
         checkFields(value, members);
+      }
+    }
+
+    /**
+     * Jackson 3 skips a final field, which Jackson 2 filled. An annotation can also intend that.
+     */
+    private void checkItems(Object value, JsonNode json, String name) throws IOException {
+      MappedCodec exact = codec.variant(MappedCodec.Mode.EXACT);
+      Object complete = exact.mapper.read(Json.write(json), value.getClass());
+      if (!isEmpty(new Members(exact, complete, json).get(name))) {
+        warn(nameOf(value, name), Loss.ITEMS);
       }
     }
 
@@ -235,6 +254,11 @@ final class Losses {
         return true;
       }
     }
+  }
+
+  private static boolean isEmpty(@Nullable Object value) {
+    return value instanceof Collection<?> items && items.isEmpty()
+        || value instanceof Map<?, ?> map && map.isEmpty();
   }
 
   /** Two locks, for example, are never equal. */

@@ -14,8 +14,8 @@ import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
@@ -34,11 +34,11 @@ import tools.jackson.databind.ser.jdk.EnumSerializer;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /**
- * The JSON of the values that Jackson 2 and 3 write differently.
+ * Jackson 2's JSON for the values that Jackson 3 writes differently.
  *
- * <p>Histories have these values as Jackson 2 wrote them, and expressions and other workers expect
- * them so. Jackson's own settings for that release cover only some. An annotation, or a serializer
- * of the application, still takes precedence.
+ * <p>The default codec has always written these values so, and expressions and other workers expect
+ * that. Jackson's own settings for that release cover only some. An annotation, or a serializer of
+ * the application, still takes precedence.
  */
 public final class WireFormat {
   private WireFormat() {}
@@ -48,6 +48,7 @@ public final class WireFormat {
         .disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
         .disable(DateTimeFeature.ONE_BASED_MONTHS)
         .enable(DateTimeFeature.WRITE_UTC_AS_OFFSET)
+        .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
         // Without these, a property that has no setter would silently lose its stored value.
         .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS, MapperFeature.USE_GETTERS_AS_SETTERS)
         .disable(
@@ -60,7 +61,7 @@ public final class WireFormat {
                 .setDeserializerModifier(new Readers()));
   }
 
-  private static boolean isJacksons(Object converter) {
+  static boolean isJacksons(Object converter) {
     return converter.getClass().getName().startsWith("tools.jackson.");
   }
 
@@ -71,7 +72,6 @@ public final class WireFormat {
     public ValueSerializer<?> modifySerializer(
         SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> found) {
       Class<?> type = bean.getBeanClass();
-      Leftovers.reject(type);
       if (!isJacksons(found)) {
         return found;
       } else if (type == Month.class) {
@@ -98,30 +98,12 @@ public final class WireFormat {
     @Serial private static final long serialVersionUID = 1L;
 
     @Override
-    public ValueDeserializer<?> modifyDeserializer(
-        DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> found) {
-      Leftovers.reject(bean.getBeanClass());
-      return bean.getBeanClass() == Locale.class && isJacksons(found)
-          ? new Locales.Reader(found)
-          : found;
-    }
-
-    @Override
     public ValueDeserializer<?> modifyEnumDeserializer(
         DeserializationConfig config,
         JavaType type,
         BeanDescription.Supplier bean,
         ValueDeserializer<?> found) {
-      Leftovers.reject(type.getRawClass());
       return type.hasRawClass(Month.class) && isJacksons(found) ? new MonthReader(found) : found;
-    }
-
-    @Override
-    public KeyDeserializer modifyKeyDeserializer(
-        DeserializationConfig config, JavaType type, KeyDeserializer found) {
-      return type.hasRawClass(Locale.class) && isJacksons(found)
-          ? new Locales.KeyReader(found)
-          : found;
     }
   }
 
