@@ -32,7 +32,7 @@ TAG = f'localhost/pawl:{VERSION}'
 SOURCES = ('.gitignore', 'client/pawl_client.h', 'package.json', 'packaging', 'scripts', 'sdk',
            'examples/sdk/java.md', '*/pom.xml', 'tests/runner')
 # The whole PATH of a Checkout, so that no case can reach a real image builder.
-PROGRAMS = ('bash basename chmod cmp dirname git gzip install mkdir mktemp mv nproc paste python3 '
+PROGRAMS = ('bash basename chmod cmp dirname git gzip install mkdir mktemp mv nproc paste '
             'realpath rm sed sha256sum tar')
 
 
@@ -50,6 +50,7 @@ class Checkout:
         self.bin.mkdir()
         for name in PROGRAMS.split():
             (self.bin / name).symlink_to(shutil.which(name, path=os.defpath))
+        (self.bin / 'python3').symlink_to(os.path.realpath(sys.executable))
         self.environment = {'PATH': str(self.bin), 'HOME': str(directory)}
         self.commit()
         (self.root / 'build').mkdir()

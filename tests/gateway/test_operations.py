@@ -65,6 +65,8 @@ UNSEEN_FIELDS = {
     'ControlResult.remainingChildren',
     # Checked in tests/process/serve/test_serve_erasure.py:
     'Batch.archiveNotSearched',
+    # Checked in tests/compat/stored/test_stored_runtimes.py:
+    'Wait.runtimeChange',
 }
 
 

@@ -54,8 +54,6 @@ def repository(tmp_path):
         shutil.copytree(ROOT / folder, root / folder, ignore=shutil.ignore_patterns('__pycache__'))
     shutil.copy(ROOT / '.gitignore', root)
     (root / 'scripts/install').write_text('#!/bin/sh\n')
-    with (root / 'scripts/common.sh').open('a') as common:
-        common.write('provide_python() { :; }\n')
     (root / 'tests/runner/tiers.py').write_text(TIERS)
 
     made = Repository(root)

@@ -25,7 +25,8 @@ def calls_of(root, mocks, *words):
         (scripts / name).chmod(0o755)
 
     subprocess.run(words, cwd=root, check=True,
-                   env=os.environ | {'PATH': f'{scripts}:{os.environ["PATH"]}'})
+                   env=os.environ | {'PATH': f'{scripts}:{os.environ["PATH"]}',
+                                     'XDG_CACHE_HOME': str(root)})  # without fetched toolchains
     return (root / 'calls').read_text()
 
 

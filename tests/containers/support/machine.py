@@ -15,6 +15,7 @@ import signal
 import subprocess
 
 from cluster import DEADLINE_S, Failed, Outcome, listens, wait_until
+from pidfd import pidfd_open, pidfd_send_signal
 from images import run, tool
 from namespaces import private_network
 
@@ -146,7 +147,7 @@ class Container:
             self.pid = json.load(information)['child-pid']
         self.handle = None
         with contextlib.suppress(ProcessLookupError):
-            self.handle = os.pidfd_open(self.pid)
+            self.handle = pidfd_open(self.pid)
             host.machine.test.defer(os.close, self.handle)
         host.machine.containers.append(self)
         wait_until(f'{host.name} to start', self._has_started)
@@ -179,7 +180,7 @@ class Container:
     def _signal(self, number):
         if self.handle is not None:
             with contextlib.suppress(ProcessLookupError):
-                signal.pidfd_send_signal(self.handle, number)
+                pidfd_send_signal(self.handle, number)
 
     def kill(self):
         self._signal(signal.SIGKILL)

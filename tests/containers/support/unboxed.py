@@ -30,7 +30,7 @@ class Runner:
 
     def spawn(self, name: str, command: list[str], variables: dict[str, str],
               places: dict[str, Any]) -> Any:
-        image = Path(ROOT, 'Containerfile').read_text().split('\nENV ')[1].split('\nEXPOSE')[0]
+        image = Path(ROOT, 'Containerfile').read_text().split('\nENV ')[-1].split('\nEXPOSE')[0]
         variables = dict(re.findall(r'(\w+)=(\S+)', image)) | variables
         environment = self.test.environment | {'PATH': os.pathsep.join((
             os.path.dirname(self.test.pawl_path), self.test.environment['PATH']))}

@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 
 from cluster import wait_until
+from pidfd import pidfd_open
 from confinement import Container
 from machines import Machine, Site, webhook
 from orphans import ADOPTING_ORPHANS
@@ -122,7 +123,7 @@ def test_a_script_changes_modes_only_in_its_directory(test: Any) -> None:
 def test_scripts_end_with_their_connector(test: Any) -> None:
     machine = start_shell(test, 'mkdir once && { sleep 600 & touch $!.pid; wait; }')
     [file] = wait_until('the script', lambda: list(machine.data.glob('parts/scripts-shop/*.pid')))
-    process = os.pidfd_open(int(file.stem))
+    process = pidfd_open(int(file.stem))
     test.defer(lambda: os.close(process))
     os.kill(machine.pids()['scripts/shop'], signal.SIGKILL)
     wait_until('its end', lambda: select.select([process], [], [], 0)[0])

@@ -27,5 +27,5 @@ def check_c_starter(test, pawl, *cmake_options, **variables):
     build, _ = setup.splitlines()
     assert 'worker.c:' not in run('sh', '-ec', build)  # the compiler has no warning
     assert (project / 'build/worker').exists()
-    assert '100% tests passed, 0 tests failed out of 1' in run('sh', '-ec', tests)
+    assert '100% tests passed out of 1' in run('sh', '-ec', tests)
     return project
