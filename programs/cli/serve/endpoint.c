@@ -20,6 +20,7 @@ static _Atomic unsigned client_count;
 
 struct exchange {
     int fd;
+    const char *query; /* without the question mark; may be empty */
     struct part_status parts[STATUSES_MAX];
     size_t count;
     struct buffer body;
@@ -100,6 +101,51 @@ static bool is_withdrawn(const char *name)
                             (strcmp(name, "gateway") == 0 || strcmp(name, "hooks") == 0));
 }
 
+/* `parameter` is a name, or a name with its value. */
+static bool query_has(const char *query, const char *parameter)
+{
+    const size_t size = strlen(parameter);
+    for (const char *at = query; (at = strstr(at, parameter)) != NULL; at += size)
+        if ((at == query || at[-1] == '&') && strchr("&=", at[size]) != NULL)
+            return true;
+    return false;
+}
+
+/* Adds the query to the parameters of the regular probe. Returns whether the node is ready. */
+static bool node_ask(const struct part_status *node, const char *query, struct buffer *checks)
+{
+    /* caught_up repeats these two checks, so it would undo their exclusion. */
+    const bool may_lag =
+        query_has(query, "exclude=replication") || query_has(query, "exclude=leader");
+    char path[REQUEST_BYTES_MAX + 64];
+    snprintf(path, sizeof path, "/readyz?%s%s%s", may_lag ? "" : "include=caught_up&",
+             served->maintenance == MAINTENANCE_OFF ? "" : "exclude=drain&", query);
+    return part_get(node, path, checks);
+}
+
+/* Writes the part's state if it is not ready, or with ?verbose. Returns whether it is ready. */
+static bool part_write(struct exchange *exchange, const struct part_status *part)
+{
+    struct buffer *out = &exchange->body, checks = {0};
+    bool is_ready = part->state == PART_READY;
+    const char *state = part->problem[0] != '\0' ? part->problem : part_state_name(part->state);
+    if (exchange->query[0] != '\0' && strcmp(part->name, "node") == 0 && part->pid != 0 &&
+        part->state != PART_STOPPING) {
+        is_ready = node_ask(part, exchange->query, &checks);
+        state = is_ready ? "ready" : checks.size > 0 ? "unready" : "no answer";
+    }
+
+    if (!is_ready || query_has(exchange->query, "verbose")) {
+        put(out, part->name);
+        put(out, ": ");
+        put(out, state);
+        put(out, "\n");
+        buffer_append(out, checks.data, checks.size);
+    }
+    buffer_done(&checks);
+    return is_ready;
+}
+
 /* `name` is NULL for all parts. Returns the HTTP status, as the next function does. */
 static const char *readiness_write(struct exchange *exchange, const char *name)
 {
@@ -108,18 +154,15 @@ static const char *readiness_write(struct exchange *exchange, const char *name)
         put(&exchange->body, served->is_stopping ? "stopping\n" : "starting\n");
     else if (is_withdrawn(name))
         put(&exchange->body, "in maintenance\n");
+    bool is_ready = exchange->body.size == 0;
     for (size_t i = 0; i < exchange->count; i++) {
         const struct part_status *part = &exchange->parts[i];
-        char line[sizeof *part];
         if (name != NULL && strcmp(name, part->name) != 0)
             continue;
         is_known = true;
-        snprintf(line, sizeof line, "%s: %s\n", part->name,
-                 part->problem[0] != '\0' ? part->problem : part_state_name(part->state));
-        if (part->state != PART_READY)
-            put(&exchange->body, line);
+        is_ready &= part_write(exchange, part);
     }
-    if (exchange->body.size > 0)
+    if (!is_ready)
         return "503 Service Unavailable";
     put(&exchange->body, is_known ? "ok\n" : "no such part; see /parts\n");
     return is_known ? "200 OK" : "404 Not Found";
@@ -145,11 +188,14 @@ static const char *path_answer(struct exchange *exchange, const char *path)
 
 static void request_answer(struct exchange *exchange, char *request)
 {
-    const char *method = strsep(&request, " "), *path = strsep(&request, " ?");
+    const char *method = strsep(&request, " ");
+    char *target = strsep(&request, " \r\n");
+    const char *path = strsep(&target, "?");
     const bool is_get = strcmp(method, "GET") == 0;
     const struct timeval timeout = {.tv_sec = TIMEOUT_S};
     if (path == NULL)
         return;
+    exchange->query = target != NULL ? target : "";
     const char *status = is_get || strcmp(method, "HEAD") == 0 ? path_answer(exchange, path)
                                                                : "405 Method Not Allowed";
     (void)setsockopt(exchange->fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
