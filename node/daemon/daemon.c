@@ -19,9 +19,11 @@
 #include "node/daemon/running.h"
 #include "node/daemon/stopping.h"
 #include "node/host/descriptors.h"
+#include "node/host/disk_posix.h"
 #include "node/host/heap.h"
 #include "node/host/say.h"
 #include "node/http/http.h"
+#include "node/replica/maintenance/flush.h"
 #include "node/replica/replica.h"
 #include "node/rivals/rivals.h"
 #include "node/storage/system.h"
@@ -134,6 +136,11 @@ static enum pawl_error open_replica(struct daemon *daemon, const struct replica_
     forming_configure(daemon->forming, &daemon->identity, &options);
     TRY(replica_new(&options, restored, &daemon->run.replica));
     crash_notes_open(&daemon->dir, daemon->run.replica);
+
+    const struct disk_port disk = disk_posix_port(daemon->run.storage.log_disk);
+    uint64_t free_bytes;
+    if (disk.free_bytes(disk.self, &free_bytes) == 0)
+        flush_note_free_bytes(daemon->run.replica, free_bytes);
     return PAWL_OK;
 }
 

@@ -31,6 +31,11 @@ void flush_init(struct partition *partition, uint64_t flushed_index, uint64_t cu
                                       .available_bytes = UINT64_MAX};
 }
 
+void flush_note_free_bytes(struct replica *replica, uint64_t free_bytes)
+{
+    replica->partition.flush.free_bytes = free_bytes;
+}
+
 void flush_done(struct partition *partition)
 {
     net_change_done(&partition->flush.change);

@@ -14,8 +14,11 @@
 #include "node/replica/maintenance/types.h"
 
 struct partition;
+struct replica;
 
 void flush_init(struct partition *partition, uint64_t flushed_index, uint64_t cut_index);
+/* The host reports the free space at the start, because a node without a leader never flushes. */
+void flush_note_free_bytes(struct replica *replica, uint64_t free_bytes);
 void flush_done(struct partition *partition);
 void flush_due(struct partition *partition);
 void flush_finished(struct partition *partition, struct job *job_take);
