@@ -167,14 +167,11 @@ static void describe_vote(const struct partition *partition, char *text, size_t 
                  "; this node was started from an older copy of its data, and is non-voting until "
                  "a leader has refilled it or all other voters are running");
     } else if (partition->consensus.is_vote_withheld && rollback != RAFT_ROLLBACK_PROBATION) {
-        snprintf(text, size,
-                 "; this node is non-voting until it has caught up with a leader; the cluster "
-                 "status shows whether one can be elected");
+        snprintf(text, size, "; this node is non-voting until it has caught up with a leader");
     } else if (place < configuration->member_count) {
         const struct bytes name = configuration->members[place].name;
         snprintf(text, size,
-                 "; this node elects only a node whose log is as recent as that of %.*s; the "
-                 "cluster status shows whether one can be elected",
+                 "; this node elects only a node whose log is as recent as that of %.*s",
                  (int)name.size, (const char *)name.data);
     } else {
         text[0] = '\0';
@@ -188,10 +185,12 @@ static void put_waiting(struct buffer *out, const struct partition *partition)
     const size_t answering = count_answering(partition);
     char vote[256], text[384];
     describe_vote(partition, vote, sizeof vote);
-    snprintf(text, sizeof text,
-             answering < needed ? "a quorum: %zu of %zu nodes %s, %zu are needed%s"
-                                : "an election: %zu of %zu nodes %s, %zu votes are needed%s",
-             answering, all, answering == 1 ? "answers" : "answer", needed, vote);
+    /* A node that answers may be unable to vote, so a count that suffices would mislead. */
+    if (answering < needed)
+        snprintf(text, sizeof text, "a quorum: %zu of %zu nodes %s, %zu are needed%s", answering,
+                 all, answering == 1 ? "answers" : "answer", needed, vote);
+    else
+        snprintf(text, sizeof text, "an election: no candidate has received enough votes%s", vote);
     pack_text(out, "waitingFor");
     pack_text(out, text);
 }

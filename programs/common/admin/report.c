@@ -595,6 +595,63 @@ static void votes_problem(struct scene *scene, bool of_before)
                     : "a corrupt store");
 }
 
+static bool is_absent_voter(const struct node *node)
+{
+    return node->votes && node->status.size == 0;
+}
+
+/* A node that has only moved has all its data. */
+static bool is_set_back(const struct node *node)
+{
+    const struct bytes cause = text_of(node->status, "recoveryCause");
+    return node->votes && flag_of(node->status, "voteWithheld") && cause.size > 0 &&
+           !is_text(cause, "moved");
+}
+
+static void name_append(char text[TEXT_BYTES], const struct node *node)
+{
+    const size_t size = strlen(text);
+    snprintf(text + size, TEXT_BYTES - size, "%s%.*s", size > 0 ? ", " : "", TEXT(node->name));
+}
+
+/* Enough nodes may answer while too few can vote. An absent node that runs with an empty directory
+ * looks like one that is down, so the advice has to cover both. */
+static void leader_problem(struct scene *scene)
+{
+    const struct node *set_back = NULL, *source = NULL;
+    char absent[TEXT_BYTES] = "";
+    size_t voters = 0, voting = 0, absent_count = 0;
+    bool is_superseded = false;
+    for (const struct node *at = scene->nodes; at < scene->nodes + scene->node_count; at++) {
+        voters += at->votes;
+        is_superseded |= legacy_is_superseded(text_of(at->status, "stoppedBecause"));
+        if (is_absent_voter(at)) {
+            absent_count++;
+            name_append(absent, at);
+        } else if (is_set_back(at)) {
+            set_back = at;
+        } else if (at->votes && !is_vote_lost(at)) {
+            voting++;
+            if (can_lead(at) && (source == NULL || has_older_log(source, at)))
+                source = at;
+        }
+    }
+
+    const size_t quorum = voters / 2 + 1;
+    if (set_back == NULL || absent_count == 0 || voting >= quorum || is_superseded ||
+        !can_elect(scene, false, quorum)) {
+        problem(scene, REASON(NO_LEADER),
+                "there is no leader; the cluster cannot process requests");
+        return;
+    }
+    const struct bytes from = source != NULL ? source->name : BYTES_LITERAL("a remaining node");
+    problem(scene, REASON(NO_LEADER),
+            "there is no leader, because %.*s %s and cannot vote; start %s with %s data; only if "
+            "that data is lost, stop all nodes, then recover from %.*s",
+            TEXT(set_back->name), recovery_text(set_back), absent,
+            absent_count == 1 ? "its" : "their", TEXT(from));
+}
+
 /* ---- the list of problems ---- */
 
 static void version_problems(struct scene *scene)
@@ -629,8 +686,7 @@ static void find_problems(struct scene *scene)
     }
     version_problems(scene);
     if (scene->node_count > 0 && !scene->has_leader)
-        problem(scene, REASON(NO_LEADER),
-                "there is no leader; the cluster cannot process requests");
+        leader_problem(scene);
     if (scene->node_count > 0 && !scene->has_leader)
         votes_problem(scene, false);
     if (scene->is_joint && !scene->has_leader)

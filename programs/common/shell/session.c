@@ -227,6 +227,9 @@ enum exit_code session_fail(struct session *session, enum pawl_error error, cons
     const struct reason reason =
         error == PAWL_E_NO_LEADER ? leader_lack_explain(session->arguments, &arena, &session->diag)
                                   : session_reason(session, error);
+    /* This hint is not the reason's own, because the status lists that reason too. */
+    if (hint == NULL && reason_is(reason, REASON_NODE_WAITING))
+        hint = "run pawl cluster status, which names the nodes that are down or cannot vote";
     const enum exit_code code =
         error_print_reason(session->arguments, error, reason, session->diag.text, hint);
     arena_done(&arena);

@@ -50,7 +50,6 @@ static const struct {
     {REASON_MIGRATION_LACKS_DATA, NULL, "use pawl wf set with --variables or --input"},
     {REASON_NODE_DRAINED, NULL, "pawl node resume NODE ends the drain"},
     {REASON_NODE_IN_MAINTENANCE, NULL, "pawl node resume NODE ends the maintenance"},
-    {REASON_NODE_WAITING, "isNonVoting", status},
     {REASON_NOTHING_TO_SET, NULL, "pass --variables or --input"},
     {REASON_QUORUM_LOST, NULL, "use pawl offline check, then pawl offline recover"},
     {REASON_REPEATS_CHILD, NULL, repeat},
