@@ -1,16 +1,28 @@
 #include "workflow/expression/header_flow.h"
 
 #include "proto/base/array.h"
+#include "workflow/expression/header_use.h"
+#include "workflow/expression/reads.h"
 #include "workflow/expression/syntax/compile.h"
 
 /* What a value may be, or be a list of. A set of these is called `roles`. */
-enum { ROLE_ERROR = 1, ROLE_DATA = 2, ROLE_HEADERS = 4 };
+enum {
+    ROLE_ERROR = 1,
+    ROLE_DATA = 2,
+    ROLE_HEADERS = 4,
+    ROLE_MASKED = 8,  /* one of those three, with its masked values */
+    ROLE_PART = 16,   /* any part of such a value, as from `..` */
+    ROLE_TEXT = 32,   /* a string that quotes masked values */
+    ROLE_HOLDER = 64, /* a map that has masked values in some member */
+    ROLES_WITH_MASKS = ROLE_MASKED | ROLE_PART | ROLE_TEXT | ROLE_HOLDER,
+};
 
 /* An expression beyond these limits counts as one that can read any header. */
 enum { FUEL = 2000000, DEPTH_MAX = 600 };
 
 struct carrier {
     struct bytes key;
+    const struct header_site *owner; /* the only expression that sees it; NULL: all do */
     unsigned roles;
 };
 
@@ -20,10 +32,13 @@ struct flow {
     const struct header_site *site;
     struct carrier *carriers;
     size_t carrier_count, carrier_capacity;
-    unsigned unkeyed_roles; /* stored under no known name, so any stored value may have them */
+    unsigned unkeyed_roles;   /* stored under no known name, so any stored value may have them */
+    unsigned data_roles;      /* the ROLES_WITH_MASKS of the workflow's data as a whole */
+    uint64_t slots_with_data; /* the errors that have their `data` in this expression */
+    struct header_finding finding;
     int64_t fuel;
     unsigned depth;
-    bool has_grown, is_failed;
+    bool mentions_headers, has_grown, is_failed;
 };
 
 /* A variable, a parameter, or a function that is being traced. */
@@ -36,10 +51,32 @@ struct binding {
     const struct function *function; /* of a function */
 };
 
-static void unnamed_note(struct flow *flow)
+static const struct header_use *use_of(const struct flow *flow)
 {
-    if (flow->reads->unnamed == NULL)
+    return (const struct header_use *)flow->site;
+}
+
+static void misuse_note(struct flow *flow, enum header_misuse misuse)
+{
+    if (flow->finding.misuse == MISUSE_NONE)
+        flow->finding = (struct header_finding){.misuse = misuse, .site = flow->site};
+
+    /* A version that is already deployed needs the values, unless it looks only at names. */
+    if (misuse != MISUSE_SPELLING && flow->reads->unnamed == NULL)
         flow->reads->unnamed = flow->site;
+}
+
+/* A holder is exempt: it is usually the workflow's data, which is compared for other members. */
+static void decision_note(struct flow *flow, unsigned roles)
+{
+    if ((roles & (ROLE_MASKED | ROLE_PART | ROLE_TEXT)) != 0)
+        misuse_note(flow, MISUSE_DECISION);
+}
+
+/* Returns `role` if the value has masked headers in any form. */
+static unsigned masks_as(unsigned roles, unsigned role)
+{
+    return (roles & ROLES_WITH_MASKS) != 0 ? role : 0;
 }
 
 static void name_note(struct flow *flow, struct bytes name)
@@ -56,11 +93,12 @@ static void name_note(struct flow *flow, struct bytes name)
         flow->is_failed = true;
 }
 
-static struct carrier *carrier_find(struct flow *flow, struct bytes key)
+static struct carrier *carrier_find(struct flow *flow, struct bytes key,
+                                    const struct header_site *owner)
 {
     flow->fuel -= (int64_t)flow->carrier_count;
     for (size_t i = 0; i < flow->carrier_count; i++)
-        if (bytes_equal(flow->carriers[i].key, key))
+        if (flow->carriers[i].owner == owner && bytes_equal(flow->carriers[i].key, key))
             return &flow->carriers[i];
     return NULL;
 }
@@ -71,18 +109,13 @@ static void roles_add(struct flow *flow, unsigned *known, unsigned roles)
     *known |= roles;
 }
 
-static void store(struct flow *flow, struct bytes key, unsigned roles)
+static void carrier_add(struct flow *flow, struct bytes key, const struct header_site *owner,
+                        unsigned roles)
 {
-    if (key.size == 0) {
-        if ((roles & ROLE_HEADERS) != 0) /* every later member could be a header */
-            unnamed_note(flow);
-        roles_add(flow, &flow->unkeyed_roles, roles & (ROLE_ERROR | ROLE_DATA));
-        return;
-    }
     if ((roles & ~flow->unkeyed_roles) == 0)
         return;
 
-    struct carrier *carrier = carrier_find(flow, key);
+    struct carrier *carrier = carrier_find(flow, key, owner);
     if (carrier == NULL) {
         if (!ARENA_RESERVE(flow->arena, &flow->carriers, &flow->carrier_capacity,
                            flow->carrier_count + 1)) {
@@ -90,9 +123,23 @@ static void store(struct flow *flow, struct bytes key, unsigned roles)
             return;
         }
         carrier = &flow->carriers[flow->carrier_count++];
-        *carrier = (struct carrier){.key = key};
+        *carrier = (struct carrier){.key = key, .owner = owner};
     }
     roles_add(flow, &carrier->roles, roles);
+}
+
+static void store(struct flow *flow, struct bytes key, unsigned roles)
+{
+    if (key.size == 0) {
+        if ((roles & ROLE_HEADERS) != 0) /* every later member could be a header */
+            misuse_note(flow, MISUSE_UNKEYED);
+        roles_add(flow, &flow->unkeyed_roles, roles & (ROLE_ERROR | ROLE_DATA));
+        return;
+    }
+
+    /* The `message` that a task sends to a log is not the `.message` that another task tests. */
+    carrier_add(flow, key, use_of(flow)->is_kept ? NULL : flow->site, roles & ROLES_WITH_MASKS);
+    carrier_add(flow, key, NULL, roles & ~(unsigned)ROLES_WITH_MASKS);
 }
 
 /* Returns an empty view unless the node is a literal string. */
@@ -105,14 +152,16 @@ static struct bytes literal_of(const struct node *node)
 
 static unsigned member_select(struct flow *flow, unsigned target, struct bytes key)
 {
-    const struct carrier *carrier = carrier_find(flow, key);
-    unsigned roles = flow->unkeyed_roles | (carrier != NULL ? carrier->roles : 0);
-    if ((target & ROLE_HEADERS) != 0)
+    const struct carrier *shared = carrier_find(flow, key, NULL);
+    const struct carrier *own = carrier_find(flow, key, flow->site);
+    unsigned roles =
+        flow->unkeyed_roles | (shared != NULL ? shared->roles : 0) | (own != NULL ? own->roles : 0);
+    if ((target & (ROLE_HEADERS | ROLE_PART)) != 0)
         name_note(flow, key);
     if ((target & ROLE_ERROR) != 0 && bytes_equal(key, BYTES_LITERAL("data")))
-        roles |= ROLE_DATA;
+        roles |= ROLE_DATA | (target & ROLE_MASKED);
     if ((target & ROLE_DATA) != 0 && bytes_equal(key, BYTES_LITERAL("headers")))
-        roles |= ROLE_HEADERS;
+        roles |= ROLE_HEADERS | ROLE_MASKED;
     return roles;
 }
 
@@ -120,8 +169,67 @@ static unsigned member_select(struct flow *flow, unsigned target, struct bytes k
 static unsigned members_select(struct flow *flow, unsigned target)
 {
     if ((target & ROLE_HEADERS) != 0)
-        unnamed_note(flow);
-    return flow->unkeyed_roles | (target & (ROLE_ERROR | ROLE_DATA));
+        misuse_note(flow, MISUSE_UNNAMED);
+    return flow->unkeyed_roles | (target & ~(unsigned)ROLE_HEADERS);
+}
+
+/* Returns true for a name `Like-This`, which is how a connector reports every header. */
+static bool is_recorded_spelling(struct bytes name)
+{
+    for (size_t i = 0; i < name.size; i++) {
+        const uint8_t c = name.data[i];
+        const bool begins_word = i == 0 || name.data[i - 1] == '-';
+        if (begins_word ? c >= 'a' && c <= 'z' : c >= 'A' && c <= 'Z')
+            return false;
+    }
+    return name.size > 0;
+}
+
+/* To test for a header is not to read it, so its value stays masked and it gets no other spelling.
+ * name: empty if it is computed. */
+static void presence_note(struct flow *flow, unsigned target, struct bytes name)
+{
+    if ((target & ROLE_HEADERS) != 0 && !is_recorded_spelling(name))
+        misuse_note(flow, MISUSE_SPELLING);
+}
+
+static bool can_have_headers(const struct node *object)
+{
+    for (uint32_t i = 0; i < object->count; i += 2) {
+        const struct bytes key = literal_of(object->child[i]);
+        if (key.size == 0 || bytes_equal(key, BYTES_LITERAL("data")) ||
+            bytes_equal(key, BYTES_LITERAL("headers")))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true for a literal that differs from a value with these roles, and from the beginning of
+ * its text, whatever the headers are. The text of a map begins with a brace. */
+static bool is_distinct_literal(const struct node *node, unsigned roles)
+{
+    if (node->kind == NODE_OBJECT && (roles & (ROLE_HEADERS | ROLE_PART)) == 0)
+        return !can_have_headers(node);
+    if (node->kind == NODE_OBJECT || node->kind == NODE_ARRAY)
+        return node->count == 0;
+
+    const struct bytes text = literal_of(node);
+    if (text.size == 0)
+        return node->kind == NODE_CONSTANT;
+    return (roles & ROLE_PART) == 0 && memchr(text.data, '{', text.size) == NULL;
+}
+
+static bool is_named(const struct node *node, const char *name)
+{
+    return bytes_equal(node->name, bytes_string(name));
+}
+
+/* names: ends with NULL. */
+static bool is_among(const struct node *node, const char *const *names)
+{
+    while (*names != NULL && !is_named(node, *names))
+        names++;
+    return *names != NULL;
 }
 
 /* NOLINTBEGIN(misc-no-recursion): DEPTH_MAX limits it */
@@ -164,56 +272,170 @@ static unsigned children_trace(struct flow *flow, const struct node *node, uint3
     return roles;
 }
 
-static void object_trace(struct flow *flow, const struct node *node, unsigned input,
-                         const struct binding *scope)
+static unsigned object_trace(struct flow *flow, const struct node *node, unsigned input,
+                             const struct binding *scope)
 {
+    unsigned members = 0;
     for (uint32_t i = 0; i + 1 < node->count; i += 2) {
         const struct node *key = node->child[i], *value = node->child[i + 1];
         (void)trace(flow, key, input, scope);
-        store(flow, literal_of(key),
-              value->kind == NODE_SAME ? key_select(flow, input, key)
-                                       : trace(flow, value, input, scope));
+        const unsigned roles = value->kind == NODE_SAME ? key_select(flow, input, key)
+                                                        : trace(flow, value, input, scope);
+        store(flow, literal_of(key), roles);
+        members |= roles;
+    }
+    return masks_as(members, ROLE_HOLDER);
+}
+
+/* `contains` compares only the members that its pattern has. */
+static void pattern_trace(struct flow *flow, unsigned target, const struct node *pattern,
+                          unsigned input, const struct binding *scope)
+{
+    if (pattern->kind == NODE_ARRAY || pattern->kind == NODE_COMMA) {
+        for (uint32_t i = 0; i < pattern->count; i++)
+            pattern_trace(flow, target, pattern->child[i], input, scope);
+    } else if (pattern->kind == NODE_OBJECT) {
+        for (uint32_t i = 0; i + 1 < pattern->count; i += 2)
+            pattern_trace(flow, key_select(flow, target, pattern->child[i]), pattern->child[i + 1],
+                          input, scope);
+        (void)object_trace(flow, pattern, input, scope);
+    } else if (pattern->kind == NODE_CONSTANT) {
+        decision_note(flow, target & ~(unsigned)ROLE_MASKED); /* no map contains a scalar */
+    } else {
+        decision_note(flow, target | trace(flow, pattern, input, scope));
     }
 }
 
-static bool is_named(const struct node *node, const char *name)
+/* Returns true if the paths, as `del` passes them, include the data or the headers of the input. */
+static bool deletes_headers(struct flow *flow, const struct node *paths, unsigned input,
+                            const struct binding *scope)
 {
-    return bytes_equal(node->name, bytes_string(name));
+    if (paths->kind == NODE_ARRAY || paths->kind == NODE_PATH || paths->kind == NODE_COMMA) {
+        for (uint32_t i = 0; i < paths->count; i++)
+            if (deletes_headers(flow, paths->child[i], input, scope))
+                return true;
+        return false;
+    }
+
+    const struct bytes key =
+        paths->kind == NODE_INDEX ? literal_of(paths->child[0]) : bytes_of(NULL, 0);
+    return (bytes_equal(key, BYTES_LITERAL("headers")) ||
+            bytes_equal(key, BYTES_LITERAL("data"))) &&
+           (trace(flow, paths, input, scope) & ROLE_MASKED) != 0;
 }
 
 /* `=` does not read what it overwrites, and only `|=` gives the old value to its right side. */
-static void assignment_trace(struct flow *flow, const struct node *node, unsigned input,
-                             const struct binding *scope)
+static unsigned assignment_trace(struct flow *flow, const struct node *node, unsigned input,
+                                 const struct binding *scope)
 {
     const struct node *path = node->child[0];
     const unsigned old = is_named(node, "_assign") ? 0 : trace(flow, path, input, scope);
-    store(flow, path->kind == NODE_INDEX ? literal_of(path->child[0]) : bytes_of(NULL, 0),
-          trace(flow, node->child[1], is_named(node, "_modify") ? old : input, scope));
+    const unsigned roles =
+        trace(flow, node->child[1], is_named(node, "_modify") ? old : input, scope);
+    store(flow, path->kind == NODE_INDEX ? literal_of(path->child[0]) : bytes_of(NULL, 0), roles);
+    return input | masks_as(roles, ROLE_HOLDER);
+}
+
+/* For a builtin that has no rule of its own. */
+static unsigned result_find(struct flow *flow, const struct node *node, unsigned input,
+                            unsigned arguments)
+{
+    static const char *const blind[] = {"keys", "keys_unsorted", "length",         "not",
+                                        "now",  "type",          "utf8bytelength", NULL};
+    static const char *const searching[] = {
+        "_regex_capture", "_regex_match", "_regex_scan", "_regex_split", "bsearch", "endswith",
+        "explode",        "fromjson",     "index",       "indices",      "rindex",  "scan",
+        "split",          "splits",       "startswith",  "test",         NULL};
+    static const char *const keyed[] = {"_group_by", "_max_by",    "_min_by",
+                                        "_sort_by",  "_unique_by", NULL};
+    static const char *const rearranging[] = {"add",        "flatten", "max",  "min",
+                                              "nth",        "reverse", "sort", "toarray",
+                                              "to_entries", "unique",  NULL};
+
+    if (is_among(node, blind))
+        return 0;
+    if (is_named(node, "tojson") || is_named(node, "tostring"))
+        return masks_as(input, ROLE_TEXT) | (input & ROLE_PART);
+    if (is_named(node, "inside"))
+        decision_note(flow, input | arguments);
+    if (is_among(node, searching)) /* a worker's data can be a string, but then has no headers */
+        decision_note(flow, (input & ~(unsigned)ROLE_MASKED) | arguments);
+    if (is_among(node, keyed))
+        decision_note(flow, arguments);
+
+    const unsigned roles = members_select(flow, input);
+    if (node->count == 0 && (is_named(node, "recurse") || is_named(node, "tostream")))
+        return roles | ((input & ROLE_MASKED) != 0 ? ROLE_PART : 0);
+    if (is_among(node, keyed) || is_among(node, rearranging))
+        return arguments | roles;
+    return arguments | (roles & ~(unsigned)(ROLE_MASKED | ROLE_HOLDER));
 }
 
 static unsigned builtin_trace(struct flow *flow, const struct node *node, unsigned input,
                               const struct binding *scope)
 {
-    static const char *const blind[] = {"has", "keys", "keys_unsorted", "length",
-                                        "not", "type", "tojson",        "tostring"};
-
+    if (node->name.size == 0) /* syntax/strict.c has made a check of the input, or a `+` */
+        return node->count == 0 ? input : children_trace(flow, node, 0, input, scope);
     if (is_named(node, "delpaths")) /* to delete a header is not to read it */
-        return input;
+        return deletes_headers(flow, node->child[0], input, scope)
+                   ? input & ~(unsigned)(ROLE_MASKED | ROLE_HOLDER)
+                   : input;
     if (is_named(node, "_assign") || is_named(node, "_assign_alternative") ||
-        is_named(node, "_modify")) {
-        assignment_trace(flow, node, input, scope);
-        return input;
+        is_named(node, "_modify"))
+        return assignment_trace(flow, node, input, scope);
+    if (is_named(node, "contains")) {
+        pattern_trace(flow, input, node->child[0], input, scope);
+        return 0;
     }
-    if (is_named(node, "setpath")) {
-        store(flow, bytes_of(NULL, 0), children_trace(flow, node, 0, input, scope));
-        return input;
-    }
+    if (is_named(node, "startswith") && is_distinct_literal(node->child[0], input))
+        return 0;
 
     const unsigned arguments = children_trace(flow, node, 0, input, scope);
-    for (size_t i = 0; i < sizeof blind / sizeof *blind; i++)
-        if (is_named(node, blind[i]))
-            return 0;
-    return arguments | members_select(flow, input);
+    if (is_named(node, "setpath")) {
+        store(flow, bytes_of(NULL, 0), arguments);
+        return input | masks_as(arguments, ROLE_HOLDER);
+    }
+    if (is_named(node, "has")) {
+        presence_note(flow, input, literal_of(node->child[0]));
+        return 0;
+    }
+    if (is_named(node, "in")) {
+        presence_note(flow, arguments, bytes_of(NULL, 0));
+        return 0;
+    }
+    return result_find(flow, node, input, arguments);
+}
+
+static unsigned pipe_trace(struct flow *flow, const struct node *node, unsigned input,
+                           const struct binding *scope)
+{
+    for (uint32_t i = 0; i < node->count; i++) {
+        const struct node *stage = node->child[i];
+        if (i > 0 && stage->kind == NODE_CALL && stage->hops == HOPS_TO_ROOT &&
+            is_named(stage, "in")) {
+            presence_note(flow, children_trace(flow, stage, 0, input, scope),
+                          literal_of(node->child[i - 1]));
+            input = 0;
+        } else {
+            input = trace(flow, stage, input, scope);
+        }
+    }
+    return input;
+}
+
+static unsigned operation_trace(struct flow *flow, const struct node *node, unsigned input,
+                                const struct binding *scope)
+{
+    const unsigned right = trace(flow, node->child[0], input, scope);
+    const unsigned left = trace(flow, node->child[1], input, scope);
+    if (node->operation == OPERATE_DIVIDE) /* it splits a string */
+        decision_note(flow, left & ROLE_TEXT);
+    if (node->operation < OPERATE_EQUAL)
+        return left | right;
+
+    if (!is_distinct_literal(node->child[0], left) && !is_distinct_literal(node->child[1], right))
+        decision_note(flow, left | right);
+    return 0;
 }
 
 /* Binds the parameters from `at` on, and traces the body. */
@@ -275,7 +497,10 @@ static unsigned kind_trace(struct flow *flow, const struct node *node, unsigned 
     case NODE_IDENTITY:
         return input;
     case NODE_SLOT:
-        return (flow->site->error_slots >> node->slot & 1) != 0 ? ROLE_ERROR : flow->unkeyed_roles;
+        if ((flow->site->error_slots >> node->slot & 1) != 0)
+            return ROLE_ERROR | ((flow->slots_with_data >> node->slot & 1) != 0 ? ROLE_MASKED : 0);
+        return flow->unkeyed_roles |
+               ((use_of(flow)->data_slots >> node->slot & 1) != 0 ? flow->data_roles : 0);
     case NODE_VARIABLE:
     case NODE_CLOSURE:
         return name_trace(flow, node, input, scope);
@@ -293,15 +518,18 @@ static unsigned kind_trace(struct flow *flow, const struct node *node, unsigned 
         return members_select(flow, input);
     case NODE_PIPE:
     case NODE_STEP:
-        for (uint32_t i = 0; i < node->count; i++)
-            input = trace(flow, node->child[i], input, scope);
-        return input;
+        return pipe_trace(flow, node, input, scope);
+    case NODE_OPERATE:
+        return operation_trace(flow, node, input, scope);
+    case NODE_FORMAT:
+        return masks_as(input, ROLE_TEXT);
+    case NODE_TEXT:
+        return masks_as(children_trace(flow, node, 0, input, scope), ROLE_TEXT);
     case NODE_IF:
         (void)trace(flow, node->child[0], input, scope);
         return children_trace(flow, node, 1, input, scope);
     case NODE_OBJECT:
-        object_trace(flow, node, input, scope);
-        return 0;
+        return object_trace(flow, node, input, scope);
     case NODE_NATIVE:
         return builtin_trace(flow, node, input, scope);
     case NODE_CALL:
@@ -312,10 +540,7 @@ static unsigned kind_trace(struct flow *flow, const struct node *node, unsigned 
     }
 
     const unsigned roles = children_trace(flow, node, 0, input, scope);
-    const bool is_scalar = node->kind == NODE_AND || node->kind == NODE_OR ||
-                           node->kind == NODE_TEXT ||
-                           (node->kind == NODE_OPERATE && node->operation >= OPERATE_EQUAL);
-    return is_scalar ? 0 : roles;
+    return node->kind == NODE_AND || node->kind == NODE_OR ? 0 : roles;
 }
 
 /* Returns the roles of the node's outputs. */
@@ -323,7 +548,8 @@ static unsigned trace(struct flow *flow, const struct node *node, unsigned input
                       const struct binding *scope)
 {
     if (--flow->fuel < 0 || flow->depth >= DEPTH_MAX) {
-        unnamed_note(flow);
+        if (flow->mentions_headers)
+            misuse_note(flow, MISUSE_UNNAMED);
         return 0;
     }
 
@@ -335,33 +561,78 @@ static unsigned trace(struct flow *flow, const struct node *node, unsigned input
 
 /* NOLINTEND(misc-no-recursion) */
 
-static bool is_worth_tracing(const struct header_site *sites)
+/* A variable has an error's `data` only in an expression that names it. */
+static uint64_t slots_with_data_find(const struct header_site *site)
 {
-    bool has_error = false, has_headers = false;
+    const uint64_t errors = site->error_slots & site->expression->slots_used;
+    uint64_t slots = 0;
+    for (uint32_t slot = 0; slot < 64; slot++) {
+        bool uses_whole = false, names_data = false;
+        if ((errors >> slot & 1) == 0)
+            continue;
+
+        expression_note_member(site->expression, slot, BYTES_LITERAL("data"), &uses_whole,
+                               &names_data);
+        if (!uses_whole || names_data)
+            slots |= (uint64_t)1 << slot;
+    }
+    return slots;
+}
+
+static void site_trace(struct flow *flow)
+{
+    const struct header_site *site = flow->site;
+    const struct header_use *use = use_of(flow);
+    flow->slots_with_data = slots_with_data_find(site);
+
+    const unsigned input =
+        site->has_error_input ? ROLE_ERROR | ROLE_MASKED : flow->unkeyed_roles | flow->data_roles;
+    const unsigned output = trace(flow, site->expression->root, input, NULL);
+    const unsigned stored = site->is_consumed ? masks_as(output, ROLE_TEXT) : output;
+
+    store(flow, site->key, stored);
+    if (!use->is_kept)
+        return;
+
+    if (use->outer_key.size > 0)
+        store(flow, use->outer_key, masks_as(stored, ROLE_HOLDER));
+    roles_add(flow, &flow->data_roles,
+              site->key.size > 0 ? masks_as(stored, ROLE_HOLDER) : stored & ROLES_WITH_MASKS);
+}
+
+static enum pawl_error sites_trace(const struct header_site *sites, struct arena *arena,
+                                   struct header_reads *reads_out,
+                                   struct header_finding *finding_out)
+{
+    struct flow flow = {.arena = arena, .reads = reads_out, .fuel = FUEL};
+    *reads_out = (struct header_reads){};
+
     for (const struct header_site *at = sites; at != NULL; at = at->next) {
         const struct bytes text = at->expression->text;
-        has_error |= at->has_error_input || (at->error_slots & at->expression->slots_used) != 0;
-        has_headers |= text.size > 0 && memmem(text.data, text.size, "headers", 7) != NULL;
+        flow.has_grown |=
+            at->has_error_input || (at->error_slots & at->expression->slots_used) != 0;
+        flow.mentions_headers |=
+            text.size > 0 && memmem(text.data, text.size, "headers", 7) != NULL;
     }
-    return has_error && has_headers;
+
+    /* In a loop, an expression can read what a later one has stored. */
+    while (flow.has_grown && !flow.is_failed) {
+        flow.has_grown = false;
+        for (flow.site = sites; flow.site != NULL; flow.site = flow.site->next)
+            site_trace(&flow);
+    }
+    *finding_out = flow.finding;
+    return flow.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
 enum pawl_error header_reads_find(const struct header_site *sites, struct arena *arena,
                                   struct header_reads *reads_out)
 {
-    struct flow flow = {
-        .arena = arena, .reads = reads_out, .fuel = FUEL, .has_grown = is_worth_tracing(sites)};
-    *reads_out = (struct header_reads){};
+    return sites_trace(sites, arena, reads_out, &(struct header_finding){});
+}
 
-    /* In a loop, an expression can read what a later one has stored. */
-    while (flow.has_grown && !flow.is_failed) {
-        flow.has_grown = false;
-        for (flow.site = sites; flow.site != NULL; flow.site = flow.site->next) {
-            const unsigned input = flow.site->has_error_input ? ROLE_ERROR : flow.unkeyed_roles;
-            const unsigned output = trace(&flow, flow.site->expression->root, input, NULL);
-            if (!flow.site->is_consumed)
-                store(&flow, flow.site->key, output);
-        }
-    }
-    return flow.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+enum pawl_error header_misuse_find(const struct header_site *sites, struct arena *arena,
+                                   struct header_finding *finding_out)
+{
+    return sites_trace(sites, arena, &(struct header_reads){}, finding_out);
 }

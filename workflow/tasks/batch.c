@@ -16,6 +16,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/read_headers.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
@@ -54,8 +55,10 @@ static enum pawl_error collect_read(struct compile *compile, struct bytes option
     struct bytes node = bytes_of(identity, sizeof identity);
     (void)node_get(options, "collect", &node);
     TRY(compile_error_variable(compile, bytes_of(NULL, 0), "collect", &spec->error_slot));
+    struct header_site *before = compile->last_header_site;
     const enum pawl_error error =
         compile_outputs(compile, node, PLACE_TASK, "'collect'", &spec->collect);
+    read_headers_keep(compile, before);
     compile->variable_count = variable_count;
     return error;
 }

@@ -1,6 +1,7 @@
 /* set: a value put together from expressions. */
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/definition/read/read_headers.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/value.h"
@@ -19,7 +20,9 @@ static enum pawl_error set_read(struct compile *compile, struct bytes node, stru
                             FINDING(compile, EMPTY_VALUE, named_string("key", "set")),
                             "'set' is empty; to set an empty map, write '${ {} }'");
     const struct template *value;
+    struct header_site *before = compile->last_header_site;
     TRY(compile_template(compile, node, PLACE_TASK, &value));
+    read_headers_keep(compile, before);
     task->spec = value;
     return PAWL_OK;
 }

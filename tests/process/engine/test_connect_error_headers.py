@@ -2,10 +2,12 @@
 import json
 import pathlib
 import re
+import subprocess
 
 import pytest
 from cluster import ROOT, wait_until
 from connector import Shop, http, only
+from gateway import Gateway
 from named_services import call, connect, history, serve
 
 pytestmark = pytest.mark.shared
@@ -129,8 +131,7 @@ def case_a_parent_reads_a_header_of_its_childs_error(test):
     [setting(why='$error.data.headers[.name]')],
     [setting(why='$error.data.headers | to_entries')],
     [setting(why='[$error.data.headers[]]')],
-    [setting(kept='$error.data.headers'), setting(why='.kept[$workflow.input.name]')],
-    [{'keep': {'set': '${ $error.data.headers }'}}]])
+    [setting(kept='$error.data.headers'), setting(why='.kept[$workflow.input.name]')]])
 def case_a_read_of_any_header_is_rejected(test, tasks):
     test.use_node()
     document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0'}
@@ -139,9 +140,127 @@ def case_a_read_of_any_header_is_rejected(test, tasks):
     assert 'select each by a literal name' in test.pawl('def', 'deploy', path).err
 
 
+def rejection(test, *tasks, **clause):
+    """Returns what the linter prints about these tasks of a catch, if it rejects them."""
+    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0'}
+    text = json.dumps({'document': document, 'do': caught(*tasks, **clause)})
+    outcome = test.pawl('-o', 'json', 'def', 'lint', test.write('any.json', text))
+    return outcome.out if outcome.code != 0 else ''
+
+
+def case_a_decision_on_masked_values_is_rejected(test):
+    test.use_node()
+    programs = [[setting(why=f'$error.data.headers | {text}')] for text in (
+        'tojson | test("quota")', 'tostring | contains("quota")', '@json | index("quota")',
+        '@text | ascii_downcase | match("quota")', '"got \\(.)" | endswith("quota")',
+        '@base64 "\\(.)" == $workflow.input.seen', '"got " + tojson | split("quota")',
+        'tojson / "quota"', 'tojson | fromjson', '. == {"X-Why": "quota"}', '. != $context.old',
+        'IN({"X-Why": "quota"})', 'contains($workflow.input)', 'inside({"X-Why": "quota"})',
+        '{ all: . } | tojson | test("quota")', 'tojson as $all | "quota" | inside($all)')]
+    programs += [[setting(why=text)] for text in (
+        f'{WHOLE} | tostring | contains("quota")', '$error.data | tojson | test("quota")',
+        '$error.data | any(.. | strings; test("quota"))', '$error.data == {headers: {a: "b"}}',
+        '$error.data | any(..; . == "quota")', f'[{WHOLE}] | unique_by(.data)',
+        f'{WHOLE} | del(.headers) | tojson | test("quota")')]
+    search = setting(why='tojson | test("quota")')
+    programs += [
+        [setting(kept='$error.data | tojson'), setting(why='.kept | test("quota")')],
+        [{'keep': {'set': {'kept': 'got ${ $error.data }'}}}, setting(why='.kept | test("quota")')],
+        [{'keep': {'set': {'kept': {'error': '${ $error.data }'}}}},
+         setting(why='.kept | tojson | test("quota")')],
+        [setting(kept=WHOLE), search],
+        [{'why': search['why'] | {'input': {'from': '$error.data'}}}]]
+
+    for tasks in programs:
+        assert 'compares or searches' in rejection(test, *tasks), tasks
+    assert 'compares or searches' in rejection(test, setting(a='1'), when='tojson | test("quota")')
+
+
+def case_a_decision_on_recorded_values_works(test):
+    _, shop = set_up(test)
+    for text in ('$error.data.headers | has("X-Why") and (has("X-Other") | not)',
+                 '"X-Next" | in($error.data.headers)',
+                 '$error.data.headers | contains({"x-why": "quota"})',
+                 '$error.data | contains({status: 404, headers: {"X-Why": "quo"}})',
+                 '$error.data.headers | . != null and . != {}',
+                 f'{WHOLE} | del(.data.headers) | tojson | test("404")',
+                 '$error.data | . != {code: 1} and (try (test("a"), contains("a")) catch true)',
+                 '$error.data.body | tojson | test("{}")',
+                 '$error | tojson | test("404") and (test("Retry-After") | not)',
+                 f'{WHOLE} | now > .status',
+                 '"failed: \\($error.data)" | . != "ok" and startswith("failed") and length > 9'):
+        assert shop.result(caught(setting(holds=text)), {}) == {'holds': True}, text
+        assert TOKEN not in history(shop), text
+
+
+def case_masked_headers_can_be_sent_to_a_log(test):
+    stub, shop = set_up(test)
+    stub.answers['/log'] = lambda _: (200, {}, {'message': 'stored'})
+    for body in ({'message': 'failed: ${ $error.data.headers }'},
+                 '${ { message: ("failed: \\($error.data.headers)" '
+                 '| gsub("\\\\s"; " ") | .[:900]) } }'):
+        [log] = call('crm', 'post', '/log', body=body)
+        assert shop.result(caught(log, setting(ok='.message | test("stored")'))) == {'ok': True}
+        assert TOKEN not in history(shop)
+
+
+def case_a_test_for_a_header_needs_the_recorded_spelling(test):
+    test.use_node()
+    for text in ('$error.data.headers | has("x-why")', '$error.data.headers | has("X-WHY")',
+                 '$error.data.headers | has($workflow.input.name)',
+                 '"x-why" | in($error.data.headers)'):
+        assert 'depends on the case' in rejection(test, setting(why=text)), text
+
+
+def case_headers_under_no_name_are_rejected_with_a_remedy(test):
+    _, shop = set_up(test)
+    remedy = '{ headers: $error.data.headers }'
+    for task in ({'set': '${ $error.data.headers }'},
+                 {'input': {'from': '${ $error.data.headers }'},
+                  'set': {'why': '${ .["X-Why"] }'}}):
+        assert f'write {remedy} here' in rejection(test, {'read': task})
+
+    task = {'input': {'from': remedy}, 'set': {'why': '${ .headers["x-why"] }'}}
+    assert shop.result(caught({'read': task})) == {'why': 'quota'}
+    assert TOKEN not in history(shop)
+
+
+FUNCTION = """
+import pawl
+
+@pawl.function('pay', '1.0.0')
+async def pay(ctx: pawl.Context, _: None) -> object:
+    return await pawl.child('charge')({'amount': 5})
+
+with pawl.Worker(workflows=[pay]):
+    print(pawl.Client().start(pay, None, id='pay').result()['declined'])
+"""
+
+
+def case_a_function_gets_a_header_from_the_child_in_the_manual(test):
+    set_up(test, HEADERS | {'X-Decline-Code': 'card-blocked'})
+    page = pathlib.Path(ROOT, 'docs/reference/connector-steps.md').read_text()
+    child = re.search(r'```yaml\n(document:.*?name: charge.*?)```', page, re.DOTALL)[1]
+    test.deploy(child.replace('api.billing', 'api.crm')
+                .replace('namespace: default', f'namespace: {test.namespace}'))
+
+    gateway = Gateway(test).start()
+    environment = dict(test.environment, PAWL_URL=gateway.url, PAWL_TOKEN=gateway.token,
+                       PAWL_NAMESPACE=test.namespace, PYTHONPATH=f'{ROOT}/sdk/python/src')
+    done = subprocess.run([f'{ROOT}/build/tools/venv/bin/python', test.write('pay.py', FUNCTION)],
+                          env=environment, check=False, capture_output=True, text=True, timeout=60)
+    assert done.stdout.strip() == 'card-blocked', done.stderr
+
+    runs = test.pawl_ok('-o', 'json', 'wf', 'ls').json['instances']
+    assert len(runs) == 2
+    for run in runs:
+        assert TOKEN not in test.pawl_ok('-o', 'json', 'wf', 'history', run['run']).out
+
+
 def case_the_manual_lists_the_harmless_headers(test):
     page = pathlib.Path(ROOT, 'docs/reference/connector-steps.md').read_text()
-    listed = re.findall('`(.*?)`', re.search(r'harmless\sones\sare(.*?)\.\n', page, re.DOTALL)[1])
+    sentence = re.search(r'harmless\sheaders\sare(.*?)\.\n', page, re.DOTALL)[1]
+    listed = re.findall('`(.*?)`', sentence)
     source = pathlib.Path(ROOT, 'workflow/run/attempts/error_headers.c').read_text()
     table = re.search(r'harmless\[\] = (.*?);', source, re.DOTALL)[1]
     assert listed == re.findall('"(.*?)"', table)

@@ -8,7 +8,12 @@
 /* Call this for each expression. It becomes compile->last_header_site. */
 MUST_USE enum pawl_error read_headers_note(struct compile *compile, struct bytes node,
                                            const struct expression *expression);
-/* Sets the definition's `header_reads`. Rejects a new definition that can read any header. */
+/* The next two apply to the expressions after `before`, an earlier compile->last_header_site. */
+/* Notes that their outputs are in a member with this key. */
+void read_headers_enclose(struct compile *compile, struct header_site *before, struct bytes key);
+/* Notes that their outputs become the workflow's data. */
+void read_headers_keep(struct compile *compile, struct header_site *before);
+/* Sets the definition's `header_reads`. Rejects a new definition that would depend on ***. */
 MUST_USE enum pawl_error read_headers_find(struct compile *compile);
 
 #endif

@@ -434,10 +434,9 @@ static enum pawl_error template_of_map(struct compile *compile, struct bytes nod
     struct node_pair pair;
     while (node_pair_next(&pairs, &pair)) {
         keys[out->count] = pair.key;
+        struct header_site *before = compile->last_header_site;
         CHECK(compile, compile_part(compile, pair.value, place, &parts[out->count]));
-        struct header_site *site = header_site_of(compile, &parts[out->count]);
-        if (site != NULL)
-            site->key = pair.key;
+        read_headers_enclose(compile, before, pair.key);
         template_add(out, &parts[out->count++]);
     }
     return PAWL_OK;
@@ -516,9 +515,9 @@ enum pawl_error compile_within(struct compile *compile, const struct template *d
     return PAWL_OK;
 }
 
-enum pawl_error compile_filter(struct compile *compile, struct bytes node,
-                               enum expression_place place, const char *what,
-                               const struct template **template_out)
+static enum pawl_error filter_compile(struct compile *compile, struct bytes node,
+                                      enum expression_place place, const char *what,
+                                      const struct template **template_out)
 {
     if (value_kind_of(node) == VALUE_MAP)
         return compile_template(compile, node, place, template_out);
@@ -533,6 +532,16 @@ enum pawl_error compile_filter(struct compile *compile, struct bytes node,
         return PAWL_E_INTERNAL;
     TRY(template_of_expression(compile, node, text_expression(text), place, template));
     *template_out = template;
+    return PAWL_OK;
+}
+
+enum pawl_error compile_filter(struct compile *compile, struct bytes node,
+                               enum expression_place place, const char *what,
+                               const struct template **template_out)
+{
+    struct header_site *before = compile->last_header_site;
+    TRY(filter_compile(compile, node, place, what, template_out));
+    read_headers_keep(compile, before);
     return PAWL_OK;
 }
 
