@@ -239,7 +239,10 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /** Sets the source of the handlers' threads, such as virtual threads. */
+    /**
+     * Sets the source of the handlers' threads, such as virtual threads. Use Java 25.0.3 or later
+     * for those, because earlier updates can wake a virtual thread late or never.
+     */
     public Builder threadFactory(ThreadFactory value) {
       threadFactory = value;
       return this;

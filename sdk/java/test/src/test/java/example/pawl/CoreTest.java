@@ -104,6 +104,31 @@ class CoreTest {
     assertTrue(threads.get() > 0 && threads.get() < 50, threads.toString());
   }
 
+  /** Before Java 25.0.3, the timer of an idle virtual thread can delay the sleeps of all others. */
+  @Test
+  void noVirtualThreadStaysIdle(TestNamespace namespace, Client client)
+      throws InterruptedException {
+    deploy(namespace, "1.0.0", "a: {for: {in: '[range(5)]'}, do: [b: {call: any}]}");
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    try (Worker worker =
+        Worker.builder()
+            .connection(namespace.connection())
+            .threadFactory(Thread.ofVirtual().factory())
+            .build()) {
+      worker.handle(
+          "any",
+          step -> {
+            threads.add(Thread.currentThread());
+            return Thread.currentThread().isVirtual();
+          });
+      worker.start();
+      assertEquals(true, client.execute(ONLY, Map.of()));
+      for (Thread thread : threads) {
+        assertTrue(thread.join(Duration.ofSeconds(20)), thread + " waits for another step");
+      }
+    }
+  }
+
   @Test
   void aHandlerHasTheApplicationsClassLoader(TestNamespace namespace, Client client) {
     deploy(namespace, "1.0.0", "a: {call: any}");

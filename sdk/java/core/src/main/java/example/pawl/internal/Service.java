@@ -21,7 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,7 @@ public final class Service {
       boolean reusesThreads) {}
 
   private static final long DEPLOY_PAUSE_MS = 1000;
+  private static final long IDLE_THREAD_MS = 60_000;
 
   final Settings settings;
   final Middleware.Next handler;
@@ -85,8 +89,27 @@ public final class Service {
     // One thread creates the threads of single steps, so that none inherits from a handler.
     threads =
         settings.reusesThreads()
-            ? Executors.newCachedThreadPool(settings.threadFactory())
+            ? newPool(settings.threadFactory())
             : Executors.newSingleThreadExecutor(task -> thread("pawl-launcher", task));
+  }
+
+  /**
+   * Returns a pool that keeps only platform threads while they are idle. Virtual threads share one
+   * heap of timers, which Java before 25.0.3 can leave out of order (JDK-8370887). A handler's
+   * short sleep would then last until the timer of an idle thread expires.
+   */
+  private static ExecutorService newPool(ThreadFactory factory) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_THREAD_MS, TimeUnit.MILLISECONDS, new SynchronousQueue<>());
+    pool.setThreadFactory(task -> {
+      Thread thread = factory.newThread(task);
+      if (thread != null && thread.isVirtual()) {
+        pool.setKeepAliveTime(0, TimeUnit.MILLISECONDS);
+      }
+      return thread;
+    });
+    return pool;
   }
 
   /** InetAddress would look the name up, which can take seconds. */
