@@ -4,6 +4,7 @@ import collections
 import contextlib
 import fcntl
 import os
+import re
 import signal
 import sys
 import time
@@ -64,6 +65,7 @@ def _run(title: str, names: Iterable[str], may_skip: bool) -> list[results.Resul
         if finished[0].has_failed:
             break
 
+    print(*re.findall('^toolchains: .*', finished[0].outcome.output, re.M), sep='\n')
     _report(title, finished, time.monotonic() - started)
     return finished
 

@@ -53,7 +53,7 @@ def repository(tmp_path):
     for folder in ('scripts', 'tests/runner'):
         shutil.copytree(ROOT / folder, root / folder, ignore=shutil.ignore_patterns('__pycache__'))
     shutil.copy(ROOT / '.gitignore', root)
-    (root / 'scripts/install').write_text('#!/bin/sh\n')
+    (root / 'scripts/install').write_text('#!/bin/sh\necho toolchains: gcc 16.1\n')
     (root / 'tests/runner/tiers.py').write_text(TIERS)
 
     made = Repository(root)
@@ -160,3 +160,8 @@ def test_a_skip_fails_in_ci_and_in_a_release(repository):
     assert repository.test('--only', 'a', RUN_a=SKIP, CI='true') == (1, 'a')
     assert not (repository.root / FILE).exists()
     assert repository.test('--release', 'a', RUN_a=SKIP, CI='') == (1, 'a')
+
+
+def test_a_run_prints_its_toolchains(repository):
+    assert repository.test('--only', 'a') == (0, 'a')
+    assert '\ntoolchains: gcc 16.1\n' in repository.ended.stdout
