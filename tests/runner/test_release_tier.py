@@ -3,6 +3,7 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -165,3 +166,13 @@ def test_a_skip_fails_in_ci_and_in_a_release(repository):
 def test_a_run_prints_its_toolchains(repository):
     assert repository.test('--only', 'a') == (0, 'a')
     assert '\ntoolchains: gcc 16.1\n' in repository.ended.stdout
+
+
+def test_the_shim_of_a_version_manager_does_not_change_the_path_of_jobs(repository, tmp_path):
+    shim = tmp_path / 'shims/python3'
+    shim.parent.mkdir()
+    shim.write_text(f'#!/bin/sh\nPATH=/managed:$PATH exec {sys.executable} "$@"\n')
+    shim.chmod(0o755)
+    assert repository.test('--only', 'a', PATH=f'{shim.parent}:{os.environ["PATH"]}',
+                           XDG_CACHE_HOME=str(tmp_path),
+                           RUN_a='[[ $PATH == $PWD/build/tools/python/bin:* ]]') == (0, 'a')
