@@ -109,7 +109,7 @@ static enum pawl_error list_write(struct call *call, struct bytes list, struct b
 /* `list` is a view into `result`. No enclosing value records its size in bytes. */
 static enum pawl_error list_replace(struct call *call, struct bytes list, struct buffer *result)
 {
-    assert(result->data != NULL);
+    assert(result->data != NULL && list.data != NULL);
 
     const size_t start = (size_t)(list.data - result->data), end = start + list.size;
     struct buffer changed = {0};
