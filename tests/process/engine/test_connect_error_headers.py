@@ -238,7 +238,8 @@ with pawl.Worker(workflows=[pay]):
 
 
 def case_a_function_gets_a_header_from_the_child_in_the_manual(test):
-    set_up(test, HEADERS | {'X-Decline-Code': 'card-blocked'})
+    # With Retry-After, the child's safe defaults would retry the call.
+    set_up(test, {'X-Next': TOKEN, 'X-Decline-Code': 'card-blocked'})
     page = pathlib.Path(ROOT, 'docs/reference/connector-steps.md').read_text()
     child = re.search(r'```yaml\n(document:.*?name: charge.*?)```', page, re.DOTALL)[1]
     test.deploy(child.replace('api.billing', 'api.crm')
