@@ -245,6 +245,7 @@ components:
     Member:
       type: object
       required: [nodeId, name, role]
+      x-dropped: [stalled] # the cluster's status has it as a problem
       properties:
         <<: *identity
         role: *role
@@ -327,7 +328,8 @@ components:
       required: [clusterId, nodeId, name, role, term, lastIndex, commitIndex, members]
       # A gateway cannot reach a new node during its snapshot, so transfers are shown locally.
       x-dropped: [clockUs, resultsWaiting, decisions, refusals, logSyncs, flushes, loads,
-                  snapshotBytes, snapshotPercent, snapshotRestarts, backupPercent]
+                  snapshotBytes, snapshotPercent, snapshotRestarts, backupPercent, lastTerm,
+                  needsLeader, awaitedNode]
       properties:
         <<: [*identity, *work, *counters]
         clusterId: *clusterId
