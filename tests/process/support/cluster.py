@@ -203,6 +203,7 @@ class Node(Program):
         self.pawld = test.pawld  # whose program it runs from its next start on
         self.join = None  # an address, to join without being asked
         self.listen = None  # (peer, client), where it listens if others reach it elsewhere
+        self.http = None  # where it serves its health and metrics, if `more` says so
         self.more = []  # options
         self.timing = {}  # settings, as in {'worker_lease': '5s'}; None: the default
         self.within = []  # words before its own, of a program that becomes it
@@ -245,7 +246,8 @@ class Node(Program):
         if not self.is_running():
             raise RuntimeError(
                 f'{self.name} ended with {self.process.returncode}: {self.said()[-2000:]}')
-        return all(listens(address) for address in self.listen or (self.peer, self.client))
+        addresses = [*(self.listen or (self.peer, self.client)), self.http]
+        return all(listens(address) for address in addresses if address)
 
     def stop(self):
         self.terminate()
