@@ -8,8 +8,7 @@
  * "" for the first page, and then the `next` of the previous one.
  *
  * Answer: mentions, a string with each sequence of digits that is long enough to contain a file's
- * ID; and next, which is "" on the last page. A leader of an older release fails, or returns
- * neither. */
+ * ID; and next, which is "" on the last page. */
 enum pawl_error event_mentions_read(struct pawl *pawl, const char *after,
                                     struct pawl_answer **answer_out, struct pawl_diag *diag);
 

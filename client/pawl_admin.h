@@ -187,7 +187,7 @@ struct pawl_events {
     bool waits;             /* wait up to 20 seconds if there is no event yet */
     uint32_t timeout_ms;    /* 0: the handle's */
     /* Replaces values by valueOmitted, except those of operations and attribute changes, and the
-     * position of a code step. A leader before release 0.5.0 sends all values. */
+     * position of a code step. */
     bool omit_payloads;
 };
 
@@ -518,8 +518,7 @@ enum pawl_error pawl_deploy(struct pawl *pawl, const char *source, struct pawl_a
 enum pawl_error pawl_status(struct pawl *pawl, struct pawl_answer **answer_out,
                             struct pawl_diag *diag);
 /* Returns the status of all nodes that the contacted node can reach. Answer: statuses, each as
- * from pawl_status, starting with that node. A node without a cluster, or of an earlier release,
- * answers as to pawl_status. */
+ * from pawl_status, starting with that node. A node without a cluster answers as to pawl_status. */
 enum pawl_error pawl_cluster_status(struct pawl *pawl, struct pawl_answer **answer_out,
                                     struct pawl_diag *diag);
 /* Returns the next chunk of a backup, or the first one if `place` is NULL. A backup can continue
@@ -623,9 +622,9 @@ struct pawl_issued_credential {
     size_t group_count;
     uint64_t life_ms; /* at most 30 days; an earlier call's expiry is never shortened */
     /* 32 bytes, or NULL: another public key of the subject. It gets `can` and `groups`, and `key`
-     * keeps its own. Ignored below cluster version 12; otherwise the answer has `scoped`. */
+     * keeps its own. The answer then has `scoped`. */
     const unsigned char *scoped_key;
-    const char *email; /* for request forms; may be NULL; ignored below cluster version 14 */
+    const char *email; /* for request forms; may be NULL */
     /* If `key` is derived from the subject, include this number, from 1. After a block, the call
      * fails with the reason credential-key-revoked, which has the next one. 0: it is not checked.
      */
@@ -634,7 +633,7 @@ struct pawl_issued_credential {
 
 /* Creates an expiring credential, or extends the subject's credential and replaces its permissions
  * and groups (docs/operating/access.md). Repeating the call is harmless. Answer: expiresAt, and
- * name, which remains the first one until the credential expires. From cluster version 12, an empty
+ * name, which remains the first one until the credential expires. An empty
  * `can` disables `key` until it is issued again.
  * PAWL_E_FORBIDDEN: the caller cannot grant the name, a permission or a group. PAWL_E_CONFLICT: the
  * name or the subject is blocked. PAWL_E_EXISTS: another subject or issuer has the name or key. */
@@ -793,8 +792,7 @@ enum pawl_error pawl_request_withdraw(struct pawl *pawl, const struct pawl_reque
 /* These calls relay the requests of a worker that has no connection of its own, as
  * pawl gateway does; docs/reference/http-workers.md states the rules that such a worker follows.
  * The leader finds its session by the handle's credential and namespace and by the worker ID, a
- * UUID, so any handle can relay any request. Below cluster version 8, they return PAWL_E_VERSION
- * or PAWL_E_UNSUPPORTED. */
+ * UUID, so any handle can relay any request. */
 struct pawl_remote_poll {
     size_t size;
     const char *worker_id;
@@ -886,7 +884,7 @@ struct pawl_remote_stream {
     size_t chunks_bytes;
     bool is_last;
 };
-/* Sends chunks of up to 64 steps. Answer: next[], which an older leader omits. */
+/* Sends chunks of up to 64 steps. Answer: next[]. */
 enum pawl_error pawl_remote_stream(struct pawl *pawl, const char *worker_id,
                                    const struct pawl_remote_stream *streams, size_t count,
                                    struct pawl_answer **answer_out, struct pawl_diag *diag);

@@ -174,7 +174,7 @@ struct pawl_scope {
     pawl_answered answered; /* NULL: plain calls block */
     void *user;
     /* A second UUID for that call. A call whose request id is new, but whose alias is known, gets
-     * the first answer. Leaders of release 0.2.0 ignore it. NULL: none. */
+     * the first answer. NULL: none. */
     const char *request_alias;
 };
 PAWL_MUST_USE enum pawl_error pawl_scope(struct pawl *parent, const struct pawl_scope *options,
@@ -304,15 +304,14 @@ PAWL_MUST_USE enum pawl_error pawl_result_async(struct pawl *pawl, const struct 
 /* Returns the status of a workflow and, once it has finished, its result. Waits up to wait_ms for
  * it to finish; 0: does not wait. The timeout applies after that. An open or failed workflow is not
  * an error. Answer: namespace, workflowId, run, status; output if it has completed; fault if it has
- * failed, as for pawl_result. A node of an earlier release answers as to pawl_show.
+ * failed, as for pawl_result.
  * PAWL_E_NOT_FOUND. PAWL_E_WAITS_FOR_PERSON as for pawl_result. */
 enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *target, uint32_t wait_ms,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* Reads the state that a function exposes. Waits up to wait_ms until the function has consumed the
  * messages and results that it can take now, but never for a step. Answer: run; state, or
- * oversizedState; fresh, and if that is false, reason and detail. Returns PAWL_E_UNSUPPORTED if the
- * leader's release is older than 0.7.0. */
+ * oversizedState; fresh, and if that is false, reason and detail. */
 enum pawl_error pawl_fresh_state(struct pawl *pawl, const struct pawl_target *target,
                                  uint32_t wait_ms, struct pawl_answer **answer_out,
                                  struct pawl_diag *diag);
@@ -366,9 +365,8 @@ struct pawl_publish {
  * finishes first, its history records that. A signal with start also needs the permission to
  * start.
  *
- * Returns PAWL_E_LIMIT if the event is too large or, below cluster version 9, too many are kept;
- * PAWL_E_QUOTA if the event budget is full, which is worth retrying; and PAWL_E_CONFLICT if the
- * run of a signal has finished.
+ * Returns PAWL_E_LIMIT if the event is too large; PAWL_E_QUOTA if the event budget is full, which
+ * is worth retrying; and PAWL_E_CONFLICT if the run of a signal has finished.
  *
  * Answer: id, source, and known, which is true if the event was a duplicate and had no effect. A
  * signal also has run and workflowId, and a signal with start has started. */
@@ -543,8 +541,7 @@ enum pawl_error pawl_task_stream_json(struct pawl_task *task, const char *value,
 /* Saves a checkpoint for the step's next attempt. Blocks until it is committed, at most for the
  * handle's timeout, so it is not allowed in a callback, an inline handler or a worker in a loop
  * (PAWL_E_INVALID).
- * PAWL_E_LIMIT: it exceeds 16 KiB. PAWL_E_STALE: the worker has lost the step. PAWL_E_VERSION: not
- * all nodes run release 0.3.0 or later. */
+ * PAWL_E_LIMIT: it exceeds 16 KiB. PAWL_E_STALE: the worker has lost the step. */
 enum pawl_error pawl_task_save_json(struct pawl_task *task, const char *value,
                                     struct pawl_diag *diag);
 /* Returns the checkpoint with which this attempt started, or NULL if there is none. */
@@ -689,7 +686,6 @@ struct pawl_problem {
     uint32_t retry_after_ms; /* the least delay of a retry; 0: that of the policy */
     bool is_final;           /* forbids a retry, whatever the policy is */
     unsigned : 32;           /* padding in older programs */
-    /* Clusters below version 13 ignore these two. */
     enum pawl_effect effect;
     bool is_retryable; /* another attempt can help, whatever the status; is_final overrides it */
     /* Clusters below version 15 ignore the rest. */

@@ -18,11 +18,9 @@
 
 enum { FILE_BYTES_MAX = 64 << 10, HELP_COLUMN = 22 };
 #define DURATION_FORM "a duration in whole milliseconds, such as 300ms or 10s"
-#define VERSION_FORM                                                                               \
-    "a cluster version: 11 (0.3.0), 12 (0.4.0), 13 (0.5.0), 14 (0.6.0), 15 (0.7.0), 16 (0.8.0) "   \
-    "or 17 (0.9.0)"
-#define VERSION_CHOICES "11|12|13|14|15|16|17"
-_Static_assert(RELEASE_LEVEL == 17, "add the new cluster version to both texts");
+#define VERSION_FORM    "a cluster version that this release can hold: 16 (0.8.0) or 17 (0.9.0)"
+#define VERSION_CHOICES "16|17"
+static_assert(OLDEST_LEVEL == 16 && RELEASE_LEVEL == 17, "update both texts");
 
 /* Durations are members of the options' `timing`. */
 #define OFFSET_TEXT(member)     offsetof(struct daemon_options, member)

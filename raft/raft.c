@@ -249,6 +249,12 @@ static enum raft_error take(struct raft *raft, const struct raft_input *input)
     case RAFT_IN_RESIGN:
         raft_resign(raft);
         return RAFT_OK;
+    case RAFT_IN_STEP_DOWN:
+        if (raft->role != RAFT_LEADER)
+            return RAFT_NOT_LEADER;
+        raft->transferee = 0;
+        raft_become_follower(raft, raft->hard.term, 0);
+        return RAFT_OK;
     }
     return RAFT_DROPPED;
 }

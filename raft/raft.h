@@ -191,11 +191,12 @@ enum raft_input_kind {
                        at a time. Where it changes who votes, the entry is joint, and a second one
                        follows by itself when it is committed. A voter is made of a learner that has
                        caught up; it never becomes a learner again, and an id never comes back */
-    RAFT_IN_TRANSFER, /* node: shall lead instead, within the longest election timeout; 0: whoever
+    RAFT_IN_TRANSFER,  /* node: shall lead instead, within the longest election timeout; 0: whoever
                          has most of the log; leaders only */
-    RAFT_IN_RESIGN,   /* this node shall not lead any more: a leader steps down at once, and asks
+    RAFT_IN_RESIGN,    /* this node shall not lead any more: a leader steps down at once, and asks
                          who has the whole log to campaign. It follows and votes as before; only a
                          new core leads again */
+    RAFT_IN_STEP_DOWN, /* a leader becomes a follower, and may campaign again */
 };
 
 /* Names one RAFT_OUT_PERSIST. A late report of an entry that was overwritten since then counts for

@@ -80,8 +80,7 @@ enum pawl_error repair_complete(struct msg_control *message, enum repair_scope s
     if (scope == REPAIR_OF_BATCH && message->is_dry_run) /* which every leader would ignore */
         return diag_fail(diag, PAWL_E_INVALID, "a batch has no dry run; evaluate it instead");
 
-    const uint32_t level = repair_options_level(message, scope);
-    message->required_level = level >= REPAIR_LEVEL_VERSIONED ? level : 0;
+    message->required_level = repair_options_level(message);
     message->lists_children = message->act == CONTROL_DELETE;
     if (message->signals.size > 0)
         message->act = CONTROL_SKIP_SIGNALS;

@@ -3,7 +3,6 @@
 #include <stdatomic.h>
 
 #include "client/worker/task.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/text/json.h"
 
@@ -19,11 +18,7 @@ static void save_answered(struct pawl *pawl, struct call *call, struct pawl_answ
     struct save *save = (struct save *)call;
     (void)pawl;
     save->error = pawl_answer_error(answer);
-    if (save->error == PAWL_E_UNSUPPORTED) /* an older leader */
-        save->error = diag_fail(save->diag, PAWL_E_VERSION,
-                                "checkpoints need cluster version %d; upgrade pawld on all nodes",
-                                LEVEL_CHECKPOINTS);
-    else if (save->error != PAWL_OK)
+    if (save->error != PAWL_OK)
         (void)diag_fail(save->diag, save->error, "%s", pawl_answer_detail(answer));
     sem_post(&save->answered);
 }

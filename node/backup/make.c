@@ -3,7 +3,6 @@
 #include "node/backup/block.h"
 #include "node/backup/version.h"
 #include "node/store/rows_sum.h"
-#include "proto/messages/peer_messages.h"
 
 /* As it can have been given out: a file that is over has no next piece. */
 static bool is_place(const struct backup_place *place)
@@ -47,16 +46,15 @@ static void put_message(struct backup_place *place, enum block_kind kind,
 static void put_head(struct backup_place *place, const struct backup_about *about,
                      struct buffer *out)
 {
-    const struct backup_head head = {
-        .format = place->version >= LEVEL_BACKUP_FORMAT_2 ? BACKUP_FORMAT : 1,
-        .version = place->version,
-        .cluster = about->cluster,
-        .partition = about->partition,
-        .first_index = place->first_index,
-        .first_term = place->first_term,
-        .clock_us = place->newest_clock_us,
-        .members = about->members,
-        .cluster_key = about->cluster_key};
+    const struct backup_head head = {.format = BACKUP_FORMAT,
+                                     .version = place->version,
+                                     .cluster = about->cluster,
+                                     .partition = about->partition,
+                                     .first_index = place->first_index,
+                                     .first_term = place->first_term,
+                                     .clock_us = place->newest_clock_us,
+                                     .members = about->members,
+                                     .cluster_key = about->cluster_key};
     put_message(place, BLOCK_HEAD, &schema_backup_head, &head, out);
 }
 
@@ -123,8 +121,7 @@ enum pawl_error backup_make_rows(const struct rows_port *rows, const struct back
     TRY(move_on(&next, &walk, arena));
     if (!place->has_begun || walk.is_over) /* after the rows, so that none of them is newer */
         TRY(stored_version_read(rows, about->partition, &next.version));
-    if (!place->has_begun ||
-        (next.version > place->version && next.version >= LEVEL_BACKUP_FORMAT_2))
+    if (!place->has_begun || next.version > place->version)
         put_head(&next, about, out);
     if (page.row_count > 0)
         put(&next, BLOCK_ROWS, page.rows, out);

@@ -6,7 +6,7 @@
 #include "proto/codec/codec.h"
 
 /* Readers of format 1 do not check the cluster version. Format 2 differs only in that they reject
- * it, and is written from LEVEL_BACKUP_FORMAT_2 on. */
+ * it. */
 enum { BACKUP_FORMAT = 2 };
 
 struct backup_head {

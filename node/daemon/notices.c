@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "node/host/say.h"
+#include "node/storage/system.h"
 #include "runtime/log.h"
 #include "workflow/engine.h"
 
@@ -19,11 +20,26 @@ static void say_clock(struct notices *notices, const struct replica_status *stat
             (long long)(status->clock_off_us / 1000));
 }
 
+static void say_obstacle(struct notices *notices, const struct replica *replica)
+{
+    enum { REPEAT_US = 60 * 1000 * 1000 };
+    const uint64_t now_us = system_now_us();
+    if (now_us < notices->obstacle_due_us)
+        return;
+
+    char obstacle[VERSION_OBSTACLE_BYTES];
+    replica_version_obstacle(replica, obstacle);
+    say(SAY_ERROR, "this node cannot be upgraded yet", "why=\"%s\"", obstacle);
+    notices->obstacle_due_us = now_us + REPEAT_US;
+}
+
 static void say_version(struct notices *notices, const struct replica *replica)
 {
     const struct replica_version now = replica_version(replica), before = notices->version;
     char holders[VERSION_HOLDERS_BYTES];
     notices->version = now;
+    if (now.is_blocked)
+        say_obstacle(notices, replica);
     if (now.current != before.current) {
         say(SAY_INFO, "cluster version", "version=%u supported=%d", now.current, RELEASE_LEVEL);
         if (now.setting != 0 && now.setting < now.current)

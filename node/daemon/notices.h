@@ -9,6 +9,7 @@ struct notices { /* that were said last */
     enum raft_role role;
     uint64_t leader;
     struct replica_version version;
+    uint64_t obstacle_due_us; /* of the next line on a blocked upgrade */
     struct logged_total {
         uint64_t total, at_us;
     } unknown_outcomes, child_starts_rejected, starts_missed, starts_skipped, log_misses;

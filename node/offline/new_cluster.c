@@ -13,6 +13,7 @@
 #include "node/storage/system.h"
 #include "node/store/rows_sum.h"
 #include "proto/base/failpoint.h"
+#include "proto/messages/peer_messages.h"
 
 /* ---- what it was made of ---- */
 
@@ -55,6 +56,10 @@ static enum pawl_error fill(const struct storage *storage, const struct rows_sou
         error = stored_version_read(&rows, 0, &storage->identity->level);
     rows_lmdb_close(store);
     TRY(error);
+
+    /* The new cluster starts at this version at least, so no older release may open it. */
+    if (storage->identity->level < OLDEST_LEVEL)
+        storage->identity->level = OLDEST_LEVEL;
     return filling_done(&place, diag);
 }
 

@@ -203,59 +203,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
     return body_decode(replica, request, connection, out);
 }
 
-static uint32_t control_level(const struct msg_control *control)
-{
-    static const uint8_t levels[] = {[CONTROL_DELETE] = 2,
-                                     [CONTROL_MIGRATE] = LEVEL_MIGRATION,
-                                     [CONTROL_FORK] = LEVEL_PAST,
-                                     [CONTROL_GIVE_UP] = LEVEL_INCIDENTS,
-                                     [CONTROL_DELETE_WITH_CHILDREN] = LEVEL_DELETIONS,
-                                     [CONTROL_SETTLE] = LEVEL_EFFECTS};
-    const bool is_listed = control->act < sizeof levels && levels[control->act] != 0;
-    const uint32_t of_operation = is_listed ? levels[control->act] : 1;
-    const uint32_t of_options = repair_options_level(control, REPAIR_OF_RUN);
-    return of_operation > of_options ? of_operation : of_options;
-}
-
 uint32_t command_level(const struct command *command)
 {
-    if (command->kind == CMD_CONTROL)
-        return control_level(&command->control);
-    if (command->kind == CMD_UNDEPLOY && command->undeploy.operation != UNDEPLOY_DELETE)
-        return LEVEL_BULK_REPAIRS;
-    if (command->kind == CMD_UNDEPLOY ||
-        (command->kind == CMD_BATCH && command->batch.control.act == CONTROL_DELETE_WITH_CHILDREN))
-        return LEVEL_DELETIONS;
-    if (command->kind == CMD_PUBLISH && command->publish.on_reuse != ON_REUSE_ALLOW)
-        return LEVEL_FUNCTION_RULES;
-    if (command->kind == CMD_PUBLISH)
-        return command->publish.wants_reply || command->publish.definition.size > 0
-                   ? LEVEL_SIGNAL_OPTIONS
-                   : LEVEL_LISTEN;
-    if (command->kind == CMD_SCHEDULE)
-        return command->schedule.act >= SCHEDULE_SET ? LEVEL_NAMED_SCHEDULES : LEVEL_SCHEDULES;
-    if (command->kind == CMD_LIMIT)
-        return LEVEL_LIMITS;
-    if (command->kind == CMD_BATCH)
-        return LEVEL_BATCHES;
-    if (command->kind == CMD_TASK)
-        return command->verb == VERB_REQUEST ? LEVEL_RECORDS : LEVEL_HUMAN_TASKS;
-    if (command->kind == CMD_FINISH)
-        return LEVEL_DETACHED_STEPS;
-    if (command->kind == CMD_STEP_SAVE)
-        return LEVEL_CHECKPOINTS;
-    if (command->kind == CMD_TURNS)
-        return LEVEL_CODE;
-    if (command->verb == VERB_ISSUE)
-        return LEVEL_ISSUED_CREDENTIALS;
-    if (command->kind == CMD_SERVE_RECORD && command->verb == VERB_SERVE)
-        return LEVEL_CONNECTOR_FACTS;
-    if (command->kind == CMD_SERVE_RECORD ||
-        (command->kind == CMD_CREDENTIAL && command->credential.is_extension))
-        return LEVEL_SERVE_RECORD;
-    if (command->kind == CMD_RECEIPT)
-        return LEVEL_RECEIPTS;
-    if (command->kind == CMD_QUOTA)
-        return LEVEL_QUOTAS;
-    return command->kind == CMD_RETAIN ? 2 : 0;
+    return command->kind == CMD_CONTROL ? repair_options_level(&command->control) : 0;
 }

@@ -309,11 +309,15 @@ struct replica_members replica_members(const struct replica *replica,
 struct replica_version {
     uint32_t current, setting;
     uint64_t holds; /* on the leader, a digest of who holds it back and why; 0: no member */
+    bool is_blocked; /* by an outdated member (membership/cluster_version.h) */
 };
 struct replica_version replica_version(const struct replica *replica);
 enum { VERSION_HOLDERS_BYTES = MEMBERS_MAX * (NAME_BYTES_MAX + 32) };
 /* Writes a list such as "n1 sets max-cluster-version, n3 runs an older release". */
 void replica_version_holders(const struct replica *replica, char text_out[VERSION_HOLDERS_BYTES]);
+enum { VERSION_OBSTACLE_BYTES = NAME_BYTES_MAX + 256 };
+/* Writes why the node is blocked, and the remedy. */
+void replica_version_obstacle(const struct replica *replica, char text_out[VERSION_OBSTACLE_BYTES]);
 /* "leader" and so on. */
 const char *replica_role_name(enum raft_role role);
 /* The committed rows as a leader's memory knows them; for checkers. */

@@ -176,13 +176,8 @@ static enum pawl_error credential_issue(struct exchange *exchange, struct keys *
         .scoped_key = exchange->wants_scoped_key ? keys_out->scoped.public_key : NULL};
     struct pawl_answer *answer = NULL;
     struct pawl_diag cause = {0};
-    enum pawl_error error = current_keys_issue(exchange, &credential, keys_out, &answer, &cause);
-    if (error == PAWL_E_LIMIT && credential.group_count > GROUPS_MAX_VERSION_11) {
-        credential.group_count = GROUPS_MAX_VERSION_11;
-        (void)diag_fail(&grant->warning, error, "only the first %d groups are kept: %s",
-                        GROUPS_MAX_VERSION_11, cause.text);
-        error = current_keys_issue(exchange, &credential, keys_out, &answer, &cause);
-    }
+    const enum pawl_error error =
+        current_keys_issue(exchange, &credential, keys_out, &answer, &cause);
     if (error != PAWL_OK)
         return diag_fail(diag, is_about_the_identity(error) ? PAWL_E_FORBIDDEN : PAWL_E_NOT_READY,
                          "the cluster did not issue the credential %s: %s", grant->name,

@@ -12,7 +12,6 @@
 #define VALUE_DEPTH_MAX        64
 #define VALUE_STACK_MAX        256 /* the deepest value any reader takes, whatever its own limit */
 #define VALUE_NODES_MAX        131072 /* scalars, keys, arrays and maps in one payload */
-#define VALUE_NODES_MAX_V6     65536  /* the same below cluster version 7 */
 #define FAULT_TEXT_BYTES_MAX   8192   /* one text of an error */
 #define TEXT_BYTES_MAX         ((size_t)16 << 20) /* one JSON or YAML document */
 #define TEXT_ANCHORS_MAX       1024               /* of YAML, in one document */
@@ -32,7 +31,6 @@
 #define DEFINITION_NODES_MAX         65536
 #define DEFINITION_DEPTH_MAX         224 /* a level of tasks takes up to five */
 #define BRANCHES_MAX                 256 /* that run side by side */
-#define BRANCHES_MAX_V6              64  /* the same below cluster version 7 */
 #define FUNCTION_ARGUMENTS_MAX       256 /* of a function under use.functions, for each call */
 #define TASK_DEPTH_MAX               32
 #define CHILD_DEPTH_MAX              32                  /* runs that wait for each other */
@@ -88,8 +86,7 @@
 #define EVENT_KEPT_MS         ((uint64_t)3600 * 1000) /* unless its publisher says otherwise */
 #define EVENT_KEPT_MS_MAX     ((uint64_t)7 * 24 * 3600 * 1000)
 #define EVENT_ID_KEPT_MS      ((uint64_t)3600 * 1000) /* longer than the event */
-#define EVENTS_KEPT_MAX       100000                  /* in a namespace */
-#define EVENTS_KEPT_BYTES_MAX ((uint64_t)1 << 30)     /* there, of all of them */
+#define EVENTS_KEPT_BYTES_MAX ((uint64_t)1 << 30)     /* in a namespace */
 #define EVENT_FILTERS_MAX     32                      /* of one task */
 #define QUESTIONS_MAX         128  /* distinct ones that listeners ask of events of one type */
 #define QUESTION_FUEL         2000 /* of an answer once DECIDE_FUEL is spent; more is heavy */

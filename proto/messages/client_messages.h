@@ -130,9 +130,8 @@ struct msg_attached {
     struct list withdrawn; /* struct msg_fence: held by the session, and out no more */
     uint64_t monotonic_ms; /* of the leader, as of this answer */
     struct bytes detail;   /* for people, when it failed */
-    uint32_t waits_max;    /* waiting requests that the connection may have in addition to others;
-                              0: an older node, which does not accept FRAME_CANCEL either */
-    uint32_t confirm_ms;   /* send a frame this soon after an assignment; 0: an older node */
+    uint32_t waits_max;    /* waiting requests that the connection may have in addition to others */
+    uint32_t confirm_ms;   /* send a frame this soon after an assignment */
 };
 
 struct msg_request {
@@ -347,7 +346,7 @@ struct msg_control {
     struct bytes namespace_name, workflow_id;
     struct id128 run;        /* as in struct msg_target */
     uint8_t act;             /* enum control_act */
-    uint32_t required_level; /* the cluster version that the options need, if it is 14 or later */
+    uint32_t required_level; /* the cluster version that the options need; 0: any */
     bool ignores_blocks;     /* not on the wire: a migration matches tasks only by their paths */
 #define REPAIR_OPTION(member, number, kind, ...) REPAIR_MEMBER_##kind member;
 #include "proto/messages/repair_options.def"
@@ -541,8 +540,7 @@ struct msg_members {
 
 /* How a node is. */
 struct msg_status {
-    bool is_of_all; /* ... and what the others say of themselves, whom it asks; earlier releases
-                       speak for themselves alone */
+    bool is_of_all; /* ... and what the others say of themselves, whom it asks */
 };
 /* Another node is to lead. Asked again, when that one leads, it changes nothing. */
 struct msg_transfer {
@@ -552,7 +550,7 @@ struct msg_transfer {
 struct msg_drain {
     uint64_t node; /* that is meant; others refuse */
     bool is_over;
-    bool is_maintenance; /* also of its machine, and across restarts; LEVEL_MAINTENANCE */
+    bool is_maintenance; /* also of its machine, and across restarts */
 };
 
 /* Who holds the secret half of `key` may do this from now on. */

@@ -18,7 +18,7 @@ enum credential_kind {
     CREDENTIAL_TOKEN, /* lets nodes join */
 };
 
-enum { GROUPS_MAX = 256, GROUPS_MAX_VERSION_11 = 32, SUBJECT_BYTES = 32 };
+enum { GROUPS_MAX = 256, SUBJECT_BYTES = 32 };
 
 struct credential_row {
     struct bytes name;

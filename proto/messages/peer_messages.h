@@ -10,144 +10,17 @@
 #include "proto/codec/codec.h"
 #include "proto/messages/rows.h"
 
-/* What nodes of this release understand of each other, of a log and of a data directory. A release
- * that writes what those before it do not understand has the next number, and writes it only once
- * its cluster has come to that level (docs/internals/contributing.md).
+/* The cluster version says what all members understand of each other, of a log and of a data
+ * directory. A release that writes what the one before it cannot read has the next number, and
+ * writes it only once its cluster has reached that version (docs/internals/contributing.md).
  *
- * 0: releases that tell no level. 1: an identity that tells the cluster's; runs that a person has
- * cancelled, paused or helped on. 2: runs that are deleted, and rules for that. 3: incidents that
- * are listed, tries that ask a person, attributes, what runs are found by, how far those have
- * reached that were deleted, runs that have come to another version, tasks side by side, schemas,
- * and runs that have the past of another one. 4: what runs do to each other, and what
- * connectors do. 5: priorities, limits that definitions declare, steps that leave their queue
- * when a breaker opens, quotas, subscriptions, workflows that another namespace runs, forks whose
- * time stands still behind gates. 6: children that go on when their parent is retried. */
+ * No node decides anything below OLDEST_LEVEL (node/replica/membership/cluster_version.h), so only
+ * the features of RELEASE_LEVEL have a gate. Each has a name here, until the next release. */
 enum {
-    LEVEL_INCIDENTS = 3,
-    LEVEL_SEARCH = 3,
-    LEVEL_EVENTS = 3,
-    LEVEL_MIGRATION = 3,
-    LEVEL_FORK = 3,
-    LEVEL_SCHEMAS = 3,
-    LEVEL_ARCHIVE = 3,
-    LEVEL_PAST = 3,
-    LEVEL_CONNECTORS = 4,
-    LEVEL_CHILDREN = 4,
-    LEVEL_LISTEN = 4,
-    LEVEL_SCHEDULES = 4,
-    LEVEL_EXTENSIONS = 4,
-    LEVEL_LIMITS = 4,
-    LEVEL_FUNCTIONS = 4,
-    LEVEL_BATCHES = 4,
-    LEVEL_PRIORITIES = 5,
-    LEVEL_DECLARED_LIMITS = 5,
-    LEVEL_SHEDDING = 5,
-    LEVEL_QUOTAS = 5,
-    LEVEL_SUBSCRIPTIONS = 5,
-    LEVEL_RUN_BY = 5,
-    LEVEL_HELD_FORKS = 5,
-    LEVEL_CHILDREN_GO_ON = 6,
-    LEVEL_WIDER_INPUT = 7, /* more syntax in definitions and queries; higher size limits */
-    LEVEL_SERIAL_BACKFILL = 7,
-    LEVEL_QUARANTINE = 7,
-    LEVEL_REMOTE_WORKERS = 8,
-    LEVEL_EVENT_BUDGET = 9,
-    LEVEL_RECYCLED_LOG = 9,
-    LEVEL_ORDERED_EVENT_IDS = 9,
-    LEVEL_EVENT_RANGES = 9, /* one timer for many events, and for many of their IDs */
-    LEVEL_COMPUTED_BASE_URI = 10,
-    LEVEL_VALUE_SUMS = 10, /* a request's row has the sum of its payload's meaning, not its bytes */
-    LEVEL_COMPENSATION_INCIDENTS = 10,
-    LEVEL_CHECKPOINTS = 10,
-    LEVEL_COMMIT = 10,
-    LEVEL_DETACHED_STEPS = 10,
-    LEVEL_STARTERS = 10,
-    LEVEL_HUMAN_TASKS = 10, /* also the permission `work`, and groups */
-    LEVEL_BATCH_LOOPS = 10, /* concurrency, tolerate and collect on a `for` */
-    LEVEL_LISTEN_SINCE = 10,
-    LEVEL_QUEUED_STARTS = 10,
-    LEVEL_SIGNAL_OPTIONS = 10, /* a signal with start or with a reply, and pawl.reply */
-    LEVEL_UNREAD_ITEMS = 10,
-    LEVEL_DELETIONS = 10, /* of definition versions, and of a run with its children */
-    LEVEL_RECEIPTS = 10,
-    LEVEL_ISSUED_CREDENTIALS = 10,
-    LEVEL_TIME_ZONES = 10, /* in expressions; and timestamps in `wait` */
-    LEVEL_RECORDED_ARGUMENTS = 10,
-    LEVEL_GATHER = 10,
-    LEVEL_CHANGED_ATTRIBUTES = 10,
-    LEVEL_RELATION_SEARCH = 10, /* @task and @parent in batches; the index of reused IDs */
-    LEVEL_STANDARD_FIELDS = 10, /* @workflowId, @startedAt and @finishedAt in a query */
-    LEVEL_SHARED_VALUES = 11,   /* a value's row can refer to parts of other rows */
-    LEVEL_RUN_SEARCH = 11,      /* @run in batches */
-    LEVEL_SAFE_DEFAULTS = 12,
-    LEVEL_STANDBY = 12,
-    LEVEL_OPENAPI_SCHEMAS = 12,
-    LEVEL_SUBJECTS = 12,   /* in runs and human tasks; scoped credentials; more than 32 groups */
-    LEVEL_OUTCOMES = 12,   /* unknown outcomes, counts of effects, and scopes that drain */
-    LEVEL_SIGNAL_IDS = 12, /* remembered per workflow ID; and discarding signals */
-    LEVEL_FAILED_RETENTION = 12,
-    LEVEL_BACKUP_FORMAT_2 = 12,
-    LEVEL_WIDER_MIGRATION = 12, /* to other loop options; of a human task without its input */
-    LEVEL_FULL_MAILBOX = 12,    /* it accepts a signal that a task consumes immediately */
-    LEVEL_QUEUED_MIGRATION = 12,
-    LEVEL_REQUESTS = 12,     /* also reassigned human tasks, and the options of their forms */
-    LEVEL_ITEM_INDICES = 12, /* in history events */
-    LEVEL_PAUSED_RESTORE = 13,
-    LEVEL_SERVE_RECORD = 13, /* also the extension of a credential's permissions */
-    LEVEL_RECORDS = 13,      /* shared forks, `signalsOnly`, and the pages of requests */
-    LEVEL_RUN_INDEX = 13,    /* runs are indexed by namespace, definition and phase */
-    LEVEL_ENCODED_ROWS = 13, /* store format 6 */
-    LEVEL_EFFECTS = 13,      /* a failure states its effect, and whether a retry can help */
-    LEVEL_CODE = 13,         /* the task pawl.code, and the permission call */
-    LEVEL_REASONS = 13,      /* the stored warnings of a deployment have reasons */
-    LEVEL_BULK_REPAIRS = 13, /* errors of incidents, withdrawals, recovered data, listed batches */
-    LEVEL_HANDLED_FAILURES = 14, /* of repeatable steps; they do not hold back retention */
-    LEVEL_EFFECT_FACTS = 14,     /* accepted and abandoned work is listed; late reports are kept */
-    LEVEL_PROCESSES = 14,        /* addresses; changes and outcomes of requests; blocks migrate */
-    LEVEL_LARGE_RESULTS = 14,    /* an assignment has `output.as`; lists go to files */
-    LEVEL_CONNECTOR_FACTS = 14,  /* warnings, login records, and run/recovery/http_step.h */
-    LEVEL_FUNCTION_RULES = 14,   /* a run of a function records the rules that it began under */
-    LEVEL_NAMED_SCHEDULES = 14,  /* schedules that a program creates */
-    LEVEL_UNBEGUN_STEPS = 15,    /* a worker names the assignments that it discarded unbegun */
-    LEVEL_MAINTENANCE = 15,      /* of a machine, with its connectors and its gateway */
-    LEVEL_ARCHIVED_RETENTION = 15, /* retention can be suspended */
-    LEVEL_NOTES = 15,              /* listed work that needs no operator; `harmless` */
-    LEVEL_COMMITTING_STEPS = 15,   /* `commit: true` on a step */
-    LEVEL_ATTEMPT_TIMEOUTS = 15,   /* a timeout that counts from each dispatch */
-    LEVEL_BAGGAGE = 15,            /* a caller's context travels with the run */
-    LEVEL_FRESH_READS = 15,        /* a read of a function's state waits for its pending turn */
-    LEVEL_ERROR_DATA = 15,         /* an error carries data, or a call's response */
-    LEVEL_ACCEPTED_ARGUMENTS = 15, /* an operator accepts a function's recorded arguments */
-    LEVEL_RENEWED_DEADLINES = 15,  /* a migration renews deadlines on request */
-    LEVEL_FOLLOWED_RECORDS = 15,   /* a request's derived values follow its record */
-    LEVEL_OBSERVERS = 15,          /* the permission `observe` */
-    LEVEL_EXACT_INCIDENTS = 15,    /* an incident names the exception */
-    LEVEL_SENSITIVE_CALLS = 15,    /* a connector's task records only its reduced result */
-    LEVEL_TASK_CONTACTS = 15,      /* notices of human tasks, their holders and past decisions */
-    LEVEL_MISSING_VALUES = 15,     /* a write warns of a missing value in its path or query */
-    LEVEL_NAMED_TARGETS = 15,      /* a migration or a fork resolves the name of its version */
-    LEVEL_WAITING_ROWS = 15,       /* a function's waiting operations have their own rows */
-    LEVEL_STEP_IDENTITY = 15,      /* the events of one step share an identity */
-    LEVEL_RESUMED_CHILDREN = 15,   /* a resume stops at a child whose work it would repeat */
-    LEVEL_CHILD_LINKS = 16,        /* no batch continues a child that its parent has given up */
-    LEVEL_FUNCTION_WAKES = 16,     /* a worker asks for a turn step, to report a defect */
-    LEVEL_KNOWN_ANSWERS = 16,      /* a worker's report can answer an incident */
-    LEVEL_SAFE_FUNCTIONS = 16,     /* `defaults: safe` as an argument of pawl.code */
-    LEVEL_FAILING_JOBS = 16,       /* `mayFail` as an argument of pawl.code */
-    LEVEL_REQUIRED_DEFAULTS = 16,  /* a cluster can require `defaults: safe` */
-    LEVEL_ERROR_REFERENCES = 16,   /* the type of an error can be a URN or a relative URI */
-    LEVEL_RUN_LIMITS = 16,         /* a limit counts the runs of a definition */
-    LEVEL_ARCHIVE_ERASURE = 16,    /* archiving takes the lock that an erasure waits for */
-    LEVEL_KEY_GENERATIONS = 16,    /* a subject gets a new key after a block */
-    LEVEL_TASK_REVISIONS = 16,     /* a human task follows `set`; its answer names a revision */
-    LEVEL_WITHDRAWAL_EXITS = 16,   /* `withdraw: exit` */
-    LEVEL_HELD_STEPS = 16,         /* a step's own task records its wait behind limits */
-    LEVEL_CHECKED_VALUES = 16,     /* the engine warns of values, and finds lost keys */
-    LEVEL_FAMILY_REPAIRS = 16,     /* repairs heed grandchildren, and the work of other branches */
-    LEVEL_WORKFLOW_COMMITS = 16,   /* `commit: workflow` */
-    LEVEL_FAILING_SEARCH = 16,     /* a batch can select by `@failing` */
+    OLDEST_LEVEL = 16, /* of the previous release */
     RELEASE_LEVEL = 17,
 };
+#define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */
 
 struct msg_peer_hello {
     uint32_t version_min, version_max;
@@ -158,7 +31,7 @@ struct msg_peer_hello {
     struct id128 process;                      /* drawn at each start */
     uint32_t error;       /* of a refusal: enum pawl_error; the connection is closed then */
     bool is_elsewhere;    /* the sender's newest configuration has it at another address */
-    uint64_t knows;       /* that one's index and one more; 0: an earlier release */
+    uint64_t knows;       /* that one's index and one more */
     struct list contacts; /* struct bytes: where other members say that they are, if elsewhere */
     bool is_answering;    /* the sender says hello again, now and then, to whoever speaks to it */
     struct list members;  /* struct msg_member: node, key and peer_address, as of `knows` */
@@ -190,7 +63,7 @@ struct msg_raft {
     uint32_t previous_check; /* append: of the entry before, as the sender has it; 0: not known */
     uint64_t configuration_index; /* votes and their replies; so are the next two (raft/raft.h) */
     bool is_removed, is_transfer;
-    bool takes_configurations; /* always: level 0 asks for it */
+    bool takes_configurations; /* always; no supported peer reads it */
     bool is_unfit;             /* the sender had better not lead */
     bool is_drained;           /* an operator is the reason; only for metrics */
     bool is_filling; /* append: what the receiver lacks is gone here; it asks for pages of rows */
@@ -242,7 +115,7 @@ struct msg_page {
     bool is_over; /* this is the last page */
     bool is_gone; /* the entries behind the first page are: the walk has to begin again */
     struct bytes rows;
-    uint64_t row_count, store_row_count; /* in this page, and in all; 0 from an older release */
+    uint64_t row_count, store_row_count; /* in this page, and in all */
 };
 
 /* A node without a cluster asks to be let in; from the same data the same answer, however often. */
@@ -301,15 +174,9 @@ MUST_USE enum pawl_error raft_message_encode(const struct msg_raft *message, str
 MUST_USE enum pawl_error raft_message_decode(struct bytes frame, struct arena *arena,
                                              struct msg_raft *message_out);
 
-enum { ENTRY_WRITES_MAX = 2 * DECISION_WRITES_MAX };
-
-/* Returns how many writes an entry may have at a cluster version. The engine plans its decisions
- * for DECISION_WRITES_MAX, which every release decodes. The rest is reserved for ending the
+/* The engine plans its decisions for DECISION_WRITES_MAX. The rest is reserved for ending the
  * detached steps of a function. */
-static inline size_t entry_writes_max(uint32_t level)
-{
-    return level >= LEVEL_WAITING_ROWS ? ENTRY_WRITES_MAX : DECISION_WRITES_MAX;
-}
+enum { ENTRY_WRITES_MAX = 2 * DECISION_WRITES_MAX };
 
 /* The payload of a command entry: what one decision changed, and when. */
 struct entry {

@@ -153,15 +153,12 @@ const struct repair_option *repair_option_misplaced(const struct msg_control *co
     return NULL;
 }
 
-uint32_t repair_options_level(const struct msg_control *control, enum repair_scope scope)
+uint32_t repair_options_level(const struct msg_control *control)
 {
     uint32_t level = control->required_level;
-    for (const struct repair_option *option = repair_options; option->name != NULL; option++) {
-        const bool is_later = scope == REPAIR_OF_BATCH && option->batch_level != 0;
-        const uint32_t needed = is_later ? option->batch_level : option->level;
-        if (needed > level && repair_option_get(option, control).size > 0)
-            level = needed;
-    }
+    for (const struct repair_option *option = repair_options; option->name != NULL; option++)
+        if (option->level > level && repair_option_get(option, control).size > 0)
+            level = option->level;
     return level;
 }
 

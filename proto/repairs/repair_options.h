@@ -4,10 +4,6 @@
 
 #include "proto/messages/client_messages.h"
 
-/* From this cluster version on, a leader checks `required_level`, and so rejects the options that
- * it does not know. A new option therefore needs no request number of its own. */
-enum { REPAIR_LEVEL_VERSIONED = 14 };
-
 enum repair_kind {
     REPAIR_BOOL,
     REPAIR_NUMBER,
@@ -28,8 +24,9 @@ struct repair_option {
     /* A bit for each enum control_act that accepts it: for one run, and in a batch. The oldest
      * options have all bits, because they were released as ignored where they have no meaning. */
     uint32_t operations, batches;
-    uint32_t level;       /* the cluster version that it needs */
-    uint32_t batch_level; /* the same in a batch, if that is higher */
+    /* The cluster version that it needs. A leader checks `required_level`, and so rejects an option
+     * that it does not know. Only the oldest options have 0, on which the sums of requests rely. */
+    uint32_t level;
     bool may_be_empty;    /* for a text */
 };
 
@@ -50,7 +47,7 @@ const struct repair_option *repair_option_misplaced(const struct msg_control *co
                                                     enum repair_scope scope,
                                                     struct pawl_diag *diag);
 /* Returns the cluster version that the options need, including those of a newer sender. */
-uint32_t repair_options_level(const struct msg_control *control, enum repair_scope scope);
+uint32_t repair_options_level(const struct msg_control *control);
 
 /* Reads the option `startedRun`, or gives none. Returns PAWL_E_INVALID if it is not a UUID. */
 MUST_USE enum pawl_error control_started_run(const struct msg_control *control,

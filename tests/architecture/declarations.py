@@ -35,7 +35,7 @@ def spelled_details(source: str, details: dict[str, str]) -> list[str]:
 
 def undeclared_kinds(source: str) -> list[str]:
     kinds = re.findall(r"struct task_kind (\w+) =\s*{(.*?)};", source, re.DOTALL)
-    return [name for name, body in kinds if ".effect = " not in body or ".level = " not in body]
+    return [name for name, body in kinds if ".effect = " not in body]
 
 
 def errors_of(root: pathlib.Path, details: dict[str, str]) -> Iterator[str]:
@@ -56,7 +56,7 @@ def errors_of(root: pathlib.Path, details: dict[str, str]) -> Iterator[str]:
 
     for path in (root / "workflow/tasks").rglob("*.c"):
         for name in undeclared_kinds(path.read_text()):
-            yield f"{path}: {name} must declare its `effect` and its `level`"
+            yield f"{path}: {name} must declare its `effect`"
 
     title = defined(root / "proto/messages/remote_messages.h", "REPORT_")["CODE_DEFECT"]
     for folder, pattern in SDKS.items():
@@ -74,8 +74,7 @@ def main() -> int:
     for example in ('.detail = BYTES_LITERAL("undo")', 'is(event->detail, "exit")',
                     'is(text_of(event, "detail"), "undo")', "detail !== 'wait'"):
         assert spelled_details(example, details), example
-    for member in (".effect = KIND_ACTS", ".level = LEVEL_ANY"):
-        assert undeclared_kinds(f"struct task_kind task_new = {{{member}}};"), member
+    assert undeclared_kinds('struct task_kind task_new = {.key = "new"};')
 
     errors = list(errors_of(root, details))
     for error in errors:

@@ -58,7 +58,6 @@ static const struct limit {
     {BYTES, EVENT_TYPE_BYTES_MAX, "An event type"},
     {MILLISECONDS, EVENT_KEPT_MS_MAX, "An event's time to live"},
     {BYTES, EVENTS_KEPT_BYTES_MAX, "Kept events in a namespace, unless its quota sets `events`"},
-    {COUNT, EVENTS_KEPT_MAX, "Kept events in a namespace, below cluster version 9 only"},
     {COUNT, EVENT_FILTERS_MAX, "Filters in a `listen` task"},
     {COUNT, LISTENERS_MAX, "Active filters of a run"},
     {COUNT, QUEUED_RUNS_MAX, "Queued runs of a workflow ID"},

@@ -26,8 +26,6 @@ REACHED_ELSEWHERE = {
         ('workflow/recovery/unknown_list_test.c', 'UNKNOWN_LISTED_MAX'),
     'Kept events in a namespace, unless its quota sets `events`':
         ('workflow/run/event_limits_test.c', 'EVENTS_KEPT_BYTES_MAX - 1000'),
-    'Kept events in a namespace, below cluster version 9 only':
-        ('workflow/run/event_limits_test.c', 'EVENTS_KEPT_MAX - 1'),
     'Active filters of a run': ('workflow/run/event_limits_test.c', 'LISTENERS_MAX'),
     'Queued runs of a workflow ID': ('workflow/run/id_queue_test.c', 'QUEUED_RUNS_MAX'),
     'Time for which a request ID is remembered':

@@ -41,10 +41,11 @@ static void test_an_option_knows_its_operations_and_its_version(void **state)
     control.act = CONTROL_MIGRATE;
     assert_string_equal(repair_option_misplaced(&control, REPAIR_OF_RUN, NULL)->name, "newKey");
 
-    assert_int_equal(repair_options_level(&control, REPAIR_OF_RUN), LEVEL_EFFECTS);
-    assert_int_equal(repair_options_level(&control, REPAIR_OF_BATCH), LEVEL_EFFECT_FACTS);
+    assert_int_equal(repair_options_level(&control), 0);
+    control.renews_deadlines = true;
+    assert_int_equal(repair_options_level(&control), OLDEST_LEVEL);
     control.required_level = RELEASE_LEVEL + 1;
-    assert_int_equal(repair_options_level(&control, REPAIR_OF_RUN), RELEASE_LEVEL + 1);
+    assert_int_equal(repair_options_level(&control), RELEASE_LEVEL + 1);
 }
 
 static void test_counting_gives_the_bytes_of_a_known_count(void **state)

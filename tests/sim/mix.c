@@ -53,12 +53,6 @@ uint32_t mix_draw(const struct mix *mix, const struct random *root, bool is_rest
         set &= ~mix_needing(NEEDS_ONE_LOG);
     /* Without this, nearly every run would have a workload that rules out a rolling upgrade. */
     if (is_drawn(root, "upgrade", UPGRADE_PPM))
-        set &= ~mix_needing(NEEDS_NEW_NODES | NEEDS_MENDER) | 1u << WORKLOAD_has_functions;
+        set &= ~mix_needing(NEEDS_NEW_NODES | NEEDS_MENDER);
     return (set & ~mix->without) | mix->with;
-}
-
-bool mix_upgrades_functions(const struct random *root, uint32_t set)
-{
-    return is_drawn(root, "upgrade", UPGRADE_PPM) &&
-           (set & mix_needing(NEEDS_NEW_NODES | NEEDS_MENDER)) == 1u << WORKLOAD_has_functions;
 }

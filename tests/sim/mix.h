@@ -58,7 +58,5 @@ bool mix_force(struct mix *mix, const char *name, bool is_on);
 uint32_t mix_needing(unsigned needs);
 /* Returns the set of workloads of a run. */
 uint32_t mix_draw(const struct mix *mix, const struct random *root, bool is_restored);
-/* Returns whether the founders start with the last cluster version that has no pages. */
-bool mix_upgrades_functions(const struct random *root, uint32_t set);
 
 #endif

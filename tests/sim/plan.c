@@ -161,7 +161,6 @@ static void draw_whole_logs(const struct random *root, struct plan *plan)
 static void draw_workloads(const struct random *root, const struct mix *mix, struct plan *plan)
 {
     plan->workloads = mix_draw(mix, root, plan->change == CHANGE_RESTORE);
-    plan->upgrades_functions = mix_upgrades_functions(root, plan->workloads);
 #define WORKLOAD_SET(member, name, needs) plan->member = plan->workloads >> WORKLOAD_##member & 1;
     WORKLOADS(WORKLOAD_SET)
 #undef WORKLOAD_SET

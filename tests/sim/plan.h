@@ -99,7 +99,6 @@ struct plan {
     uint32_t starter_count, reader_count, worker_count;
     bool has_keeper;
     uint32_t workloads;      /* the set; each also has a member */
-    bool upgrades_functions; /* see mix_upgrades_functions */
 #define WORKLOAD_MEMBER(member, name, needs) bool member;
     WORKLOADS(WORKLOAD_MEMBER)
 #undef WORKLOAD_MEMBER

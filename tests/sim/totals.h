@@ -85,7 +85,6 @@
     X(EVENTS_PUBLISHED, "events and signals acknowledged")                                         \
     X(EVENTS_TAKEN, "events that workflows took")                                                  \
     X(PAGED, "steps of functions with pages")                                                      \
-    X(PAGED_AFTER_UPGRADE, "such steps after an upgrade")                                          \
     X(EVENTS_OWED, "events that stayed for somebody")                                              \
     X(EVENTS_BEGAN, "workflows that events began")                                                 \
     X(RUNS_FORGOTTEN, "workflows deleted")                                                         \

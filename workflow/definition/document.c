@@ -1,6 +1,5 @@
 #include "workflow/definition/document.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/analysis/connector_check.h"
@@ -70,7 +69,6 @@ static enum pawl_error runners_check(struct compile *compile, struct bytes node)
 {
     struct bytes element, name;
     TRY(node_want_array(compile, node, "runBy"));
-    compile_need_level(compile, LEVEL_RUN_BY);
     struct node_elements elements = node_elements_of(node);
     while (node_element_next(&elements, &element))
         CHECK(compile, compile_document_name(compile, element, "namespace", &name));
@@ -127,7 +125,6 @@ static enum pawl_error dsl_read(struct compile *compile, struct bytes document)
 static enum pawl_error attributes_read(struct compile *compile, struct bytes node)
 {
     TRY(compile_attribute_names(compile, node));
-    compile_need_level(compile, LEVEL_SEARCH);
     return compile_template(compile, node, PLACE_WORKFLOW_INPUT, &compile->definition->attributes);
 }
 
@@ -151,7 +148,6 @@ static enum pawl_error defaults_read(struct compile *compile, struct bytes node)
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, INVALID_VALUE, named_string("key", "defaults")),
                             "defaults can only be 'safe'");
-    compile_need_level(compile, LEVEL_SAFE_DEFAULTS);
     compile->definition->is_safe = true;
     return PAWL_OK;
 }
@@ -159,7 +155,6 @@ static enum pawl_error defaults_read(struct compile *compile, struct bytes node)
 static enum pawl_error on_set_read(struct compile *compile, struct bytes node)
 {
     TRY(node_want_array(compile, node, "onSet"));
-    compile_need_level(compile, LEVEL_PROCESSES);
 
     struct definition *definition = compile->definition;
     struct node_elements filters = node_elements_of(node);
@@ -179,19 +174,15 @@ static enum pawl_error on_set_read(struct compile *compile, struct bytes node)
     return PAWL_OK;
 }
 
-/* Keys that only tools read. An older node rejects them as unknown. */
+/* Keys that only tools read. */
 static enum pawl_error tool_keys_check(struct compile *compile, struct bytes pawl)
 {
-    enum { LEVEL_TOOL_KEYS = 10 };
     struct bytes steps, tool;
     bool is_tool;
-    if (node_get(pawl, "steps", &steps)) {
-        compile_need_level(compile, LEVEL_TOOL_KEYS);
+    if (node_get(pawl, "steps", &steps))
         CHECK(compile, compile_step_schemas(compile, steps));
-    }
     if (!node_get(pawl, "tool", &tool))
         return PAWL_OK;
-    compile_need_level(compile, LEVEL_TOOL_KEYS);
     return node_want_bool(compile, tool, "'tool'", &is_tool);
 }
 

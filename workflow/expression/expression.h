@@ -70,9 +70,6 @@ bool expression_find_unknown_zone(const struct expression *expression,
 struct bytes expression_text(const struct expression *expression);
 struct bytes expression_slot_name(const struct expression *expression, uint32_t slot);
 
-/* Nodes below this level (proto/messages/peer_messages.h) could not compile it. */
-uint32_t expression_level(const struct expression *expression);
-
 struct expression_context {
     struct bytes input;            /* `.` */
     const struct bytes *variables; /* by slot; an unused slot may be empty */

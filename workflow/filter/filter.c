@@ -281,14 +281,6 @@ bool filter_has_subject(const struct filter *filter, enum filter_subject subject
            (filter->right != NULL && filter_has_subject(filter->right, subject));
 }
 
-bool filter_has_concern(const struct filter *filter)
-{
-    for (enum filter_subject subject = OF_UNSETTLED; subject <= OF_ASSIGNED; subject++)
-        if (filter_has_subject(filter, subject))
-            return true;
-    return false;
-}
-
 bool filter_has_attributes(const struct filter *filter)
 {
     return filter_has_subject(filter, OF_ATTRIBUTE);

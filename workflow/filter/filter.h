@@ -55,8 +55,6 @@ enum filter_order { IS_EQUAL, IS_UNEQUAL, IS_BELOW, IS_AT_MOST, IS_ABOVE, IS_AT_
 struct filter {
     enum filter_kind kind;
     const struct filter *left, *right;
-    bool is_extended;        /* of the root: nodes below LEVEL_WIDER_INPUT cannot read the text */
-    bool has_standard_field; /* likewise, for LEVEL_STANDARD_FIELDS */
     /* of a comparison: */
     enum filter_subject subject;
     struct bytes name; /* of an attribute */
@@ -84,8 +82,6 @@ struct filtered {
 };
 bool filter_wants(const struct filter *filter, const struct filtered *run);
 bool filter_has_subject(const struct filter *filter, enum filter_subject subject);
-/* Returns true if nodes below LEVEL_EFFECTS do not know one of its fields. */
-bool filter_has_concern(const struct filter *filter);
 /* It asks for attributes. */
 bool filter_has_attributes(const struct filter *filter);
 /* Returns true if filter_wants needs the definition of the run. */

@@ -4,7 +4,6 @@
 #include "proto/base/typography.h"
 #include "proto/text/yaml_scalar.h"
 #include "proto/value/number.h"
-#include "workflow/time/time.h"
 
 #define DIGITS  "0123456789"
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -130,22 +129,4 @@ uint64_t literal_bound_us(int64_t us, enum filter_order order)
     if (us < 0)
         return 0;
     return (uint64_t)us + (us % 1000 == 0 && (order == IS_AT_MOST || order == IS_ABOVE) ? 999 : 0);
-}
-
-bool literal_is_plain_age(struct bytes text)
-{
-    return text.size <= 10 && span_of(text, DIGITS) == text.size - 1 &&
-           consists_of(after(text, text.size - 1), "smhdw");
-}
-
-/* Those nodes read a prefix of the printed form, with more fractional digits and an optional Z. */
-bool literal_is_plain_timestamp(struct bytes text, int64_t us)
-{
-    enum { DATE_BYTES = 10, DIGITS_END = 23 };
-    char printed[25];
-    time_format(us > 0 ? (uint64_t)us : 0, printed);
-    text.size -= text.data[text.size - 1] == 'Z';
-    const size_t compared = text.size < DIGITS_END ? text.size : DIGITS_END;
-    return text.size >= DATE_BYTES && memcmp(text.data, printed, compared) == 0 &&
-           consists_of(after(text, compared), DIGITS);
 }

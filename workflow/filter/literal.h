@@ -21,8 +21,4 @@ bool literal_remove_ago(struct bytes *text);
 /* Returns the microseconds with which `order` is compared for a timestamp. */
 uint64_t literal_bound_us(int64_t us, enum filter_order order);
 
-/* Both take valid text and return true if nodes below LEVEL_WIDER_INPUT read it too. */
-bool literal_is_plain_age(struct bytes text);
-bool literal_is_plain_timestamp(struct bytes text, int64_t us);
-
 #endif

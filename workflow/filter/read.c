@@ -46,7 +46,6 @@ struct reader {
     struct arena *arena;
     struct pawl_diag *diag;
     uint32_t comparisons, depth;
-    bool is_extended, has_standard_field; /* see struct filter */
     struct bytes spelling; /* of the last value, if that is a number and also a string */
 };
 
@@ -185,12 +184,11 @@ static enum pawl_error wrong_piece(struct reader *reader, const char *wanted)
 
 /* ---- comparisons ---- */
 
-static struct name name_of(struct reader *reader, struct bytes text)
+static struct name name_of(struct bytes text)
 {
     const bool is_marked = bytes_have_prefix(text, BYTES_LITERAL("@"));
     const struct name *field =
         is_marked ? filter_standard_field(bytes_of(text.data + 1, text.size - 1)) : NULL;
-    reader->has_standard_field |= field != NULL;
     return field != NULL ? *field : filter_field_find(text);
 }
 
@@ -234,7 +232,6 @@ static enum pawl_error status_read(struct reader *reader, struct filter *filter)
     for (size_t i = 0; i < piece->text.size; i++) {
         const bool is_capital = piece->text.data[i] >= 'A' && piece->text.data[i] <= 'Z';
         lower[i] = piece->text.data[i] | (is_capital ? 0x20 : 0);
-        reader->is_extended |= is_capital;
     }
     if (query_status_read(bytes_of(lower, piece->text.size), &status, &diag) != PAWL_OK)
         return wrong(reader, piece, diag.text);
@@ -271,7 +268,6 @@ static enum pawl_error age_read(struct reader *reader, const struct piece *piece
         return wrong(reader, piece, problem != NULL ? problem : "the duration is negative");
     if (reader->now_us == 0)
         return wrong(reader, piece, "the request does not include the current time; give a date");
-    reader->is_extended |= !literal_is_plain_age(text);
     filter->value.unsigned_integer = (uint64_t)us < reader->now_us ? reader->now_us - us : 0;
     return PAWL_OK;
 }
@@ -286,10 +282,8 @@ static enum pawl_error moment_read(struct reader *reader, struct filter *filter)
     if (filter->order == IS_EQUAL || filter->order == IS_UNEQUAL)
         return wrong(reader, &piece, "timestamps are compared with < and >");
     struct bytes text = phrase_take(reader);
-    if (literal_remove_ago(&text) || is_word(reader, "ago")) {
-        reader->is_extended |= reader->piece.kind == PIECE_TEXT;
+    if (literal_remove_ago(&text) || is_word(reader, "ago"))
         return age_read(reader, &piece, text, filter);
-    }
     if (duration_parse(text, &us) == NULL) {
         go_on(reader);
         return wrong_piece(reader, "'ago'");
@@ -299,7 +293,6 @@ static enum pawl_error moment_read(struct reader *reader, struct filter *filter)
         snprintf(why, sizeof why, "neither a timestamp nor an age such as 2h ago: %s", problem);
         return wrong(reader, &piece, why);
     }
-    reader->is_extended |= !literal_is_plain_timestamp(text, us);
     filter->value.unsigned_integer = literal_bound_us(us, filter->order);
     return PAWL_OK;
 }
@@ -316,7 +309,6 @@ static enum pawl_error cursor_read(struct reader *reader, struct filter *filter)
     if (size == 0 || size == text.size || text.data[size] != '-' ||
         !id128_parse(bytes_of(text.data + size + 1, text.size - size - 1), &cluster))
         return wrong(reader, &reader->piece, "the value must be a cursor of the event feed");
-    reader->is_extended = true;
     filter->value = (struct value_head){.kind = VALUE_UNSIGNED, .unsigned_integer = index};
     return PAWL_OK;
 }
@@ -455,10 +447,8 @@ static bool order_take(struct reader *reader, enum filter_order *order_out)
     static const char *const signs[] = {
         [IS_EQUAL] = "=",    [IS_UNEQUAL] = "!=", [IS_BELOW] = "<",
         [IS_AT_MOST] = "<=", [IS_ABOVE] = ">",    [IS_AT_LEAST] = ">="};
-    if (is_sign(reader, "==") || is_sign(reader, "<>")) {
-        reader->is_extended = true;
+    if (is_sign(reader, "==") || is_sign(reader, "<>"))
         reader->piece.text = bytes_string(is_sign(reader, "==") ? "=" : "!=");
-    }
     for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++)
         if (is_sign(reader, signs[i])) {
             *order_out = (enum filter_order)i;
@@ -471,7 +461,7 @@ static bool order_take(struct reader *reader, enum filter_order *order_out)
 static enum pawl_error comparison_read(struct reader *reader, const struct filter **filter_out)
 {
     const struct bytes name = reader->piece.text;
-    const struct name known = name_of(reader, name);
+    const struct name known = name_of(name);
     const struct piece first = reader->piece;
     struct filter like = {.kind = FILTER_COMPARE, .subject = known.subject, .name = name};
     if (reader->piece.kind != PIECE_WORD || reader->piece.is_beginning)
@@ -483,7 +473,6 @@ static enum pawl_error comparison_read(struct reader *reader, const struct filte
         return wrong_piece(reader, "a field such as status or an attribute");
     go_on(reader);
     if (is_word(reader, "not")) {
-        reader->is_extended = true;
         go_on(reader);
         if (!is_word(reader, "in"))
             return wrong_piece(reader, "'in'");
@@ -578,12 +567,6 @@ enum pawl_error filter_read(struct bytes text, uint64_t now_us, struct arena *ar
     TRY(either_read(&reader, &filter));
     if (reader.piece.kind != PIECE_END)
         return wrong_piece(&reader, "'and' or 'or'");
-    struct filter *root = ARENA_NEW(arena, struct filter);
-    if (root == NULL)
-        return PAWL_E_NO_MEMORY;
-    *root = *filter;
-    root->is_extended = reader.is_extended;
-    root->has_standard_field = reader.has_standard_field;
-    *filter_out = root;
+    *filter_out = filter;
     return PAWL_OK;
 }

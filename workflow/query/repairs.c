@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
 #include "workflow/query/choices.h"
@@ -528,23 +527,12 @@ static enum pawl_error reported_find(struct repair_plan *plan)
     return PAWL_OK;
 }
 
-/* The other repairs of such a plan are no complete answer, so the wait's sentence gives it. */
-static bool needs_upgrade(const struct repair_plan *plan)
-{
-    for (uint32_t i = 0; i < plan->repair_count; i++)
-        if (plan->repairs[i].effect != EFFECT_UNSTATED)
-            return plan->adviser->query->level < LEVEL_EFFECTS;
-    return false;
-}
-
 enum pawl_error repairs_find(const struct adviser *adviser, const struct token_row *token,
                              struct wait *wait)
 {
     struct repair_plan plan = {.adviser = adviser, .token = token, .wait = wait};
     struct buffer *out = adviser->query->scratch;
     TRY(plan_make(&plan));
-    if (needs_upgrade(&plan))
-        return PAWL_OK;
     TRY(reported_find(&plan));
     TRY(choices_find(&plan));
     if (plan.repair_count == 0)

@@ -5,7 +5,6 @@
 
 #include "proto/base/array.h"
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
@@ -94,7 +93,6 @@ static const struct field why_fields[] = {
     FIELD(struct why, visit, 6, FIELD_STRING),
     FIELD(struct why, unknown, 7, FIELD_BINARY),
     FIELD(struct why, loops, 16, FIELD_BINARY),
-    FIELD(struct why, lacks_settle, 17, FIELD_BOOL),
 };
 const struct schema schema_why = SCHEMA("why", struct why, why_fields);
 
@@ -802,8 +800,7 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
                       .workflow_id = run->row.workflow_id,
                       .status = bytes_string(query_status(&run->row)),
                       .run = run->id,
-                      .waits = {search.waits, search.count},
-                      .lacks_settle = query->level < LEVEL_EFFECTS};
+                      .waits = {search.waits, search.count}};
     if (search.count > 0)
         TRY(visit_get(&search, NULL, &why.visit));
     if (run->row.unknown_count > 0) {

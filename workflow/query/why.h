@@ -115,7 +115,6 @@ struct why {
     struct list waits;    /* struct wait */
     struct bytes unknown; /* the pairs of query/scan/unknown.h; empty: none */
     struct bytes loops;   /* from query_loops */
-    bool lacks_settle;    /* the cluster version is too old for that command */
 };
 extern const struct schema schema_why;
 

@@ -399,12 +399,7 @@ static void accepted_tell(struct teller *teller, const struct wait *wait)
 
 static void unrepeatable_tell(struct teller *teller, const struct wait *wait)
 {
-    if (teller->why->lacks_settle) {
-        say(teller, "; it is an at-most-once step and may have run: if it did, skip");
-        say_place(teller, wait);
-        say(teller, " continues without it, otherwise retry (task %.*s) runs it again",
-            (int)wait->task.size, (const char *)wait->task.data);
-    } else if (wait->effect == EFFECT_DONE) {
+    if (wait->effect == EFFECT_DONE) {
         say(teller, "; it has taken effect: settle with the effect done and its result continues "
                     "from there");
     } else {
@@ -416,8 +411,7 @@ static void unrepeatable_tell(struct teller *teller, const struct wait *wait)
 static void try_tell(struct teller *teller, const struct wait *wait)
 {
     if (wait->effect == EFFECT_UNKNOWN) {
-        if (!teller->why->lacks_settle)
-            say(teller, "; a step may have taken effect: look up its key, and settle it first");
+        say(teller, "; a step may have taken effect: look up its key, and settle it first");
         return;
     }
 
@@ -440,7 +434,7 @@ static const char given_up_note[] =
 static void given_up_tell(struct teller *teller, const struct wait *wait)
 {
     say(teller, "; %s", given_up_note);
-    if (wait->effect == EFFECT_UNKNOWN && !teller->why->lacks_settle)
+    if (wait->effect == EFFECT_UNKNOWN)
         say(teller, "; a step may have taken effect: find out, and settle it without a result");
 
     if (wait->obstacle.size > 0)
@@ -517,7 +511,7 @@ static void rescue_tell(struct teller *teller, const struct wait *wait)
 static void effect_tell(struct teller *teller, const struct wait *wait)
 {
     const bool names_retry = wait->help == HELP_SKIP || wait->help == HELP_OTHER;
-    if (teller->why->lacks_settle || !names_retry || wait->is_harmless)
+    if (!names_retry || wait->is_harmless)
         return;
     if (wait->effect == EFFECT_UNKNOWN)
         say(teller, "; a step may have taken effect: unless its service ignores a repeated key, "
@@ -531,7 +525,7 @@ static void repairs_tell(struct teller *teller, const struct wait *wait)
 {
     effect_tell(teller, wait);
     rescue_tell(teller, wait);
-    if (wait->offers_new_key && !teller->why->lacks_settle)
+    if (wait->offers_new_key)
         say(teller, "; it had no effect, so a corrected request can be retried under a new key");
 }
 
@@ -596,10 +590,8 @@ static void inquiry_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = REASON_WAIT_UNKNOWN_OUTCOMES;
     note(teller, named_number("steps", wait->step_count));
-    say(teller, "%u %s unsettled; check each key in the service", wait->step_count,
+    say(teller, "%u %s unsettled; check each key in the service, and settle it", wait->step_count,
         wait->step_count > 1 ? "steps are" : "step is");
-    if (!teller->why->lacks_settle)
-        say(teller, ", and settle it");
 }
 
 static void failure_tell(struct teller *teller, const struct wait *wait)

@@ -24,7 +24,7 @@ enum { ATTRIBUTES_MAX = 32, ATTRIBUTES_BYTES_MAX = 4096 }; /* of one run */
 /* In TABLE_META: since when runs are indexed. Earlier ones are not, and are looked through. The row
  * has 8 bytes for each member, in microseconds. The second is left out if it is 0, or if it equals
  * the first, whose top bit is then set. A row with the third member has all three in full. From
- * LEVEL_RUN_INDEX on, the 16 bytes of `indexed_from` follow them. */
+ * cluster version 13 on, the 16 bytes of `indexed_from` follow them. */
 #define META_SEARCH_SINCE BYTES_LITERAL("search-since")
 struct search_since {
     uint64_t statuses_us; /* by a status of few */

@@ -19,7 +19,7 @@ struct batch_refusal {
     uint64_t count;
     struct id128 run;                        /* the first of them */
     struct bytes entry;                      /* of the list, that selected that run or none */
-    struct bytes reason_name, reason_values; /* its struct reason; from LEVEL_BULK_REPAIRS */
+    struct bytes reason_name, reason_values; /* its struct reason; from cluster version 13 */
 };
 
 struct batch_progress {

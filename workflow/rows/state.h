@@ -129,7 +129,7 @@ enum step_state {
 /* What failed attempts have done to the outside world. Of two attempts, the higher value counts.
  * run/state/outcome.c has the consequences. */
 enum work_outcome {
-    OUTCOME_UNRECORDED = 0,    /* no attempt has failed, or only below LEVEL_EFFECTS */
+    OUTCOME_UNRECORDED = 0,    /* no attempt has failed, or only below cluster version 13 */
     OUTCOME_NONE = 1,          /* the worker has stated that nothing happened */
     OUTCOME_PRESUMED_NONE = 2, /* the error suggests that, or an operator has stated it */
     OUTCOME_UNKNOWN = 3,
@@ -137,7 +137,7 @@ enum work_outcome {
     OUTCOME_DONE = 5,        /* the worker or an operator has stated that it happened */
 };
 
-/* What is known about a step before it runs, from LEVEL_NOTES on (derived/note.h). */
+/* What is known about a step before it runs, from cluster version 15 on (derived/note.h). */
 enum step_nature {
     NATURE_WRITE = 0,
     NATURE_READ = 1,     /* according to the arguments of a connector */
@@ -180,7 +180,7 @@ struct step_row {
     bool is_human;            /* it is never dispatched, but detached in an inbox */
     bool has_callback;        /* only its callback URL completes it */
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
-    bool has_compensation;    /* its task had one, or `commit`, when scheduled; LEVEL_EFFECTS */
+    bool has_compensation; /* its task had one, or `commit`, when scheduled; cluster version 13 */
     bool is_shelved;          /* its attempt has ended and has a row; this describes the next one */
     bool has_completed_before; /* see run/recovery/http_step.h */
     uint8_t empty_segment;     /* see run/arguments/argument_check.h */
@@ -276,7 +276,7 @@ struct token_row {
     struct step_row awaited; /* `step` while it is ready or out; state 0: none is */
     struct bytes request;    /* that `pawl.reply` answers here (run/events/reply.h); empty: none */
 
-    /* The step that a migration has discarded, until the token moves; from LEVEL_EFFECT_FACTS. */
+    /* The step that a migration has discarded, until the token moves; from cluster version 14. */
     struct bytes replaced_key;
     bool replaced_may_have_effect;
 
@@ -352,7 +352,7 @@ struct checkpoint {
 
 /* What a new child would repeat if it replaced this one. */
 enum work_flag {
-    WORK_TRACKED = 1, /* it is an awaited child, started at LEVEL_OUTCOMES or later */
+    WORK_TRACKED = 1, /* it is an awaited child, started at cluster version 12 or later */
     WORK_LASTING = 2, /* it or a descendant has had an effect that no compensation reverses */
     /* Stored rows can also have the bit 4, which is ignored. */
 };
@@ -387,12 +387,12 @@ struct unknown_step {
     bool is_handled;         /* its failure was caught; of a child: all of them were */
     uint32_t step;           /* its number, if catching its failure makes it handled; else 0 */
 
-    /* From LEVEL_EFFECT_FACTS on: */
+    /* From cluster version 14 on: */
     uint8_t cause;       /* enum listing_cause; 1 and 2 imply `is_interrupted` */
     struct list numbers; /* uint32_t: the newest steps that had this key */
     struct late_report late;
 
-    /* From LEVEL_NOTES on: */
+    /* From cluster version 15 on: */
     uint8_t nature;     /* enum step_nature; with a compensation or `atMostOnce`, it is a write */
     bool is_undeclared; /* a write that its author could declare harmless */
     struct msg_fence sole_attempt; /* the only one in doubt; index 0: there may be others */
@@ -442,7 +442,7 @@ struct run_row {
     struct bytes submission;         /* empty unless it is a request; see run/forms/submission.h */
     struct bytes request_outcome;    /* of a completed request, as a text; may be empty */
     struct bytes baggage;            /* W3C baggage of its start; it is payload */
-    struct bytes parent_workflow_id; /* only of a function, from LEVEL_BAGGAGE on */
+    struct bytes parent_workflow_id; /* only of a function, from cluster version 15 on */
     uint64_t started_us, ended_us;
     uint64_t last_index; /* its newest journal record */
     uint32_t last_ordinal;
@@ -462,7 +462,7 @@ struct run_row {
     struct id128 ahead, behind; /* in the queue of its workflow ID (run/throttle/id_queue.h) */
     struct list arrivals;       /* struct pending_event, in the order in which they came */
     uint32_t commit_count;      /* of its committing steps that have taken effect */
-    bool has_committed;         /* it or a child has made work final; from LEVEL_COMMITTING_STEPS */
+    bool has_committed;         /* it or a child has made work final; from cluster version 15 */
     uint8_t no_return;          /* enum no_return */
     bool is_cancel_deferred;    /* with `is_held`; see run/execute/deferred_cancel.h */
     uint32_t question_incident; /* which that cancel has raised outside any branch; 0: none */
@@ -477,8 +477,8 @@ struct run_row {
     uint32_t unknown_count;     /* steps with an unknown outcome, including those of descendants */
     uint32_t handled_count;     /* of those; see run/recovery/handled.h */
     uint32_t note_count;        /* of the others; see derived/note.h */
-    bool keeps_notes;           /* it has started at LEVEL_NOTES or later */
-    bool takes_answers;         /* it has started at LEVEL_KNOWN_ANSWERS or later */
+    bool keeps_notes;           /* it has started at cluster version 15 or later */
+    bool takes_answers;         /* it has started at cluster version 16 or later */
     bool may_have_rethrown;     /* when it last finished; `handled_count` then does not apply */
     struct list checkpoints;    /* struct checkpoint, oldest first */
     uint64_t stored_bytes;      /* of its journal, values, replies and turns, without their keys */
@@ -587,9 +587,9 @@ struct undo_row {
     struct bytes error; /* why `arguments` could not be computed; empty: they are valid */
     struct bytes items; /* as in struct journal_event */
     bool is_renewed;    /* a migration has replaced its type and arguments */
-    struct flaws flaws; /* of `arguments`; from LEVEL_CHECKED_VALUES on */
+    struct flaws flaws; /* of `arguments`; from cluster version 16 on */
 
-    /* From LEVEL_EFFECT_FACTS on; see run/eval/undo_result.h. */
+    /* From cluster version 14 on; see run/eval/undo_result.h. */
     bool lacks_result;     /* its arguments read a result that no worker has delivered */
     struct list variables; /* with `lacks_result`: struct bytes, by slot; empty ones are not kept */
     struct bytes supplied_output; /* its $output, if an operator has supplied the result */
@@ -687,7 +687,7 @@ struct definition_row {
     struct bytes value;
     uint64_t deployed_us;
     bool has_format_4_rules; /* imported: it catches errors as it did in store format 4 */
-    bool has_ecma_patterns;  /* in its schemas: it was deployed at LEVEL_WIDER_INPUT or later */
+    bool has_ecma_patterns;  /* in its schemas: it was deployed at cluster version 7 or later */
     struct bytes source;     /* the deployed text; empty: not stored. Stays the last field */
     bool is_withdrawn;       /* it is never the latest; only then does a field follow `source` */
 };

@@ -26,13 +26,6 @@ static struct bytes standard_name(struct bytes name)
     return name;
 }
 
-bool schema_keyword_needs_openapi(struct bytes name)
-{
-    return !bytes_equal(standard_name(name), name) ||
-           IS_AMONG(name, "$anchor", "components", "contentSchema", "discriminator", "example",
-                    "externalDocs", "nullable", "xml");
-}
-
 const char *schema_bound_of(struct bytes name)
 {
     if (IS_AMONG(name, "exclusiveMinimum"))

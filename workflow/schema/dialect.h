@@ -4,8 +4,6 @@
 
 #include "proto/value/value.h"
 
-/* Returns true for a keyword that nodes below cluster version 12 reject. */
-bool schema_keyword_needs_openapi(struct bytes name);
 /* Returns "minimum" for `exclusiveMinimum`, "maximum" for `exclusiveMaximum`, or else NULL. */
 const char *schema_bound_of(struct bytes name);
 

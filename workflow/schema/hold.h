@@ -27,7 +27,7 @@ struct hold {
     struct bytes pattern; /* the last one that was used */
     struct datum translated;
     const struct question *base; /* the innermost open question with a discriminator */
-    bool has_jq_patterns, needs_ecma, needs_openapi; /* see struct schema_means */
+    bool has_jq_patterns;        /* see struct schema_means */
 };
 
 /* A part of the value, and the schema object that is asked about it. */

@@ -328,7 +328,6 @@ static bool is_pattern(struct hold *hold, struct datum datum)
     if (hold->work->failure != PAWL_E_EXPRESSION)
         return false;
     hold->work->failure = PAWL_OK;
-    hold->needs_ecma = true;
     return hold_meets(hold, datum, empty, &is_met);
 }
 
@@ -462,10 +461,7 @@ static bool schema_test(struct hold *hold, struct datum schema, const struct way
                             (const char *)name.data);
             continue;
         }
-        const bool is_accepted =
-            bytes_have_prefix(name, BYTES_LITERAL("x-")) || is_bound_flag(schema, entry);
-        hold->needs_openapi |= is_accepted || schema_keyword_needs_openapi(name);
-        if (is_accepted)
+        if (bytes_have_prefix(name, BYTES_LITERAL("x-")) || is_bound_flag(schema, entry))
             continue;
         if (keyword == NULL || is_misplaced(name, way))
             (void)hold_deny(hold, way, fits_out,
@@ -500,10 +496,6 @@ enum pawl_error schema_check(struct bytes schema, const struct schema_means *mea
     const struct way whole = {.from = NULL};
     bool fits = true;
     const bool is_done = schema_test(&hold, hold.root, &whole, &fits) && work.limit == NULL;
-    if (means->needs_ecma != NULL)
-        *means->needs_ecma = hold.needs_ecma;
-    if (means->needs_openapi != NULL)
-        *means->needs_openapi = hold.needs_openapi;
     const enum pawl_error error = outcome(&work, means, is_done, fits, diag);
     return error == PAWL_E_EXPRESSION ? PAWL_E_INVALID : error;
 }
@@ -520,10 +512,6 @@ enum pawl_error schema_lint(struct bytes schema, const struct schema_means *mean
     const struct way whole = {.from = NULL};
     bool fits = true;
     const bool is_done = schema_test(&hold, hold.root, &whole, &fits) && work.limit == NULL;
-    if (means->needs_ecma != NULL)
-        *means->needs_ecma = hold.needs_ecma;
-    if (means->needs_openapi != NULL)
-        *means->needs_openapi = hold.needs_openapi;
     return outcome(&work, means, is_done, true, NULL);
 }
 

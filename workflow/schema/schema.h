@@ -17,8 +17,6 @@ struct schema_means {
     struct arena *arena;
     uint64_t *fuel;
     bool has_jq_patterns;   /* schema_hold reads patterns as jq does, not as ECMA-262 */
-    bool *needs_ecma;       /* optional; a check sets it if a pattern is valid only in ECMA-262 */
-    bool *needs_openapi;    /* optional; a check sets it for a keyword of cluster version 12 */
     struct bytes *mismatch; /* optional; schema_hold sets the values of `schema-mismatch` */
 };
 

@@ -1,6 +1,5 @@
 /* call: pawl.attributes: changes the run's search attributes, and passes its input on. */
 #include "workflow/run/eval/attributes.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/attribute.h"
@@ -50,7 +49,6 @@ static enum pawl_error attributes_run(struct decide *decide, struct run *run, st
 
 const struct task_kind task_attributes = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_CHANGED_ATTRIBUTES,
     .read = attributes_read,
     .run = attributes_run,
 };

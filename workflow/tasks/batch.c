@@ -13,7 +13,6 @@
  */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/read_headers.h"
@@ -84,7 +83,6 @@ enum pawl_error batch_until_read(struct compile *compile, struct task *task)
     if (node.size == 0)
         return PAWL_OK;
 
-    compile_need_level(compile, LEVEL_PROCESSES);
     return compile_expression(compile, node, PLACE_TASK, "'until'", &task->until);
 }
 
@@ -465,7 +463,6 @@ static void batch_check(const struct task *task, const struct token_row *token,
 
 static const struct task_kind task_batch = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_BATCH_LOOPS,
     .key = "for",
     .has_rounds = true,
     .read_metadata = batch_body_check,

@@ -1,7 +1,6 @@
 /* call: a step that a worker carries out, or the task of a function; and how to undo it. */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/calls/reads.h"
@@ -131,10 +130,8 @@ static enum pawl_error options_read(struct compile *compile, struct bytes node, 
     CHECK(compile, compile_record(compile, node, &task->records_arguments));
     if (node_get(node, "atMostOnce", &part))
         CHECK(compile, node_want_bool(compile, part, "atMostOnce", &task->is_at_most_once));
-    if (node_get(node, "failFast", &part)) {
+    if (node_get(node, "failFast", &part))
         CHECK(compile, node_want_bool(compile, part, "failFast", &task->fails_fast));
-        compile_need_level(compile, LEVEL_LIMITS);
-    }
     if (node_get(node, "priority", &part))
         CHECK(compile, compile_priority(compile, part, PLACE_TASK, &task->priority));
     if (!node_get(node, "compensate", &part)) {
@@ -161,7 +158,6 @@ static enum pawl_error options_read(struct compile *compile, struct bytes node, 
 static enum pawl_error harmless_read(struct compile *compile, struct bytes node, struct task *task)
 {
     TRY(node_want_bool(compile, node, "harmless", &task->is_harmless));
-    compile_need_level(compile, LEVEL_NOTES);
     if (!task->is_harmless)
         return PAWL_OK;
 
@@ -186,7 +182,6 @@ static enum pawl_error attempt_timeout_read(struct compile *compile, struct byte
                                             struct task *task)
 {
     struct duration limit = {.us = 0};
-    compile_need_level(compile, LEVEL_ATTEMPT_TIMEOUTS);
     if (task->kind == &task_function || task->is_human)
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, MISPLACED_KEY, named_string("key", "attemptTimeout")),
@@ -259,7 +254,7 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         TRY(wf_capture_prepare(decide, run, token, &is_stopped));
         if (is_stopped)
             return PAWL_OK;
-        step.has_compensation = decide->context->level >= LEVEL_EFFECTS;
+        step.has_compensation = true;
     }
     if (task->output_as != NULL)
         TRY(wf_output_filter_offer(decide, task, &step, &arguments));
@@ -278,7 +273,7 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
         step.nature = NATURE_READ;
     else if (task->may_fail)
         step.nature = NATURE_MAY_FAIL;
-    step.fails_fast = task->fails_fast && decide->context->level >= LEVEL_SHEDDING;
+    step.fails_fast = task->fails_fast;
     return wf_step_schedule(decide, run, token, arguments, &step);
 }
 
@@ -333,7 +328,7 @@ static enum pawl_error function_catch(struct decide *decide, struct run *run, st
     if (decide->fault.completed_task != task->index)
         return PAWL_OK;
     if (task->compensation == NULL || !task->compensation->on_completed ||
-        !wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
+        !wf_undo_rule_applies(run, task, EV_COMPENSATION_CAPTURED))
         return PAWL_OK;
     return wf_undo_capture(decide, run, token, bytes_of(NULL, 0));
 }
@@ -360,7 +355,6 @@ static enum pawl_error function_metadata(struct compile *compile, struct bytes n
 
 const struct task_kind task_function = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_FUNCTIONS,
     .key = "call",
     .read_metadata = function_metadata,
     .run = function_run,
@@ -369,7 +363,6 @@ const struct task_kind task_function = {
 
 const struct task_kind task_call = {
     .effect = KIND_ACTS,
-    .level = LEVEL_ANY,
     .key = "call",
     .parts = {"with"},
     .read = call_read,
@@ -381,7 +374,6 @@ const struct task_kind task_call = {
 
 const struct task_kind task_unawaited = {
     .effect = KIND_ACTS,
-    .level = LEVEL_CONNECTORS,
     .read_metadata = metadata_read,
     .run = call_run,
     .resume = unawaited_resume,

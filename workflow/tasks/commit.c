@@ -1,6 +1,5 @@
 /* call: pawl.commit: discards the pending compensations of a scope, whose work is final. The option
  * `commit` makes a step do the same (run/recovery/commit.h). */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/execute/compensate.h"
@@ -55,7 +54,6 @@ static enum pawl_error value_read(struct compile *compile, struct bytes node, st
                             FINDING(compile, INVALID_VALUE, named_string("key", "commit")),
                             "'commit' must be true, false or 'workflow'");
 
-    compile_need_level(compile, LEVEL_WORKFLOW_COMMITS);
     *commits_out = task->commits_workflow = true;
     return PAWL_OK;
 }
@@ -68,7 +66,6 @@ enum pawl_error commit_option_read(struct compile *compile, struct bytes options
     if (!node_get(options, "commit", &node))
         return PAWL_OK;
     TRY(value_read(compile, node, task, &commits));
-    compile_need_level(compile, LEVEL_COMMITTING_STEPS); /* an older node rejects `false` too */
     if (!commits)
         return PAWL_OK;
 
@@ -103,7 +100,6 @@ enum pawl_error commit_option_read(struct compile *compile, struct bytes options
 
 const struct task_kind task_commit = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_COMMIT,
     .read = commit_read,
     .run = wf_commit,
 };

@@ -98,7 +98,6 @@ static void compensate_check(const struct task *task, const struct token_row *to
 
 const struct task_kind task_compensate = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_ANY,
     .read = compensate_read,
     .run = compensate_run,
     .check = compensate_check,

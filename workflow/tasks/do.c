@@ -18,13 +18,11 @@ static enum pawl_error do_run(struct decide *decide, struct run *run, struct tok
 
 const struct task_kind task_workflow = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_ANY,
     .run = do_run,
 };
 
 const struct task_kind task_do = {
     .effect = KIND_COMPUTES,
-    .level = LEVEL_ANY,
     .key = "do",
     .read = do_read,
     .run = do_run,

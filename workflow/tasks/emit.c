@@ -2,7 +2,6 @@
  *
  * The id that it gets by itself names the visit of the task, like the idempotency key of a step: a
  * retry that repeats the task publishes nothing again. */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
@@ -152,7 +151,6 @@ static enum pawl_error emit_run(struct decide *decide, struct run *run, struct t
 
 const struct task_kind task_emit = {
     .effect = KIND_ACTS,
-    .level = LEVEL_LISTEN,
     .key = "emit",
     .read = emit_read,
     .read_metadata = emit_read_metadata,

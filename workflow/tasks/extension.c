@@ -199,7 +199,6 @@ static enum pawl_error extended_read(struct compile *compile, const struct task_
     compile->depth++;
     const enum pawl_error error = around_read(compile, place, &extension, number, *task_out);
     compile->depth--;
-    compile_kind_require(compile, &task_extension);
     return error;
 }
 
@@ -313,7 +312,6 @@ static void extension_check(const struct task *task, const struct token_row *tok
 
 const struct task_kind task_extension = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_EXTENSIONS,
     .read_use = use_read,
     .read_around = around_task_read,
     .way = extension_way,

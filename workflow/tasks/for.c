@@ -104,7 +104,6 @@ static enum pawl_error for_is_finishing(struct decide *decide, struct run *run,
 
 const struct task_kind task_for = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_ANY,
     .key = "for",
     .parts = {"while", "do"},
     .has_rounds = true,

@@ -1,6 +1,5 @@
 #include "workflow/tasks/foreach.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
@@ -80,14 +79,12 @@ static bool was_discarded(const struct reliving *past)
 }
 
 /* Earlier releases kept every item, and a replay of their histories must do the same. */
-static bool discards(const struct decide *decide, struct run *run, const struct task_frame *frame,
-                     size_t bytes)
+static bool discards(struct run *run, const struct task_frame *frame, size_t bytes)
 {
     if (!wf_run_task(run, frame)->may_discard || frame->round == 0)
         return false;
     if (!frame_has_discarded(frame) &&
-        (bytes <= UNREAD_BYTES_MAX || decide->context->level < LEVEL_UNREAD_ITEMS ||
-         (run->reliving != NULL && !was_discarded(run->reliving))))
+        (bytes <= UNREAD_BYTES_MAX || (run->reliving != NULL && !was_discarded(run->reliving))))
         return false;
     run->has_discarded = true;
     return true;
@@ -150,7 +147,7 @@ enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token
     struct bytes items, head, kept;
     uint32_t node_count;
     TRY(wf_value_get(decide, run, frame->items, &items));
-    const bool is_alone = spec->is_endless || discards(decide, run, frame, items.size + value.size);
+    const bool is_alone = spec->is_endless || discards(run, frame, items.size + value.size);
     const uint32_t kept_count = is_alone ? 0 : frame->round;
     TRY(elements_find(frame, items, kept_count, &kept));
     TRY(wf_value_nodes_get(decide, run, frame->items, &node_count));

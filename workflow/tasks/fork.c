@@ -11,7 +11,6 @@
  * 5. With `context: shared`, rule 3 does not apply: the branches use the $context around the fork.
  * 6. A background branch of a competing fork cannot win. It waits as in rule 1.
  */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/background.h"
 #include "workflow/definition/read/compile.h"
@@ -66,8 +65,6 @@ static enum pawl_error fork_read(struct compile *compile, struct bytes node, str
                             "has more, including nested ones",
                             BRANCHES_MAX);
     TRY(merge_read(compile, &spec->merged));
-    if (width > BRANCHES_MAX_V6)
-        compile_need_level(compile, LEVEL_WIDER_INPUT);
     task->spec = spec;
     return PAWL_OK;
 }
@@ -77,7 +74,6 @@ static enum pawl_error background_read(struct compile *compile, struct bytes nam
 {
     const struct fork_spec *spec = task->spec;
     TRY(node_want_array(compile, names, "'background'"));
-    compile_need_level(compile, LEVEL_TASK_CONTACTS);
 
     uint32_t count = 0;
     for (uint32_t i = task->index + 1; i < compile->task_count; i++)
@@ -118,7 +114,6 @@ static enum pawl_error fork_read_metadata(struct compile *compile, struct bytes 
                             "'context' must be 'shared', not '%.*s'", TEXT_OF(mode));
 
     task->shares_context = true;
-    compile_need_level(compile, LEVEL_RECORDS);
     return PAWL_OK;
 }
 
@@ -299,7 +294,6 @@ static enum pawl_error fork_is_finishing(struct decide *decide, struct run *run,
 
 const struct task_kind task_fork = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_FORK,
     .key = "fork",
     .has_branches = true,
     .read = fork_read,

@@ -1,6 +1,5 @@
 #include "workflow/tasks/gather.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -42,7 +41,6 @@ enum pawl_error gather_read(struct compile *compile, struct bytes node, struct g
                                     named_number("min", 1), named_number("max", GATHER_COUNT_MAX)),
                             "gather.count must be a whole number from 1 to %d", GATHER_COUNT_MAX);
     spec->count = (uint32_t)count;
-    compile_need_level(compile, LEVEL_GATHER);
     return PAWL_OK;
 }
 

@@ -1,6 +1,5 @@
 /* call: pawl.human: reading and checking its arguments. The task itself is a call. */
 #include "workflow/run/state/human.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/forms/human_names.h"
@@ -40,7 +39,6 @@ static enum pawl_error by_field_check(struct compile *compile, struct bytes with
     struct node_pair pair;
     if (!node_get(with, key, &map))
         return PAWL_OK;
-    compile_need_level(compile, LEVEL_REQUESTS);
     TRY(node_want_map(compile, map, key));
     for (struct node_pairs at = node_pairs_of(map); node_pair_next(&at, &pair);) {
         TRY(field_check(compile, with, pair.key_node, pair.key));
@@ -55,7 +53,6 @@ static enum pawl_error rejection_check(struct compile *compile, struct bytes wit
     struct bytes list, element, name;
     if (!node_get(with, "requiredToReject", &list))
         return PAWL_OK;
-    compile_need_level(compile, LEVEL_REQUESTS);
     TRY(node_want_array(compile, list, "requiredToReject"));
     for (struct node_elements at = node_elements_of(list); node_element_next(&at, &element);) {
         TRY(node_want_string(compile, element, "the name of a field", &name));
@@ -95,7 +92,6 @@ enum pawl_error human_read(struct compile *compile, struct task *task)
     const struct template *arguments = NULL;
     struct bytes with, part, title;
     bool has_candidates = false, has_exceptions = false;
-    compile_need_level(compile, LEVEL_HUMAN_TASKS);
     task->is_human = true;
     task->call_type = BYTES_LITERAL("pawl.human");
     TRY(node_want(compile, task->source, "a call of pawl.human", "with", &with));

@@ -11,7 +11,6 @@
  */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/event_strategy.h"
 #include "workflow/definition/read/compile.h"
@@ -120,7 +119,6 @@ static enum pawl_error gathering_read(struct compile *compile, struct bytes node
 static enum pawl_error signals_only_read(struct compile *compile, struct bytes node,
                                          struct task *task)
 {
-    compile_need_level(compile, LEVEL_RECORDS);
     TRY(node_want_bool(compile, node, "'signalsOnly'", &task->takes_only_signals));
     for (uint32_t i = 0; task->takes_only_signals && i < task->filter_count; i++)
         if (task->filters[i].type.size == 0)
@@ -155,7 +153,6 @@ static enum pawl_error listen_read_metadata(struct compile *compile, struct byte
                                     named_text("value", since)),
                             "'since' must be 'run' or 'task', not '%.*s'", TEXT_OF(since));
     compile->definition->listens_since_run |= task->since == SINCE_RUN;
-    compile_need_level(compile, LEVEL_LISTEN_SINCE);
     return PAWL_OK;
 }
 
@@ -339,7 +336,6 @@ static void listen_check(const struct task *task, const struct token_row *token,
 
 const struct task_kind task_listen = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_LISTEN,
     .key = "listen",
     .parts = {"foreach"},
     .has_rounds = true,

@@ -71,7 +71,6 @@ static bool raise_way(const struct task *task, uint32_t number, struct way_on *w
 
 const struct task_kind task_raise = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_ANY,
     .key = "raise",
     .read = raise_read,
     .way = raise_way,

@@ -1,6 +1,5 @@
 /* call: pawl.reply: answers the signal that its branch consumed last, and passes its input on. */
 #include "workflow/run/events/reply.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/journal.h"
@@ -48,7 +47,6 @@ static enum pawl_error reply_run(struct decide *decide, struct run *run, struct 
 
 const struct task_kind task_reply = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_SIGNAL_OPTIONS,
     .read = reply_read,
     .run = reply_run,
 };

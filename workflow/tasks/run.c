@@ -1,6 +1,5 @@
 /* run: something outside of the workflow. What stands under it chooses another kind for the task: a
  * program is a step of the type of that name, for a connector; a workflow is one of its own. */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/read/compile.h"
@@ -75,7 +74,6 @@ static enum pawl_error run_read(struct compile *compile, struct bytes node, stru
 
 const struct task_kind task_run = {
     .effect = KIND_ACTS,
-    .level = LEVEL_CONNECTORS,
     .key = "run",
     .read = run_read,
 };

@@ -41,7 +41,6 @@ static enum pawl_error set_run(struct decide *decide, struct run *run, struct to
 
 const struct task_kind task_set = {
     .effect = KIND_COMPUTES,
-    .level = LEVEL_ANY,
     .key = "set",
     .read = set_read,
     .run = set_run,

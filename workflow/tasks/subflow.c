@@ -1,7 +1,6 @@
 /* run: workflow: another workflow, as a step of this one or beside it. */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/read/compile.h"
@@ -40,8 +39,6 @@ static enum pawl_error workflow_read(struct compile *compile, struct bytes node,
     TRY(node_want_keys(compile, node, what, rules));
     TRY(node_want(compile, node, what, "namespace", &part));
     TRY(compile_document_name(compile, part, "namespace", &subflow->child.namespace_name));
-    if (!bytes_equal(subflow->child.namespace_name, compile->definition->namespace_name))
-        compile_need_level(compile, LEVEL_RUN_BY);
     TRY(node_want(compile, node, what, "name", &part));
     TRY(node_want_string(compile, part, "the name of a workflow", &subflow->child.name));
     TRY(node_want(compile, node, what, "version", &part));
@@ -60,7 +57,6 @@ static enum pawl_error return_read(struct compile *compile, struct bytes node,
         return compile_fail(compile, node, PAWL_E_UNSUPPORTED,
                             FINDING(compile, UNSUPPORTED, named_string("key", "return")),
                             "'return' of a workflow can only be 'none'");
-    compile_need_level(compile, LEVEL_RUN_BY);
     subflow->is_output_dropped = true;
     return PAWL_OK;
 }
@@ -91,7 +87,6 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
 {
     static const struct key_rule rules[] = {{"commit", NULL}, {NULL, NULL}};
     TRY(node_want_keys(compile, node, "metadata.pawl of a child's call", rules));
-    compile_need_level(compile, LEVEL_WORKFLOW_COMMITS); /* an older node rejects even {} */
     return commit_option_read(compile, node, false, task);
 }
 
@@ -161,7 +156,6 @@ static void subflow_check(const struct task *task, const struct token_row *token
 
 const struct task_kind task_subflow = {
     .effect = KIND_ACTS,
-    .level = LEVEL_CHILDREN,
     .read = subflow_read,
     .read_metadata = metadata_read,
     .run = subflow_run,

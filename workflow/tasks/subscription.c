@@ -7,7 +7,6 @@
  * 4. `consume.for` is the time limit of that step alone, so it cuts no round short.
  * 5. Its id is made like the key of its step, but of its own visit, which no message changes.
  */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
@@ -94,7 +93,7 @@ static enum pawl_error receive_run(struct decide *decide, struct run *run, struc
 }
 
 static const struct task_kind task_receive = {
-    .effect = KIND_ACTS, .level = LEVEL_SUBSCRIPTIONS, .key = "call", .run = receive_run};
+    .effect = KIND_ACTS, .key = "call", .run = receive_run};
 
 /* ---- reading ---- */
 
@@ -324,7 +323,6 @@ static enum pawl_error subscription_is_finishing(struct decide *decide, struct r
 
 const struct task_kind task_subscription = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_SUBSCRIPTIONS,
     .key = "call",
     .has_rounds = true,
     .read = subscription_read,

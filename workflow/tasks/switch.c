@@ -95,7 +95,6 @@ static bool switch_way(const struct task *task, uint32_t number, struct way_on *
 
 const struct task_kind task_switch = {
     .effect = KIND_COMPUTES,
-    .level = LEVEL_ANY,
     .key = "switch",
     .read = switch_read,
     .way = switch_way,

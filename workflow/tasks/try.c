@@ -1,7 +1,6 @@
 /* try: a list of tasks whose faults its catch retries, handles or passes over. */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
@@ -75,7 +74,6 @@ static enum pawl_error try_metadata(struct compile *compile, struct bytes node, 
                             FINDING(compile, INVALID_VALUE, named_string("key", "onFault")),
                             "onFault of a try can only be 'pause'");
     task->asks_person = true;
-    compile_need_level(compile, LEVEL_INCIDENTS);
     return PAWL_OK;
 }
 
@@ -279,7 +277,6 @@ static bool try_way(const struct task *task, uint32_t number, struct way_on *way
 
 const struct task_kind task_try = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_ANY,
     .key = "try",
     .parts = {"catch"},
     .read = try_read,

@@ -1,7 +1,6 @@
 /* wait: for a duration, or until a timestamp. */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/journal.h"
@@ -40,7 +39,6 @@ static enum pawl_error wait_read(struct compile *compile, struct bytes node, str
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, INVALID_TIMESTAMP, named_string("problem", problem)),
                             "'wait' is not a valid timestamp: %s", problem);
-    compile_need_level(compile, LEVEL_TIME_ZONES);
     return compile_template(compile, node, PLACE_TASK, &wait->text);
 }
 
@@ -52,10 +50,6 @@ static enum pawl_error time_until(struct decide *decide, struct bytes text, uint
     if (problem != NULL)
         return wf_fault(decide, PROBLEM_EXPRESSION, "the expression gave an invalid timestamp: %s",
                         problem);
-    if (decide->context->level < LEVEL_TIME_ZONES)
-        return wf_fault(decide, PROBLEM_EXPRESSION,
-                        "a timestamp in 'wait' needs cluster version %d; upgrade all nodes first",
-                        LEVEL_TIME_ZONES);
     const int64_t left_us = us - (int64_t)decide->context->now_us;
     if (left_us > (int64_t)DURATION_US_MAX)
         return wf_fault(decide, PROBLEM_EXPRESSION,
@@ -107,7 +101,6 @@ static void wait_check(const struct task *task, const struct token_row *token,
 
 const struct task_kind task_wait = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_ANY,
     .key = "wait",
     .read = wait_read,
     .run = wait_run,

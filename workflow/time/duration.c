@@ -33,7 +33,7 @@ static bool fail(const char **problem_out, const char *problem)
 
 /* A `catch` can match these texts in the detail of an error. */
 static const char too_long[] = "a duration of more than 100 years";
-const char duration_not_iso[] = "not an ISO 8601 duration such as PT1.5S or P2DT3H";
+static const char duration_not_iso[] = "not an ISO 8601 duration such as PT1.5S or P2DT3H";
 static const char not_fixed[] =
     "a duration in years or months, which have no fixed length; use days";
 

@@ -19,8 +19,6 @@ bool duration_is_iso(struct bytes text);
 /* Reads the period of a rate, after the slash of 100/s or 1/10s: a duration, or a unit alone. */
 const char *duration_parse_period(struct bytes text, int64_t *us_out);
 
-/* The problem of a string that duration_read cannot read. */
-extern const char duration_not_iso[];
 /* Reads a string or an object, within DURATION_US_MAX on either side of zero.
  * False: problem_out says what is wrong; us_out is untouched. */
 bool duration_read(struct bytes value, int64_t *us_out, const char **problem_out);

@@ -35,13 +35,18 @@ static void look(const struct partition *partition, struct member_seen seen_out[
     }
 }
 
+static bool is_changing(const struct partition *partition)
+{
+    const struct raft *raft = partition->raft;
+    return raft_configuration(raft)->index > raft_commit_index(raft) ||
+           raft_configuration(raft)->configuration.old_voter_count > 0;
+}
+
 /* Nothing is under way, and this node may begin something. */
 static bool is_settled(const struct partition *partition)
 {
-    const struct raft *raft = partition->raft;
     return partition->role.kind == RAFT_LEADER && partition->role.is_active &&
-           raft_configuration(raft)->index <= raft_commit_index(raft) &&
-           raft_configuration(raft)->configuration.old_voter_count == 0;
+           !is_changing(partition);
 }
 
 static enum pawl_error propose(struct partition *partition, struct configuration *next)
@@ -211,10 +216,6 @@ static enum pawl_error let_in(struct partition *partition, const struct msg_join
         return diag_fail(
             diag, PAWL_E_VERSION,
             "cannot join: the cluster runs a newer release; upgrade pawld on this node");
-    if (join->level == 0 && raft_first_index(partition->raft) > 1)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "cannot join: the log is compacted and this pawld version cannot receive "
-                         "snapshots; upgrade pawld on this node");
     look(partition, seen);
     TRY(configuration_join(&next, join, seen, node_out, reason_out, diag));
     if (!redeem(partition, join, origin))
@@ -388,10 +389,28 @@ static bool resumption_finish(struct partition *partition)
     return true;
 }
 
+/* This is all that a leader does below OLDEST_LEVEL. */
+static void old_version_raise(struct partition *partition)
+{
+    if (cluster_version_is_blocked(partition)) {
+        consensus_step_down(partition);
+        return;
+    }
+    if (raft_commit_index(partition->raft) < partition->role.noop_index || is_changing(partition) ||
+        !cluster_version_is_unopposed(partition))
+        return;
+
+    struct configuration next = partition->members.latest.is;
+    next.level = cluster_version_target(partition);
+    (void)propose(partition, &next); /* else the next turn tries it */
+}
+
 void changes_due(struct partition *partition)
 {
     const struct configuration *latest = &partition->members.latest.is;
     struct member_seen seen[MEMBERS_MAX];
+    if (partition->role.kind == RAFT_LEADER && latest->level < OLDEST_LEVEL)
+        old_version_raise(partition);
     if (!is_settled(partition))
         return;
     for (size_t i = 0; i < partition->changes.asked_count; i++)
@@ -402,8 +421,9 @@ void changes_due(struct partition *partition)
 
     const struct replica_options *options = &partition->replica->options;
     const uint32_t level = cluster_version_target(partition);
-    /* A paused cluster starts at its version, so no rise records its first configuration. */
-    const bool is_unrecorded = latest->is_paused && latest->index == 0;
+    /* A new or restored cluster may be held at its first version, so that no rise records it. */
+    const bool is_unrecorded =
+        latest->index == 0 && (latest->is_paused || latest->member_count == 1);
     const bool is_other =
         level > latest->level || is_unrecorded || is_astray(partition) || is_missed(partition);
     if (configuration_voter_count(latest) == latest->member_count && !is_other)

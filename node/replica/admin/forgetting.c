@@ -99,7 +99,6 @@ static void look(struct partition *partition)
     const struct bytes after = buffer_bytes(&forgetting->after);
     if (job != NULL) {
         job->ended.now_us = timekeeper_now_us(partition);
-        job->ended.may_index = partition->members.latest.is.level >= LEVEL_RUN_INDEX;
         job->ended.after = arena_copy(&job->arena, after);
     }
     if (job == NULL || job->ended.after.size != after.size) {

@@ -37,7 +37,6 @@ static void scan(struct partition *partition)
     }
 
     job->ended.wants_rules = true;
-    job->ended.may_index = partition->members.latest.is.level >= LEVEL_RUN_INDEX;
     job->ended.after = arena_copy(&job->arena, buffer_bytes(&rules->from));
     rules->state = RULES_SCANNING;
     rules->begun_us = partition->replica->now_us;

@@ -10,6 +10,7 @@
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/window.h"
 #include "node/replica/maintenance/compacting.h"
+#include "node/replica/membership/cluster_version.h"
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
 #include "node/replica/membership/timekeeper.h"
@@ -178,19 +179,23 @@ static void describe_vote(const struct partition *partition, char *text, size_t 
     }
 }
 
-/* Why a node without a leader has none. */
+/* Why a node has no leader, or cannot take part in its upgrade. */
 static void put_waiting(struct buffer *out, const struct partition *partition)
 {
     const size_t all = partition->members.count, needed = raft_quorum_least(partition->raft);
     const size_t answering = count_answering(partition);
-    char vote[256], text[384];
+    char vote[256], text[64 + VERSION_OBSTACLE_BYTES], obstacle[VERSION_OBSTACLE_BYTES];
     describe_vote(partition, vote, sizeof vote);
-    /* A node that answers may be unable to vote, so a count that suffices would mislead. */
-    if (answering < needed)
+    if (cluster_version_is_blocked(partition)) {
+        replica_version_obstacle(partition->replica, obstacle);
+        snprintf(text, sizeof text, "the upgrade: %s", obstacle);
+    } else if (answering < needed) {
         snprintf(text, sizeof text, "a quorum: %zu of %zu nodes %s, %zu are needed%s", answering,
                  all, answering == 1 ? "answers" : "answer", needed, vote);
-    else
+    } else {
+        /* A node that answers may be unable to vote, so a count that suffices would mislead. */
         snprintf(text, sizeof text, "an election: no candidate has received enough votes%s", vote);
+    }
     pack_text(out, "waitingFor");
     pack_text(out, text);
 }
@@ -325,7 +330,8 @@ struct bytes status_answer(const struct replica *replica, struct arena *arena)
     const struct replica_status status = replica_status(replica);
     struct buffer out = {0};
     const bool is_stopped = status.stopped.size > 0;
-    const bool is_waiting = status.leader == 0 && !is_stopped;
+    const bool is_waiting =
+        (status.leader == 0 || cluster_version_is_blocked(partition)) && !is_stopped;
     const bool is_quarantined = status.quarantined.size > 0;
     const bool is_disputed = status.disputed.size > 0;
     const struct bytes parts = parts_of(replica);

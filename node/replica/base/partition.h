@@ -37,6 +37,7 @@ struct partition {
     struct catch_up catch_up;
     struct flows flows;
     struct members members;
+    struct outdated outdated;
     struct changes changes;
     struct fitness fitness;
     uint64_t jobs_submitted[JOB_KIND_COUNT], jobs_finished[JOB_KIND_COUNT];

@@ -1,6 +1,7 @@
 #include "node/replica/consensus/catch_up.h"
 
 #include "node/replica/base/partition.h"
+#include "node/replica/membership/cluster_version.h"
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
 
@@ -83,10 +84,14 @@ static bool awaits_promotion(const struct partition *partition, const struct msg
 const char *catch_up_problem(const struct partition *partition)
 {
     const struct msg_member *self = members_find(partition, partition->replica->options.node);
+    if (cluster_version_is_blocked(partition))
+        return "another member prevents the upgrade; pawl node status has the remedy";
     if (partition->role.leader == 0)
         return "no leader is known";
     if (partition->role.kind == RAFT_LEADER ? !partition->role.is_active : is_lagging(partition))
         return "this node does not have the entries that the leader has committed yet";
+    if (!cluster_version_is_supported(partition))
+        return "the cluster version is still too old for this release";
     if (partition->consensus.is_vote_withheld)
         return "this node is non-voting while it recovers";
     if (self == NULL || awaits_promotion(partition, self))

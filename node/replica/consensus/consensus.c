@@ -13,6 +13,7 @@
 #include "node/replica/consensus/role.h"
 #include "node/replica/consensus/stopped.h"
 #include "node/replica/consensus/window.h"
+#include "node/replica/membership/cluster_version.h"
 #include "node/replica/membership/configuration.h"
 #include "node/replica/membership/fitness.h"
 #include "node/replica/membership/members.h"
@@ -43,7 +44,7 @@ static enum raft_error step(struct partition *partition, struct raft_input *inpu
 
 static void submit_append(struct partition *partition, struct job *job_take)
 {
-    job_take->append.may_recycle = members_committed_level(partition) >= LEVEL_RECYCLED_LOG;
+    job_take->append.may_recycle = members_committed_level(partition) >= OLDEST_LEVEL;
     partition->consensus.appends_out++;
     partition_submit(partition, job_take);
 }
@@ -178,7 +179,7 @@ void consensus_appended(struct partition *partition, struct job *job)
 /* Whoever hands over may not have heard of it yet. */
 static bool had_better_not_lead(const struct partition *partition)
 {
-    return fitness_trouble(partition) != NULL ||
+    return fitness_trouble(partition) != NULL || cluster_version_is_blocked(partition) ||
            (fitness_is_verifying(partition) && !NODE_MUTANT(TRANSFER_UNLOOKED));
 }
 
@@ -215,7 +216,8 @@ static struct msg_raft message_of(const struct partition *partition,
         .takes_configurations = true,
         .level = replica->options.level,
         .level_max = replica->options.level_max,
-        .is_unfit = fitness_trouble(partition) != NULL || fitness_is_verifying(partition),
+        .is_unfit = fitness_trouble(partition) != NULL || fitness_is_verifying(partition) ||
+                    cluster_version_is_blocked(partition),
         .is_drained = partition->fitness.is_drained,
         .is_filling = has_to_be_filled(partition, from->to),
         .is_withheld = from->is_withheld,
@@ -409,7 +411,7 @@ void consensus_message(struct partition *partition, struct bytes body, uint64_t 
         message.from != from || message.to != replica->options.node ||
         message.partition != partition->number)
         return; /* no correct peer sends it */
-    if (members_are_past(partition, &message))
+    if (!cluster_version_hear(partition, &message) || members_are_past(partition, &message))
         return; /* what it says rests on less than there is */
     if (message.kind == RAFT_MSG_TRANSFER && had_better_not_lead(partition))
         return; /* whoever asked for it leads on, or another one does */
@@ -477,6 +479,12 @@ void consensus_resign(struct partition *partition)
     (void)step(partition, &input, NULL);
 }
 
+void consensus_step_down(struct partition *partition)
+{
+    struct raft_input input = {.kind = RAFT_IN_STEP_DOWN};
+    (void)step(partition, &input, NULL);
+}
+
 void consensus_defer_campaign(struct partition *partition, bool is_deferred)
 {
     partition->consensus.is_campaign_deferred = is_deferred;
@@ -490,6 +498,8 @@ uint64_t consensus_deadline_us(const struct partition *partition)
     if (stopped_is(partition) ||
         (partition->consensus.is_campaign_deferred && partition->role.kind == RAFT_FOLLOWER))
         return UINT64_MAX;
+    if (partition->role.kind != RAFT_LEADER && cluster_version_is_blocked(partition))
+        return partition->outdated.until_us;
     if (fitness_is_verifying(partition))
         return partition->scrubbing.quick_until_us;
     return (raft_deadline(partition->raft) + (is_shy ? SHY_MS : 0)) * 1000;

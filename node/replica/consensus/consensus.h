@@ -40,6 +40,8 @@ enum raft_error consensus_change(struct partition *partition, const struct confi
 void consensus_vouch(struct partition *partition);
 /* This node shall lead no more: if it does, it steps down at once. */
 void consensus_resign(struct partition *partition);
+/* Unlike after a resignation, the node may campaign again. */
+void consensus_step_down(struct partition *partition);
 void consensus_defer_campaign(struct partition *partition, bool is_deferred);
 /* This leader hands over to this member. Nothing may be decided and not proposed. */
 enum raft_error consensus_transfer(struct partition *partition, uint64_t node);

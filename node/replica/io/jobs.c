@@ -415,15 +415,13 @@ static enum pawl_error run_query(const struct rows_port *rows, struct rows_snaps
 static enum pawl_error find_ended(const struct view *view, struct job *job)
 {
     if (job->ended.wants_rules) {
-        if (job->ended.may_index)
             TRY(wf_index_piece_find(view, &job->arena, &job->ended.index_piece,
                                     &job->ended.has_old_runs));
         return rule_scan_run(view, &job->arena, &job->ended.after, &job->ended.pieces);
     }
 
-    struct run_index_state index = {.is_complete = true};
-    if (job->ended.may_index)
-        TRY(run_index_state_read(view, &index));
+    struct run_index_state index;
+    TRY(run_index_state_read(view, &index));
     job->ended.has_old_runs = !index.is_complete;
     TRY(wf_expired(view, job->ended.now_us, job->ended.after, &job->arena, &job->ended.over,
                    &job->ended.after));

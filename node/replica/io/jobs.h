@@ -153,7 +153,6 @@ struct job {
             struct quotas_found quotas;
             bool wants_rules;   /* instead of all those; `after` is then a namespace */
             struct list pieces; /* brought back: struct ended, one for each of several rules */
-            bool may_index;     /* the cluster version allows the run index */
             bool has_old_runs;  /* brought back: that index is not complete */
             struct index_piece index_piece; /* brought back with `pieces`, if so */
         } ended;

@@ -93,6 +93,7 @@ struct configuration configuration_first(const struct msg_member *members, size_
                                          uint32_t voters_wanted)
 {
     struct configuration first = {.member_count = member_count,
+                                  .level = OLDEST_LEVEL,
                                   .voters_wanted =
                                       voters_wanted > 0 ? voters_wanted : (uint32_t)member_count};
     for (size_t i = 0; i < member_count; i++) {
@@ -341,8 +342,6 @@ enum pawl_error configuration_join(struct configuration *configuration, const st
                                    struct reason *reason_out, struct pawl_diag *diag)
 {
     size_t replaced = configuration->member_count;
-    if (join->is_standby && configuration->level < LEVEL_STANDBY)
-        return diag_fail(diag, PAWL_E_VERSION, "a standby needs cluster version %d", LEVEL_STANDBY);
     for (size_t i = 0; i < configuration->member_count; i++) {
         const struct msg_member *member = &configuration->members[i];
         if (id128_equal(member->data, join->data)) {
@@ -482,11 +481,6 @@ static enum pawl_error standby_mark(struct configuration *configuration, struct 
             "%.*s is a voter or replaces one, so it cannot be a standby. Nothing was changed; "
             "remove it, and join it again when the cluster has all its voters",
             (int)name.size, (const char *)name.data);
-    if (is_standby && configuration->level < LEVEL_STANDBY)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "a standby needs cluster version %d. Nothing was changed; the cluster "
-                         "status names the node that holds the version back",
-                         LEVEL_STANDBY);
     member->is_standby = is_standby;
     return PAWL_OK;
 }

@@ -99,11 +99,7 @@ void members_init(struct partition *partition, const struct replica_restored *re
     struct members *members = &partition->members;
     members->latest.is =
         configuration_first(options->members, options->member_count, options->voters_wanted);
-    /* The version keeps out older releases, which would ignore the pause. */
-    if (restored->is_paused) {
-        members->latest.is.is_paused = true;
-        members->latest.is.level = LEVEL_PAUSED_RESTORE;
-    }
+    members->latest.is.is_paused = restored->is_paused;
     if (restored->configuration.size > 0)
         hold(&members->latest, restored->configuration, configuration_decode);
     for (size_t i = 0; i < restored->tail_count; i++)

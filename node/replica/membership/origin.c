@@ -67,9 +67,10 @@ static enum pawl_error pause_write(const struct rows_port *rows,
     if (stored.size > 0)
         TRY(codec_decode(&schema_configuration, stored, arena, &configuration, diag));
 
+    /* The version keeps out older releases, which may ignore the pause. */
     configuration.is_paused = true;
-    if (configuration.level < LEVEL_PAUSED_RESTORE)
-        configuration.level = LEVEL_PAUSED_RESTORE;
+    if (configuration.level < OLDEST_LEVEL)
+        configuration.level = OLDEST_LEVEL;
     const struct row_write write = {
         .table = TABLE_META,
         .key = configuration_key,

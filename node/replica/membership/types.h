@@ -34,6 +34,13 @@ struct members {
     const struct configuration *next; /* that Raft is asked to take on just now; NULL: none */
 };
 
+/* The last outdated member that was heard (cluster_version.h). */
+struct outdated {
+    uint64_t node;
+    bool is_held;      /* by max-cluster-version; otherwise its release is too old */
+    uint64_t until_us; /* it counts as stopped if it is silent until then */
+};
+
 struct fitness {
     struct disk_watch {
         uint64_t done_count; /* when it was looked at last */

@@ -61,7 +61,6 @@ static enum pawl_error take(struct partition *partition, struct client_connectio
                             struct pawl_diag *diag)
 {
     const struct list no_types = {NULL, 0};
-    const uint32_t level = partition->members.latest.is.level;
     union remote_request body;
     TRY(codec_decode(request_rule(request->kind)->schema, request->body,
                      &partition->replica->turn_arena, &body, diag));
@@ -69,11 +68,6 @@ static enum pawl_error take(struct partition *partition, struct client_connectio
         body.worker.namespace_name = BYTES_LITERAL("default");
     TRY(permit(caller_credential(partition, connection), body.worker.namespace_name,
                request->kind == REQUEST_POLL ? &body.poll.types : &no_types, diag));
-    if (level < LEVEL_REMOTE_WORKERS)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "HTTP workers need cluster version %d, but this cluster has version %u; "
-                         "upgrade pawld on all nodes",
-                         LEVEL_REMOTE_WORKERS, (unsigned)level);
     if (request->kind == REQUEST_POLL)
         return polls_take(partition, connection, &body.poll, origin, diag);
     if (request->kind == REQUEST_REPORTS)

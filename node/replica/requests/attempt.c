@@ -132,7 +132,6 @@ static bool can_quarantine(const struct engine_call *call, const struct suspect 
     const bool is_terminate = command->kind == CMD_CONTROL && !command->control.is_dry_run &&
                               command->control.act == CONTROL_TERMINATE;
     return !id128_is_none(suspect->run) &&
-           call->partition->members.latest.is.level >= LEVEL_QUARANTINE &&
            (advances_run(command) || is_terminate);
 }
 

@@ -202,9 +202,8 @@ static size_t entry_of(struct partition *partition, const struct command *comman
                                 .writes = decision->writes,
                                 .write_count = decision->write_count};
     const size_t bytes = entry_bytes(&entry);
-    const size_t writes_max = entry_writes_max(partition->members.latest.is.level);
     enum pawl_error refusal = admit(partition, command);
-    if (refusal == PAWL_OK && (bytes > ENTRY_BYTES_MAX || decision->write_count > writes_max))
+    if (refusal == PAWL_OK && (bytes > ENTRY_BYTES_MAX || decision->write_count > ENTRY_WRITES_MAX))
         refusal = PAWL_E_LIMIT; /* no follower could take it */
     if (refusal != PAWL_OK) {
         *decision = (struct decision){.rejection = refusal}; /* nothing remains but why */
@@ -212,7 +211,8 @@ static size_t entry_of(struct partition *partition, const struct command *comman
             (void)diag_fail(&decision->diag, refusal,
                             "the request would write %zu rows and %zu bytes; the limit is %zu rows "
                             "and %zu bytes; nothing was changed",
-                            (size_t)entry.write_count, bytes, writes_max, ENTRY_BYTES_MAX);
+                            (size_t)entry.write_count, bytes, (size_t)ENTRY_WRITES_MAX,
+                            ENTRY_BYTES_MAX);
         return 0;
     }
     uint8_t *room = entry_cache_room(&partition->cache, bytes);

@@ -100,9 +100,6 @@ static enum pawl_error begin_following(struct partition *partition, struct follo
 {
     struct arena *scratch = &partition->replica->scratch;
     struct events_wanted wanted;
-    if (partition->members.latest.is.level < LEVEL_EVENTS)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "not all nodes run this release yet; upgrade them first");
     if (partition->members.latest.is.is_paused)
         return diag_fail(diag, PAWL_E_CONFLICT,
                          "the cluster is paused, and its event feed is closed until it is resumed");

@@ -9,6 +9,7 @@
 #include "node/replica/consensus/window.h"
 #include "node/replica/follow/streams.h"
 #include "node/replica/io/loads.h"
+#include "node/replica/membership/cluster_version.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/defects.h"
@@ -107,7 +108,7 @@ void leases_activate(struct partition *partition)
     const bool is_ready = !window_is_remembering(partition) &&
                           (partition->window.applied_index >= partition->role.noop_index ||
                            NODE_MUTANT(DECIDE_BEFORE_NOOP));
-    if (!is_ready || !recall_handouts(partition))
+    if (!is_ready || !cluster_version_is_supported(partition) || !recall_handouts(partition))
         return;
     role_activate(partition);
     for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next) {

@@ -13,6 +13,7 @@ enum {
     FORMAT_IMPORTED = 4,
     FORMAT_PLAIN = 5,
     FORMAT_ENCODED = 6,
+    FIRST_ENCODED_VERSION = 13, /* of a cluster whose releases all read that format */
     FINGERPRINT_BYTES = 16,
     FORMAT_BYTES = 4 + FINGERPRINT_BYTES,
 };
@@ -103,6 +104,6 @@ enum pawl_error lmdb_format_raise(const struct rows_lmdb *store, MDB_txn *txn,
     arena_done(&arena);
 
     /* Format 5 is always safe, and the replica judges a row that cannot be decoded. */
-    *is_raised_out = error == PAWL_OK && configuration.level >= LEVEL_ENCODED_ROWS;
+    *is_raised_out = error == PAWL_OK && configuration.level >= FIRST_ENCODED_VERSION;
     return *is_raised_out ? format_write(store, txn, FORMAT_ENCODED, diag) : PAWL_OK;
 }

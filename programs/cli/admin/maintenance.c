@@ -20,7 +20,6 @@
 #include "programs/common/admin/members.h"
 #include "programs/common/admin/report.h"
 #include "programs/common/resources/document.h"
-#include "proto/messages/peer_messages.h"
 #include "runtime/clock.h"
 
 enum { POLL_MS = 200, ELECTION_MS = 3000, TIMEOUT_MS_DEFAULT = 30000 };
@@ -227,19 +226,9 @@ static enum pawl_error majority_observe(struct watch *watch)
 static enum pawl_error maintenance_check(const struct watch *watch)
 {
     struct pawl_diag *diag = &watch->session->diag;
-    int64_t level = 0;
     if (watch->status.size == 0)
         return diag_fail(diag, PAWL_E_NOT_READY, "%s does not answer; nothing was changed",
                          watch->name);
-
-    /* Only the node's own release counts, so this works while the cluster version is held. */
-    (void)value_integer(member_of(watch->status, "supportedClusterVersion"), &level);
-    if (level < LEVEL_MAINTENANCE)
-        return diag_fail(
-            diag, PAWL_E_UNSUPPORTED,
-            "%s runs a release without maintenance; nothing was changed; use pawl node "
-            "drain and pawl worker drain",
-            watch->name);
 
     if (!may_stop(watch))
         return diag_fail(

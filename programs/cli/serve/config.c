@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "runtime/log.h"
 #include "workflow/definition/clauses/limit.h"
@@ -359,9 +358,8 @@ static void rules_check(struct config *config, struct bytes settings)
         struct pawl_diag diag = {0};
         struct limit limit;
         const enum pawl_error error =
-            limit_counts_runs(pair.key)
-                ? run_limit_read(pair.value, &config->arena, &limit, &diag)
-                : limit_read(pair.value, RELEASE_LEVEL, &config->arena, &limit, &diag);
+            limit_counts_runs(pair.key) ? run_limit_read(pair.value, &config->arena, &limit, &diag)
+                                        : limit_read(pair.value, &config->arena, &limit, &diag);
         if (error != PAWL_OK)
             REJECT(config, pair.value, "%s", diag.text);
     }

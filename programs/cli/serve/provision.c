@@ -6,7 +6,6 @@
 #include "client/lib/receipts.h"
 #include "proto/base/array.h"
 #include "proto/messages/formation.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "runtime/log.h"
 
@@ -406,11 +405,6 @@ enum pawl_error provision_defaults(struct provision *provision, struct pawl_diag
     problem_out->text[0] = '\0';
     if (error == PAWL_E_VERSION && are_required)
         *problem_out = provision->diag;
-    if (error == PAWL_E_UNSUPPORTED && are_required)
-        (void)diag_fail(problem_out, error,
-                        "'defaults: safe' needs cluster version %d, but the leader runs an older "
-                        "release; upgrade all nodes first",
-                        LEVEL_REQUIRED_DEFAULTS);
     return PAWL_OK;
 }
 

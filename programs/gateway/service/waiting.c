@@ -6,7 +6,6 @@
 #include "programs/gateway/http/request_id.h"
 
 #include "programs/gateway/service/handlers.def"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
 
@@ -125,11 +124,7 @@ void service_result(struct request *request)
 
 static void state_answered(struct request *request, struct pawl_answer *answer)
 {
-    if (pawl_answer_error(answer) == PAWL_E_UNSUPPORTED) { /* an older leader */
-        request_fail(request, PAWL_E_VERSION,
-                     "a fresh read needs cluster version %d; upgrade pawld on all nodes",
-                     LEVEL_FRESH_READS);
-    } else if (!request_relay_error(request, answer)) {
+    if (!request_relay_error(request, answer)) {
         const bool is_fresh = value_map_is_true(answer_value(answer), BYTES_LITERAL("fresh"));
         request_reply(request, is_fresh ? OK : ACCEPTED, answer_value(answer));
     }

@@ -7,7 +7,6 @@
 #include "programs/gateway/workers/report_repair.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/fence_text.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 
 #include "programs/gateway/workers/handlers.def"
@@ -17,12 +16,6 @@ enum { QUOTED_BYTES_MAX = 80 };
 
 static void relay_unchanged(struct request *request, struct pawl_answer *answer)
 {
-    if (pawl_answer_error(answer) == PAWL_E_UNSUPPORTED) { /* an older leader */
-        request_fail(request, PAWL_E_VERSION,
-                     "HTTP workers need cluster version %d; upgrade pawld on all nodes",
-                     LEVEL_REMOTE_WORKERS);
-        return;
-    }
     if (request_relay_error(request, answer))
         return;
     if (operation_success(request->operation) == 204)
@@ -276,16 +269,6 @@ void route_report_steps(struct request *request)
 
 /* ---- checkpoints and progress ---- */
 
-static void relay_newer(struct request *request, struct pawl_answer *answer)
-{
-    if (pawl_answer_error(answer) == PAWL_E_UNSUPPORTED) /* an older leader */
-        request_fail(request, PAWL_E_VERSION,
-                     "checkpoints and progress need cluster version %d; upgrade pawld on all nodes",
-                     LEVEL_CHECKPOINTS);
-    else
-        relay_unchanged(request, answer);
-}
-
 void route_save_checkpoint(struct request *request)
 {
     const struct bytes body = request->body, value = value_map_part(body, BYTES_LITERAL("value"));
@@ -303,13 +286,13 @@ void route_save_checkpoint(struct request *request)
         fail_as_diag(request, error);
         return;
     }
-    REQUEST_CALL(request, relay_newer, pawl_remote_save, &checkpoint);
+    REQUEST_CALL(request, relay_unchanged, pawl_remote_save, &checkpoint);
 }
 
 static void streams_answered(struct request *request, struct pawl_answer *answer)
 {
     if (pawl_answer_error(answer) != PAWL_OK)
-        relay_newer(request, answer);
+        relay_unchanged(request, answer);
     else if (member_of(answer_value(answer), "next").size == 0)
         request_fail(request, PAWL_E_VERSION,
                      "the leader is too old to take chunks; upgrade pawld on all nodes");
@@ -350,7 +333,7 @@ static bool has_streams(const struct request *request)
 static void progress_answered(struct request *request, struct pawl_answer *answer)
 {
     if (pawl_answer_error(answer) != PAWL_OK)
-        relay_newer(request, answer);
+        relay_unchanged(request, answer);
     else if (has_streams(request))
         streams_send(request);
     else

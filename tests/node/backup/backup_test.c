@@ -184,13 +184,13 @@ static size_t head_count(struct bytes file)
     return count;
 }
 
-/* Releases up to 0.3.0 accept only format 1 with a single head. */
+/* A version that rises during the backup gets a second head. */
 static void test_backup_records_its_cluster_version(void **state)
 {
     static const struct {
-        uint32_t first, last, format;
+        uint32_t first, last;
         size_t head_count;
-    } cases[] = {{11, 11, 1, 1}, {9, 11, 1, 1}, {11, 12, 1, 2}, {12, 12, 2, 1}};
+    } cases[] = {{OLDEST_LEVEL, OLDEST_LEVEL, 1}, {OLDEST_LEVEL, RELEASE_LEVEL, 2}};
     struct world *world = *state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct rows_map *map = map_of(cluster);
@@ -202,7 +202,7 @@ static void test_backup_records_its_cluster_version(void **state)
         make(world, &file);
         assert_int_equal(load(buffer_bytes(&file), &rows, &content), PAWL_OK);
         assert_int_equal(content.mark.version, cases[i].last);
-        assert_int_equal(content.head.format, cases[i].format);
+        assert_int_equal(content.head.format, BACKUP_FORMAT);
         assert_int_equal(head_count(buffer_bytes(&file)), cases[i].head_count);
         buffer_done(&file);
         rows_map_free(map);

@@ -113,17 +113,13 @@ static void test_a_node_that_joins_as_a_standby_fills_no_vacancy(void **state)
     uint64_t node;
     (void)state;
     asked.is_standby = true;
-    assert_int_equal(configuration_join(&cluster, &asked, seen, &node, &reason, NULL),
-                     PAWL_E_VERSION);
 
-    cluster.level = LEVEL_STANDBY;
     assert_int_equal(configuration_join(&cluster, &asked, seen, &node, &reason, NULL), PAWL_OK);
     join(&cluster, "n2", 33, seen);
     assert_false(configuration_promote(&cluster, seen));
 
     /* A promoted standby that loses its disk is still a voter. */
     cluster = cluster_of(3, 3);
-    cluster.level = LEVEL_STANDBY;
     asked.name = BYTES_LITERAL("n2");
     seen[1].silent_ms = LONG;
     assert_int_equal(configuration_join(&cluster, &asked, seen, &node, &reason, NULL), PAWL_OK);

@@ -266,26 +266,6 @@ static void test_heavy_expression_behind_a_timer_quarantines_its_run(void **stat
     assert_int_equal(status_of(fixture, "bad"), RUN_COMPLETED);
 }
 
-static void set_level(struct fixture *fixture, uint32_t level)
-{
-    fixture->single.replica->options.level = level;
-    fixture->single.replica->partition.members.latest.is.level = level;
-}
-
-static void test_timer_waits_while_older_nodes_are_in_the_cluster(void **state)
-{
-    struct fixture *fixture = *state;
-    launch(fixture, "bad", NAP ", " POISON);
-    launch(fixture, "good", NAP);
-    set_level(fixture, LEVEL_QUARANTINE - 1);
-    provoke(fixture, "task", "poison", nap);
-    assert_int_equal(status_of(fixture, "bad"), RUN_RUNNING);
-    assert_int_equal(status_of(fixture, "good"), RUN_COMPLETED);
-    set_level(fixture, LEVEL_QUARANTINE);
-    nap(fixture);
-    assert_quarantined(fixture, "bad");
-}
-
 /* ---- steps ---- */
 
 static void report_poisoned(struct fixture *fixture)
@@ -541,7 +521,6 @@ int main(void)
         BOTH(test_run_whose_definition_cannot_be_loaded_is_terminated_and_deleted),
         BOTH(test_second_terminate_succeeds_where_the_first_failed),
         BOTH(test_heavy_expression_behind_a_timer_quarantines_its_run),
-        BOTH(test_timer_waits_while_older_nodes_are_in_the_cluster),
         BOTH(test_report_quarantines_its_run_and_the_step_runs_again),
         BOTH(test_at_most_once_step_does_not_run_again_after_a_lift),
         BOTH(test_dispatch_quarantines_one_run_and_serves_the_others),

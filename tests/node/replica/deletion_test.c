@@ -181,16 +181,6 @@ static void test_child_that_is_about_to_start_keeps_its_version(void **state)
     assert_false(wf_writes_concern_version(&write, 1, &target));
 }
 
-static void test_deletions_wait_for_the_cluster_version(void **state)
-{
-    struct fixture *fixture = *state;
-    assert_int_equal(deploy(fixture, "job", "1.0.0", DONE), PAWL_OK);
-    fixture->single.replica->options.level = LEVEL_DELETIONS - 1;
-    fixture->single.replica->partition.members.latest.is.level = LEVEL_DELETIONS - 1;
-    assert_int_equal(undeploy(fixture, "job", "1.0.0"), PAWL_E_VERSION);
-    assert_int_equal(control(fixture, "a", CONTROL_DELETE_WITH_CHILDREN, ""), PAWL_E_VERSION);
-}
-
 /* ---- random histories ---- */
 
 static const char *const random_versions[] = {"1.0.0", "2.0.0", "3.0.0-rc.1"};
@@ -339,10 +329,6 @@ static void test_suspended_retention_deletes_nothing_until_it_resumes(void **sta
     assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SUSPEND, &resume), PAWL_OK);
     pass_seconds(fixture, 90);
     assert_true(has_count(fixture, "status = completed", "0"));
-
-    fixture->single.replica->options.level = LEVEL_ARCHIVED_RETENTION - 1;
-    fixture->single.replica->partition.members.latest.is.level = LEVEL_ARCHIVED_RETENTION - 1;
-    assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SUSPEND, &suspend), PAWL_E_VERSION);
 }
 
 #define TEST(test) cmocka_unit_test_setup_teardown(test, setup_assertion, teardown)
@@ -356,7 +342,6 @@ int main(void)
         TEST(test_scan_continues_to_the_last_row),
         TEST(test_child_that_is_about_to_start_keeps_its_version),
         TEST(test_suspended_retention_deletes_nothing_until_it_resumes),
-        TEST(test_deletions_wait_for_the_cluster_version),
         TEST(test_no_run_loses_its_version_in_random_histories),
         TEST(test_all_generations_are_deleted),
         TEST(test_run_that_finishes_after_the_scan_is_scanned_again),

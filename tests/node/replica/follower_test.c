@@ -177,6 +177,7 @@ static struct msg_raft append_after(uint64_t previous_index)
                              .to = FOLLOWER,
                              .kind = RAFT_MSG_APPEND,
                              .term = TERM,
+                             .level = RELEASE_LEVEL,
                              .previous_index = previous_index,
                              .previous_term = previous_index > 0 ? TERM : 0,
                              .commit_index = previous_index,

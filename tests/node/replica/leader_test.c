@@ -281,12 +281,12 @@ static uint32_t level_of(const struct single *single)
 static void test_level_rises_when_all_understand_it_and_never_falls(void **state)
 {
     struct single *single = *state;
-    assert_int_equal(level_of(single), 0);
+    assert_int_equal(replica_version(single->replica).current, OLDEST_LEVEL);
     single->followers_level = RELEASE_LEVEL;
     single_sleep(single, HEARTBEAT_US);
     single_sleep(single, HEARTBEAT_US);
     assert_int_equal(level_of(single), RELEASE_LEVEL);
-    single->followers_level = 0;  /* both went back to the release before */
+    single->followers_level = OLDEST_LEVEL; /* both went back to the release before */
     single->holds_flushes = true; /* it does not come to rest */
     start(single, 1, 11);
     single_sleep(single, HEARTBEAT_US);
@@ -302,17 +302,17 @@ static uint32_t level_with(struct single *single, uint32_t own_max, uint32_t fol
     single->replica->options.level_max = own_max;
     single_sleep(single, HEARTBEAT_US);
     single_sleep(single, HEARTBEAT_US);
-    return level_of(single);
+    return replica_version(single->replica).current;
 }
 
 static void test_setting_of_any_member_holds_the_version(void **state)
 {
     struct single *single = *state;
-    assert_int_equal(level_with(single, 11, 11), 11);
-    assert_int_equal(level_with(single, 11, 0), 11);
-    assert_int_equal(level_with(single, 0, 11), 11);
+    assert_int_equal(level_with(single, OLDEST_LEVEL, OLDEST_LEVEL), OLDEST_LEVEL);
+    assert_int_equal(level_with(single, OLDEST_LEVEL, 0), OLDEST_LEVEL);
+    assert_int_equal(level_with(single, 0, OLDEST_LEVEL), OLDEST_LEVEL);
     assert_int_equal(level_with(single, 0, 0), RELEASE_LEVEL);
-    assert_int_equal(level_with(single, 11, 11), RELEASE_LEVEL);
+    assert_int_equal(level_with(single, OLDEST_LEVEL, OLDEST_LEVEL), RELEASE_LEVEL);
     start(single, 1, 11);
     single_settle(single);
     assert_true(single->answers[1].is_here);
@@ -322,14 +322,14 @@ static void test_version_of_an_earlier_term_does_not_count(void **state)
 {
     struct single *single = *state;
     struct partition *partition = &single->replica->partition;
-    assert_int_equal(level_with(single, 11, 11), 11);
-    assert_int_equal(level_with(single, 11, 0), 11);
+    assert_int_equal(level_with(single, OLDEST_LEVEL, OLDEST_LEVEL), OLDEST_LEVEL);
+    assert_int_equal(level_with(single, OLDEST_LEVEL, 0), OLDEST_LEVEL);
     single->replica->options.level_max = 0;
     assert_int_equal(cluster_version_target(partition), RELEASE_LEVEL);
     members_heard(
         partition,
         &(struct msg_raft){.from = 3, .term = partition->role.term - 1, .level = RELEASE_LEVEL});
-    assert_true(cluster_version_target(partition) <= 11);
+    assert_true(cluster_version_target(partition) <= OLDEST_LEVEL);
     assert_string_equal(cluster_version_hold(partition, 2), "unreachable");
 }
 
@@ -353,7 +353,8 @@ static void migrate(struct single *single, uint64_t correlation, uint8_t request
 {
     const struct msg_control message = {.act = CONTROL_MIGRATE,
                                         .workflow_id = BYTES_LITERAL("nobody"),
-                                        .version = BYTES_LITERAL("2.0.0")};
+                                        .version = BYTES_LITERAL("2.0.0"),
+                                        .required_level = RELEASE_LEVEL};
     single_request(single, 1, 1, correlation, request, REQUEST_CONTROL, &schema_control, &message);
 }
 

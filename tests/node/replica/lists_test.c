@@ -14,23 +14,23 @@
 static struct replica replica;
 static struct partition *const partition = &replica.partition;
 
-/* Three members support version 13, and the cluster has version 11. */
+/* Three members support version 18, and the cluster has version 16. */
 static void leader_init(size_t index)
 {
     memset(&replica, 0, sizeof replica);
     replica.options.node = index + 1;
-    replica.options.level = 13;
+    replica.options.level = 18;
     replica.options.cluster.byte[0] = 99;
     partition->replica = &replica;
     partition->role.kind = RAFT_LEADER;
     partition->role.is_active = true;
     partition->role.term = 5;
 
-    partition->members.latest.is.level = 11;
+    partition->members.latest.is.level = 16;
     partition->members.count = 3;
     for (size_t i = 0; i < 3; i++)
         partition->members.at[i] = (struct member){
-            .who = {.node = i + 1, .name = bytes_of(&"abc"[i], 1)}, .level = 13, .level_term = 5};
+            .who = {.node = i + 1, .name = bytes_of(&"abc"[i], 1)}, .level = 18, .level_term = 5};
 }
 
 static void test_any_member_holds_the_version(void **state)
@@ -38,15 +38,15 @@ static void test_any_member_holds_the_version(void **state)
     static const struct {
         uint32_t release, setting, term, target;
         const char *hold;
-    } rows[] = {{14, 0, 5, 13, ""},
-                {12, 0, 5, 12, ""},
-                {13, 12, 5, 12, ""},
-                {11, 0, 5, 11, "older-release"},
-                {11, 11, 5, 11, "older-release"},
-                {11, 12, 5, 11, "older-release"},
-                {13, 11, 5, 11, "setting"},
-                {13, 10, 5, 10, "setting"},
-                {13, 0, 4, 0, "unreachable"}};
+    } rows[] = {{19, 0, 5, 18, ""},
+                {17, 0, 5, 17, ""},
+                {18, 17, 5, 17, ""},
+                {16, 0, 5, 16, "older-release"},
+                {16, 16, 5, 16, "older-release"},
+                {16, 17, 5, 16, "older-release"},
+                {18, 16, 5, 16, "setting"},
+                {18, 15, 5, 16, "setting"},
+                {18, 0, 4, 16, "unreachable"}};
     (void)state;
     for (size_t row = 0; row < sizeof rows / sizeof rows[0]; row++)
         for (size_t i = 0; i < 3; i++) {
@@ -68,18 +68,18 @@ static void test_a_leader_names_every_holder(void **state)
     char text[VERSION_HOLDERS_BYTES];
     (void)state;
     leader_init(1);
-    partition->members.at[0].level = replica.options.level_max = 11;
+    partition->members.at[0].level = replica.options.level_max = 16;
     partition->members.at[2].level_term = 0;
     replica_version_holders(&replica, text);
     assert_string_equal(
         text, "a runs an older release, b sets max-cluster-version, c has not answered the leader");
 
-    replica.options.level_min = 12;
-    assert_int_equal(cluster_version_target(partition), 12);
+    replica.options.level_min = 17;
+    assert_int_equal(cluster_version_target(partition), 17);
     partition->role.kind = RAFT_FOLLOWER;
     assert_null(cluster_version_hold(partition, 0));
     partition->role.kind = RAFT_LEADER;
-    partition->members.latest.is.level = 13;
+    partition->members.latest.is.level = 18;
     assert_null(cluster_version_hold(partition, 2));
 }
 

@@ -400,13 +400,9 @@ static void test_the_number_of_workers_is_limited(void **state)
     assert_int_equal(single->attached, PAWL_OK);
 }
 
-static void test_a_poll_needs_the_cluster_version_and_a_quorum(void **state)
+static void test_a_poll_needs_a_quorum(void **state)
 {
     struct single *single = *state;
-    assert_int_equal(poll(single, GATEWAY, 1, 1, 0)->error, PAWL_E_VERSION);
-    single->followers_level = RELEASE_LEVEL;
-    single_sleep(single, 100000);
-    single_sleep(single, 100000);
     assert_int_equal(poll(single, GATEWAY, 1, 2, 0)->error, PAWL_OK);
     assert_true(single->answers[2].is_here);
     single->are_followers_silent = true;
@@ -454,8 +450,7 @@ int main(void)
         TEST(test_a_new_leader_waits_for_at_least_ten_seconds),
         TEST(test_only_the_same_leader_rejects_polls_after_a_leave),
         TEST(test_the_number_of_workers_is_limited),
-        cmocka_unit_test_setup_teardown(test_a_poll_needs_the_cluster_version_and_a_quorum,
-                                        begin_with_followers, end),
+        cmocka_unit_test_setup_teardown(test_a_poll_needs_a_quorum, begin_with_followers, end),
         cmocka_unit_test(test_fences_are_read_as_they_are_written),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -87,23 +87,17 @@ static void test_entry_beyond_a_limit_is_rejected_with_the_limit(void **state)
 {
     static const uint8_t value[1 << 20];
     static const struct {
-        uint32_t level;
         size_t count, size;
         const char *detail, *limit;
     } rows[] = {
-        {LEVEL_WAITING_ROWS - 1, DECISION_WRITES_MAX + 1, 1, "would write 4097 rows",
-         "the limit is 4096 rows and 8323072 bytes"},
-        {LEVEL_WAITING_ROWS, ENTRY_WRITES_MAX + 1, 1, "would write 8193 rows",
+        {ENTRY_WRITES_MAX + 1, 1, "would write 8193 rows",
          "the limit is 8192 rows and 8323072 bytes"},
-        {LEVEL_WAITING_ROWS, 8, sizeof value, "would write 8 rows",
-         "the limit is 8192 rows and 8323072 bytes"},
+        {8, sizeof value, "would write 8 rows", "the limit is 8192 rows and 8323072 bytes"},
     };
     struct single *single = *state;
     single_attach(single, 1, 1, 1);
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         const uint64_t applied = replica_status(single->replica).applied_index;
-        single->replica->options.level = rows[i].level;
-        single->replica->partition.members.latest.is.level = rows[i].level;
         for (excess_count = 0; excess_count < rows[i].count; excess_count++)
             excess[excess_count] =
                 (struct row_write){.key = BYTES_LITERAL("k"), .value = {value, rows[i].size}};

@@ -361,6 +361,7 @@ static void begin_with(struct single *single, size_t member_count)
                               .wall_us = 1700000000000000,
                               .free_bytes = (uint64_t)1 << 40,
                               .random = 1,
+                              .followers_level = OLDEST_LEVEL,
                               .rows = rows_map_new(&(struct rows_map_options){1, {{0}}}),
                               .engine = engine_new()};
     assert(single->rows != NULL && single->engine != NULL);

@@ -111,8 +111,7 @@ void workload_add_functions(struct workload *workload, const struct random *root
         return;
     intent_chain(workload, &random, &deploy);
 
-    /* The random functions use options that the previous cluster version lacks. */
-    for (uint32_t i = 0; i < SAGA_COUNT + SIGNAL_COUNT && !plan->upgrades_functions; i++) {
+    for (uint32_t i = 0; i < SAGA_COUNT + SIGNAL_COUNT; i++) {
         const bool is_saga = i < SAGA_COUNT;
         struct intent intent = deploy;
         intent.kind = is_saga ? REQUEST_START : REQUEST_SIGNAL;
@@ -130,10 +129,9 @@ void workload_add_functions(struct workload *workload, const struct random *root
     }
 
     struct random of_jobs = random_fork_named(root, BYTES_LITERAL(SIM_JOB));
-    if (!plan->upgrades_functions)
         jobs_add(workload, &of_jobs, plan, deploy);
 
     deploy.at_us = random_between(&random, plan->start_from_us, plan->start_until_us);
-    if (plan->upgrades_functions || random_chance(&random, 250000))
+    if (random_chance(&random, 250000))
         wide_add(workload, &random, deploy);
 }

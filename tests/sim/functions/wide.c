@@ -16,7 +16,7 @@
 #include "workflow/definition/read/node.h"
 
 enum { OPERATIONS = 210, ISSUED_PER_TURN = 105, SIGNAL_SPACING = 30, WAIT_SPACING = 11 };
-enum { SLEEP_MS_MAX = 3000, UPGRADE_SLEEP_MS_MAX = 50000 };
+enum { SLEEP_MS_MAX = 3000 };
 
 /* The books after one turn. The next turn step tells by its fence which turn was accepted. */
 struct wide_books {
@@ -74,14 +74,11 @@ static bool is_listen(uint64_t id)
     return id % WAIT_SPACING == 1;
 }
 
-/* Before an upgrade, the waits are long enough to outlast it. */
 static void sleep_open(struct wide_turn *turn, uint64_t from_ms)
 {
-    const uint64_t ms_max =
-        turn->sim->plan.upgrades_functions ? UPGRADE_SLEEP_MS_MAX : SLEEP_MS_MAX;
     command_open(turn, "sleep", 3);
     pack_pair_string(&turn->events, "name", BYTES_LITERAL("nap"));
-    pack_pair_unsigned(&turn->events, "until", from_ms + random_below(&turn->random, ms_max));
+    pack_pair_unsigned(&turn->events, "until", from_ms + random_below(&turn->random, SLEEP_MS_MAX));
 }
 
 static void operation_issue(struct wide_turn *turn)

@@ -409,18 +409,15 @@ static enum pawl_error open_log(struct sim_node *node, struct replica_restored *
     return error;
 }
 
-/* Founders begin with an earlier release; whoever starts again has been upgraded. Definitions that
- * wait for a person, and remote workers, need them all to be of this one. */
+/* Founders begin with the previous release, unless a workload needs this one. A node that starts
+ * again has been upgraded. */
 static enum pawl_error new_replica(struct sim_node *node, const struct replica_restored *restored)
 {
     const struct plan *plan = &node->sim->plan;
     const bool is_earlier = node->index < plan->founder_count && !node->has_begun;
     const bool is_mixed = !node->sim->restoration.is_done && !plan->has_mender &&
                           (plan->workloads & mix_needing(NEEDS_NEW_NODES)) == 0;
-    const bool needs_version = plan->change == CHANGE_STANDBY;
-    node->level = is_earlier && is_mixed && !needs_version ? 0 : RELEASE_LEVEL;
-    if (is_earlier && plan->upgrades_functions && !node->sim->restoration.is_done)
-        node->level = LEVEL_WAITING_ROWS - 1;
+    node->level = is_earlier && is_mixed ? OLDEST_LEVEL : RELEASE_LEVEL;
     struct replica_options options = {
         .cluster = node->sim->chain.cluster,
         .node = node->index + 1,

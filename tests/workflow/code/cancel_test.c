@@ -1,5 +1,4 @@
 /* Rules 2: who may replay a run, and what a cancel and a return leave behind. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 
 #define CANCEL(id)   COMMAND("'cancel', 'id': " #id)
@@ -45,16 +44,6 @@ static void a_run_keeps_the_rules_of_its_first_turn(void **state)
 
     report(assigned("w", 0), (struct msg_report){.turn = next_turn("w", RESULT(1), RULES_2)});
     assert_incident("w", "only the first turn");
-}
-
-static void an_older_cluster_offers_no_rules(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_FUNCTION_RULES - 1;
-    driver_start("fn", "old", "1");
-    assert_int_equal(assigned("old", 0).handout.rules, 0);
-    report(assigned("old", 0), (struct msg_report){.turn = next_turn("old", START, RULES_2)});
-    assert_incident("old", "does not offer");
 }
 
 static void an_older_worker_loses_the_step_without_spending_an_attempt(void **state)
@@ -382,7 +371,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         FUNCTION_TEST(a_run_keeps_the_rules_of_its_first_turn),
-        FUNCTION_TEST(an_older_cluster_offers_no_rules),
         FUNCTION_TEST(an_older_worker_loses_the_step_without_spending_an_attempt),
         FUNCTION_TEST(results_arrive_before_the_cancel),
         FUNCTION_TEST(nothing_starts_until_the_function_has_answered),

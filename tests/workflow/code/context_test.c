@@ -1,5 +1,4 @@
 /* What travels with a run and its errors: baggage, the parent, and data. */
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/traceparent.h"
 #include "tests/workflow/code/function.h"
 
@@ -119,9 +118,6 @@ static void invalid_baggage_starts_nothing(void **state)
     assert_int_equal(start("fn", text("a=%0*d", BAGGAGE_BYTES_MAX - 1, 0)), PAWL_E_INVALID);
     assert_true(baggage_is_valid(BYTES_LITERAL("a = 1;p; q=2 , b=,c=x%20y==")));
 
-    driven.level = LEVEL_BAGGAGE - 1;
-    assert_int_equal(start("fn", BAGGAGE), PAWL_E_VERSION);
-    driven.level = LEVEL_BAGGAGE;
     assert_int_equal(start("fn", text("a=%0*d", BAGGAGE_BYTES_MAX - 2, 0)), PAWL_OK);
 }
 
@@ -197,19 +193,17 @@ static void a_fork_counts_the_operations_that_it_restarts(void **state)
     assert_true(fork_restarts("next", "2"));
 }
 
-static void data_beyond_the_limit_or_the_cluster_version_is_dropped(void **state)
+static void data_beyond_the_limit_is_dropped(void **state)
 {
     (void)state;
     enum { FITTING_BYTES = ERROR_DATA_BYTES_MAX - 3 /* the head of the string */ };
-    turn("w", START WORK(1, "") WORK(2, "") WORK(3, ""), RULES_2);
+    turn("w", START WORK(1, "") WORK(2, ""), RULES_2);
     fail_step("w", 1, declined(text("'%0*d'", FITTING_BYTES, 0)));
     fail_step("w", 2, declined(text("'%0*d'", FITTING_BYTES + 1, 0)));
-    driven.level = LEVEL_ERROR_DATA - 1;
-    fail_step("w", 3, declined("1"));
 
     assert_json(driver_history("w", "[.events[] | select(.event == \"step-failed\")] | "
                                     "sort_by(.step) | map(.value | [has(\"data\"), .dataOmitted])"),
-                "[[true,null],[false,true],[false,null]]");
+                "[[true,null],[false,true]]");
 }
 
 int main(void)
@@ -223,7 +217,7 @@ int main(void)
         FUNCTION_TEST(data_passes_a_catch_a_parent_and_a_function),
         FUNCTION_TEST(a_fork_keeps_the_data),
         FUNCTION_TEST(a_fork_counts_the_operations_that_it_restarts),
-        FUNCTION_TEST(data_beyond_the_limit_or_the_cluster_version_is_dropped),
+        FUNCTION_TEST(data_beyond_the_limit_is_dropped),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,4 @@
 /* The operations of a function have the retries, compensations and repairs of other tasks. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 #include "tests/workflow/support/old_rows.h"
 
@@ -700,11 +699,6 @@ static void an_attempt_timeout_spends_the_retries_of_its_step(void **state)
     assert_string_equal(offered("w"), "none");
     driver_advance_ms(1);
     assert_string_equal(offered("w"), "error 1");
-
-    driven.level = LEVEL_ATTEMPT_TIMEOUTS - 1;
-    const struct bytes next = next_turn("w", ERROR(1) WORK(2, ", 'attemptTimeoutMs': 1"), "");
-    assert_string_equal(report(assigned("w", 0), (struct msg_report){.turn = next}), "stale");
-    assert_incident("w", "needs cluster version 15");
 }
 
 int main(void)

@@ -1,5 +1,5 @@
-/* Pages must not change what a run does. Each seed plays the same random function twice: under the
- * last cluster version without pages, and with an upgrade on the way. After every action, the two
+/* Pages must not change what a run does. Each seed plays the same random function twice: without
+ * pages, and with pages from some action on. After every action, the two
  * runs must have the same operations and lanes, in the same order. Neither must wakes, whose turn
  * steps a worker completes without a turn.
  *
@@ -9,7 +9,6 @@
 #include <stdlib.h>
 
 #include "proto/base/random.h"
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/code/pages.h"
@@ -222,12 +221,11 @@ static char *row_describe(const struct run_row *row)
 }
 
 /* Returns after how many actions the run had pages. */
-static uint32_t seed_play(uint64_t seed, uint32_t upgrade_at, char *descriptions[ACTIONS])
+static uint32_t seed_play(uint64_t seed, uint32_t paged_from, char *descriptions[ACTIONS])
 {
     struct player player = {.random = seed};
     uint32_t paged = 0;
     assert_int_equal(driver_setup(NULL), 0);
-    driven.level = LEVEL_WAITING_ROWS - 1;
     worker_put(1, 500);
     driver_deploy(FUNCTION("1.0.0", "") "timeout: { after: PT2.5S }\n");
     driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") "do: [ { a: { listen: { to: { one: { with: "
@@ -238,9 +236,8 @@ static uint32_t seed_play(uint64_t seed, uint32_t upgrade_at, char *descriptions
     row_read(&player);
 
     for (uint32_t i = 0; i < ACTIONS; i++) {
-        driven.misses_rows = driven.is_checked_inside = i >= upgrade_at;
-        if (i == upgrade_at)
-            driven.level = wakes == WAKES_UNTESTED ? LEVEL_WAITING_ROWS : LEVEL_FUNCTION_WAKES;
+        driven.misses_rows = driven.is_checked_inside = i >= paged_from;
+        driven.keeps_headers_whole = i < paged_from;
         if (wakes == WAKES_SENT && i % 4 == 0) {
             wake_play(&player);
             row_read(&player);

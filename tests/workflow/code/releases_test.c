@@ -1,5 +1,4 @@
 /* Which version a run of a function gets, and whether a signal with start may reuse its ID. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 
 static enum pawl_error migrate(const char *id, const char *version)
@@ -85,7 +84,7 @@ static void a_migrated_run_can_be_forked(void **state)
     assert_json(driver_show("copy", ".version"), "'2.0.0'");
 }
 
-static void a_migration_needs_two_functions_and_the_cluster_version(void **state)
+static void a_migration_needs_two_functions(void **state)
 {
     (void)state;
     driver_deploy(FUNCTION("2.0.0", ""));
@@ -93,9 +92,6 @@ static void a_migration_needs_two_functions_and_the_cluster_version(void **state
     driver_start("fn", "yaml", "null");
     assert_int_equal(migrate("w", "3.0.0"), PAWL_E_CONFLICT);
     assert_int_equal(migrate("yaml", "1.0.0"), PAWL_E_CONFLICT);
-
-    driven.level = LEVEL_FUNCTION_RULES - 1;
-    assert_int_equal(migrate("w", "2.0.0"), PAWL_E_CONFLICT);
 }
 
 static enum pawl_error update_with_start(const char *id, uint8_t on_reuse)
@@ -139,7 +135,7 @@ int main(void)
         FUNCTION_TEST(a_migration_resolves_the_incident_of_the_first_turn),
         FUNCTION_TEST(a_paused_run_stays_paused),
         FUNCTION_TEST(a_migrated_run_can_be_forked),
-        FUNCTION_TEST(a_migration_needs_two_functions_and_the_cluster_version),
+        FUNCTION_TEST(a_migration_needs_two_functions),
         FUNCTION_TEST(a_signal_with_start_obeys_its_reuse_policy),
         FUNCTION_TEST(an_unconsumed_signal_with_a_policy_starts_no_second_run),
     };

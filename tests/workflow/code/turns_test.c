@@ -1,5 +1,4 @@
 /* Which turns are accepted, what they cost, and who may send and read them. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 #include "workflow/definition/read/node.h"
 
@@ -219,7 +218,7 @@ static void a_wake_gives_its_worker_a_turn_step_for_a_defect(void **state)
     assert_json(driver_show("w", "[.incidents[] | select(.resolvedAt == null)]"), "[]");
 }
 
-static void a_wake_needs_the_permission_the_version_and_the_last_turn(void **state)
+static void a_wake_needs_the_permission_and_the_last_turn(void **state)
 {
     (void)state;
     const struct credential_row other = worker_with("serve:work"),
@@ -230,9 +229,6 @@ static void a_wake_needs_the_permission_the_version_and_the_last_turn(void **sta
     carry("w", 1, RESULT(1) WORK(2, ""));
 
     assert_int_equal(wake_after("w", 1, first), PAWL_E_STALE);
-    driven.level = LEVEL_FUNCTION_WAKES - 1;
-    assert_int_equal(wake("w", 1), PAWL_E_STALE);
-    driven.level = LEVEL_FUNCTION_WAKES;
     driven.by = &other;
     assert_int_equal(wake("w", 1), PAWL_E_FORBIDDEN);
     assert_string_equal(offered("w"), "none");
@@ -323,8 +319,6 @@ static void the_task_needs_its_own_safe_definition(void **state)
     assert_int_equal(
         node_elements_of(value_map_part(driven.decision.answer, BYTES_LITERAL("warnings"))).left,
         0);
-    driven.level = LEVEL_CODE - 1;
-    driver_assert_rejected(FUNCTION("4.0.0", ""), "not all nodes support");
 }
 
 static void a_function_can_choose_safe_defaults(void **state)
@@ -333,10 +327,6 @@ static void a_function_can_choose_safe_defaults(void **state)
     driver_assert_rejected(FUNCTION("2.0.0", "defaults: fast"), "can only be 'safe'");
     driver_assert_rejected(FUNCTION("2.0.0", "defaults: true"), "defaults");
     driver_deploy(FUNCTION("2.0.0", "defaults: safe"));
-
-    driven.level = LEVEL_SAFE_FUNCTIONS - 1;
-    driver_assert_rejected(FUNCTION("3.0.0", "defaults: safe"), "not all nodes support");
-    driver_deploy(FUNCTION("3.0.0", ""));
 }
 
 /* ---- growth ---- */
@@ -402,7 +392,7 @@ int main(void)
         FUNCTION_TEST(the_worker_of_a_step_cannot_steer_or_read_the_function),
         FUNCTION_TEST(turns_are_read_under_a_fence),
         FUNCTION_TEST(a_wake_gives_its_worker_a_turn_step_for_a_defect),
-        FUNCTION_TEST(a_wake_needs_the_permission_the_version_and_the_last_turn),
+        FUNCTION_TEST(a_wake_needs_the_permission_and_the_last_turn),
         FUNCTION_TEST(the_turn_step_of_a_wake_waits_for_the_end_of_a_pause),
         FUNCTION_TEST(endless_wakes_are_rejected_and_a_fork_repeats_the_others),
         FUNCTION_TEST(the_last_worker_is_preferred_while_it_has_room),

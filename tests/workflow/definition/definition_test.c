@@ -7,7 +7,6 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/text/yaml.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/definition/clauses/task.h"
@@ -342,23 +341,6 @@ static void test_what_only_the_schema_refuses_is_refused_with_its_place(void **s
 #define HTTP(with) HEAD "do:\n- a: { call: http, with: { method: get, " with " } }"
 #define SECRET     "use: { secrets: [ key ] }\n"
 
-static void test_files_need_the_current_cluster_version(void **state)
-{
-    (void)state;
-    static const char *const texts[] = {
-        HTTP("endpoint: 'a://b', output: file"), HTTP("endpoint: 'a://b', files: { a: '${ . }' }"),
-        HEAD "do:\n- a: { run: { shell: { command: b }, outputs: [ c ] } }",
-        HEAD "do:\n- a: { call: pawl.file.write, with: { name: b, text: c } }"};
-
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        struct definition *definition = NULL;
-        assert_int_equal(definition_read(bytes_string(texts[i]), task_kinds, &definition, NULL),
-                         PAWL_OK);
-        assert_int_equal(definition->level, LEVEL_EFFECTS);
-        definition_free(definition);
-    }
-}
-
 #define RAISING(type) HEAD "do:\n- a: { raise: { error: { type: '" type "', status: 409 } } }"
 
 static void test_the_type_of_an_error_is_any_uri_reference_but_a_word(void **state)
@@ -374,7 +356,6 @@ static void test_the_type_of_an_error_is_any_uri_reference_but_a_word(void **sta
         struct definition *definition = NULL;
         assert_int_equal(definition_read(bytes_string(texts[i]), task_kinds, &definition, NULL),
                          PAWL_OK);
-        assert_int_equal(definition->level, LEVEL_ERROR_REFERENCES);
         definition_free(definition);
     }
     CHECK_WRONG(rows);
@@ -826,7 +807,6 @@ int main(void)
         cmocka_unit_test(test_fork_that_is_wrong_is_refused_with_its_place),
         cmocka_unit_test(test_schema_that_is_wrong_is_refused_with_its_place),
         cmocka_unit_test(test_what_only_the_schema_refuses_is_refused_with_its_place),
-        cmocka_unit_test(test_files_need_the_current_cluster_version),
         cmocka_unit_test(test_what_connectors_do_is_refused_with_its_place_if_wrong),
         cmocka_unit_test(test_secret_is_refused_where_no_connector_puts_it_in),
         cmocka_unit_test(test_extension_that_is_wrong_is_refused_with_its_place),

@@ -30,17 +30,11 @@ static struct bytes parsed(const char *source)
     return copy;
 }
 
-enum verdict { REJECTED, STANDARD, EXTENDED };
-
-static enum verdict check(struct bytes schema)
+static bool is_valid(struct bytes schema)
 {
     uint64_t fuel = EXPRESSION_FUEL;
-    bool needs_openapi = false;
-    const struct schema_means means = {
-        .arena = &arena, .fuel = &fuel, .needs_openapi = &needs_openapi};
-    if (schema_check(schema, &means, NULL) != PAWL_OK)
-        return REJECTED;
-    return needs_openapi ? EXTENDED : STANDARD;
+    const struct schema_means means = {.arena = &arena, .fuel = &fuel};
+    return schema_check(schema, &means, NULL) == PAWL_OK;
 }
 
 static enum pawl_error validate(struct bytes schema, const char *value)
@@ -54,34 +48,30 @@ static void test_meaning(void **state)
 {
     static const struct {
         const char *schema, *valid, *invalid;
-        enum verdict rewritten;
     } rows[] = {
-        {"{'type':'string','nullable':true}", "null", "1", STANDARD},
-        {"{'type':'string','nullable':false}", "'a'", "null", STANDARD},
-        {"{'items':{'type':['string'],'enum':['a'],'nullable':true}}", "[null,'a']", "['b']",
-         STANDARD},
-        {"{'allOf':[{'type':'string'}],'nullable':true}", "null", "1", STANDARD},
-        {"{'$ref':'#/$defs/a','nullable':true,'$defs':{'a':{'const':2}}}", "null", "1", STANDARD},
-        {"{'minimum':1,'exclusiveMinimum':true}", "1.5", "1", STANDARD},
-        {"{'exclusiveMaximum':true,'maximum':1}", "0.5", "1", STANDARD},
-        {"{'maximum':1,'exclusiveMaximum':false}", "1", "2", STANDARD},
-        {"{'ge':1,'lt':2}", "1", "2", STANDARD},
-        {"{'gt':1,'le':2}", "2", "1", STANDARD},
-        {"{'multiple_of':2}", "4", "3", STANDARD},
-        {"{'const':1,'x-a':{'b':1}}", "1", "2", EXTENDED},
-        {"{'const':1,'example':2,'xml':{},'externalDocs':{},'contentSchema':false}", "1", "2",
-         EXTENDED},
+        {"{'type':'string','nullable':true}", "null", "1"},
+        {"{'type':'string','nullable':false}", "'a'", "null"},
+        {"{'items':{'type':['string'],'enum':['a'],'nullable':true}}", "[null,'a']", "['b']"},
+        {"{'allOf':[{'type':'string'}],'nullable':true}", "null", "1"},
+        {"{'$ref':'#/$defs/a','nullable':true,'$defs':{'a':{'const':2}}}", "null", "1"},
+        {"{'minimum':1,'exclusiveMinimum':true}", "1.5", "1"},
+        {"{'exclusiveMaximum':true,'maximum':1}", "0.5", "1"},
+        {"{'maximum':1,'exclusiveMaximum':false}", "1", "2"},
+        {"{'ge':1,'lt':2}", "1", "2"},
+        {"{'gt':1,'le':2}", "2", "1"},
+        {"{'multiple_of':2}", "4", "3"},
+        {"{'const':1,'x-a':{'b':1}}", "1", "2"},
+        {"{'const':1,'example':2,'xml':{},'externalDocs':{},'contentSchema':false}", "1", "2"},
         {"{'$ref':'#n','default':{'$anchor':'n'},'$defs':{'a':{'$anchor':'n','const':1}}}", "1",
-         "2", EXTENDED},
-        {"{'$ref':'#/components/schemas/A','components':{'schemas':{'A':{'const':1}}}}", "1", "2",
-         EXTENDED},
+         "2"},
+        {"{'$ref':'#/components/schemas/A','components':{'schemas':{'A':{'const':1}}}}", "1", "2"},
         {"{'discriminator':{'propertyName':'k'},'oneOf':" PETS "}", "{'k':'Dog','b':1}",
-         "{'k':'Dog'}", EXTENDED},
+         "{'k':'Dog'}"},
         {"{'discriminator':{'propertyName':'k','mapping':{'d':'#/$defs/Dog'}},'anyOf':" PETS "}",
-         "{'k':'og'}", "{'k':'d'}", EXTENDED},
+         "{'k':'og'}", "{'k':'d'}"},
         {"{'discriminator':{'propertyName':'k'},'oneOf':[{'$ref':'#/$defs/A'}],'required':['k'],"
          "'$defs':{'A':{'allOf':[{'$ref':'#'}],'properties':{'b':{'$ref':'#'}}}}}",
-         "{'k':'A','b':{'k':'A'}}", "{'k':'A','b':{}}", EXTENDED},
+         "{'k':'A','b':{'k':'A'}}", "{'k':'A','b':{}}"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -89,8 +79,7 @@ static void test_meaning(void **state)
         schema_standard_pack(parsed(rows[i].schema), &standard);
         const struct bytes forms[] = {parsed(rows[i].schema), buffer_bytes(&standard)};
         for (size_t k = 0; k < 2; k++)
-            if (check(forms[k]) != (k == 0 ? EXTENDED : rows[i].rewritten) ||
-                validate(forms[k], rows[i].valid) != PAWL_OK ||
+            if (!is_valid(forms[k]) || validate(forms[k], rows[i].valid) != PAWL_OK ||
                 validate(forms[k], rows[i].invalid) != PAWL_E_EXPRESSION)
                 fail_msg("form %zu of %s", k, rows[i].schema);
         buffer_done(&standard);
@@ -109,9 +98,9 @@ static void test_mistakes_are_rejected(void **state)
                                           "{'items':{'components':{}}}"};
     (void)state;
     for (size_t i = 0; i < sizeof schemas / sizeof schemas[0]; i++)
-        if (check(parsed(schemas[i])) != REJECTED)
+        if (is_valid(parsed(schemas[i])))
             fail_msg("%s", schemas[i]);
-    assert_int_equal(check(parsed("{'properties':{'nullable':{},'x-a':{}}}")), STANDARD);
+    assert_true(is_valid(parsed("{'properties':{'nullable':{},'x-a':{}}}")));
 }
 
 static void test_anchors_are_found_under_every_keyword_with_schemas(void **state)

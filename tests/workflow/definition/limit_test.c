@@ -6,7 +6,6 @@
 /* cmocka needs those before it */
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/limit.h"
 
@@ -26,7 +25,7 @@ static struct limit limit_of(const char *text)
 {
     struct limit limit;
     struct pawl_diag diag = {.text = ""};
-    const enum pawl_error error = limit_read(value_of(text), RELEASE_LEVEL, &arena, &limit, &diag);
+    const enum pawl_error error = limit_read(value_of(text), &arena, &limit, &diag);
     if (error != PAWL_OK)
         fail_msg("%s: %s", text, diag.text);
     return limit;
@@ -95,8 +94,7 @@ static void test_limit_refuses_what_it_does_not_know(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct limit limit;
         struct pawl_diag diag = {.text = ""};
-        assert_int_equal(limit_read(value_of(rows[i].text), RELEASE_LEVEL, &arena, &limit, &diag),
-                         PAWL_E_INVALID);
+        assert_int_equal(limit_read(value_of(rows[i].text), &arena, &limit, &diag), PAWL_E_INVALID);
         if (strstr(diag.text, rows[i].says) == NULL)
             fail_msg("%s: %s", rows[i].text, diag.text);
     }

@@ -129,27 +129,6 @@ static void test_evaluate_slots_are_variables(void **state)
     bench_done(&bench);
 }
 
-static void test_expression_level_is_that_of_its_newest_name(void **state)
-{
-    struct bench bench = {.fuel = 0};
-    static const struct {
-        const char *text;
-        uint32_t level;
-    } cases[] = {{".a | length", 0},
-                 {"[.[] | toboolean]", 3},
-                 {"@urid", 3},
-                 {"\"a\\(@urid \"b\")\"", 3},
-                 {"gsub(\"a\"; \"b\")", 3},
-                 {"def skip(a; b): a; skip(1; 2)", 0}};
-    (void)state;
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        const struct expression *expression;
-        assert_int_equal(compile(&bench, cases[i].text, &expression), PAWL_OK);
-        assert_int_equal(expression_level(expression), cases[i].level);
-    }
-    bench_done(&bench);
-}
-
 static void test_evaluate_binding_hides_a_slot(void **state)
 {
     struct bench bench = {.fuel = 0};
@@ -578,7 +557,6 @@ int main(void)
         cmocka_unit_test(test_evaluate_error_leaves_value_untouched),
         cmocka_unit_test(test_evaluate_now_is_what_the_context_says),
         cmocka_unit_test(test_evaluate_slots_are_variables),
-        cmocka_unit_test(test_expression_level_is_that_of_its_newest_name),
         cmocka_unit_test(test_evaluate_binding_hides_a_slot),
         cmocka_unit_test(test_each_stops_when_told),
         cmocka_unit_test(test_evaluate_same_work_costs_the_same_fuel),

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "proto/base/random.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "tests/workflow/ledger/entries.h"
 #include "workflow/definition/read/node.h"
@@ -108,8 +107,6 @@ bool books_is_child_waived(const struct books *books, struct id128 child)
     return run != NULL && run->origin != NULL;
 }
 
-static_assert(LEVEL_STEP_IDENTITY == LEVEL_NOTES, "`keeps_notes` tells both");
-
 /* Searches all runs, because a fork may have become the parent. */
 static struct book_entry *call_find(const struct books *books, const struct run_row *child)
 {
@@ -134,7 +131,7 @@ static struct book_run *run_add(struct books *books, const struct view *view, st
         .namespace_name = arena_copy(&books->arena, row->namespace_name),
         .origin = origin,
         .expects_notes = row->keeps_notes,
-        .has_identities = row->keeps_notes,
+        .has_identities = row->keeps_notes, /* both came with one cluster version */
         .is_tracked = books->tracked_prefix != NULL &&
                       bytes_have_prefix(row->definition, bytes_string(books->tracked_prefix)),
         .call = call_find(books, row)};

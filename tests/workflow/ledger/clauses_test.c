@@ -4,7 +4,6 @@
  * and `resent`. */
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #undef WORK /* steps.h has its own */
 #include "tests/workflow/ledger/effects.h"
@@ -386,11 +385,11 @@ static void an_incident_names_the_step_of_another_task(bool is_wrong)
 /* Only a run of an older cluster is excused by the name of its task. */
 static void a_skip_has_only_the_name_of_its_task(bool is_wrong)
 {
-    driven.level = is_wrong ? LEVEL_STEP_IDENTITY : LEVEL_STEP_IDENTITY - 1;
     falsify = identity_drop;
     books.checks_only_tracked = true;
 
     start(PLAIN DO(STEP("a", "item: 1") REST));
+    book_run_find(&books, world_run(&driven, "test", "w"))->has_identities = is_wrong;
     succeed("/a/");
     migrate();
     operate(CONTROL_CANCEL);

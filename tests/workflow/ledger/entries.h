@@ -100,9 +100,9 @@ struct book_run {
     struct book_doubt *doubts;
     uint8_t outcome; /* enum event_kind; 0: it is open */
     bool is_given_up, is_migrated, is_independent;
-    bool expects_notes;      /* it has started at LEVEL_NOTES, and was never quarantined */
+    bool expects_notes;      /* it has started at cluster version 15, and was never quarantined */
     bool compensates_widely; /* a compensation may have covered running branches */
-    bool has_identities;     /* it has started at LEVEL_STEP_IDENTITY */
+    bool has_identities;     /* it has started at cluster version 15 */
 
     bool is_tracked;         /* then also: */
     struct book_entry *call; /* like `origin`, but it stays; NULL: it is no child */

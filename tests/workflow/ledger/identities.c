@@ -1,6 +1,6 @@
 /* Recognises a step's task after a migration has changed its path.
  *
- * From LEVEL_STEP_IDENTITY on, history events identify the task, and the ledger checks that.
+ * From cluster version 15 on, history events identify the task, and the ledger checks that.
  * For a run that started below that version, it accepts any task with the same name. */
 #include "tests/workflow/ledger/entries.h"
 

@@ -6,7 +6,6 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 #include "tests/workflow/support/old_rows.h"
 
@@ -189,9 +188,6 @@ static void test_runs_of_an_older_cluster_version_are_found_without_new_rows(voi
                                             .act = BATCH_BEGIN,
                                             .query = BYTES_LITERAL("@unsettled = true"),
                                             .control = {.act = CONTROL_CANCEL}}};
-    driven.level = LEVEL_EFFECTS - 1;
-    assert_int_equal(driver_decide(batch), PAWL_E_VERSION);
-    driven.level = RELEASE_LEVEL;
 
     fail_after_charge("new");
     assert_found("@unsettled = true", "charged doubtful new");

@@ -192,41 +192,11 @@ static void test_query_without_an_end_is_refused(void **state)
     }
 }
 
-static void test_query_knows_whether_older_nodes_read_it(void **state)
-{
-    static const struct {
-        const char *query;
-        bool is_extended;
-    } cases[] = {
-        {"status = failed and started > 90d ago and ended < 2026-12-31T23:59Z and n = 1.50", false},
-        {"started > 2026-12-31 or ended > '2026-12-31T23:59:59.123456Z'", false},
-        {"started > 1h30m ago", true},
-        {"started > '2h ago'", true},
-        {"started > 2026-12-31T23:59+00:00", true},
-        {"started > 2026-12-31 23:59", true},
-        {"a == 1", true},
-        {"@changed <= 7-8b97aeaf-fb86-4fb3-852c-bdc005f1c09e", true},
-        {"a not in (1)", true},
-        {"status = Failed", true},
-    };
-    (void)state;
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct arena arena = {.limit = 0};
-        const struct filter *filter;
-        assert_int_equal(filter_read(bytes_string(cases[i].query), NOW_US, &arena, &filter, NULL),
-                         PAWL_OK);
-        if (filter->is_extended != cases[i].is_extended)
-            fail_msg("%s", cases[i].query);
-        arena_done(&arena);
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_query_finds_what_it_says),
         cmocka_unit_test(test_query_that_means_nothing_is_told_where_and_why),
-        cmocka_unit_test(test_query_knows_whether_older_nodes_read_it),
         cmocka_unit_test(test_query_without_an_end_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,7 +12,6 @@
 #include <cmocka.h>
 
 #include "proto/base/random.h"
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 #include "tests/workflow/support/old_rows.h"
 #include "workflow/rows/attribute.h"
@@ -317,6 +316,34 @@ static void operation_draw(uint32_t accepted[CONTROL_FORK + 1])
     }
 }
 
+/* Leaves the rows as a cluster without the run index has stored them. */
+static void index_remove(void)
+{
+    const struct shelf *shelf = &driven.shelf;
+    struct row_write *writes = arena_array(&driven.lasting, shelf->count + 1, sizeof *writes);
+    size_t count = 0;
+    for (const struct shelf_row *row = shelf->row; row < shelf->row + shelf->count; row++)
+        if (row->table == TABLE_SEARCH &&
+            (memmem(row->key.data, row->key.size, "\0@d", 4) != NULL ||
+             memmem(row->key.data, row->key.size, "\0@p", 4) != NULL))
+            writes[count++] = (struct row_write){.table = TABLE_SEARCH,
+                                                 .is_deleted = true,
+                                                 .key = arena_copy(&driven.lasting, row->key)};
+
+    const bool is_checked = driven.is_checked_inside;
+    driven.is_checked_inside = false;
+    world_adopt(&driven, &(struct decision){.writes = writes, .write_count = count});
+    driven.is_checked_inside = is_checked;
+
+    struct search_since since;
+    struct bytes row;
+    if (!world_get(&driven, TABLE_META, META_SEARCH_SINCE, &row))
+        return;
+    assert_true(search_since_read(row, &since));
+    since.has_run_index = false;
+    world_put(&driven, TABLE_META, META_SEARCH_SINCE, search_since_pack(&driven.lasting, since));
+}
+
 /* The cluster is upgraded at some point. From then on, each piece is decided some operations after
  * its scan, and some are lost or decided twice, as after a change of leader. */
 static void history_play(uint64_t seed, uint32_t accepted[CONTROL_FORK + 1], size_t *found_count)
@@ -325,13 +352,12 @@ static void history_play(uint64_t seed, uint32_t accepted[CONTROL_FORK + 1], siz
     const int upgrade_at = (int)(seed % 4) * 50;
     struct command piece = {.kind = CMD_INDEX};
     driven.random = random_mix(seed);
-    driven.level = LEVEL_RUN_INDEX - 1;
     deploy_all();
     retain("other", "", 10);
 
     for (int i = 0; i < OPERATIONS; i++) {
         if (i == upgrade_at)
-            driven.level = LEVEL_RUN_INDEX;
+            index_remove();
         operation_draw(accepted);
         if (i >= upgrade_at && world_random(&driven) % 4 == 0)
             assert_int_equal(driver_decide(piece), PAWL_OK);
@@ -360,19 +386,16 @@ static void test_queries_find_what_a_scan_finds_at_every_stage(void **state)
     assert_true(accepted[CONTROL_MIGRATE] > 0 && accepted[CONTROL_FORK] > 0);
 }
 
-static void test_no_row_is_written_before_the_upgrade_is_final(void **state)
+static void test_queries_scan_until_older_runs_are_indexed(void **state)
 {
     (void)state;
-    driven.level = LEVEL_RUN_INDEX - 1;
     deploy_all();
     start("test", "done", "a", 1);
     start("test", "idle", "b", 1);
-    assert_int_equal(driver_decide(piece_find(SIZE_MAX)), PAWL_OK);
-    assert_int_equal(driven.decision.write_count, 0);
+    index_remove();
     assert_int_equal(table_count(TABLE_SEARCH), 2); /* those of the attribute */
     assert_true(scans("definition = done"));
 
-    driven.level = LEVEL_RUN_INDEX;
     start("test", "done", "c", 1);
     assert_true(scans("definition = done"));
     index_complete();
@@ -614,7 +637,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_queries_find_what_a_scan_finds_at_every_stage),
-        TEST(test_no_row_is_written_before_the_upgrade_is_final),
+        TEST(test_queries_scan_until_older_runs_are_indexed),
         TEST(test_a_new_cluster_needs_no_backfill),
         TEST(test_a_piece_is_bounded),
         TEST(test_rules_for_some_definitions_reach_all_of_their_runs),

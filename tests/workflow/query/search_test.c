@@ -8,7 +8,6 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 #include "tests/workflow/support/old_rows.h"
 #include "workflow/query/scan/source.h"
@@ -125,8 +124,6 @@ static void test_rejections(void **state)
     driver_assert_rejected(D("d", "{ a: { call: pawl.attributes, with: { a: 1 }, metadata: { pawl: "
                                   "{ compensate: { call: undo } } } } }"),
                            "metadata.pawl");
-    driven.level = LEVEL_CHANGED_ATTRIBUTES - 1;
-    assert_int_equal(driver_try_deploy(STAGES), PAWL_E_VERSION);
 }
 
 static enum pawl_error batch_start(const char *query)
@@ -212,9 +209,6 @@ static void test_a_batch_checks_the_task_again(void **state)
     driver_deploy(D("d", WORK("first") ", " WORK("second")));
     start("d", "stays");
     start("d", "moves");
-    driven.level = LEVEL_RELATION_SEARCH - 1;
-    assert_int_equal(batch_start("@task = first"), PAWL_E_VERSION);
-    driven.level = LEVEL_RELATION_SEARCH;
     assert_int_equal(batch_start("@task = first"), PAWL_OK);
     const struct view view = world_view(&driven);
     assert_int_equal(wf_batch_plan(driven.engine, &view, driven.now_us, (struct list){NULL, 0},
@@ -337,16 +331,6 @@ static void test_runs_from_before_the_index_are_scanned(void **state)
     assert_count("id = w", "[4,true]");
 }
 
-static void test_a_batch_by_run_id_needs_its_cluster_version(void **state)
-{
-    const char *query = "@run = 018c0d6e-2f60-7a31-9d2b-5a0c6d1f7e42";
-    (void)state;
-    driven.level = LEVEL_RUN_SEARCH - 1;
-    assert_int_equal(batch_start(query), PAWL_E_VERSION);
-    driven.level = LEVEL_RUN_SEARCH;
-    assert_int_equal(batch_start(query), PAWL_OK);
-}
-
 static void skip_incident(const char *id, const char *actor, const char *reason)
 {
     struct right admin = {.verb = VERB_ADMIN};
@@ -386,7 +370,6 @@ static void test_equal_resolutions_share_an_audit_record_for_a_minute(void **sta
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(test_a_batch_by_run_id_needs_its_cluster_version),
         TEST(test_equal_resolutions_share_an_audit_record_for_a_minute),
         TEST(test_a_search_follows_the_changes),
         TEST(test_a_fork_has_the_attributes_of_its_step_and_deletion_leaves_none),

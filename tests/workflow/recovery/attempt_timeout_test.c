@@ -1,5 +1,4 @@
 /* `attemptTimeout` limits each attempt of a step, and counts from its dispatch. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 #define LIMIT(more)   "metadata: { pawl: { attemptTimeout: PT3S" more " } }"
@@ -211,9 +210,6 @@ static void a_misplaced_or_invalid_limit_is_rejected(void **state)
     driver_assert_rejected(SAFE "use: { functions: { f: { do: [ " WORK("b") " ] } } }\n" DO(
                                TASK("a", "call: f, " LIMIT(""))),
                            "inside the reusable task");
-
-    driven.level = LEVEL_ATTEMPT_TIMEOUTS - 1;
-    assert_int_equal(driver_try_deploy(SAFE DO(LIMITED(""))), PAWL_E_VERSION);
 }
 
 int main(void)

@@ -6,7 +6,6 @@
  * what a cancel does all follow from that effect. */
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 enum { MOVES_MAX = 5 };
@@ -256,15 +255,28 @@ static struct model model_of(bool is_at_most_once)
     return (struct model){.is_at_most_once = is_at_most_once, .assignment_count = 1};
 }
 
+/* A run from before cluster version 16 only keeps a late report. */
+static void run_make_older(void)
+{
+    const struct bytes key = key_run(&driven.lasting, world_run(&driven, "test", "w"));
+    struct bytes header;
+    struct run_row row;
+    assert_true(world_get(&driven, TABLE_INSTANCE, key, &header));
+    assert_int_equal(codec_decode(&schema_run_row, header, &driven.lasting, &row, NULL), PAWL_OK);
+
+    row.takes_answers = false;
+    world_put(&driven, TABLE_INSTANCE, key,
+              codec_encode_in(&driven.lasting, &schema_run_row, &row));
+}
+
 static void sequence_check(const struct model *end)
 {
     assert_int_equal(driver_setup(NULL), 0);
     driven.misses_rows = false;
 
-    /* A newer run can also act on a late report, which the exploration judges. */
-    driven.level = end->has_late_report ? LEVEL_KNOWN_ANSWERS - 1 : RELEASE_LEVEL;
     steps_start(end->is_at_most_once ? CHARGE(", atMostOnce: true") : CHARGE(""));
-    driven.level = RELEASE_LEVEL;
+    if (end->has_late_report) /* the exploration judges a run that acts on it */
+        run_make_older();
 
     struct model model = model_of(end->is_at_most_once);
     for (size_t i = 0; i < end->move_count; i++) {

@@ -1,7 +1,6 @@
 /* A step with `commit: true` is the point of no return of a saga. */
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 #define COMMIT    "metadata: { pawl: { commit: true } }"
@@ -410,9 +409,6 @@ static void test_unsafe_combinations_are_rejected(void **state)
                            "out of the reusable task");
     driver_assert_rejected(SAFE DO(GUARD(SAGA("charge") SHIP, "retry: {}")), "a 'try' of its own");
     driver_assert_rejected(SAFE DO(FORK(SHIP COMPENSATE)), "beyond its branch");
-
-    driven.level = LEVEL_COMMITTING_STEPS - 1;
-    driver_assert_rejected(ORDER, "not all nodes support");
 }
 
 static void warnings_check(const char *part, const char *count)

@@ -1,5 +1,4 @@
 /* Which deadlines a migration keeps, renews or leaves alone, wherever the run is. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 #undef WORK /* the next header defines it for definitions */
 #include "tests/workflow/recovery/steps.h"
@@ -348,15 +347,6 @@ static void test_a_first_migration_renews_only_what_it_changes(void **state)
     expect(&row, migrate("2.0.0", true), "", 115);
 }
 
-static void test_an_older_cluster_reports_kept_deadlines_only_in_a_dry_run(void **state)
-{
-    row_start(state, row_named("shorter"));
-    driven.level = LEVEL_RENEWED_DEADLINES - 1;
-    ACCEPTED(CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0"), .is_dry_run = true);
-    assert_true(value_map_part(driven.decision.answer, BYTES_LITERAL("consequences")).size > 0);
-    assert_string_equal(migrate("2.0.0", false), "");
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -367,7 +357,6 @@ int main(void)
         AT_EACH_POSITION(test_only_a_queued_step_takes_the_new_deadline),
         CASE(test_an_inbox_shows_the_new_deadline),
         CASE(test_a_first_migration_renews_only_what_it_changes),
-        CASE(test_an_older_cluster_reports_kept_deadlines_only_in_a_dry_run),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -282,15 +282,12 @@ static void test_an_older_cluster_ignores_effects_and_its_history_replays(void *
     DISPATCHED("a a a b b");
 }
 
-static void test_repeat_covers_a_step_only_after_the_upgrade(void **state)
+static void test_repeat_covers_an_at_most_once_step(void **state)
 {
     (void)state;
-    driven.level = 12;
     steps_start(SAFE DO(ONCE("a")));
     step_lose("/a/");
-    REJECTED("retry it by its task", CONTROL_RETRY, .repeats = true);
 
-    driven.level = 13;
     ACCEPTED(CONTROL_RETRY, .repeats = true);
     DISPATCHED("a a");
 }
@@ -730,23 +727,6 @@ static void test_items_that_were_refunded_by_hand_are_settled(void **state)
     SHOWS("[.status, (.compensations | length)]", "[\"faulted\",0]");
 }
 
-static void test_why_offers_no_settle_before_the_upgrade(void **state)
-{
-    static const char *const sources[] = {PLAIN DO(ONCE("a")), SAFE DO(ONCE("a")),
-                                          SAFE DO(ONCE("a"))};
-    static const char mentions_settle[] = ".waits | tostring | test(\"(?<!un)settle\")";
-    driven.level = 12;
-    steps_start(sources[steps_position(state)]);
-    step_lose("/a/");
-    if (steps_position(state) == 2)
-        ACCEPTED(CONTROL_CANCEL);
-    assert_string_equal(driver_why("w", mentions_settle), "false");
-    SAYS("skip");
-
-    driven.level = 13;
-    assert_string_equal(driver_why("w", mentions_settle), "true");
-}
-
 static void test_a_skipped_wait_of_a_failed_run_returns_the_given_result(void **state)
 {
     (void)state;
@@ -1053,7 +1033,7 @@ int main(void)
         CASE(test_a_later_failure_clears_no_doubt),
         CASE(test_a_stated_effect_overrules_the_error),
         CASE(test_an_older_cluster_ignores_effects_and_its_history_replays),
-        CASE(test_repeat_covers_a_step_only_after_the_upgrade),
+        CASE(test_repeat_covers_an_at_most_once_step),
         CASE(test_a_bare_retry_of_mixed_incidents_compensates_nothing),
         CASE(test_only_what_happened_is_compensated),
         CASE(test_a_running_attempt_cannot_be_settled),
@@ -1081,7 +1061,6 @@ int main(void)
         CASE(test_settling_warns_of_an_attempt_that_has_started),
         AT_EACH_POSITION(test_a_failed_run_is_settled_after_a_refund_by_hand),
         CASE(test_items_that_were_refunded_by_hand_are_settled),
-        AT_EACH_POSITION(test_why_offers_no_settle_before_the_upgrade),
         CASE(test_a_skipped_wait_of_a_failed_run_returns_the_given_result),
         CASE(test_a_compensation_that_meets_a_login_has_not_completed),
         AT_EACH_POSITION(test_a_compensation_that_happened_is_not_sent_again),

@@ -1,5 +1,4 @@
 /* Accepted steps, abandoned work and late reports stay visible until an operator has seen them. */
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
@@ -354,18 +353,6 @@ static void test_large_late_results_are_shown_up_to_a_total(void **state)
     assert_string_equal(driver_history("w", ".events[-1].value | length"), "40000");
 }
 
-static void test_an_older_cluster_keeps_none_of_these_facts(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_EFFECT_FACTS - 1;
-    steps_start(SAFE DO(RACE(BUY GUARD(WORK("b"), "")) ONCE("c")));
-    step_complete("/a/");
-    fails("/b/", EFFECT_DONE);
-    report_late(lose("/c/"), success(value_null));
-    LISTED("c:doubt");
-    LATE(NO_REPORT);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -389,7 +376,6 @@ int main(void)
         CASE(test_a_late_rejection_proves_nothing_about_another_attempt),
         AT_EACH_POSITION(test_a_step_that_is_being_retried_keeps_a_late_result),
         CASE(test_large_late_results_are_shown_up_to_a_total),
-        CASE(test_an_older_cluster_keeps_none_of_these_facts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -272,11 +272,9 @@ static void test_a_fork_replays_retries_and_incidents(void **state)
     SHOWS(".compensations | length", "1");
 }
 
-static void test_the_setting_needs_cluster_version_12(void **state)
+static void test_a_misspelled_setting_is_rejected(void **state)
 {
     (void)state;
-    driven.level = 11;
-    assert_int_equal(driver_try_deploy(SAFE DO(WORK("a"))), PAWL_E_VERSION);
     driver_assert_rejected(DRIVER_HEAD("w", "1.0.0", ", metadata: { pawl: { defaults: save } }")
                                DO(WORK("a")),
                            "can only be 'safe'");
@@ -369,7 +367,7 @@ int main(void)
         CASE(test_an_at_most_once_step_must_be_named),
         CASE(test_a_stopped_function_keeps_its_compensation),
         CASE(test_a_fork_replays_retries_and_incidents),
-        CASE(test_the_setting_needs_cluster_version_12),
+        CASE(test_a_misspelled_setting_is_rejected),
         CASE(test_a_retry_restarts_the_policy_around_the_step),
         CASE(test_a_skip_does_not_guess_beside_an_incident),
         CASE(test_a_move_into_the_stopped_task_restarts_its_timeout),

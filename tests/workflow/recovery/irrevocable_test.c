@@ -1,5 +1,4 @@
 /* A step with `commit: workflow` is the point of no return of the whole run. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 #include "workflow/rows/batch.h"
 
@@ -562,9 +561,6 @@ static void test_unclear_combinations_are_rejected(void **state)
         SAFE DO(TASK("a", "run: { workflow: { namespace: test, name: c, version: latest } }, "
                           "metadata: { pawl: { commit: true } }")),
         "only 'commit: workflow'");
-
-    driven.level = LEVEL_WORKFLOW_COMMITS - 1;
-    driver_assert_rejected(ORDER, "not all nodes support");
 }
 
 int main(void)

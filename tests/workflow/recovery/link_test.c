@@ -1,6 +1,5 @@
 /* The commands that a failed child accepts in each state of its link, and what `why` recommends.
  * The second half covers a retry that waits for the parent's resume. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 #undef WORK /* the next header defines it for definitions */
 #include "tests/workflow/recovery/steps.h"
@@ -233,28 +232,6 @@ static void test_a_batch_continues_no_child_that_is_given_up(void **state)
         }
 }
 
-static void test_a_batch_keeps_its_earlier_verdicts_until_the_upgrade(void **state)
-{
-    static const struct {
-        const char *family;
-        enum control_act act;
-        const char *result;
-    } cases[] = {{"caught", CONTROL_RETRY, "unchanged"},
-                 {"caught", CONTROL_SKIP, "continued"},
-                 {"committed", CONTROL_SKIP, "unchanged"},
-                 {"waiting grandparent", CONTROL_RETRY, "unchanged"},
-                 {"failed parent", CONTROL_RETRY, "continued"}};
-
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        const struct family *family = family_named(cases[i].family);
-        world_renew(state);
-        driven.level = LEVEL_CHILD_LINKS - 1;
-        family_start(family, EFFECT_NONE);
-        expect(family, batch_result((struct msg_control){.act = (uint8_t)cases[i].act}),
-               cases[i].result);
-    }
-}
-
 static void test_another_warning_does_not_hide_that_of_the_link(void **state)
 {
     (void)state;
@@ -396,17 +373,6 @@ static void test_a_resume_stops_at_a_child_that_was_deleted(void **state)
     DISPATCHED("a");
 }
 
-static void test_a_resume_repeats_the_work_until_the_upgrade_is_final(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_RESUMED_CHILDREN - 1;
-    paused_parent_start(SAFE DO(KID));
-    ACCEPTED(CONTROL_RETRY);
-    child_cancel();
-    ACCEPTED(CONTROL_RESUME);
-    DISPATCHED("a");
-}
-
 static void test_the_resume_of_a_function_stops_at_a_cancelled_child(void **state)
 {
     (void)state;
@@ -478,7 +444,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_each_state_has_its_verdict_for_every_continuation),
         CASE(test_a_batch_continues_no_child_that_is_given_up),
-        CASE(test_a_batch_keeps_its_earlier_verdicts_until_the_upgrade),
         CASE(test_another_warning_does_not_hide_that_of_the_link),
         CASE(test_why_offers_a_child_that_is_given_up_only_statements_and_a_cancel),
         CASE(test_the_statement_that_why_offers_runs_nothing),
@@ -487,7 +452,6 @@ int main(void)
         FUNCTION_TEST(test_why_offers_no_retry_of_a_function_that_is_given_up),
         CASE(test_a_timeout_ends_an_accepted_repetition),
         CASE(test_a_resume_stops_at_a_child_that_was_deleted),
-        CASE(test_a_resume_repeats_the_work_until_the_upgrade_is_final),
         FUNCTION_TEST(test_the_resume_of_a_function_stops_at_a_cancelled_child),
         AT(test_a_fork_forgets_only_the_children_that_it_starts_again, 0),
         AT(test_a_fork_forgets_only_the_children_that_it_starts_again, 1),

@@ -1,5 +1,4 @@
 /* Which listed work is only a note, as docs/reference/unsettled-runs.md states it. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 #undef WORK /* the next header defines it for definitions */
 #include "tests/workflow/recovery/steps.h"
@@ -169,9 +168,6 @@ static void test_contradictory_declarations_are_rejected(void **state)
     driver_assert_rejected(PLAIN "use: { functions: { f: { do: [ " WORK("b") " ] } } }\n" DO(
                                TASK("a", "call: f" OPTIONS("harmless: true"))),
                            "inside the reusable task");
-
-    driven.level = LEVEL_NOTES - 1;
-    assert_int_not_equal(driver_try_deploy(PLAIN DO(HARMLESS("a"))), PAWL_OK);
 }
 
 /* ---- late reports ---- */
@@ -396,11 +392,9 @@ static void test_invalid_declarations_in_a_turn(void **state)
 {
     (void)state;
     static const char *const rows[][2] = {{UNDOABLE, "cannot be 'harmless'"},
-                                          {", 'atMostOnce': true", "cannot be 'harmless'"},
-                                          {"", "needs cluster version 15"}};
-    for (size_t i = 0; i < 3; i++) {
+                                          {", 'atMostOnce': true", "cannot be 'harmless'"}};
+    for (size_t i = 0; i < 2; i++) {
         const char *id = text("w%zu", i);
-        driven.level = i == 2 ? LEVEL_NOTES - 1 : LEVEL_NOTES;
         driver_start("fn", id, "{}");
 
         struct msg_report outcome = success;

@@ -61,15 +61,6 @@ static void test_steps_beyond_the_list_are_counted(void **state)
     SHOWS("[.unknownOutcomes, (.unknownSteps | length)]", "[520,200]");
 }
 
-static void test_an_older_cluster_gets_no_new_rows(void **state)
-{
-    (void)state;
-    driven.level = 11;
-    steps_start(PLAIN DO(SAGA("a")));
-    ACCEPTED(CONTROL_CANCEL);
-    assert_null(world_first(&driven, TABLE_ATTEMPT));
-}
-
 static void test_a_compensated_child_is_replaced(void **state)
 {
     (void)state;
@@ -232,7 +223,6 @@ int main(void)
         CASE(test_a_cancel_names_the_steps_of_all_descendants),
         CASE(test_a_completion_clears_the_outcome_in_the_parent),
         CASE(test_steps_beyond_the_list_are_counted),
-        CASE(test_an_older_cluster_gets_no_new_rows),
         CASE(test_a_compensated_child_is_replaced),
         CASE(test_committed_work_is_repeated_only_on_request),
         CASE(test_a_skip_stops_at_the_other_children),

@@ -482,17 +482,6 @@ static void test_a_drain_for_a_retry_lists_until_the_next_attempt(void **state)
     UNKNOWN("c");
 }
 
-static void test_an_older_cluster_lists_no_loser(void **state)
-{
-    (void)state;
-    driven.level = 12;
-    steps_start(SAFE DO(RACE(SAGA("a") WORK("x"))));
-    step_complete("/x/");
-    step_complete("/a/");
-
-    UNKNOWN("");
-}
-
 static void test_a_timeout_restarts_after_the_last_incident_inside_it(void **state)
 {
     steps_start_among(state, SAFE DO(TIMED(THREE)), WORK("a"), WORK("x"), IDLE("y"));
@@ -845,7 +834,6 @@ int main(void)
         AT_EACH_POSITION(test_a_loser_is_listed_until_it_is_compensated),
         CASE(test_an_end_lists_the_step_of_a_half_done_function),
         AT_EACH_POSITION(test_a_drain_for_a_retry_lists_until_the_next_attempt),
-        CASE(test_an_older_cluster_lists_no_loser),
         AT_EACH_POSITION(test_a_timeout_restarts_after_the_last_incident_inside_it),
         AT_EACH_POSITION(test_a_timeout_at_any_depth_restarts),
         CASE(test_a_timeout_that_has_not_expired_keeps_its_time),

@@ -1,7 +1,6 @@
 /* Migrations that recover inputs and renew compensations from the history. */
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "tests/workflow/recovery/steps.h"
 
@@ -181,16 +180,6 @@ static void test_corrected_arguments_are_not_reversed(void **state)
     REJECTED("specify the input", TO("2"));
 }
 
-static void test_an_older_cluster_recovers_nothing(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_BULK_REPAIRS - 1;
-    steps_start(SAFE DO(PRICE("7") CHARGE("x")));
-    driver_deploy(SECOND DO(PRICE("7") CHARGE("y")));
-    step_fail("/a/", 400);
-    REJECTED("specify the input", TO("2"));
-}
-
 static void test_each_compensation_is_renewed_with_the_data_of_its_time(void **state)
 {
     (void)state;
@@ -263,7 +252,6 @@ int main(void)
         CASE(test_a_history_that_is_too_large_to_replay_has_a_remedy),
         CASE(test_a_useless_input_and_a_wrong_map_have_reasons),
         CASE(test_corrected_arguments_are_not_reversed),
-        CASE(test_an_older_cluster_recovers_nothing),
         CASE(test_each_compensation_is_renewed_with_the_data_of_its_time),
         CASE(test_a_renewal_is_whole_reversible_and_inherited_by_a_fork),
         CASE(test_a_compensation_after_the_scan_rejects_the_renewal),

@@ -1,5 +1,4 @@
 /* Results that an operator supplies, new keys after a migration, and the choices of `why`. */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "tests/workflow/recovery/steps.h"
@@ -189,16 +188,12 @@ static void test_data_that_was_not_kept_is_not_read_as_null(void **state)
     REJECTED_AS(RESULT_NOT_USABLE, SEVEN);
 }
 
-static void test_a_result_waits_for_the_cluster_version(void **state)
+static void test_a_compensation_of_an_older_cluster_takes_a_result(void **state)
 {
     (void)state;
-    driven.level = LEVEL_EFFECT_FACTS - 1;
-    steps_start(SAFE DO(CHARGE("a", "$output")));
-    fails("/a/", EFFECT_UNKNOWN);
-    ACCEPTED(CONTROL_CANCEL);
-    REJECTED_AS(STEP_NOT_AWAITED, SEVEN);
-
-    driven.level = LEVEL_EFFECT_FACTS;
+    /* Version 13 has cancelled CHARGE("a", "$output") after an unknown outcome. */
+    steps_resume("undecided-compensation");
+    driver_advance_ms(48 * 3600 * 1000); /* its request IDs expire, which the driver uses again */
     ACCEPTED(SEVEN);
     REFUNDS("7");
 }
@@ -372,7 +367,7 @@ int main(void)
         CASE(test_a_running_compensation_takes_no_result),
         CASE(test_a_renewal_keeps_a_supplied_result),
         CASE(test_data_that_was_not_kept_is_not_read_as_null),
-        CASE(test_a_result_waits_for_the_cluster_version),
+        CASE(test_a_compensation_of_an_older_cluster_takes_a_result),
         CASE(test_a_function_of_one_step_has_the_result_of_that_step),
         CASE(test_a_longer_function_needs_its_own_result),
         AT(test_late_reports_complete_only_their_own_steps, 0),

@@ -1,5 +1,4 @@
 /* A worker that returns a lost assignment clears the doubt about that attempt, and nothing else. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 #define ONCE TASK("a", "call: work, metadata: { pawl: { atMostOnce: true } }")
@@ -102,15 +101,6 @@ static void test_only_its_own_session_and_fence_count(void **state)
     discard(lost);
     UNKNOWN(0);
     STATUS("faulted");
-}
-
-static void test_an_older_cluster_keeps_the_doubt(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_UNBEGUN_STEPS - 1;
-    steps_start(PLAIN DO(ONCE));
-    discard(lose());
-    UNKNOWN(1);
 }
 
 static void test_a_declined_repetition_adds_no_doubt(void **state)
@@ -237,7 +227,6 @@ int main(void)
         CASE(test_a_catch_stays_in_force),
         CASE(test_a_settlement_stays_in_force),
         CASE(test_only_its_own_session_and_fence_count),
-        CASE(test_an_older_cluster_keeps_the_doubt),
         CASE(test_a_declined_repetition_adds_no_doubt),
         CASE(test_the_statement_can_precede_the_declined_repetition),
         CASE(test_a_waiting_repetition_is_not_in_doubt),

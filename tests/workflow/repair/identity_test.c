@@ -1,5 +1,4 @@
 /* The history events of one step share an identity, although a migration changes its path. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 #define REST  TASK("rest", "wait: P1D")
@@ -101,18 +100,6 @@ static void a_fork_has_the_identities_in_its_copied_history(void **state)
                         "[\"/do/0/a\",\"/do/1/b\"]");
 }
 
-static void an_older_cluster_records_no_identity(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_STEP_IDENTITY - 1;
-    start_and_migrate();
-    step_fail("/a/", 400);
-    ACCEPTED(CONTROL_SKIP);
-
-    assert_string_equal(driver_history("w", OF_A " | [.task, .originalTask]] | unique"),
-                        "[[\"/do/0/a\",null],[\"/do/1/a\",null]]");
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -121,7 +108,6 @@ int main(void)
         CASE(a_skip_names_the_compensation_of_an_earlier_version),
         CASE(a_new_task_at_the_path_of_a_renamed_one_has_another_identity),
         CASE(a_fork_has_the_identities_in_its_copied_history),
-        CASE(an_older_cluster_records_no_identity),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

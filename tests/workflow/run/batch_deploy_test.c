@@ -7,7 +7,6 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/world.h"
 
 #define STEP      "call: work"
@@ -68,9 +67,6 @@ static void test_deployment_rejects_combinations_with_the_reason(void **state)
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
         if (deploy(cases[i][0]) == PAWL_OK || strstr(world.decision.diag.text, cases[i][1]) == NULL)
             fail_msg("case %zu: %s", i, world.decision.diag.text);
-    world.level = LEVEL_BATCH_LOOPS - 1;
-    assert_int_equal(deploy(WITH_BODY("collect: .", STEP ", then: end")), PAWL_E_VERSION);
-    world.level = LEVEL_BATCH_LOOPS;
     assert_int_equal(deploy(WITH_BODY("collect: .", STEP ", then: end")), PAWL_OK);
     world_done(&world);
 }

@@ -294,33 +294,6 @@ static void test_outer_retry_renews_only_compensated_keys(void **state)
     LOOP("[0, 1]", "concurrency: 2, tolerate: 1, collect: $item",                                  \
          "{ hold: " CHARGE " }, " TWO_STEPS)
 
-static void test_retry_finishes_an_interrupted_compensation(void **state)
-{
-    (void)state;
-    start(MAIN("1.0.0", "{ all: { try: [ " HELD " ], catch: { retry: { delay: PT0S } }, "
-                        "metadata: { pawl: { onFault: pause } } } }, " LAST));
-    const char *keys[] = {key_of(step_of(0)), key_of(step_of(1))};
-    world.level = 11; /* from 12 on, the error of another item waits for the compensation */
-    complete(0), complete(0), complete(1), complete(1);
-    report(1, REPORT_FAILED);
-    const char *refund = key_of(step_of(1));
-    report(0, REPORT_FAILED);
-    assert_int_equal(header().status, RUN_PAUSED);
-    accept((struct msg_control){.act = CONTROL_RETRY});
-    assert_string_equal(key_of(step_of(1)), refund);
-    complete(1);
-    assert_null(step_of(0));
-    assert_non_null(strstr(key_of(step_of(1)), "/hold/0.0.0[1]/undo"));
-    complete(1);
-    assert_string_equal(key_of(step_of(0)), keys[0]);
-    assert_string_not_equal(key_of(step_of(1)), keys[1]);
-    for (int i = 0; i < 3; i++)
-        complete(0), complete(1);
-    assert_string_equal(collected(), "[0,1]");
-    assert_string_equal(compensated(), "1 1 1 ");
-    assert_int_equal(header().undos.count, 4);
-}
-
 static void test_timeouts_of_an_item_and_of_the_loop(void **state)
 {
     (void)state;
@@ -593,7 +566,6 @@ int main(void)
         cmocka_unit_test_teardown(test_fork_rejects_a_history_with_ambiguous_timers, finish),
         cmocka_unit_test_teardown(test_migration_keeps_an_active_loop_concurrent, finish),
         cmocka_unit_test_teardown(test_set_variables_reach_running_and_later_items, finish),
-        cmocka_unit_test_teardown(test_retry_finishes_an_interrupted_compensation, finish),
         cmocka_unit_test(test_a_lane_adds_few_bytes_to_a_step),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -96,17 +96,6 @@ static void test_a_name_and_a_key_belong_to_one_credential(void **state)
     assert_false(find(play, 2, &row));
 }
 
-static void test_the_permission_callback_needs_cluster_version_10(void **state)
-{
-    static const struct right calls_back = {.verb = VERB_CALLBACK,
-                                            .namespace_name = BYTES_INITIAL("shop")};
-    struct play *play = *state;
-    play->world.level = 9;
-    assert_int_equal(create(play, "hooks", 1, &calls_back, 0), PAWL_E_VERSION);
-    play->world.level = 10;
-    assert_int_equal(create(play, "hooks", 1, &calls_back, 0), PAWL_OK);
-}
-
 static void test_a_deleted_name_is_free_again(void **state)
 {
     struct play *play = *state;
@@ -200,7 +189,6 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
         TEST(test_a_name_and_a_key_belong_to_one_credential),
-        TEST(test_the_permission_callback_needs_cluster_version_10),
         TEST(test_a_deleted_name_is_free_again),
         TEST(test_what_has_expired_goes_with_the_next_one),
         TEST(test_what_is_no_credential_is_refused),

@@ -8,7 +8,6 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/support/world.h"
@@ -294,10 +293,6 @@ static void test_settings_are_checked(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof invalid / sizeof invalid[0]; i++)
         assert_int_equal(quota_set(invalid[i]), PAWL_E_INVALID);
-    world.level = LEVEL_EVENT_BUDGET - 1;
-    assert_int_equal(quota_set("{\"events\": \"1MiB\"}"), PAWL_E_VERSION);
-    assert_int_equal(quota_set("{\"dedup\": \"30s\"}"), PAWL_E_VERSION);
-    assert_int_equal(usage_get().budget_bytes, 1 << 30);
 }
 
 static void test_id_is_remembered_for_the_dedup_time(void **state)
@@ -399,19 +394,6 @@ static void test_id_from_before_an_upgrade_is_recognised_until_it_expires(void *
     assert_int_equal(status_of("kept"), RUN_COMPLETED);
     pass(3700);
     assert_null(world_first(&world, TABLE_EVENT_ID));
-}
-
-/* A restored cluster starts at an older cluster version. */
-static void test_request_is_deleted_with_its_id_at_an_older_version(void **state)
-{
-    (void)state;
-    assert_int_equal(quota_set("{\"dedup\": \"10s\"}"), PAWL_OK);
-    pass(24 * 3600 + 1);
-    publish_many("e", 20, 1);
-    world.level = LEVEL_EVENT_RANGES - 1;
-    pass(15);
-    assert_null(world_first(&world, TABLE_EVENT_ID));
-    assert_null(world_first(&world, TABLE_REQUEST));
 }
 
 static void test_mixed_times_to_live_expire_in_few_decisions(void **state)
@@ -566,7 +548,6 @@ int main(void)
         TEST(test_range_ends_before_an_event_with_another_time_to_live),
         TEST(test_late_range_does_not_take_later_events),
         TEST(test_id_from_before_an_upgrade_is_recognised_until_it_expires),
-        TEST(test_request_is_deleted_with_its_id_at_an_older_version),
         TEST(test_mixed_times_to_live_expire_in_few_decisions),
         TEST(test_ids_of_single_expiries_are_deleted_together),
         TEST(test_long_ids_that_start_alike_are_distinct),

@@ -10,7 +10,6 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/value/value.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/topic.h"
@@ -145,17 +144,10 @@ static void kept_put(struct world *world, uint64_t count, uint64_t bytes)
 static void test_namespace_keeps_no_more_events_than_it_may(void **state)
 {
     struct world *world = *state;
-    kept_put(world, 10 * EVENTS_KEPT_MAX, 1);
+    kept_put(world, 1000000, 1);
     assert_int_equal(publish(world, 1, 1, 0, NULL)->rejection, PAWL_OK);
     kept_put(world, 1, EVENTS_KEPT_BYTES_MAX - 1000);
     assert_refused(publish(world, 1, 500, 0, NULL), PAWL_E_QUOTA, "the event budget is full");
-    world->level = LEVEL_EVENT_BUDGET - 1;
-    kept_put(world, EVENTS_KEPT_MAX - 1, 1);
-    assert_int_equal(publish(world, 1, 1, 0, NULL)->rejection, PAWL_OK);
-    assert_refused(publish(world, 1, 1, 0, NULL), PAWL_E_LIMIT, "shorter time to live");
-    kept_put(world, 1, EVENTS_KEPT_BYTES_MAX - 1000);
-    assert_int_equal(publish(world, 1, 500, 0, NULL)->rejection, PAWL_OK);
-    assert_refused(publish(world, 1, 500, 0, NULL), PAWL_E_LIMIT, "shorter time to live");
 }
 
 static void test_task_listens_with_no_more_filters_than_it_may(void **state)

@@ -9,7 +9,6 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/past.h"
 

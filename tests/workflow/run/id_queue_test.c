@@ -8,7 +8,6 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/find.h"
 
@@ -284,14 +283,12 @@ static void test_full_queue_rejects_until_a_run_leaves(void **state)
     assert_int_equal(decide(start_of(ON_CONFLICT_QUEUE)), PAWL_E_QUOTA);
 }
 
-static void test_reuse_policy_and_old_cluster_are_rejected(void **state)
+static void test_reuse_policy_is_rejected(void **state)
 {
     (void)state;
     struct command start = start_of(ON_CONFLICT_QUEUE);
     start.start.on_reuse = ON_REUSE_ALLOW_IF_FAILED;
     assert_int_equal(decide(start), PAWL_E_INVALID);
-    world.level = LEVEL_QUEUED_STARTS - 1;
-    assert_int_equal(decide(start_of(ON_CONFLICT_QUEUE)), PAWL_E_VERSION);
 }
 
 static void test_emptied_queue_of_a_generated_id_leaves_no_row(void **state)
@@ -349,7 +346,7 @@ int main(void)
         TEST(test_requests_by_id_reach_the_next_run_and_replay),
         TEST(test_repeated_request_queues_once),
         TEST(test_full_queue_rejects_until_a_run_leaves),
-        TEST(test_reuse_policy_and_old_cluster_are_rejected),
+        TEST(test_reuse_policy_is_rejected),
         TEST(test_emptied_queue_of_a_generated_id_leaves_no_row),
         TEST(test_quarantine_keeps_the_order),
     };

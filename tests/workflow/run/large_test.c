@@ -8,7 +8,6 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "tests/workflow/support/world.h"
 
@@ -193,15 +192,6 @@ static void test_deferred_value_behaves_like_an_encoded_one(void **state)
                   "{\"n\":\"null\",\"items\":300,\"list\":[1,2]}]");
 }
 
-static void test_more_parts_wait_for_cluster_version_7(void **state)
-{
-    (void)state;
-    assert_int_equal(deploy(BYTES_LITERAL(HEAD "do:\n" REPORT)), PAWL_OK);
-    world.level = LEVEL_WIDER_INPUT - 1;
-    assert_int_equal(start(records(3000)), PAWL_OK);
-    assert_int_equal(start(records(5000)), PAWL_E_VERSION);
-}
-
 static struct bytes fork_of(uint32_t count)
 {
     char line[96];
@@ -219,9 +209,6 @@ static void test_fork_has_256_branches(void **state)
 {
     (void)state;
     assert_int_equal(deploy(fork_of(257)), PAWL_E_LIMIT);
-    world.level = LEVEL_WIDER_INPUT - 1;
-    assert_int_equal(deploy(fork_of(65)), PAWL_E_VERSION);
-    world.level = LEVEL_WIDER_INPUT;
     assert_int_equal(deploy(fork_of(256)), PAWL_OK);
     assert_int_equal(start(value_null), PAWL_OK);
     for (size_t i = 0; i < 256; i++)
@@ -251,9 +238,6 @@ static void test_tasks_nest_32_levels(void **state)
     (void)state;
     assert_int_equal(deploy(nest_of(33, 1)), PAWL_E_LIMIT);
     assert_int_equal(deploy(nest_of(2, VALUE_DEPTH_MAX)), PAWL_E_LIMIT);
-    world.level = LEVEL_WIDER_INPUT - 1;
-    assert_int_equal(deploy(nest_of(32, 1)), PAWL_E_VERSION);
-    world.level = LEVEL_WIDER_INPUT;
     assert_int_equal(deploy(nest_of(32, 1)), PAWL_OK);
     assert_int_equal(start(BYTES_LITERAL("\x07")), PAWL_OK);
     expect_result("{\"n\":7,\"data\":[]}");
@@ -268,7 +252,6 @@ int main(void)
                                         end),
         cmocka_unit_test_setup_teardown(test_step_that_passes_its_input_on_does_not_store_it_again,
                                         begin, end),
-        cmocka_unit_test_setup_teardown(test_more_parts_wait_for_cluster_version_7, begin, end),
         cmocka_unit_test_setup_teardown(test_fork_has_256_branches, begin, end),
         cmocka_unit_test_setup_teardown(test_tasks_nest_32_levels, begin, end),
     };

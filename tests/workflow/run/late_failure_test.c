@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
+#include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/find.h"
 
@@ -122,52 +122,74 @@ static struct run_row header(void)
     return row;
 }
 
-/* A fork from the last step replays everything before it, and must compensate nothing again. */
-static void check(const struct example *example, uint32_t level)
+static void world_prepare(void)
 {
-    char source[4096];
     world_init(&world);
-    world.level = level;
     reported_count = charge_count = refund_count = 0;
     const struct bytes types[] = {world_type(&world.lasting, "test", "charge"),
                                   world_type(&world.lasting, "test", "refund"),
                                   world_type(&world.lasting, "test", "ship")};
     assert_int_equal(dispatch_session_put(world.dispatch, world_id(1), types, 3, 9), PAWL_OK);
+}
+
+/* A fork from the last step replays everything before it, and must compensate nothing again. */
+static void fork_check(const struct example *example)
+{
+    const struct msg_control fork = {.namespace_name = test,
+                                     .workflow_id = workflow_id,
+                                     .act = CONTROL_FORK,
+                                     .task = BYTES_LITERAL("last")};
+    const size_t refunded_count = refund_count;
+    decide((struct command){.kind = CMD_CONTROL, .control = fork});
+    work(example);
+    assert_int_equal(header().status, RUN_COMPLETED);
+    assert_int_equal(refund_count, refunded_count);
+}
+
+static void check(const struct example *example)
+{
+    char source[4096];
+    world_prepare();
     snprintf(source, sizeof source,
              "document: { dsl: '1.0.3', namespace: test, name: d, version: '1.0.0' }\n" FUNCTIONS
              "do:\n"
              "- order: { try: [ { pay: { %s } } ], catch: { as: error } }\n"
              "- undo: { call: pawl.compensate }\n"
              "- last: { call: ship }\n",
-             level == RELEASE_LEVEL ? loops_and_forks : "", example->task);
+             loops_and_forks, example->task);
     decide((struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});
     const struct msg_start start = {
         .namespace_name = test, .definition = BYTES_LITERAL("d"), .workflow_id = workflow_id};
     decide((struct command){.kind = CMD_START, .start = start});
     work(example);
-    const enum fate fate = level < LEVEL_COMPENSATION_INCIDENTS ? KEPT : example->fate;
-    if (header().status != (fate == INCIDENT ? RUN_PAUSED : RUN_COMPLETED) ||
-        refund_count != (fate == REFUNDED))
+
+    if (header().status != (example->fate == INCIDENT ? RUN_PAUSED : RUN_COMPLETED) ||
+        refund_count != (example->fate == REFUNDED))
         fail_msg("%s: status %d, %zu refunds", example->task, header().status, refund_count);
-    world.level = RELEASE_LEVEL;
-    const struct msg_control fork = {.namespace_name = test,
-                                     .workflow_id = workflow_id,
-                                     .act = CONTROL_FORK,
-                                     .task = BYTES_LITERAL("last")};
-    if (fate != INCIDENT) {
-        decide((struct command){.kind = CMD_CONTROL, .control = fork});
-        work(example);
-        assert_int_equal(header().status, RUN_COMPLETED);
-        assert_int_equal(refund_count, fate == REFUNDED);
-    }
+    if (example->fate != INCIDENT)
+        fork_check(example);
     world_done(&world);
 }
 
-static void check_all(const struct example *examples, size_t count)
+/* Version 9 has completed the example without a compensation, and its replay must do the same. */
+static void old_history_check(const struct example *example, const char *group, size_t index)
+{
+    char name[64];
+    snprintf(name, sizeof name, "late-failures/%s-%zu", group, index);
+    world_prepare();
+    old_rows_load(&world, name);
+    reported_count = world.handout_count;
+
+    fork_check(example);
+    world_done(&world);
+}
+
+static void check_all(const char *group, const struct example *examples, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        check(&examples[i], RELEASE_LEVEL);
-        check(&examples[i], LEVEL_COMPENSATION_INCIDENTS - 1);
+        check(&examples[i]);
+        if (examples[i].fate != KEPT)
+            old_history_check(&examples[i], group, i);
     }
 }
 
@@ -185,7 +207,7 @@ static void test_undeliverable_result(void **state)
          REFUNDED,
          {IS_UNDELIVERABLE, IS_UNDELIVERABLE}},
     };
-    check_all(examples, sizeof examples / sizeof examples[0]);
+    check_all("result", examples, sizeof examples / sizeof examples[0]);
 }
 
 static void test_function_whose_result_fails(void **state)
@@ -204,7 +226,7 @@ static void test_function_whose_result_fails(void **state)
         {"call: looped, " BY_INPUT, KEPT, {COMPLETES}},
         {"call: partial, " BY_INPUT, KEPT, {COMPLETES}},
     };
-    check_all(examples, sizeof examples / sizeof examples[0]);
+    check_all("function", examples, sizeof examples / sizeof examples[0]);
 }
 
 static void test_function_whose_last_iteration_or_branch_fails(void **state)
@@ -227,14 +249,14 @@ static void test_function_whose_last_iteration_or_branch_fails(void **state)
         {"call: raced, " BY_INPUT, REFUNDED, {COMPLETES}},
     };
     for (size_t i = 0; i < sizeof examples / sizeof examples[0]; i++)
-        check(&examples[i], RELEASE_LEVEL);
+        check(&examples[i]);
 }
 
 static void test_step_of_a_function_that_fails_later(void **state)
 {
     (void)state;
-    check(&(struct example){"call: inner", REFUNDED, {COMPLETES}}, RELEASE_LEVEL);
-    check(&(struct example){"call: inner, " BY_INPUT, REFUNDED, {COMPLETES}}, RELEASE_LEVEL);
+    check(&(struct example){"call: inner", REFUNDED, {COMPLETES}});
+    check(&(struct example){"call: inner, " BY_INPUT, REFUNDED, {COMPLETES}});
 }
 
 static void test_failure_after_an_interrupted_attempt(void **state)
@@ -247,7 +269,7 @@ static void test_failure_after_an_interrupted_attempt(void **state)
         {"call: charge, " ALSO_UNKNOWN, KEPT, {FAILS}},
         {"call: charge, " BY_INPUT, KEPT, {IS_LOST, FAILS}},
     };
-    check_all(examples, sizeof examples / sizeof examples[0]);
+    check_all("attempt", examples, sizeof examples / sizeof examples[0]);
 }
 
 int main(void)

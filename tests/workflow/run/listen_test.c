@@ -8,7 +8,6 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/support/world.h"
@@ -461,7 +460,7 @@ static void test_run_that_an_event_starts_counts_from_that_event(void **state)
     assert_result("[2]");
 }
 
-static void test_since_is_validated_and_needs_its_cluster_version(void **state)
+static void test_since_is_validated(void **state)
 {
     (void)state;
     struct command command = {
@@ -469,9 +468,6 @@ static void test_since_is_validated_and_needs_its_cluster_version(void **state)
         .deploy = {.source = BYTES_LITERAL(HEAD("1.0.0") "do: [ " HEAR("a", SINCE("now")) " ]")}};
     assert_int_equal(decide(command), PAWL_E_INVALID);
     assert_non_null(strstr(world.decision.diag.text, "'since' must be 'run' or 'task', not 'now'"));
-    world.level = LEVEL_LISTEN_SINCE - 1;
-    command.deploy.source = BYTES_LITERAL(HEAD("1.0.0") "do: [ " HEAR("a", SINCE("run")) " ]");
-    assert_int_equal(decide(command), PAWL_E_VERSION);
 }
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -493,7 +489,7 @@ int main(void)
         CASE(test_fork_counts_from_the_original_start),
         CASE(test_set_and_retry_do_not_admit_older_events),
         CASE(test_run_that_an_event_starts_counts_from_that_event),
-        CASE(test_since_is_validated_and_needs_its_cluster_version),
+        CASE(test_since_is_validated),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -7,7 +7,6 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 #include "workflow/definition/definition.h"
 #include "workflow/definition/read/node.h"
@@ -297,32 +296,11 @@ static void test_human_task_opens_again_with_its_input(void **state)
                         "[\"Pay 2\",\"deputies\"]");
 }
 
-static void test_version_11_changes_no_running_loop(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_WIDER_MIGRATION - 1;
-    start(LOOP(LANES, REST), LOOP("metadata: { pawl: { concurrency: 1 } },", REST));
-    assert_rejected((struct msg_control){0}, "needs cluster version 12");
-    driven.level = LEVEL_WIDER_MIGRATION;
-    assert_int_equal(migrate((struct msg_control){0}), PAWL_OK);
-}
-
-static void test_version_11_demands_the_input_of_a_human_task(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_WIDER_MIGRATION - 1;
-    start(ASK("finance"), ASK("finance, deputies"));
-    assert_rejected((struct msg_control){0}, "specify the input");
-}
-
 static void test_a_call_that_ignores_its_input_needs_none(void **state)
 {
     (void)state;
 #define UNSERVED(what) "{ use: { call: unserved, " WITH(what) " } }"
     start(UNSERVED("1"), UNSERVED("$workflow.input.list"));
-    driven.level = LEVEL_WIDER_MIGRATION - 1;
-    assert_rejected((struct msg_control){0}, "specify the input");
-    driven.level = LEVEL_WIDER_MIGRATION;
     assert_int_equal(migrate((struct msg_control){0}), PAWL_OK);
 }
 
@@ -366,9 +344,6 @@ static void test_queued_run_migrates_and_keeps_its_turn(void **state)
     const struct msg_control next = queue("score");
     assert_rejected(queue("other"), "/do/0/use reads .score");
     assert_rejected(queue("bad"), "does not fit its schema");
-    driven.level = LEVEL_QUEUED_MIGRATION - 1;
-    assert_rejected(next, "needs cluster version 12");
-    driven.level = LEVEL_QUEUED_MIGRATION;
     assert_int_equal(migrate(next), PAWL_OK);
     assert_int_equal(driven.handout_count, 0);
     driver_advance_ms(1000);
@@ -392,8 +367,6 @@ int main(void)
         TEST(test_fork_into_a_version_is_checked_with_its_input),
         TEST(test_check_past_its_limit_is_reported),
         TEST(test_human_task_opens_again_with_its_input),
-        TEST(test_version_11_changes_no_running_loop),
-        TEST(test_version_11_demands_the_input_of_a_human_task),
         TEST(test_unchanged_human_task_still_accepts_an_input),
         TEST(test_a_call_that_ignores_its_input_needs_none),
         TEST(test_a_call_that_reads_its_input_recovers_it),

@@ -2,7 +2,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "tests/workflow/code/function.h"
 
@@ -209,11 +208,6 @@ static void test_bad_settings_and_inputs_are_rejected(void **state)
     driver_assert_rejected(JOB("{ key: .a, each: { runningFrom: '.[' } }"), "valid expression");
     driver_assert_rejected(JOB("{ key: .a, each: { running: 1, runningFrom: .b } }"), "not both");
     assert_int_equal(try_limit(LIMIT_SET, "{'breaker': {'failures': 1}}"), PAWL_E_UNSUPPORTED);
-
-    driven.level = LEVEL_RUN_LIMITS - 1;
-    assert_int_equal(driver_try_deploy(JOB("{ running: 1 }")), PAWL_E_VERSION);
-    assert_int_equal(try_limit(LIMIT_SET, "{'running': 1}"), PAWL_E_VERSION);
-    driven.level = LEVEL_RUN_LIMITS;
 
     driver_deploy(JOB("{ key: .team, each: { runningFrom: .max } }"));
     for (size_t i = 0; i < sizeof inputs / sizeof inputs[0]; i++)

@@ -7,6 +7,7 @@
 
 #include "proto/text/json.h"
 #include "tests/workflow/support/film_show.h"
+#include "tests/workflow/support/old_rows.h"
 #include "workflow/query/why.h"
 
 enum { WORDS_MAX = 24 };
@@ -417,6 +418,17 @@ static bool do_level(struct film *film, const struct line *line)
     return true;
 }
 
+static bool do_old_rows(struct film *film, const struct line *line)
+{
+    enum { RECORDED_REQUESTS_MAX = 1000 };
+    if (line->count != 2)
+        return false;
+
+    old_rows_load(&film->world, line->words[1]);
+    film->request_last += RECORDED_REQUESTS_MAX;
+    return true;
+}
+
 static bool do_wait(struct film *film, const struct line *line)
 {
     if (line->count != 2)
@@ -669,7 +681,8 @@ static const struct {
     {"limits", do_query},      {"batch", do_batch},         {"batches", do_batches},
     {"sweep", do_sweep},       {"hold", do_hold},           {"unhold", do_hold},
     {"drop", do_hold},         {"quota", do_quota},         {"used", do_used},
-    {"delete", do_control},    {"level", do_level},         {"why", do_query},
+    {"delete", do_control},    {"level", do_level},         {"old-rows", do_old_rows},
+    {"why", do_query},
 };
 
 static bool line_command_run(struct film *film, const struct line *line)

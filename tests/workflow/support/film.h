@@ -19,6 +19,7 @@
  *   used                            what it uses, once all is counted
  *   zones [none]                    another node leads, and knows time zones or none
  *   level N                         what all nodes of the cluster can do
+ *   old-rows NAME                   replaces all rows by those of tests/workflow/old_rows
  *   wait MS                         time passes
  *   fire [early]                    the first timer, when it is due, or too early
  *   settle                          timers that are due now fire until there are none

@@ -311,6 +311,7 @@ const struct decision *world_decide(struct world *world, const struct command *c
                                       .term = 1,
                                       .index = ++world->index,
                                       .level = world->level,
+                                      .keeps_headers_whole = world->keeps_headers_whole,
                                       .seed = {world->index * 77, world->index * 1001},
                                       .dispatch = world->dispatch,
                                       .by = world->by,

@@ -33,6 +33,7 @@ struct world {
     uint32_t level;                  /* of the cluster; RELEASE_LEVEL from the beginning */
     const struct defect *defect;     /* for the context of decisions; NULL from the beginning */
     const struct credential_row *by; /* likewise */
+    bool keeps_headers_whole;        /* likewise; false from the beginning */
     bool misses_rows;                /* see 2; true from the beginning */
     bool is_checked_inside;          /* see 3; true from the beginning */
     uint32_t missed;                 /* of 16 reads; while a decision is made with misses */

@@ -121,7 +121,7 @@ static void test_a_contact_ends_with_its_name_or_its_issuer(void **state)
     assert_string_equal(found(GROUP), "[]");
 }
 
-static void test_a_task_reaches_a_signed_out_person_from_cluster_version_15(void **state)
+static void test_a_task_reaches_a_signed_out_person(void **state)
 {
     (void)state;
     const struct msg_tasks asked = {.namespace_name = space,
@@ -132,13 +132,9 @@ static void test_a_task_reaches_a_signed_out_person_from_cluster_version_15(void
         "") "do: [ ask: { call: pawl.human, with: { title: Pay, groups: [ finance ] } } ]");
     driver_start("ask", "ask", "{}");
 
-    for (uint32_t level = 14; level <= 15; level++) {
-        driven.level = level;
-        log_in_yesterday("sso:ada", 'a', "work", "finance");
-        assert_string_equal(
-            driver_ask(REQUEST_OPEN_TASKS, &schema_tasks, &asked, "[.tasks[].unreachable]"),
-            level == 14 ? "[true]" : "[null]");
-    }
+    log_in_yesterday("sso:ada", 'a', "work", "finance");
+    assert_string_equal(
+        driver_ask(REQUEST_OPEN_TASKS, &schema_tasks, &asked, "[.tasks[].unreachable]"), "[null]");
 }
 
 static void test_a_login_succeeds_without_space_for_its_contact(void **state)
@@ -163,7 +159,7 @@ int main(void)
         TEST(test_a_person_is_found_for_180_days_and_leaves_no_row),
         TEST(test_the_latest_login_decides),
         TEST(test_a_contact_ends_with_its_name_or_its_issuer),
-        TEST(test_a_task_reaches_a_signed_out_person_from_cluster_version_15),
+        TEST(test_a_task_reaches_a_signed_out_person),
         TEST(test_a_login_succeeds_without_space_for_its_contact),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

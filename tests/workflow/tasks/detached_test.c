@@ -215,20 +215,6 @@ static void test_the_step_of_a_subscription_cannot_be_detached(void **state)
         "{ call: http, with: { method: post, endpoint: 'https://example.com',"                     \
         " body: '${ $secrets.url }' }, metadata: { pawl: { callback: { secret: url } } } }")
 
-static void test_detaching_and_callbacks_need_cluster_version_10(void **state)
-{
-    (void)state;
-    driven.level = 9;
-    assert_int_equal(driver_try_deploy(CALLBACK), PAWL_E_VERSION);
-    (void)scan_start(HEAD RETRIED("{ call: work }"));
-    assert_int_equal(detach(newest()), PAWL_OK);
-    assert_failed_once_with_unknown_outcome();
-    driven.level = 10;
-    driver_start("scan", "new", "{}");
-    assert_int_equal(detach(newest()), PAWL_OK);
-    assert_string_equal(driver_show("new", ".steps | map(.state)"), "[\"detached\"]");
-}
-
 static void test_a_callback_needs_its_namespace_and_repeats_only_an_equal_failure(void **state)
 {
     (void)state;
@@ -272,7 +258,6 @@ int main(void)
         TEST(test_a_step_that_waits_for_a_worker_takes_no_outcome),
         TEST(test_a_child_workflow_cannot_be_finished_by_its_key),
         TEST(test_the_step_of_a_subscription_cannot_be_detached),
-        TEST(test_detaching_and_callbacks_need_cluster_version_10),
         TEST(test_a_callback_needs_its_namespace_and_repeats_only_an_equal_failure),
         TEST(test_a_skipped_step_is_not_compensated),
     };

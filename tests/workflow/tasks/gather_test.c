@@ -8,7 +8,6 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 
 #define ANY            "to: { any: [ { with: { type: e } } ] }"
@@ -173,8 +172,6 @@ static void test_rejections(void **state)
                     "") "do: [ { each: { for: { in: . }, metadata: { pawl: { concurrency: 2 } }, "
                         "do: [ { g: { listen: { " ANY " }, " OPTION("count: 2") " } } ] } } ]",
         "concurrency");
-    driven.level = LEVEL_GATHER - 1;
-    assert_int_equal(driver_try_deploy(D("count: 2")), PAWL_E_VERSION);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, driver_setup, driver_teardown)

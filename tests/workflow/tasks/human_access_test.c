@@ -308,26 +308,23 @@ static void test_a_list_merges_at_most_1000_combinations_of_namespace_and_group(
     }
 }
 
-static void test_a_candidate_needs_cluster_version_10_and_has_up_to_32_groups(void **state)
+static void test_the_groups_of_a_candidate_are_bounded_and_named(void **state)
 {
     (void)state;
     static const uint8_t key[KEY_BYTES] = {1};
-    struct bytes groups[33];
+    struct bytes groups[GROUPS_MAX + 1];
     struct command create = {.kind = CMD_CREDENTIAL,
                              .credential = {.name = BYTES_LITERAL("ada"),
                                             .key = bytes_of(key, sizeof key),
                                             .kind = CREDENTIAL_PERSON,
                                             .rights = ADA->rights}};
-    driven.level = 9;
-    assert_int_equal(driver_decide(create), PAWL_E_VERSION);
-    driven.level = 10;
-    for (size_t i = 0; i < 33; i++)
-        groups[i] = bytes_of("g", i < 32);
-    create.credential.groups = (struct list){groups, 33};
+    for (size_t i = 0; i <= GROUPS_MAX; i++)
+        groups[i] = bytes_of("g", i < GROUPS_MAX);
+    create.credential.groups = (struct list){groups, GROUPS_MAX + 1};
     assert_int_equal(driver_decide(create), PAWL_E_LIMIT);
-    create.credential.groups = (struct list){groups + 1, 32};
+    create.credential.groups = (struct list){groups + 1, GROUPS_MAX};
     assert_int_equal(driver_decide(create), PAWL_E_INVALID);
-    create.credential.groups = (struct list){groups, 32};
+    create.credential.groups = (struct list){groups, GROUPS_MAX};
     assert_int_equal(driver_decide(create), PAWL_OK);
 }
 
@@ -447,9 +444,6 @@ static void test_except_recognises_a_renamed_starter(void **state)
     assert_excluded(after);
     start_as(before, "own");
     assert_int_equal(act(after, task_of("w"), TASK_COMPLETE), PAWL_OK);
-    driven.level = 11; /* stores no subject */
-    start_as(before, "ask");
-    assert_int_equal(act(after, task_of("w"), TASK_COMPLETE), PAWL_OK);
 }
 
 static void test_except_recognises_a_person_who_was_signed_in_when_the_task_opened(void **state)
@@ -476,7 +470,7 @@ int main(void)
         TEST(test_pages_are_sorted_by_due_time_and_count_only_own_tasks),
         TEST(test_a_page_has_50_tasks_by_default_and_reads_at_most_1000),
         TEST(test_a_list_merges_at_most_1000_combinations_of_namespace_and_group),
-        TEST(test_a_candidate_needs_cluster_version_10_and_has_up_to_32_groups),
+        TEST(test_the_groups_of_a_candidate_are_bounded_and_named),
         TEST(test_a_name_from_a_missing_value_opens_no_task),
         TEST(test_except_ignores_letter_case),
         TEST(test_except_recognises_a_renamed_starter),

@@ -189,16 +189,6 @@ static void test_an_operator_releases_but_never_decides(void **state)
     assert_int_equal(complete(ADA, "null"), PAWL_OK);
 }
 
-static void test_cluster_version_11_stores_nothing_new(void **state)
-{
-    (void)state;
-    driven.level = 11;
-    assert_int_equal(driver_try_deploy(ASK(FORM ", defaults: {}")), PAWL_E_VERSION);
-    assert_int_equal(driver_try_deploy(ASK(FORM ", requiredToReject: []")), PAWL_E_VERSION);
-    task_open(ASK(""), "w", "{}");
-    assert_int_equal(decide_as(OPS, reassignment(NULL, "bob", NULL)), PAWL_E_VERSION);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -209,7 +199,6 @@ int main(void)
         TEST(test_a_deputy_replaces_one_user),
         TEST(test_a_reassigned_task_keeps_its_exclusions),
         TEST(test_an_operator_releases_but_never_decides),
-        TEST(test_cluster_version_11_stores_nothing_new),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

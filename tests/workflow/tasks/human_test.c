@@ -153,15 +153,6 @@ static void test_a_retry_opens_a_new_task_and_a_skip_names_no_decider(void **sta
                         "[null,\"ada\"]");
 }
 
-static void test_an_older_cluster_rejects_the_definition(void **state)
-{
-    (void)state;
-    driven.level = 9;
-    assert_int_equal(driver_try_deploy(ASK("")), PAWL_E_VERSION);
-    driven.level = 10;
-    driver_deploy(ASK(""));
-}
-
 static void test_a_detached_step_times_out_and_is_compensated(void **state)
 {
     (void)state;
@@ -205,7 +196,6 @@ int main(void)
         TEST(test_a_rejected_decision_leaves_the_task_open),
         TEST(test_the_filter_shows_only_a_candidates_tasks),
         TEST(test_a_retry_opens_a_new_task_and_a_skip_names_no_decider),
-        TEST(test_an_older_cluster_rejects_the_definition),
         TEST(test_a_detached_step_times_out_and_is_compensated),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

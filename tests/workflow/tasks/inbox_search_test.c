@@ -140,16 +140,6 @@ static void test_decisions_are_listed_only_for_their_decider(void **state)
     assert_string_equal(decided_titles(caller("mia", "other/work", NULL), ""), "[]");
 }
 
-static void test_cluster_version_14_lists_no_decision(void **state)
-{
-    (void)state;
-    driven.level = 14;
-    driver_deploy(TRIP(PAGE));
-    (void)submit(ZURICH);
-    decide_first(MIA, "{}");
-    assert_string_equal(decided_titles(MIA, ""), "[]");
-}
-
 static void test_many_decisions_are_searched_and_deleted_in_pieces(void **state)
 {
     (void)state;
@@ -231,7 +221,6 @@ int main(void)
         TEST(test_a_search_reads_only_what_the_task_shows),
         TEST(test_a_request_without_a_page_stays_anonymous),
         TEST(test_decisions_are_listed_only_for_their_decider),
-        TEST(test_cluster_version_14_lists_no_decision),
         TEST(test_many_decisions_are_searched_and_deleted_in_pieces),
         TEST(test_the_checker_finds_a_listed_decision_that_is_not_stored),
         TEST(test_a_query_finds_the_runs_that_wait_for_a_person),

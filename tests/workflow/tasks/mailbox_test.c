@@ -88,23 +88,10 @@ static void test_a_full_mailbox_advises_the_skip_that_makes_room(void **state)
         assert_non_null(strstr(driven.decision.diag.text, "skip unwanted signals"));
     }
     assert_int_equal(discard("paid"), PAWL_E_CONFLICT);
-    driven.level = 11;
-    assert_int_equal(discard("usage"), PAWL_E_VERSION);
-    driven.level = 12;
     assert_int_equal(discard("usage"), PAWL_OK);
     assert_int_equal(send_as(plain, "paid"), PAWL_OK);
     driver_complete();
     assert_string_equal(driver_show("w", ".output"), "[7]");
-}
-
-static void test_version_11_lets_no_signal_pass_a_full_mailbox(void **state)
-{
-    (void)state;
-    driven.level = 11;
-    start_full(PLAN(LISTEN("paid")));
-    assert_int_equal(send_as(plain, "paid"), PAWL_E_QUOTA);
-    driven.level = 12;
-    assert_int_equal(send_as(plain, "paid"), PAWL_OK);
 }
 
 static void test_a_skipped_signal_can_be_sent_again_and_reaches_no_fork(void **state)
@@ -159,7 +146,6 @@ int main(void)
         TEST(test_signals_with_a_reply_and_with_start_are_accepted),
         TEST(test_filter_without_a_type_may_consume_any_signal_later),
         TEST(test_a_full_mailbox_advises_the_skip_that_makes_room),
-        TEST(test_version_11_lets_no_signal_pass_a_full_mailbox),
         TEST(test_a_skipped_signal_can_be_sent_again_and_reaches_no_fork),
         TEST(test_a_skipped_published_event_does_not_return),
     };

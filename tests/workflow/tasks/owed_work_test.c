@@ -1,6 +1,4 @@
-/* Retention of failed runs, and of the work that they owe. Below LEVEL_EFFECTS, nothing can settle
- * a run, and retention deletes it with its work. */
-#include "proto/messages/peer_messages.h"
+/* Retention of failed runs, and of the work that they owe. */
 #include "tests/workflow/tasks/expiry.h"
 
 /* Completes a step with a compensation, and fails if the input is true. */
@@ -18,6 +16,18 @@ static void order_run(const char *id, const char *input, int signal_count)
     driver_complete();
 }
 
+/* Fails with nothing to settle, so that retention may delete it. */
+static void failure_run(const char *id, int signal_count)
+{
+    driver_deploy(DRIVER_HEAD(
+        "failure", "1.0.0",
+        "") "do: [ a: { call: work }, f: { raise: { error: { type: runtime, status: 500 } } } ]");
+    driver_start("failure", id, "{}");
+    for (int i = 0; i < signal_count; i++)
+        driver_signal(id, "{\"type\": \"a\"}");
+    driver_complete();
+}
+
 static const char *stored(void)
 {
     const struct msg_list list = {.namespace_name = space};
@@ -32,34 +42,14 @@ static const char *audited(void)
         "[.acts[] | select(.act == \"workflow-expired\") | .detail + .reason[40:]] | sort");
 }
 
-static void test_each_run_that_expires_with_work_is_audited(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_EFFECTS - 1;
-    order_run("a", "true", 0);
-    order_run("b", "true", 2);
-    order_run("completed", "false", 1);
-    order_run("cancelled", "true", 1);
-    assert_int_equal(driver_control("cancelled", (struct msg_control){.act = CONTROL_CANCEL}),
-                     PAWL_OK);
-    driver_complete();
-    assert_int_equal(retention_set(10, 0), PAWL_OK);
-    assert_int_equal(expire_after_s(10), 2);
-    assert_string_equal(stored(), "\"\"");
-    assert_string_equal(audited(),
-                        "[\"a of order had 1 pending compensation\","
-                        "\"b of order had 1 pending compensation, 2 unconsumed signals\"]");
-}
-
 static void test_many_runs_do_not_displace_the_audit_log(void **state)
 {
     (void)state;
-    driven.level = LEVEL_EFFECTS - 1;
     driven.misses_rows = false;
     order_run("a", "false", 0);
     assert_int_equal(retention_set(10, 0), PAWL_OK);
     for (int i = 0; i < 110; i++) {
-        order_run("a", "true", 0);
+        failure_run("a", 1);
         assert_int_equal(expire_after_s(10), 1);
     }
     assert_string_equal(driver_ask(REQUEST_AUDIT, &schema_list, &(struct msg_list){.limit = 200},
@@ -70,7 +60,6 @@ static void test_many_runs_do_not_displace_the_audit_log(void **state)
 static void test_an_open_parent_keeps_a_child_with_unknown_outcomes(void **state)
 {
     (void)state;
-    driven.level = LEVEL_EFFECTS - 1;
     driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") "do: [ a: { call: work } ]");
     driver_deploy(
         DRIVER_HEAD("parent", "1.0.0", "") "do: [ c: { run: { workflow: { namespace: test, name: "
@@ -104,18 +93,17 @@ static void test_a_forked_run_and_a_completed_child_owe_nothing(void **state)
 static void test_a_rule_keeps_failed_runs_longer_but_prevents_no_erasure(void **state)
 {
     (void)state;
-    driven.level = LEVEL_EFFECTS - 1;
-    order_run("before", "true", 0);
+    failure_run("before", 1);
     assert_int_equal(retention_set(10, 60), PAWL_OK);
     driver_advance_ms(1);
-    order_run("after", "true", 0);
+    failure_run("after", 1);
     order_run("completed", "false", 0);
     assert_int_equal(expire_after_s(59), 0);
     assert_string_equal(stored(), "\"after before\"");
     assert_int_equal(expire_after_s(1), 2);
 
-    order_run("erased", "true", 1);
-    order_run("kept", "true", 0);
+    failure_run("erased", 1);
+    failure_run("kept", 1);
     assert_int_equal(retention_set(10, UINT64_MAX), PAWL_OK);
     assert_int_equal(driver_control("erased", (struct msg_control){.act = CONTROL_DELETE}),
                      PAWL_OK);
@@ -124,19 +112,6 @@ static void test_a_rule_keeps_failed_runs_longer_but_prevents_no_erasure(void **
     assert_int_equal(retention_set(10, 0), PAWL_OK);
     assert_int_equal(expire_after_s(0), 1);
     assert_null(world_first(&driven, TABLE_INSTANCE));
-}
-
-static void test_an_unknown_outcome_counts_whatever_the_status(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_EFFECTS - 1;
-    order_run("completed", "false", 0);
-    driver_start("order", "a", "false");
-    assert_int_equal(driver_control("a", (struct msg_control){.act = CONTROL_TERMINATE}), PAWL_OK);
-    assert_int_equal(retention_set(10, 60), PAWL_OK);
-    assert_int_equal(expire_after_s(59), 0);
-    assert_int_equal(expire_after_s(1), 1);
-    assert_string_equal(audited(), "[\"a of order had 1 unknown outcome\"]");
 }
 
 static void control(const char *id, struct msg_control message)
@@ -189,15 +164,12 @@ static void test_a_settled_failed_run_stays_for_its_period(void **state)
     assert_string_equal(audited(), "[\"a of order had 1 unconsumed signal\"]");
 }
 
-static void test_the_period_must_be_longer_and_needs_cluster_version_12(void **state)
+static void test_the_period_must_be_longer(void **state)
 {
     (void)state;
     assert_int_equal(retention_set(60, 59), PAWL_E_INVALID);
     assert_int_equal(retention_set(0, 60), PAWL_E_INVALID);
     assert_int_equal(retention_set(60, UINT64_MAX - 1), PAWL_E_INVALID);
-    driven.level = 11;
-    assert_int_equal(retention_set(60, 61), PAWL_E_VERSION);
-    assert_null(world_first(&driven, TABLE_RETENTION));
 }
 
 int main(void)
@@ -207,13 +179,11 @@ int main(void)
                                         driver_setup, driver_teardown),
         cmocka_unit_test_setup_teardown(test_many_runs_do_not_displace_the_audit_log, driver_setup,
                                         driver_teardown),
-        TEST(test_each_run_that_expires_with_work_is_audited),
         TEST(test_a_forked_run_and_a_completed_child_owe_nothing),
         TEST(test_a_rule_keeps_failed_runs_longer_but_prevents_no_erasure),
-        TEST(test_an_unknown_outcome_counts_whatever_the_status),
         TEST(test_an_unsettled_run_outlives_every_period),
         TEST(test_a_settled_failed_run_stays_for_its_period),
-        TEST(test_the_period_must_be_longer_and_needs_cluster_version_12),
+        TEST(test_the_period_must_be_longer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

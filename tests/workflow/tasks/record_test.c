@@ -8,7 +8,6 @@
 
 #include <cmocka.h>
 
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 
 #define RECORD       "metadata: { pawl: { record: [ arguments ] } }"
@@ -90,9 +89,6 @@ static void test_rejections(void **state)
     driver_assert_rejected(
         D("{ a: { call: f, " RECORD " } }") "use: { functions: { f: { wait: PT1S } } }",
         "inside the reusable task");
-    driven.level = LEVEL_RECORDED_ARGUMENTS - 1;
-    assert_int_equal(driver_try_deploy(ALL("{ a: { call: work } }")), PAWL_E_VERSION);
-    assert_int_equal(driver_try_deploy(D("{ a: { call: work, " RECORD " } }")), PAWL_E_VERSION);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, driver_setup, driver_teardown)

@@ -151,19 +151,6 @@ static void test_an_erased_workflow_leaves_only_a_digest(void **state)
     assert_false(deliver_from("/lovelace", "lovelace", "lovelace"));
 }
 
-static void test_cluster_version_11_stores_no_id(void **state)
-{
-    (void)state;
-    driven.level = 11;
-    driver_deploy(HEAD "do: [ " WORK ", " LISTEN " ]");
-    assert_true(deliver("1"));
-    assert_null(world_first(&driven, TABLE_EVENT_ID));
-    driven.level = 12;
-    assert_false(deliver("1"));
-    control(CONTROL_CANCEL);
-    assert_true(deliver("1"));
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -172,7 +159,6 @@ int main(void)
         TEST(test_a_failed_run_holds_its_signal_until_it_is_discarded),
         TEST(test_a_start_names_the_failed_run_that_it_replaces),
         TEST(test_an_erased_workflow_leaves_only_a_digest),
-        TEST(test_cluster_version_11_stores_no_id),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

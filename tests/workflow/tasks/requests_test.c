@@ -229,7 +229,7 @@ static void test_pages_cover_the_permitted_namespaces(void **state)
     assert_string_equal(ask(ADA, REQUEST_FORMS, asked, "[.forms[].namespace]"), "[\"test\"]");
 }
 
-static void test_wrong_forms_and_cluster_version_11_are_rejected(void **state)
+static void test_wrong_forms_are_rejected(void **state)
 {
     (void)state;
     const struct command create = {.kind = CMD_CREDENTIAL,
@@ -243,10 +243,6 @@ static void test_wrong_forms_and_cluster_version_11_are_rejected(void **state)
         DRIVER_HEAD("a", "1.0.0",
                     OFFER("{}")) "input: { schema: { document: { type: string } } }\n" REST,
         "needs its fields");
-    driven.level = 11;
-    assert_int_equal(driver_try_deploy(LAPTOP), PAWL_E_VERSION);
-    assert_int_equal(driver_decide(create), PAWL_E_VERSION);
-    driven.level = 12;
     assert_int_equal(driver_decide(create), PAWL_OK);
 }
 
@@ -433,28 +429,6 @@ static void test_a_request_is_found_by_title_requester_or_id(void **state)
     assert_string_equal(found("170"), "[]");
 }
 
-static void test_people_and_holders_need_cluster_version_15(void **state)
-{
-    (void)state;
-    const char *holders = DRIVER_HEAD("a", "1.0.0", OFFER("{ holders: true }")) REST;
-    const char *people =
-        DRIVER_HEAD("b", "1.0.0", "") "do: [ a: { call: pawl.people, with: { users: [ b ] } } ]";
-
-    const char *background = DRIVER_HEAD(
-        "c", "1.0.0", "") "do: [ k: { metadata: { pawl: { background: [ a ] } }, fork: { compete: "
-                          "true, branches: [ a: { wait: PT1S }, b: { wait: PT2S } ] } } ]";
-
-    driven.level = 14;
-    assert_int_equal(driver_try_deploy(background), PAWL_E_VERSION);
-    assert_int_equal(driver_try_deploy(holders), PAWL_E_VERSION);
-    assert_int_equal(driver_try_deploy(people), PAWL_E_VERSION);
-
-    driven.level = 15;
-    driver_deploy(holders);
-    driver_deploy(people);
-    driver_deploy(background);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -472,8 +446,7 @@ int main(void)
         TEST(test_request_ids_are_separate_for_each_requester),
         TEST(test_a_fork_is_a_request_until_it_is_deleted_but_a_child_is_not),
         TEST(test_pages_cover_the_permitted_namespaces),
-        TEST(test_wrong_forms_and_cluster_version_11_are_rejected),
-        TEST(test_people_and_holders_need_cluster_version_15),
+        TEST(test_wrong_forms_are_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

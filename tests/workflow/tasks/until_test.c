@@ -1,5 +1,4 @@
 /* A batch loop that ends early. */
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 #define LOOP(count, options, tasks)                                                                \
@@ -76,13 +75,10 @@ static void a_running_loop_can_change_its_condition_but_not_lose_it(void **state
     SHOWS(".output", "[1]");
 }
 
-static void it_has_no_item_and_needs_its_cluster_version(void **state)
+static void it_has_no_item(void **state)
 {
     (void)state;
     driver_assert_rejected(SAFE DO(LOOP(3, "until: $item", WORK("a"))), "$item");
-
-    driven.level = LEVEL_PROCESSES - 1;
-    assert_int_equal(driver_try_deploy(SAFE DO(LOOP(3, TWO_OF_THREE, WORK("a")))), PAWL_E_VERSION);
 }
 
 int main(void)
@@ -94,7 +90,7 @@ int main(void)
         CASE(the_results_can_fill_several_chunks),
         CASE(a_failed_condition_collects_its_item_once),
         CASE(a_running_loop_can_change_its_condition_but_not_lose_it),
-        CASE(it_has_no_item_and_needs_its_cluster_version),
+        CASE(it_has_no_item),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -10,7 +10,6 @@
 #include <cmocka.h>
 
 #include "proto/base/zones.h"
-#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 
 #define D(tasks)      DRIVER_HEAD("d", "1.0.0", "") "do: [ " tasks " ]\n"
@@ -80,17 +79,6 @@ static void test_a_literal_is_checked_at_deployment(void **state)
     assert_string_equal(driver_show("w", ".due"), "\"2027-01-01T09:00:00.000Z\"");
 }
 
-static void test_an_older_cluster_accepts_neither(void **state)
-{
-    (void)state;
-    driven.level = LEVEL_TIME_ZONES - 1;
-    assert_int_equal(driver_try_deploy(D("{ a: { wait: '2027-01-01' } }")), PAWL_E_VERSION);
-    assert_int_equal(driver_try_deploy(D(LOCAL(""))), PAWL_E_VERSION);
-    driver_deploy(D(UNTIL));
-    driver_start("d", "w", "{\"at\": \"2027-01-01\"}");
-    assert_non_null(strstr(driver_show("w", ".fault.detail"), "needs cluster version 10"));
-}
-
 static void test_local_times(void **state)
 {
     (void)state;
@@ -104,27 +92,6 @@ static void test_local_times(void **state)
                         "\"2027-10-31 02:30 +0200 UTC+02:00 1824942600\","
                         "\"2027-10-31 02:30 +0100 UTC+01:00 1824946200\","
                         "9,\"09:00+0200\",\"20:30 -0330\",\"UTC\"]");
-}
-
-static void test_calendar_functions_need_cluster_version_12(void **state)
-{
-#define SET(text) D("{ a: { set: '${ " text " }' } }")
-    static const char *const sources[] = {
-        SET("add_days(1)"),
-        SET("add_days(1; .z)"),
-        SET("add_months(1)"),
-        SET("add_months(1; .z)"),
-        SET("add_workdays(1)"),
-        SET("add_workdays(1; .z)"),
-        SET("add_workdays(1; []; .z)"),
-        SET("at_time(.t; .z)"),
-        SET("casefold"),
-    };
-    (void)state;
-    driven.level = 11;
-    for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++)
-        assert_int_equal(driver_try_deploy(sources[i]), PAWL_E_VERSION);
-    driver_deploy(SET("def add_days(n): . + n; add_days(1)"));
 }
 
 static void zones_change(const char *berlin, const char *tokyo)
@@ -198,11 +165,9 @@ int main(void)
         TEST(test_values_of_the_expression),
         TEST(test_each_concurrent_item_waits_for_its_own_timestamp),
         TEST(test_a_literal_is_checked_at_deployment),
-        TEST(test_an_older_cluster_accepts_neither),
         TEST(test_local_times),
         TEST(test_a_fork_rejects_changed_zone_data),
         TEST(test_a_heavy_expression_has_zones_and_records_them),
-        TEST(test_calendar_functions_need_cluster_version_12),
         TEST(test_a_fork_rejects_changed_zone_data_of_a_calendar_function),
         TEST(test_a_fork_rejects_a_zone_that_was_unknown),
     };

@@ -94,12 +94,9 @@ static void run_play(const char *definition, const char *input, FILE *out)
         STATUS("completed");
 }
 
-/* DEFINITION => INPUT [=> CLUSTER VERSION]: prints the rejections, and the shortened warnings. */
+/* DEFINITION => INPUT: prints the rejections, and the shortened warnings. */
 static void send_run(char *const *fields, FILE *out)
 {
-    if (fields[2][0] != '\0')
-        driven.level = (uint32_t)strtoul(fields[2], NULL, 10);
-
     run_play(fields[0], fields[1], out);
     warnings_print("w", out);
 }

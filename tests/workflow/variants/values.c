@@ -121,12 +121,6 @@ static void standard_run(char *const *fields, FILE *out)
     buffer_done(&standard);
 }
 
-/* KEYWORD */
-static void keyword_run(char *const *fields, FILE *out)
-{
-    fputs(schema_keyword_needs_openapi(bytes_string(fields[0])) ? "extended" : "standard", out);
-}
-
 /* SCHEMA => ANCHOR */
 static void anchor_run(char *const *fields, FILE *out)
 {
@@ -170,7 +164,6 @@ const struct verb_row value_verbs[] = {{"jq", jq_run},
                                        {"updates", updates_run},
                                        {"overlap", overlap_run},
                                        {"standard", standard_run},
-                                       {"keyword", keyword_run},
                                        {"anchor", anchor_run},
                                        {"validate", validate_run},
                                        {"choices", choices_run},

@@ -328,16 +328,6 @@ bool batch_can_become(const struct task *task, const struct task *other)
     return !task->is_batch || task->concurrency > 0 || tolerates(task) || !tolerates(other);
 }
 
-bool batch_is_same(const struct task *task, const struct task *other)
-{
-    static const char *const keys[] = {"concurrency", "tolerate", "collect"};
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
-        if (!bytes_equal(value_map_part(task_options(task), bytes_string(keys[i])),
-                         value_map_part(task_options(other), bytes_string(keys[i]))))
-            return false;
-    return true;
-}
-
 /* ---- where they lead ---- */
 
 /* The way of `other` that is like one of the task; NULL: it has none. */

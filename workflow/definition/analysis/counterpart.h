@@ -54,8 +54,6 @@ enum task_order counterpart_order(const struct counterparts *found, uint32_t tas
 bool counterpart_has_branches(const struct counterparts *found, const struct task *task);
 /* Returns false if the task is a loop that cannot continue with the options of the other. */
 bool batch_can_become(const struct task *task, const struct task *other);
-/* Returns true if both have the same `concurrency`, `tolerate` and `collect`. */
-bool batch_is_same(const struct task *task, const struct task *other);
 
 /* A task has ended with a flow: where the same way leads from `other`, which stands for it in
  * another version. NULL: the case that was chosen is not there, or may be one of several that

@@ -1,6 +1,5 @@
 #include "workflow/definition/calls/argument_map.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 
@@ -126,7 +125,6 @@ enum pawl_error argument_map_translate(struct compile *compile, struct bytes typ
                             "'arguments' must be a list; a map needs dsl 1.0.0 to 1.0.2");
     if (compile->findings != NULL && compile->findings->error_count > 0)
         return PAWL_OK; /* the template is incomplete */
-    compile_need_level(compile, LEVEL_WIDER_INPUT);
     struct template *program = part_edit(compile, compiled, type);
     struct template *arguments =
         program != NULL ? part_edit(compile, program, BYTES_LITERAL("arguments")) : NULL;

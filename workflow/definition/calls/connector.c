@@ -1,6 +1,5 @@
 #include "workflow/definition/calls/connector.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/files_guard.h"
 #include "workflow/definition/calls/argument_map.h"
@@ -30,14 +29,6 @@ static enum pawl_error lifetime_check(const struct compile *compile, struct byte
                         FINDING(compile, CONFLICTING_KEYS, named_string("key", "after"),
                                 named_string("otherKey", "cleanup")),
                         "'lifetime' must have 'after' if and only if 'cleanup' is eventually");
-}
-
-static enum pawl_error http_check(const struct compile *compile, struct bytes node)
-{
-    struct bytes exact;
-    if (node_get(node, "exact", &exact))
-        compile_need_level(compile, LEVEL_EFFECTS);
-    return PAWL_OK;
 }
 
 static enum pawl_error program_check(const struct compile *compile, struct bytes node)
@@ -140,8 +131,7 @@ SHAPE(http, .takes = SHAPE_MAP,
              MAYBE("body", anything), MAYBE("query", computed_texts), MAYBE("output", output),
              MAYBE("redirect", truth), MAYBE("exact", truth), MAYBE("file", computed_map),
              MAYBE("files", computed_map), MAYBE("embedFiles", truth), MAYBE("store", text),
-             MAYBE("localNames", truth), MAYBE("sensitive", truth)),
-      .check = http_check);
+             MAYBE("localNames", truth), MAYBE("sensitive", truth)));
 
 SHAPE(openapi, .takes = SHAPE_MAP,
       FIELDS(NEEDED("document", resource), NEEDED("operationId", text),
@@ -323,7 +313,7 @@ struct bytes connector_subscription(struct bytes task)
                           BYTES_LITERAL("subscription"));
 }
 
-/* Returns true for arguments that a connector of cluster version 12 would ignore. */
+/* Returns true for arguments that a connector before 0.5.0 would ignore. */
 static bool has_file_arguments(struct bytes node)
 {
     static const char *const keys[] = {"file", "files", "inputs", "outputs"};
@@ -336,7 +326,7 @@ static bool has_file_arguments(struct bytes node)
     return bytes_equal(form, BYTES_LITERAL("file")) || bytes_equal(form, BYTES_LITERAL("xml"));
 }
 
-/* Returns true for arguments that a node of cluster version 13 would reject. */
+/* Returns true for arguments that a connector before 0.6.0 would ignore. */
 static bool has_large_result_arguments(const struct connector *connector, struct bytes node)
 {
     static const char *const keys[] = {"store", "from", "embedFiles", "localNames", "shortRows"};
@@ -358,14 +348,7 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
     struct template *arguments = ARENA_NEW(compile->arena, struct template);
     if (arguments == NULL)
         return PAWL_E_NO_MEMORY;
-    compile_need_level(compile, LEVEL_CONNECTORS);
     const bool is_file_step = bytes_have_prefix(type, BYTES_LITERAL("pawl.file."));
-    if (is_file_step || has_file_arguments(node))
-        compile_need_level(compile, LEVEL_EFFECTS);
-    if (has_large_result_arguments(connector, node))
-        compile_need_level(compile, LEVEL_LARGE_RESULTS);
-    if (value_map_part(node, BYTES_LITERAL("sensitive")).size > 0)
-        compile_need_level(compile, LEVEL_SENSITIVE_CALLS);
     (void)node_get(node, "store", &compile->result_path);
     compile->takes_secrets = !is_file_step; /* whoever can read the run can read its files */
     const enum pawl_error error =

@@ -11,7 +11,6 @@
  */
 #include "workflow/definition/calls/function.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/elsewhere.h"
@@ -332,7 +331,6 @@ enum pawl_error compile_function_body(struct compile *compile, const struct func
         .name = body_name(call->name), .source = call->body, .owner = owner->index};
     struct task *task = NULL;
     TRY(compile_pointer(compile, owner->pointer, "/call", 0, place.name, &place.pointer));
-    compile_need_level(compile, LEVEL_FUNCTIONS);
     compile_variables_hide(compile, around);
     compile->open = &open;
     const enum pawl_error error = compile_alone(compile, &place, &task);

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/compile.h"
@@ -82,10 +81,8 @@ static enum pawl_error text_read(struct compile *compile, struct bytes node,
     if ((shape->takes & SHAPE_URI) != 0 && !is_expression && uri_has_scheme(text))
         return compile_uri(compile, node, place, out);
     if ((shape->takes & SHAPE_URI) != 0 && bytes_have_prefix(text, BYTES_LITERAL("${")) &&
-        !(is_expression && (shape->takes & SHAPE_EXPRESSION) != 0)) {
-        compile_need_level(compile, LEVEL_COMPUTED_BASE_URI);
+        !(is_expression && (shape->takes & SHAPE_EXPRESSION) != 0))
         return compile_uri(compile, node, place, out);
-    }
     if ((shape->takes & SHAPE_DURATION) != 0)
         TRY(compile_duration(compile, node, what, &duration));
     if ((shape->takes & (SHAPE_TEXT | SHAPE_DURATION)) != 0 ||

@@ -1,6 +1,5 @@
 #include "workflow/definition/clauses/callback.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/secret.h"
@@ -59,6 +58,5 @@ enum pawl_error compile_callback(struct compile *compile, struct bytes node, str
     *arguments = *(const struct template *)task->spec;
     task->spec = arguments;
     task->callback_secret = name;
-    compile_need_level(compile, LEVEL_DETACHED_STEPS);
     return name_add(compile, secret, arguments);
 }

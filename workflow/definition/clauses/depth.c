@@ -1,6 +1,5 @@
 #include "workflow/definition/clauses/depth.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 
 static bool is_task(const struct compile *compile, const uint8_t *node)
@@ -11,18 +10,14 @@ static bool is_task(const struct compile *compile, const uint8_t *node)
     return false;
 }
 
-/* Reads the value at the cursor, which lies `depth` levels below the nearest task and `total`
- * levels below the root. */
-static enum pawl_error walk(struct compile *compile, struct value_cursor *cursor, uint32_t depth,
-                            uint32_t total)
+/* Reads the value at the cursor, which lies `depth` levels below the nearest task. */
+static enum pawl_error walk(struct compile *compile, struct value_cursor *cursor, uint32_t depth)
 {
     const uint8_t *node = cursor->at;
     struct value_head head;
     TRY(value_next(cursor, &head));
     if (head.kind != VALUE_MAP && head.kind != VALUE_ARRAY)
         return PAWL_OK;
-    if (total >= VALUE_DEPTH_MAX)
-        compile_need_level(compile, LEVEL_WIDER_INPUT);
     if (head.kind == VALUE_MAP && is_task(compile, node))
         depth = 0;
     if (depth == VALUE_DEPTH_MAX)
@@ -30,7 +25,7 @@ static enum pawl_error walk(struct compile *compile, struct value_cursor *cursor
                             FINDING(compile, TOO_DEEP, named_number("limit", VALUE_DEPTH_MAX)),
                             "the value has more than %d levels", VALUE_DEPTH_MAX);
     for (uint64_t left = (uint64_t)head.count << (head.kind == VALUE_MAP); left > 0; left--)
-        TRY(walk(compile, cursor, depth + 1, total + 1));
+        TRY(walk(compile, cursor, depth + 1));
     return PAWL_OK;
 }
 
@@ -39,5 +34,5 @@ enum pawl_error compile_depth_check(struct compile *compile)
     struct value_cursor cursor = value_cursor_of(compile->document);
     if (compile->findings != NULL && compile->findings->error_count > 0)
         return PAWL_OK; /* some tasks were not read */
-    return walk(compile, &cursor, 0, 0);
+    return walk(compile, &cursor, 0);
 }

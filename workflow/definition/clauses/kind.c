@@ -99,10 +99,3 @@ enum pawl_error compile_kind(const struct compile *compile, struct bytes node,
     *kind_out = found;
     return parts_check(compile, node, found);
 }
-
-void compile_kind_require(const struct compile *compile, const struct task_kind *kind)
-{
-    assert(kind->effect != KIND_UNDECLARED && kind->level >= LEVEL_ANY);
-    if (kind->level > LEVEL_ANY)
-        compile_need_level(compile, kind->level);
-}

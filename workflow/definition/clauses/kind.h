@@ -34,12 +34,8 @@ enum kind_effect {
     KIND_ACTS,     /* It starts work outside its run: a step, a child, an event or a signal. */
 };
 
-enum { LEVEL_ANY = 1 }; /* of a kind that every release can run */
-
 struct task_kind {
-    /* Every kind must declare these two. */
-    enum kind_effect effect;
-    uint32_t level; /* the cluster version that a definition with such a task needs */
+    enum kind_effect effect; /* every kind must declare it */
 
     const char *key;      /* what a task of the kind has and no other; NULL: the workflow itself */
     const char *parts[4]; /* the other keys that it takes; NULL: no more */
@@ -116,7 +112,5 @@ MUST_USE enum pawl_error compile_kind_keys(struct compile *compile);
 /* The kind of a task, which has no keys but those. PAWL_E_INVALID: it has none, or two. */
 MUST_USE enum pawl_error compile_kind(const struct compile *compile, struct bytes node,
                                       const struct task_kind **kind_out);
-/* Makes the definition need the kind's cluster version. */
-void compile_kind_require(const struct compile *compile, const struct task_kind *kind);
 
 #endif

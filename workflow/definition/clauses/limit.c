@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/compile.h"
@@ -79,30 +78,15 @@ bool limit_number_take(struct bytes *text, uint32_t *number_out)
     return i > 0 && number > 0;
 }
 
-/* Nodes below LEVEL_WIDER_INPUT read only digits with one of these units, or ISO 8601. */
-static bool is_plain_span(struct bytes text)
-{
-    static const char *const units[] = {"ms", "s", "m", "h", "d"};
-    uint32_t number;
-    (void)limit_number_take(&text, &number);
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++)
-        if (bytes_equal(text, bytes_string(units[i])))
-            return true;
-    return false;
-}
-
 /* "30s", or as the language has it: "PT30S", {seconds: 30}. */
 static enum pawl_error span_read(const struct compile *compile, struct bytes node, const char *what,
                                  uint64_t *us_out)
 {
     const char *problem;
-    struct bytes text;
     int64_t us = 0;
     if (!duration_read(node, &us, &problem) || us <= 0 || (uint64_t)us > PERIOD_MAX)
         return compile_fail(compile, node, PAWL_E_INVALID, REASON(INVALID_DURATION),
                             "%s must be a duration of up to a day, such as 30s, 5m or PT30S", what);
-    if (value_string(node, &text) && !duration_is_iso(text) && !is_plain_span(text))
-        compile_need_level(compile, LEVEL_WIDER_INPUT);
     *us_out = (uint64_t)us;
     return PAWL_OK;
 }
@@ -122,8 +106,6 @@ enum pawl_error limit_rate_read(const struct compile *compile, struct bytes node
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, INVALID_VALUE, named_string("key", "rate")),
                             "a rate must have the form 100/s, 5/m or 1/10s");
-    if (!is_plain_span(text))
-        compile_need_level(compile, LEVEL_WIDER_INPUT);
     rule->rate_us = (uint64_t)us;
     rule->rate = count;
     const uint64_t burst = count * SECOND_US / rule->rate_us / BURSTS_A_SECOND;
@@ -324,23 +306,13 @@ static enum pawl_error whole_read(struct compile *compile, struct bytes document
     return PAWL_OK;
 }
 
-enum pawl_error limit_read(struct bytes document, uint32_t level, struct arena *arena,
-                           struct limit *limit_out, struct pawl_diag *diag)
+enum pawl_error limit_read(struct bytes document, struct arena *arena, struct limit *limit_out,
+                           struct pawl_diag *diag)
 {
     const struct yaml_places nowhere = {.count = 0}; /* it is new, though no text is at hand */
-    struct definition needs = {.level = 0};
-    struct compile compile = {.definition = &needs,
-                              .arena = arena,
-                              .document = document,
-                              .places = &nowhere,
-                              .diag = diag};
-    TRY(whole_read(&compile, document, &steps, limit_out));
-    if (needs.level > level)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "this spelling of a duration needs cluster version %u; upgrade all nodes, "
-                         "or write one number and one unit, such as 90s",
-                         needs.level);
-    return PAWL_OK;
+    struct compile compile = {
+        .arena = arena, .document = document, .places = &nowhere, .diag = diag};
+    return whole_read(&compile, document, &steps, limit_out);
 }
 
 enum pawl_error limit_load(struct bytes document, struct arena *arena, struct limit *limit_out,
@@ -409,17 +381,14 @@ enum pawl_error compile_limits(struct compile *compile)
                                     named_number("limit", LIMIT_DECLARED_MAX)),
                             "a definition can limit at most %d types", LIMIT_DECLARED_MAX);
     while (node_pair_next(&pairs, &pair)) {
-        compile_need_level(compile, LEVEL_DECLARED_LIMITS);
         if (are_tasks_whole)
             CHECK(compile, type_check(compile, &pair));
         CHECK(compile, whole_read(compile, pair.value, &steps, &limit));
     }
 
     const struct bytes run_limit = run_limit_declared(compile->document);
-    if (run_limit.size > 0) {
-        compile_need_level(compile, LEVEL_RUN_LIMITS);
+    if (run_limit.size > 0)
         CHECK(compile, whole_read(compile, run_limit, &runs, &limit));
-    }
     return PAWL_OK;
 }
 

@@ -15,8 +15,8 @@
 struct compile;
 
 /* Fills the rules, the key and the document; all of it lies in the document and the arena.
- * PAWL_E_INVALID says what is wrong. PAWL_E_VERSION: nodes of that cluster level cannot read it. */
-MUST_USE enum pawl_error limit_read(struct bytes document, uint32_t level, struct arena *arena,
+ * PAWL_E_INVALID says what is wrong. */
+MUST_USE enum pawl_error limit_read(struct bytes document, struct arena *arena,
                                     struct limit *limit_out, struct pawl_diag *diag);
 /* The same of what was taken before: checks that came later do not refuse it. */
 MUST_USE enum pawl_error limit_load(struct bytes document, struct arena *arena,

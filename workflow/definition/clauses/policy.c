@@ -77,7 +77,6 @@ enum pawl_error compile_duration(struct compile *compile, struct bytes node, con
                 compile, node, PAWL_E_INVALID,
                 FINDING(compile, INVALID_DURATION, named_string("problem", unreadable)), "%s is %s",
                 what, unreadable);
-        compile_need_level(compile, LEVEL_WIDER_INPUT);
     }
     if (has_expression(node))
         TRY(compile_template(compile, node, PLACE_TASK, &duration.text));
@@ -347,10 +346,8 @@ static enum pawl_error error_type_check(struct compile *compile, struct bytes no
         return PAWL_OK;
     if (uri_has_scheme(text))
         return type_spelling_check(compile, node, text);
-    if (is_uri_reference(text)) {
-        compile_need_level(compile, LEVEL_ERROR_REFERENCES);
+    if (is_uri_reference(text))
         return PAWL_OK;
-    }
     const struct bytes type = problem_type_canonical(text);
     if (problem_standard(type, &status, &title))
         return compile_warn(compile, node,
@@ -406,8 +403,6 @@ enum pawl_error compile_error(struct compile *compile, struct bytes node,
     CHECK(compile, error_words(compile, spec, "detail", &error->detail));
     CHECK(compile, error_words(compile, spec, "instance", &error->instance));
     CHECK(compile, error_field(compile, spec, "data", &error->data));
-    if (error->data != NULL)
-        compile_need_level(compile, LEVEL_ERROR_DATA);
     *error_out = error;
     int64_t status;
     if (error->status != NULL && error->status->kind == TEMPLATE_VALUE)

@@ -1,7 +1,6 @@
 #include "workflow/definition/clauses/priority.h"
 
 #include "proto/messages/client_messages.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 
@@ -25,6 +24,5 @@ enum pawl_error compile_priority(struct compile *compile, struct bytes node,
                                     named_number("min", 1), named_number("max", 5)),
                             "a priority must be a number from 1 (highest) to 5, or a ${ } "
                             "expression that returns one");
-    compile_need_level(compile, LEVEL_PRIORITIES);
     return compile_template(compile, node, place, template_out);
 }

@@ -1,6 +1,5 @@
 #include "workflow/definition/clauses/record.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 
@@ -10,7 +9,6 @@ enum pawl_error compile_record(struct compile *compile, struct bytes pawl, bool 
     if (!node_get(pawl, "record", &list))
         return PAWL_OK;
     TRY(node_want_array(compile, list, "'record'"));
-    compile_need_level(compile, LEVEL_RECORDED_ARGUMENTS);
     struct node_elements elements = node_elements_of(list);
     *records_arguments = elements.left > 0;
     while (node_element_next(&elements, &element))

@@ -1,6 +1,5 @@
 #include "workflow/definition/clauses/request_form.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/compile.h"
@@ -141,7 +140,6 @@ static enum pawl_error withdraw_check(struct compile *compile, struct bytes node
     if (!names_exit(node))
         return node_want_bool(compile, node, "'withdraw'", &flag);
 
-    compile_need_level(compile, LEVEL_WITHDRAWAL_EXITS);
     if (catches_request_exit(part_of(compile->document, "do")))
         return PAWL_OK;
     return compile_fail(compile, node, PAWL_E_INVALID,
@@ -164,16 +162,11 @@ static enum pawl_error page_read(struct compile *compile, struct bytes node)
             CHECK(compile, node_want_bool(compile, option.value, "'decisions'", &flag));
         else if (bytes_equal(option.key, BYTES_LITERAL("withdraw")))
             CHECK(compile, withdraw_check(compile, option.value));
-        else
-            continue;
-        compile_need_level(compile, LEVEL_RECORDS);
     }
 
     struct bytes holders;
-    if (node_get(node, "holders", &holders)) {
+    if (node_get(node, "holders", &holders))
         CHECK(compile, node_want_bool(compile, holders, "'holders'", &flag));
-        compile_need_level(compile, LEVEL_TASK_CONTACTS);
-    }
     return PAWL_OK;
 }
 
@@ -184,7 +177,6 @@ enum pawl_error compile_request_form(struct compile *compile, struct bytes node)
         {"decisions", NULL}, {"withdraw", NULL}, {"holders", NULL}, {NULL, NULL}};
     const struct bytes schema = part_of(part_of(compile->document, "input"), "schema");
     struct bytes part, text;
-    compile_need_level(compile, LEVEL_REQUESTS);
     TRY(node_want_keys(compile, node, "'request'", rules));
     if (schema.size > 0 && part_of(part_of(schema, "document"), "properties").size == 0)
         CHECK(compile,

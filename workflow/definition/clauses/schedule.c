@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/time/duration.h"
@@ -104,9 +103,7 @@ static enum pawl_error zone_node_read(struct compile *compile, struct bytes node
     TRY(node_want_string(compile, node, "timeZone", &schedule->zone));
     if (!compile_is_new(compile))
         return PAWL_OK;
-    if (timestamp_parse_offset(schedule->zone, &offset_s))
-        compile_need_level(compile, LEVEL_WIDER_INPUT);
-    else
+    if (!timestamp_parse_offset(schedule->zone, &offset_s))
         TRY(zone_sign_check(compile, node, schedule->zone));
     if (compile->zone_exists != NULL && !zone_find(NULL, schedule->zone, &zone) &&
         !compile->zone_exists(schedule->zone))
@@ -283,7 +280,6 @@ enum pawl_error compile_schedule(struct compile *compile, struct bytes node, str
     if (schedule == NULL)
         return PAWL_E_NO_MEMORY;
     *schedule = (struct schedule){.late_us = LATE_US, .input = value_empty_map};
-    compile_need_level(compile, LEVEL_SCHEDULES);
     TRY(node_want_keys(compile, node, "'schedule'", rules));
     TRY(kind_read(compile, node, schedule));
     if (node_get(node, "read", &part))

@@ -1,9 +1,10 @@
 /* Tasks: one reader for what all have in common; the kind of each reads the rest. */
 #include "workflow/definition/clauses/task.h"
 
+#include <assert.h>
+
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/schema/schema.h"
@@ -25,11 +26,7 @@ static void schema_note(void *user, const struct pawl_diag *diag)
 enum pawl_error compile_schema(struct compile *compile, struct bytes schema)
 {
     uint64_t fuel = EXPRESSION_FUEL;
-    bool needs_ecma = false, needs_openapi = false;
-    const struct schema_means means = {.arena = compile->arena,
-                                       .fuel = &fuel,
-                                       .needs_ecma = &needs_ecma,
-                                       .needs_openapi = &needs_openapi};
+    const struct schema_means means = {.arena = compile->arena, .fuel = &fuel};
     struct pawl_diag found = {.text = "it is too large"};
     struct schema_node at = {compile, schema};
     const enum pawl_error error = compile->findings != NULL
@@ -39,9 +36,6 @@ enum pawl_error compile_schema(struct compile *compile, struct bytes schema)
         return compile_fail(compile, schema, error,
                             FINDING(compile, INVALID_SCHEMA, named_string("problem", found.text)),
                             "the schema: %s", found.text);
-    compile_need_level(compile, needs_ecma ? LEVEL_WIDER_INPUT : LEVEL_SCHEMAS);
-    if (needs_openapi)
-        compile_need_level(compile, LEVEL_OPENAPI_SCHEMAS);
     return PAWL_OK;
 }
 
@@ -134,7 +128,7 @@ static enum pawl_error own_read(struct compile *compile, struct bytes node, stru
     struct bytes part;
     (void)node_get(node, task->kind->key, &part);
     const enum pawl_error error = task->kind->read(compile, part, task);
-    compile_kind_require(compile, task->kind); /* `read` may have chosen another kind */
+    assert(task->kind->effect != KIND_UNDECLARED); /* `read` may have chosen another kind */
     compile->variable_count = variable_count;
     TRY(error); /* its metadata may need what could not be read */
     return node_get(node, "metadata", &part) ? metadata_read(compile, part, task) : PAWL_OK;

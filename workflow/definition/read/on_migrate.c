@@ -1,6 +1,5 @@
 #include "workflow/definition/read/on_migrate.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/compile.h"
 
 static enum pawl_error paths_read(struct compile *compile, struct bytes node, const char *key,
@@ -69,7 +68,6 @@ enum pawl_error compile_on_migrate(struct compile *compile, struct bytes node)
     TRY(node_want(compile, node, "onMigrate", "updates", &updates));
     TRY(paths_read(compile, node, "required", &spec->required));
     TRY(paths_read(compile, node, "optional", &spec->optional));
-    compile_need_level(compile, LEVEL_FOLLOWED_RECORDS);
     compile->definition->on_migrate = spec;
 
     /* The linter follows data from task to task, and must not take these for readers of it. */

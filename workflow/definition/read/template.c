@@ -125,7 +125,6 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
     struct bytes zone;
     enum pawl_error error = expression_compile(text, &known, compile->arena, expression_out, &diag);
     if (error == PAWL_OK) {
-        compile_need_level(compile, expression_level(*expression_out));
         compile->reads_context |= place != PLACE_EXPORT &&
                                   (expression_slots_used(*expression_out) & BIT(SLOT_CONTEXT)) != 0;
         if (compile->definition != NULL)

@@ -27,8 +27,6 @@ struct builtin {
 
 /* What a program may call; NULL: there is none. */
 const struct builtin *builtin_find(struct bytes name, uint32_t arity);
-/* Nodes below this level (proto/messages/peer_messages.h) have no such builtin; 0: all have. */
-uint32_t builtin_level(const struct builtin *builtin);
 /* What only the parser and definitions of builtins may call. */
 const struct builtin *builtin_find_internal(struct bytes name, uint32_t arity);
 

@@ -35,7 +35,6 @@ struct compiler {
     struct bytes text;
     const struct expression_names *names;
     uint64_t slots_used;
-    uint32_t level;
     const struct compiled *prelude; /* what of it is compiled already */
     const struct zone_argument *zones;
     uint32_t depth;
@@ -243,12 +242,6 @@ static bool expand(struct compiler *compiler, struct node *node, const struct bu
     return resolve(compiler, node, inner);
 }
 
-static void need_level(struct compiler *compiler, uint32_t level)
-{
-    if (compiler->level < level)
-        compiler->level = level;
-}
-
 static bool zone_note(struct compiler *compiler, const struct node *call, native_function native)
 {
     if (native != date_localtime_in && native != date_mktime_in && native != date_strftime_in &&
@@ -275,7 +268,6 @@ static bool resolve_builtin(struct compiler *compiler, struct node *node, const 
         builtin = builtin_find_internal(node->name, node->count);
     if (builtin == NULL)
         return fail_name(compiler, node, "", node->count);
-    need_level(compiler, builtin_level(builtin));
     switch ((enum builtin_kind)builtin->kind) {
     case BUILTIN_NATIVE:
         return call_native(compiler, node, builtin->native, scope) &&
@@ -440,10 +432,9 @@ static enum pawl_error compile(struct compiler *compiler, struct bytes text,
     struct node *program = parser_parse(&parser, text, compiler->arena, compiler->diag);
     if (program == NULL)
         return parser.error;
-    need_level(compiler, parser.level);
     if (!resolve(compiler, program, &root))
         return compiler->error;
-    *expression = (struct expression){program, compiler->slots_used, compiler->level,     text,
+    *expression = (struct expression){program, compiler->slots_used, text,
                                       NULL,    compiler->zones,      compiler->strictness};
     if (compiler->slots_used != 0 && !slot_names_keep(compiler, expression))
         return diag_fail(compiler->diag, PAWL_E_LIMIT, "no memory for the expression");
@@ -507,9 +498,4 @@ struct bytes expression_slot_name(const struct expression *expression, uint32_t 
 {
     const uint64_t below = expression->slots_used & (((uint64_t)1 << slot) - 1);
     return expression->slot_names[__builtin_popcountll(below)];
-}
-
-uint32_t expression_level(const struct expression *expression)
-{
-    return expression->level;
 }

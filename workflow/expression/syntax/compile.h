@@ -21,7 +21,6 @@ struct zone_argument {
 struct expression {
     const struct node *root;
     uint64_t slots_used;
-    uint32_t level; /* nodes below it do not know all that it names */
     struct bytes text;
     const struct bytes *slot_names; /* of those that are used, the lowest first */
     const struct zone_argument *zones;

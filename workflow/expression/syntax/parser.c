@@ -2,7 +2,6 @@
 
 #include "proto/base/typography.h"
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 
 /* Names the character at the error if it comes from another language or from a word processor. */
 static const char *hint_of(const struct parser *parser)
@@ -304,8 +303,6 @@ static struct node *parse_binary(struct parser *parser, uint8_t level_min)
 
 struct node *parser_object_value(struct parser *parser, struct node *term)
 {
-    if (term != NULL && binary_operator(parser) != NULL)
-        parser->level = LEVEL_WIDER_INPUT;
     return parse_operators(parser, term, LEVEL_ALTERNATIVE);
 }
 

@@ -19,7 +19,6 @@ struct parser {
     enum pawl_error error;
     uint32_t depth;
     uint32_t hidden_count; /* names made up so far */
-    uint32_t level;        /* nodes below it could not read the text */
 };
 
 /* The program, or NULL with parser->error and diag set. */

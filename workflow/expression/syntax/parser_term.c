@@ -237,8 +237,6 @@ static struct node *parse_format(struct parser *parser)
     enum format format;
     if (!format_of(parser->token.text, &format))
         return parser_fail(parser, "there is no such format");
-    if (format == FORMAT_URID)
-        parser->level = parser->level > 3 ? parser->level : 3;
     parser_advance(parser);
     if (parser->token.kind == TOKEN_QUOTE)
         return parser_string(parser, format);

@@ -1,8 +1,8 @@
 /* Reasons why a run needs an operator although it has no incident.
  *
  * 1. Each concern follows from the run's header alone.
- * 2. From LEVEL_EFFECTS on, a header is stored together with a row of TABLE_SEARCH for each of its
- *    concerns. Searches and metrics read those rows.
+ * 2. From cluster version 13 on, a header is stored together with a row of TABLE_SEARCH for each of
+ *    its concerns. Searches and metrics read those rows.
  * 3. A handler that never returns causes no decision, and so no row. TABLE_HANDOUT leads to it.
  */
 #ifndef PAWL_WORKFLOW_ROWS_DERIVED_ATTENTION_H

@@ -24,8 +24,8 @@ enum note {
 /* Applies the rule to an entry that does not stand for a child. */
 enum note note_of(const struct unknown_step *entry);
 
-/* Returns the note that the run shows for its entry. A run that has started below LEVEL_NOTES
- * shows none. */
+/* Returns the note that the run shows for its entry. A run that has started below cluster version
+ * 15 shows none. */
 enum note run_note_of(const struct run_row *row, const struct unknown_step *entry);
 /* Returns the number of notes that the run and its descendants show. */
 uint32_t run_note_count(const struct run_row *row);

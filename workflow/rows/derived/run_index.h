@@ -3,7 +3,7 @@
  *     namespace NUL "@d" NUL definition run
  *     namespace NUL "@p" NUL (open | finished) run
  *
- * 1. From LEVEL_RUN_INDEX on, the entry that starts, finishes, reopens or deletes a run also
+ * 1. From cluster version 13 on, the entry that starts, finishes, reopens or deletes a run also
  *    updates its rows. A deleted run has none, even while its header remains.
  * 2. All runs from `search_since.indexed_from` on have both rows. An older run may lack either, but
  *    has no wrong one. CMD_INDEX adds the missing rows, newest run first, and lowers that bound.
@@ -37,7 +37,7 @@ struct bytes key_run_definition(struct arena *arena, struct bytes namespace_name
                                 struct bytes definition, const struct id128 *run);
 
 struct run_index_state {
-    bool has_bound; /* false until the first start or CMD_INDEX at LEVEL_RUN_INDEX */
+    bool has_bound; /* false until the first start or CMD_INDEX at cluster version 13 */
     struct id128 indexed_from;
     bool is_complete;
 };

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/argument_notes.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/calls/reads.h"
@@ -311,27 +310,6 @@ static enum pawl_error notes_make(struct check *check, const struct run *run, st
     return error;
 }
 
-/* Returns what a connector is told below LEVEL_CHECKED_VALUES. */
-static enum empty_segment older_verdict(const struct check *check, const struct run *run)
-{
-    const uint32_t level = check->decide->context->level;
-    const struct flaw *flaw = check->computed.flaws.list.elements;
-    enum empty_segment found = check->segment;
-    if (level < LEVEL_MISSING_VALUES || deletes_collection(check))
-        return level < LEVEL_CONNECTOR_FACTS ? EMPTY_SEGMENT_NONE : found;
-    if (task_accepts(run->definition, check->computed.task, ACCEPT_MISSING_VALUE))
-        return EMPTY_SEGMENT_ACCEPTED;
-
-    for (size_t i = 0; i < check->computed.flaws.list.count && !has_empty_segment(check); i++) {
-        const bool is_in_query = flaw[i].site == SITE_QUERY || flaw[i].site == SITE_URL_QUERY;
-        if (flaw[i].site == SITE_PATH && flaw[i].kind == FLAW_NULL)
-            return EMPTY_SEGMENT_NULL;
-        if (is_in_query && flaw[i].kind <= FLAW_EMPTY && check->is_write)
-            found = EMPTY_SEGMENT_QUERY;
-    }
-    return found;
-}
-
 enum pawl_error wf_arguments_check(struct decide *decide, struct run *run,
                                    struct computed_arguments computed, struct step_row *step)
 {
@@ -342,12 +320,6 @@ enum pawl_error wf_arguments_check(struct decide *decide, struct run *run,
         return PAWL_OK;
 
     TRY(result_scan(&check, step->type));
-    if (decide->context->level < LEVEL_CHECKED_VALUES) {
-        if (step_is_request(step->type))
-            step->empty_segment = (uint8_t)older_verdict(&check, run);
-        return PAWL_OK;
-    }
-
     TRY(warnings_give(&check, run));
     if (check.is_write && step_is_request(step->type) && computed.with != NULL)
         TRY(reused_keys_warn(&check, run, step));

@@ -10,8 +10,7 @@
  *     any other missing value in a write          a warning
  *
  * The engine itself rejects nothing. The failure is then an ordinary report, which a replay finds
- * in the history, and after which an operator can set the arguments and retry. Below
- * LEVEL_CHECKED_VALUES, the connector also gives the warnings, from `empty_segment`. */
+ * in the history, and after which an operator can set the arguments and retry. */
 #ifndef PAWL_WORKFLOW_RUN_ARGUMENTS_ARGUMENT_CHECK_H
 #define PAWL_WORKFLOW_RUN_ARGUMENTS_ARGUMENT_CHECK_H
 

@@ -114,7 +114,7 @@ static enum pawl_error step_lost(struct decide *decide, struct run *run, struct 
 {
     if (step->is_at_most_once)
         return outcome_unknown(decide, run, token, step, "was lost");
-    wf_lost_attempt_note(decide, run, token, step);
+    wf_lost_attempt_note(run, token, step);
     step->losses++;
     step->attempt++;
     if (step->is_undo)

@@ -4,7 +4,6 @@
  * their own. */
 #include "workflow/run/attempts/report.h"
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/run/attempts/error_headers.h"
@@ -66,7 +65,7 @@ static enum pawl_error report_stale(struct decide *decide, struct run *run,
         .fence = report->fence,
         .session = decide->command->session,
         .detail = bytes_string(has_stopped ? DETAIL_REPORT_STOPPED : DETAIL_REPORT_STALE)};
-    struct problem error = wf_reported_problem(decide, &report->fault);
+    struct problem error = wf_reported_problem(&report->fault);
     if (step != NULL && report->outcome <= REPORT_FAILED) {
         TRY(wf_error_headers_mask(decide, run, step, &error));
         TRY(wf_evidence_keep(decide, run, wf_step_token(run, report->step), step, &error, &event));
@@ -110,7 +109,7 @@ static bool is_current(const struct decide *decide, const struct step_row *step)
            id128_equal(step->session, decide->command->session);
 }
 
-struct problem wf_reported_problem(const struct decide *decide, const struct msg_fault *reported)
+struct problem wf_reported_problem(const struct msg_fault *reported)
 {
     struct problem problem = {
         .type = problem_type_canonical(reported->type),
@@ -128,16 +127,14 @@ struct problem wf_reported_problem(const struct decide *decide, const struct msg
     if (problem.title.size == 0)
         problem.title = title;
 
-    if (decide->context->level >= LEVEL_ERROR_DATA) {
-        problem.message = utf8_cut(reported->message, ERROR_MESSAGE_BYTES_MAX);
-        problem.data = error_data_of(reported->data.value, reported->data.is_omitted);
-    }
+    problem.message = utf8_cut(reported->message, ERROR_MESSAGE_BYTES_MAX);
+    problem.data = error_data_of(reported->data.value, reported->data.is_omitted);
     return problem;
 }
 
 static void fault_take(struct decide *decide, const struct msg_fault *reported)
 {
-    decide->fault = (struct fault){.problem = wf_reported_problem(decide, reported),
+    decide->fault = (struct fault){.problem = wf_reported_problem(reported),
                                    .is_final = reported->is_final,
                                    .retry_after_us = reported->retry_after_ms > UINT32_MAX
                                                          ? (uint64_t)UINT32_MAX * 1000
@@ -160,7 +157,7 @@ static enum pawl_error step_end(struct decide *decide, struct run *run, struct t
 static enum pawl_error warnings_set(struct decide *decide, struct run *run,
                                     const struct step_row *step, struct journal_event *event)
 {
-    if (decide->command->kind == CMD_STEP_REPORT && decide->context->level >= LEVEL_CONNECTOR_FACTS)
+    if (decide->command->kind == CMD_STEP_REPORT)
         event->warning = report_of(decide)->warning;
     return wf_step_warnings_claim(decide, run, step, &event->warning);
 }
@@ -260,7 +257,7 @@ static enum pawl_error runtime_change_find(struct decide *decide, const struct r
     if (run->row.code.count == 0 || !fault->is_final)
         return PAWL_OK;
 
-    const struct problem error = wf_reported_problem(decide, fault);
+    const struct problem error = wf_reported_problem(fault);
     return wf_runtime_change_find(&decide->changes, run->id, &run->row, run->definition, step,
                                   &error, change_out);
 }
@@ -314,8 +311,8 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     size_t begin = decide->scratch->size;
     problem_pack(&decide->fault.problem, decide->scratch);
     TRY(wf_scratch_take(decide, begin, &event.value));
-    step->is_workless = step->is_child && decide->context->level >= LEVEL_OUTCOMES &&
-                        !decide->command->leaves_work && !decide->command->leaves_undos;
+    step->is_workless =
+        step->is_child && !decide->command->leaves_work && !decide->command->leaves_undos;
     if (states_no_effect(decide))
         wf_attempt_rule_out(step);
     step->was_declined = run->row.takes_answers && report_of(decide)->is_unsent;
@@ -393,18 +390,18 @@ static enum pawl_error report_too_large(struct decide *decide, struct run *run, 
 
 /* Returns whether a function may start another step in place of one that is being detached. A
  * replay must start steps when the original did, which may have been under an older rule. */
-static bool frees_slot(const struct decide *decide, const struct run *run)
+static bool frees_slot(const struct run *run)
 {
     if (run->reliving != NULL)
         return run->reliving->event->frees_slot;
-    return run_has_rules_2(&run->row) && decide->context->level >= LEVEL_WAITING_ROWS;
+    return run_has_rules_2(&run->row);
 }
 
 enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct token *token,
                                struct step_row *step)
 {
     struct journal_event event = {.kind = EV_STEP_DETACHED,
-                                  .frees_slot = frees_slot(decide, run),
+                                  .frees_slot = frees_slot(run),
                                   .task = step->pointer,
                                   .original_task = step->name.pointer,
                                   .items = step->items,
@@ -445,9 +442,7 @@ static enum pawl_error report_detached(struct decide *decide, struct run *run, s
                                        struct step_row *step)
 {
     const struct command *asked = decide->command;
-    const char *obstacle = decide->context->level < LEVEL_DETACHED_STEPS
-                               ? "detached steps need cluster version 10; upgrade all nodes"
-                               : wf_detach_obstacle(run, step);
+    const char *obstacle = wf_detach_obstacle(run, step);
     if (obstacle == NULL)
         return wf_step_detach(decide, run, token, step);
     struct command instead = *asked;
@@ -592,8 +587,7 @@ enum pawl_error wf_report(struct decide *decide)
     if (step.has_callback && report->outcome == REPORT_COMPLETED && !WF_MUTANT(CALLBACK_BY_WORKER))
         return report_as(decide, REPORT_DETACHED);
     /* Nothing reads the result of a compensation, so one that was accepted has completed. */
-    if (step.is_undo && report->outcome == REPORT_FAILED && wf_fault_has_effect(&report->fault) &&
-        decide->context->level >= LEVEL_EFFECTS)
+    if (step.is_undo && report->outcome == REPORT_FAILED && wf_fault_has_effect(&report->fault))
         return report_as(decide, REPORT_COMPLETED);
     TRY(repeated_find(decide, &run, &step, &is_repeated));
     if (is_repeated && !WF_MUTANT(REQUEST_FORGOTTEN)) {

@@ -13,6 +13,6 @@ MUST_USE enum pawl_error wf_step_detach(struct decide *decide, struct run *run, 
 /* Returns why the step can be neither detached nor finished by its key, or NULL. */
 const char *wf_detach_obstacle(const struct run *run, const struct step_row *step);
 /* Returns a reported fault in the terms of the workflow, with the defaults of its type. */
-struct problem wf_reported_problem(const struct decide *decide, const struct msg_fault *reported);
+struct problem wf_reported_problem(const struct msg_fault *reported);
 
 #endif

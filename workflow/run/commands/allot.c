@@ -1,6 +1,5 @@
 /* CMD_QUOTA: an administrator says what a namespace may use. CMD_CENSUS: what its older runs use is
  * added, range by range (rows/quota.h). */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/limit.h"
@@ -84,18 +83,10 @@ static enum pawl_error dedup_read(const struct compile *compile, uint64_t *us_ou
     return PAWL_OK;
 }
 
-static enum pawl_error event_settings_read(struct decide *decide, const struct compile *compile,
-                                           struct quota_rule *rule)
+static enum pawl_error event_settings_read(const struct compile *compile, struct quota_rule *rule)
 {
     TRY(size_read(compile, "events", &rule->event_bytes));
-    TRY(dedup_read(compile, &rule->dedup_us));
-    if ((rule->event_bytes == 0 && rule->dedup_us == 0) ||
-        decide->context->level >= LEVEL_EVENT_BUDGET)
-        return PAWL_OK;
-    return diag_fail(compile->diag, PAWL_E_VERSION,
-                     "the quota settings 'events' and 'dedup' need cluster version %d; nothing was "
-                     "changed; upgrade all nodes first",
-                     LEVEL_EVENT_BUDGET);
+    return dedup_read(compile, &rule->dedup_us);
 }
 
 static enum pawl_error rule_read(struct decide *decide, struct quota_rule *rule)
@@ -118,7 +109,7 @@ static enum pawl_error rule_read(struct decide *decide, struct quota_rule *rule)
         return diag_fail(compile.diag, PAWL_E_INVALID,
                          "the payload quota cannot exceed %zu bytes, the size limit of a value",
                          VALUE_BYTES_MAX);
-    TRY(event_settings_read(decide, &compile, rule));
+    TRY(event_settings_read(&compile, rule));
     return starts_read(&compile, rule);
 }
 

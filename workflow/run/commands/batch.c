@@ -6,7 +6,6 @@
 #include <stdlib.h>
 
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/value/counted.h"
@@ -159,15 +158,6 @@ static enum pawl_error option_reject(struct decide *decide, const char *option, 
         text);
 }
 
-/* `subject` ends with its verb. */
-static enum pawl_error version_reject(struct decide *decide, const char *subject, unsigned level)
-{
-    return wf_reject(
-        decide, PAWL_E_VERSION,
-        REASON_WITH(decide->arena, CLUSTER_VERSION_TOO_LOW, named_number("requiredVersion", level)),
-        "%s cluster version %u; no batch was started; upgrade all nodes first", subject, level);
-}
-
 static enum pawl_error asked_check(struct decide *decide, const struct msg_batch *asked)
 {
     struct pawl_diag *diag = &decide->decision->diag;
@@ -185,39 +175,21 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
         return option_reject(
             decide, "rate",
             "the rate of a batch must be between one run per day and 10000 per second");
-    TRY(filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag));
-    const int level = filter_has_concern(filter)             ? LEVEL_EFFECTS
-                      : filter_has_subject(filter, OF_CAUSE) ? LEVEL_BULK_REPAIRS
-                      : filter_has_subject(filter, OF_RUN)   ? LEVEL_RUN_SEARCH
-                      : filter->has_standard_field           ? LEVEL_STANDARD_FIELDS
-                      : filter->is_extended                  ? LEVEL_WIDER_INPUT
-                                                             : 0;
-    if (decide->context->level < (uint32_t)level)
-        return version_reject(decide, "the query uses syntax that needs", (unsigned)level);
-    if (filter_has_subject(filter, OF_PERSON) && decide->context->level < LEVEL_TASK_CONTACTS)
-        return version_reject(decide, "@waitsForPerson needs", LEVEL_TASK_CONTACTS);
-    if (filter_has_subject(filter, OF_FAILING) && decide->context->level < LEVEL_FAILING_SEARCH)
-        return version_reject(decide, "@failing needs", LEVEL_FAILING_SEARCH);
-    if (filter_has_subject(filter, OF_REQUEST) && decide->context->level < LEVEL_RECORDS)
-        return version_reject(decide, "@request needs", LEVEL_RECORDS);
-    if (filter_has_subject(filter, OF_ERROR) && decide->context->level < LEVEL_OUTCOMES)
-        return version_reject(decide, "@error needs", LEVEL_OUTCOMES);
-    if ((filter_has_subject(filter, OF_TASK) || filter_has_subject(filter, OF_PARENT)) &&
-        decide->context->level < LEVEL_RELATION_SEARCH)
-        return version_reject(decide, "@task and @parent need", LEVEL_RELATION_SEARCH);
-    return PAWL_OK;
+    return filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag);
 }
 
 static enum pawl_error options_check(struct decide *decide, const struct msg_batch *asked)
 {
     const struct msg_control *control = &asked->control;
     const bool is_settle = control->act == CONTROL_SETTLE;
-    const bool is_for_steps = is_settle || control->act == CONTROL_SKIP;
-    uint32_t level = repair_options_level(control, REPAIR_OF_BATCH);
-    if ((is_for_steps || asked->list.size > 0) && level < LEVEL_BULK_REPAIRS)
-        level = LEVEL_BULK_REPAIRS;
+    const uint32_t level = repair_options_level(control);
     if (decide->context->level < level)
-        return version_reject(decide, "this batch needs", level);
+        return wf_reject(
+            decide, PAWL_E_VERSION,
+            REASON_WITH(decide->arena, CLUSTER_VERSION_TOO_LOW,
+                        named_number("requiredVersion", level)),
+            "this batch needs cluster version %u; no batch was started; upgrade all nodes first",
+            level);
 
     if (is_settle && control->effect != EFFECT_DONE && control->effect != EFFECT_NONE)
         return option_reject(decide, "effect", "settle needs the effect done or none");
@@ -371,7 +343,7 @@ static bool is_deletion(const struct msg_batch *asked)
 static enum pawl_error archiving_note(struct decide *decide, struct batch_row *row)
 {
     struct retention_row retention;
-    if (!is_deletion(&row->asked) || decide->context->level < LEVEL_ARCHIVE_ERASURE)
+    if (!is_deletion(&row->asked))
         return PAWL_OK;
 
     TRY(wf_retention_get(decide, row->asked.namespace_name, &retention));
@@ -421,8 +393,6 @@ static enum pawl_error archive_erasure_audit(struct decide *decide, struct bytes
     const struct msg_batch *asked = &decide->command->batch;
     if (!is_deletion(asked) || asked->query.size == 0)
         return option_reject(decide, "operation", "an archive supports only a deletion by query");
-    if (decide->context->level < LEVEL_ARCHIVE_ERASURE)
-        return version_reject(decide, "a deletion from an archive needs", LEVEL_ARCHIVE_ERASURE);
 
     const bool has_children = asked->control.act == CONTROL_DELETE_WITH_CHILDREN;
     const struct bytes detail =

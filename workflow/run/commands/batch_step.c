@@ -1,7 +1,6 @@
 /* CMD_BATCH_STEP: a batch comes to the next run that it means. One decision asks that run, counts
  * what came of it and moves the batch on: so no run is asked twice, and none is left out, whoever
  * leads. */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/filter/filter.h"
@@ -209,7 +208,7 @@ static enum pawl_error refusal_count(struct decide *decide, struct batch_progres
         reason = bytes_of(NULL, 0);
         refusal = refusal_find(refusals, reason);
     }
-    if (reason.size == 0 || decide->context->level < LEVEL_BULK_REPAIRS)
+    if (reason.size == 0)
         stable = NO_REASON;
     if (refusal == NULL) {
         struct batch_refusal *all = arena_array(decide->arena, refusals->count + 1, sizeof *all);
@@ -283,7 +282,7 @@ static enum pawl_error run_take(struct decide *decide, struct batch *batch)
 
     const uint8_t act = batch->row.asked.control.act;
     const bool deletes = act == CONTROL_DELETE || act == CONTROL_DELETE_WITH_CHILDREN;
-    if (deletes && decide->context->level >= LEVEL_BULK_REPAIRS)
+    if (deletes)
         progress->children.unsettled_count +=
             is_unsettled + (decide->descendants != NULL ? decide->descendants->unsettled_count : 0);
     return decide->descendants != NULL ? children_count(decide, &progress->children) : PAWL_OK;

@@ -4,7 +4,6 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/issued.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/commands/issued.h"
@@ -99,49 +98,11 @@ static enum pawl_error work_check(struct decide *decide)
         has_work |= rights[i].verb == VERB_WORK;
         has_issue |= rights[i].verb == VERB_ISSUE;
     }
-    if (has_issue && decide->context->level < LEVEL_ISSUED_CREDENTIALS)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "the permission issue needs cluster version %d; upgrade all nodes first",
-                         LEVEL_ISSUED_CREDENTIALS);
-    for (size_t i = 0; i < credential->rights.count; i++)
-        if (rights[i].verb == VERB_CALLBACK && decide->context->level < LEVEL_DETACHED_STEPS)
-            return diag_fail(
-                diag, PAWL_E_VERSION,
-                "the permission callback needs cluster version %d; upgrade all nodes first",
-                LEVEL_DETACHED_STEPS);
-    for (size_t i = 0; i < credential->rights.count; i++)
-        if (rights[i].verb == VERB_REQUEST && decide->context->level < LEVEL_REQUESTS)
-            return diag_fail(
-                diag, PAWL_E_VERSION,
-                "the permission request needs cluster version %d; upgrade all nodes first",
-                LEVEL_REQUESTS);
-    for (size_t i = 0; i < credential->rights.count; i++)
-        if (rights[i].verb == VERB_CALL && decide->context->level < LEVEL_CODE)
-            return diag_fail(
-                diag, PAWL_E_VERSION,
-                "the permission call needs cluster version %d; upgrade all nodes first",
-                LEVEL_CODE);
-    for (size_t i = 0; i < credential->rights.count; i++)
-        if (rights[i].verb == VERB_OBSERVE && decide->context->level < LEVEL_OBSERVERS)
-            return diag_fail(
-                diag, PAWL_E_VERSION,
-                "the permission observe needs cluster version %d; upgrade all nodes first",
-                LEVEL_OBSERVERS);
-    if (has_work && decide->context->level < LEVEL_HUMAN_TASKS)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "the permission work needs cluster version %d; upgrade all nodes first",
-                         LEVEL_HUMAN_TASKS);
     if (credential->groups.count > 0 && !has_work && !has_issue &&
         decide->command->verb != VERB_ISSUE)
         return diag_fail(diag, PAWL_E_INVALID, "groups need the permission work");
     if (credential->groups.count > GROUPS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "a credential can have at most %d groups", GROUPS_MAX);
-    if (credential->groups.count > GROUPS_MAX_VERSION_11 && decide->context->level < LEVEL_SUBJECTS)
-        return wf_reject(decide, PAWL_E_LIMIT,
-                         REASON_WITH(decide->arena, CLUSTER_VERSION_TOO_LOW,
-                                     named_number("requiredVersion", LEVEL_SUBJECTS)),
-                         "a credential can have at most %d groups below cluster version %d",
-                         GROUPS_MAX_VERSION_11, LEVEL_SUBJECTS);
     for (size_t i = 0; i < credential->groups.count; i++)
         if (!utf8_is_name(groups[i]))
             return diag_fail(diag, PAWL_E_INVALID, "a group name must be 1 to %d bytes of UTF-8",
@@ -158,14 +119,7 @@ static enum pawl_error email_check(struct decide *decide)
         return diag_fail(&decide->decision->diag, PAWL_E_INVALID,
                          "'%.*s' is not an email address, such as ada@example.com", TEXT_OF(email));
 
-    /* Logins must keep working during an upgrade, so an issued credential only omits it. */
-    if (decide->context->level >= LEVEL_PROCESSES || decide->command->verb == VERB_ISSUE)
-        return PAWL_OK;
-    return wf_reject(decide, PAWL_E_VERSION,
-                     REASON_WITH(decide->arena, CLUSTER_VERSION_TOO_LOW,
-                                 named_number("requiredVersion", LEVEL_PROCESSES)),
-                     "an email address needs cluster version %d; upgrade all nodes first",
-                     LEVEL_PROCESSES);
+    return PAWL_OK;
 }
 
 static enum pawl_error credential_check(struct decide *decide)
@@ -184,9 +138,8 @@ static enum pawl_error credential_check(struct decide *decide)
     if (credential->life_ms > INT64_MAX / 1000)
         return diag_fail(diag, PAWL_E_INVALID,
                          "the credential's lifetime is too long; omit it for no expiry");
-    const bool may_be_empty = decide->command->verb == VERB_ISSUE &&
-                              credential->scoped_key.size == 0 &&
-                              decide->context->level >= LEVEL_SUBJECTS;
+    const bool may_be_empty =
+        decide->command->verb == VERB_ISSUE && credential->scoped_key.size == 0;
     if (credential->rights.count > 0 || !may_be_empty)
         TRY(rights_check(&credential->rights, diag));
     TRY(work_check(decide));

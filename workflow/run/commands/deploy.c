@@ -12,7 +12,6 @@
 #include "workflow/run/records/required_defaults.h"
 #include "workflow/run/throttle/declared.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/clauses/limit.h"
@@ -20,13 +19,10 @@
 #include "workflow/definition/read/version.h"
 #include "workflow/run/records/child_commits.h"
 
-static void warning_pack(const struct decide *decide, struct buffer *buffer,
-                         const struct definition_warning *warning)
+static void warning_pack(struct buffer *buffer, const struct definition_warning *warning)
 {
     const struct pawl_diag *diag = &warning->diag;
-    /* The answer is stored, and a release without reasons may have to repeat it. */
-    const struct reason reason =
-        decide->context->level >= LEVEL_REASONS ? warning->reason : NO_REASON;
+    const struct reason reason = warning->reason;
 
     pack_map(buffer, 3 + reason_pair_count(reason));
     pack_text(buffer, "line");
@@ -66,7 +62,7 @@ static uint32_t unserved_pack(struct decide *decide, const struct definition *de
         const struct reason reason =
             REASON_WITH(decide->arena, UNSERVED_STEP_TYPE, named_text("type", type),
                         named_flag("isConnector", connector_is_served(type)));
-        warning_pack(decide, buffer, &(struct definition_warning){diag, reason});
+        warning_pack(buffer, &(struct definition_warning){diag, reason});
         count++;
     }
     return count;
@@ -80,7 +76,7 @@ static enum pawl_error dissent_pack(struct decide *decide, const struct definiti
     if (dissent.diag.text[0] == '\0')
         return PAWL_OK;
 
-    warning_pack(decide, buffer, &dissent);
+    warning_pack(buffer, &dissent);
     ++*count;
     return PAWL_OK;
 }
@@ -112,12 +108,12 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
 
     uint32_t more_count = unserved_pack(decide, definition, buffer);
     if (narrow.diag.text[0] != '\0') {
-        warning_pack(decide, buffer, &narrow);
+        warning_pack(buffer, &narrow);
         more_count++;
     }
     TRY(dissents_pack(decide, definition, buffer, &more_count));
     if (is_withdrawn) {
-        warning_pack(decide, buffer,
+        warning_pack(buffer,
                      &(struct definition_warning){
                          {.text = "this version stays withdrawn; restore it, or raise the version"},
                          REASON(VERSION_WITHDRAWN)});
@@ -134,7 +130,7 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
     pack_text(buffer, "warnings");
     pack_array(buffer, (uint32_t)count + more_count);
     for (size_t i = 0; i < count; i++)
-        warning_pack(decide, buffer, &warnings[i]);
+        warning_pack(buffer, &warnings[i]);
     buffer_append(buffer, more.data, more.size);
     return wf_scratch_take(decide, begin, &decide->decision->answer);
 }
@@ -143,7 +139,7 @@ static enum pawl_error definition_put(struct decide *decide, const struct defini
 {
     struct definition_row row = {.value = definition->value,
                                  .deployed_us = decide->context->now_us,
-                                 .has_ecma_patterns = decide->context->level >= LEVEL_WIDER_INPUT};
+                                 .has_ecma_patterns = true};
     if (decide->command->deploy.keeps_source)
         row.source = decide->command->deploy.source;
     TRY(changes_put_row(&decide->changes, TABLE_DEFINITION,

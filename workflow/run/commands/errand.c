@@ -1,7 +1,6 @@
 /* Errands: what one run wants of another (child.h), as a command of its own for that other one. */
 #include "workflow/run/commands/errand.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/legacy.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
@@ -409,7 +408,7 @@ static enum pawl_error retry_take(struct decide *decide, const struct errand *er
     TRY(error);
     TRY(wf_run_load(decide, id, &run));
     /* This parks the errand. It must not overtake a parked cancel, which would unlink the child. */
-    if (run.row.is_quarantined && decide->context->level >= LEVEL_FAMILY_REPAIRS)
+    if (run.row.is_quarantined)
         return wf_run_define(decide, &run);
 
     const uint8_t priority = run.row.parent.priority;

@@ -11,7 +11,6 @@
  *    checked its token, and put the callback_name in place of the key. Its sender has no request
  *    ID, so a failure leaves a sum too: its repeat is recognised until the next dispatch.
  */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/callback_token.h"
 #include "proto/value/value_sum.h"
@@ -234,7 +233,7 @@ static enum pawl_error key_admit(struct decide *decide, const struct run *run,
     return step_was_out(step) ? PAWL_OK : PAWL_E_FORBIDDEN;
 }
 
-/* From LEVEL_OUTCOMES on, the row has the sum, the outcome and then the step's type. */
+/* From cluster version 12 on, the row has the sum, the outcome and then the step's type. */
 static enum pawl_error completion_keep(struct decide *decide, const struct run *run,
                                        struct bytes type)
 {
@@ -242,11 +241,9 @@ static enum pawl_error completion_keep(struct decide *decide, const struct run *
     if (room == NULL)
         return PAWL_E_NO_MEMORY;
     struct bytes row = outcome_sum(decide, room);
-    if (decide->context->level >= LEVEL_OUTCOMES) {
-        room[8] = finish_of(decide)->outcome;
-        memcpy(room + 9, type.data, type.size);
-        row.size = 9 + type.size;
-    }
+    room[8] = finish_of(decide)->outcome;
+    memcpy(room + 9, type.data, type.size);
+    row.size = 9 + type.size;
     return changes_put(&decide->changes, TABLE_TAKEN, completion_key(decide, run), row);
 }
 

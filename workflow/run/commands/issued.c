@@ -2,7 +2,6 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/issued.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/commands/receipt.h"
 #include "workflow/run/decision/audit.h"
@@ -311,8 +310,7 @@ static struct credential_row row_of_command(struct decide *decide)
                                    .expires_us = context->now_us + given->life_ms * 1000,
                                    .created_by = context->by->name,
                                    .groups = given->groups,
-                                   .email =
-                                       context->level >= LEVEL_PROCESSES ? given->email : nothing,
+                                   .email = given->email,
                                    .key = given->key,
                                    .subject = given->subject,
                                    .issuer = context->by_key,
@@ -427,7 +425,7 @@ enum pawl_error wf_issued_put(struct decide *decide, struct credential_row *row_
         row->scoped_keys = extended->scoped_keys;
     else
         TRY(name_claim(decide, row, &named, &keyed));
-    if (decide->command->credential.scoped_key.size > 0 && decide->context->level >= LEVEL_SUBJECTS)
+    if (decide->command->credential.scoped_key.size > 0)
         return scoped_put(decide, row, extended, is_changed_out);
     TRY(wf_contact_store(decide, row));
     return key_store(decide, row, extended);
@@ -495,7 +493,7 @@ enum pawl_error wf_issued_block(struct decide *decide, struct bytes name, bool i
 static enum pawl_error generation_advance(struct decide *decide, struct bytes subject)
 {
     uint64_t count;
-    if (subject.size == 0 || decide->context->level < LEVEL_KEY_GENERATIONS)
+    if (subject.size == 0)
         return PAWL_OK;
     TRY(unblock_count_get(decide, subject, &count));
 

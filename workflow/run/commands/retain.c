@@ -1,6 +1,5 @@
 /* Rules for how long runs are kept that have ended. A run finds them when it ends; those that had
  * ended before are found beside the loop, and come here in pieces. */
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -18,10 +17,6 @@ static enum pawl_error wanted_check(struct decide *decide)
 {
     const struct msg_retention *wanted = &decide->command->retention;
     struct pawl_diag *diag = &decide->decision->diag;
-    if (wanted->change != RETENTION_RULE && decide->context->level < LEVEL_ARCHIVED_RETENTION)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "suspending retention needs cluster version %d; upgrade all nodes first",
-                         LEVEL_ARCHIVED_RETENTION);
     if (wanted->keep_s != 0 && (wanted->keep_s < KEEP_S_MIN || wanted->keep_s > KEEP_S_MAX))
         return diag_fail(
             diag, PAWL_E_INVALID,
@@ -35,11 +30,6 @@ static enum pawl_error wanted_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID,
                          "the period for failed runs must be between the retention period and 100 "
                          "years, or forever; nothing was changed");
-    if (decide->context->level < LEVEL_FAILED_RETENTION)
-        return diag_fail(
-            diag, PAWL_E_VERSION,
-            "a period for failed runs needs cluster version %d; upgrade all nodes first",
-            LEVEL_FAILED_RETENTION);
     return PAWL_OK;
 }
 

@@ -11,7 +11,6 @@
 #include "workflow/run/commands/schedule.h"
 
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
@@ -431,7 +430,7 @@ static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
             served->last_us < plan->row.fill_until_us ? served->last_us : plan->row.fill_until_us;
         return wf_schedule_fill_arm(decide, &plan->place, &plan->row, decide->context->now_us + 1);
     }
-    if (plan->schedule->skips && decide->context->level >= LEVEL_SERIAL_BACKFILL)
+    if (plan->schedule->skips)
         TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
     plan->row.is_fill_blocked = is_open;
     if (is_open)

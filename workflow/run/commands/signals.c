@@ -1,6 +1,5 @@
 #include "workflow/run/commands/signals.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/event_filter.h"
 #include "workflow/definition/read/node.h"
@@ -83,14 +82,6 @@ enum pawl_error wf_signal_settle(struct decide *decide, struct run *run, struct 
                          "listens for '%.*s'; nothing was changed; check the signal's type, and "
                          "skip unwanted signals by their type",
                          ARRIVALS_MAX, TEXT_OF(type));
-    if (decide->context->level < LEVEL_FULL_MAILBOX) /* an older node could not replay it */
-        return wf_reject(decide, PAWL_E_QUOTA,
-                         REASON_WITH(decide->arena, MAILBOX_FULL,
-                                     named_number("limit", ARRIVALS_MAX),
-                                     named_number("requiredVersion", LEVEL_FULL_MAILBOX)),
-                         "the run already has %d unconsumed signals, and accepts no other below "
-                         "cluster version %d; nothing was changed; send it again later",
-                         ARRIVALS_MAX, LEVEL_FULL_MAILBOX);
     const enum pawl_error error = wf_event_offer_now(decide, run, NULL);
     if (error != PAWL_E_BUSY) /* an earlier event comes first */
         TRY(error);
@@ -244,7 +235,7 @@ static enum pawl_error open_run_signal(struct decide *decide, struct bytes event
     TRY(signal_receive(decide, run, event, sent, is_known_out));
     /* A marked signal that the run leaves unconsumed starts another run, which reuses the ID. */
     if (decide->command->publish.on_reuse == ON_REUSE_ALLOW)
-        wf_signal_mark(decide, run, event, SIGNAL_STARTING);
+        wf_signal_mark(run, event, SIGNAL_STARTING);
     TRY(wf_signal_id_keep(decide, run, event));
     return open_run_check(decide, run);
 }

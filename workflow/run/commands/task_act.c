@@ -4,7 +4,6 @@
  * whose command has the verb `request`, completes a task of their own request that names them. */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
@@ -180,7 +179,7 @@ static enum pawl_error revision_check(struct decide *decide, struct act *act)
     const struct bytes seen = decide->command->task.revision;
     struct task_page page;
     char revision[REVISION_BYTES];
-    if (seen.size == 0 || decide->context->level < LEVEL_TASK_REVISIONS)
+    if (seen.size == 0)
         return PAWL_OK;
 
     TRY(page_find(decide, act, &page));
@@ -200,8 +199,8 @@ static enum pawl_error exclusion_check(struct decide *decide, struct act *act)
 {
     struct run *run = &act->run;
     const struct template *with = wf_variables_reader(run, act->token, &act->token->row.awaited);
-    if (decide->context->level < LEVEL_TASK_REVISIONS || with == NULL ||
-        !definition_is_designed(run->definition) || wf_token_top(act->token)->input == 0)
+    if (with == NULL || !definition_is_designed(run->definition) ||
+        wf_token_top(act->token)->input == 0)
         return PAWL_OK;
 
     const struct fault fault = decide->fault;
@@ -256,10 +255,6 @@ static enum pawl_error reassign(struct decide *decide, struct act *act)
                                   .step = act->token->row.step,
                                   .by = act->viewer.name,
                                   .detail = decide->command->task.reason};
-    if (decide->context->level < LEVEL_REQUESTS)
-        return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
-                         "reassigning a task needs cluster version %d; upgrade all nodes first",
-                         LEVEL_REQUESTS);
     TRY(wf_human_reassign(decide, &act->run, step, &act->task, &decide->command->task));
     const size_t begin = decide->scratch->size;
     pack_map(decide->scratch, 2);

@@ -1,7 +1,6 @@
 /* CMD_LIMIT: a person says what limits the steps of a type. What waits goes on by the new rules at
  * once; steps that were out before a type had any limit do not count. */
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/run/decision/audit.h"
@@ -114,10 +113,6 @@ enum pawl_error wf_throttle(struct decide *decide)
     if (!utf8_is_name(asked->type))
         return diag_fail(diag, PAWL_E_INVALID, "'%.*s' is not a valid step type",
                          (int)utf8_cut(asked->type, 80).size, (const char *)asked->type.data);
-    if (limit_counts_runs(asked->type) && decide->context->level < LEVEL_RUN_LIMITS)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "a limit on runs needs cluster version %d; upgrade all nodes first",
-                         LEVEL_RUN_LIMITS);
     const struct bytes type = step_type_name(namespace_name, asked->type, room);
     TRY(wf_queues_open(decide, type, &queues));
     TRY(act_carry_out(decide, &queues));

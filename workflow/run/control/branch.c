@@ -1,6 +1,5 @@
 #include "workflow/run/control/branch.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -165,7 +164,7 @@ static enum pawl_error token_renew(struct decide *decide, struct run *run, struc
 static enum pawl_error accepted_check(struct decide *decide, const struct run *run,
                                       struct bytes task)
 {
-    if (run->reliving != NULL || decide->context->level < LEVEL_FAMILY_REPAIRS)
+    if (run->reliving != NULL)
         return PAWL_OK;
 
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {

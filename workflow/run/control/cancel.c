@@ -1,7 +1,6 @@
 /* Ending a run from outside: with what it has done undone, or at once. */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/request_form.h"
 #include "workflow/run/control/control.h"
@@ -17,7 +16,6 @@
 enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 {
     const struct token *ending = wf_ending_token(run);
-    const bool can_settle = decide->context->level >= LEVEL_EFFECTS;
 
     /* A run that fails does not go forward, so a cancel reverses what it has done since. */
     if (ending == NULL && !run->is_reopened && !run_is_being_cancelled(&run->row)) {
@@ -27,7 +25,7 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
             return PAWL_OK;
     }
 
-    if (can_settle && ending != NULL && wf_undo_undecided(run, ending) != NULL)
+    if (ending != NULL && wf_undo_undecided(run, ending) != NULL)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
                          "the run is compensating and has an open incident about an unknown "
                          "outcome; find out whether the step happened, and settle it");

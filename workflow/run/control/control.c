@@ -4,7 +4,6 @@
 
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/value/counted.h"
@@ -331,7 +330,7 @@ static enum pawl_error run_delete(struct decide *decide, struct run *run)
     if (is_needed)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(NEEDED_BY_PARENT),
                          "its parent workflow may still compensate it; delete the parent first");
-    if (decide->command->control.is_archived && decide->context->level >= LEVEL_ARCHIVED_RETENTION)
+    if (decide->command->control.is_archived)
         TRY(wf_audit_hourly(decide, run->row.namespace_name, "workflows-archived"));
     else
         TRY(wf_audit_with_reason(decide, run->row.namespace_name, "workflow-deleted",
@@ -403,9 +402,7 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     if (control->act == CONTROL_MIGRATE) {
         pack_pair_string(out, "from", run->row.version);
         pack_pair_string(out, "to", control->version);
-        pack_optional_flag(out, "byBlock",
-                           decide->context->level >= LEVEL_PROCESSES &&
-                               definition_is_designed(run->definition));
+        pack_optional_flag(out, "byBlock", definition_is_designed(run->definition));
     }
     pack_optional_unsigned(out, "incident", control->incident);
     pack_optional_string(out, "signals", control->signals);
@@ -568,7 +565,7 @@ static enum pawl_error control_apply(struct decide *decide, struct run *run, boo
 {
     const struct command *asked = decide->command;
     struct command resolved = *asked;
-    if (asked->control.act == CONTROL_MIGRATE && decide->context->level >= LEVEL_NAMED_TARGETS)
+    if (asked->control.act == CONTROL_MIGRATE)
         TRY(wf_version_resolve(decide, run->row.namespace_name, run->row.definition,
                                &resolved.control.version));
 

@@ -2,7 +2,6 @@
  * on nobody sees them. What is left of one that has many rows goes piece by piece. */
 #include "workflow/run/control/forget.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
@@ -143,7 +142,7 @@ static enum pawl_error owed_work_report(struct decide *decide, struct id128 run,
 }
 
 /* A parent that can still continue lists the unknown outcomes of this run. This matters for
- * handled failures, and below LEVEL_EFFECTS, where retention deletes unsettled runs. */
+ * handled failures. */
 static enum pawl_error is_listed_by_parent(struct decide *decide, const struct run_row *row,
                                            bool *is_listed_out)
 {
@@ -180,7 +179,7 @@ static enum pawl_error expired_decide(struct decide *decide, const struct expire
     WF_PLANTED("forget", row.workflow_id);
     if (run_status_is_open(row.status)) /* that it ends will put it there again */
         return changes_delete(&decide->changes, TABLE_EXPIRY, expiry);
-    if (decide->context->level >= LEVEL_EFFECTS && run_concerns(&row) != 0)
+    if (run_concerns(&row) != 0)
         return unsettled_keep(decide, expired->run, &row, expiry);
     if (row.status != RUN_FORGOTTEN)
         TRY(wf_kept_until(decide, &row, &until_us));

@@ -10,7 +10,6 @@
  * 4. If the other run has finished, the new one receives the signals that came after the step,
  * except those taken by the tasks that it is asked to redo.
  */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
@@ -200,7 +199,7 @@ static enum pawl_error undos_settle(struct decide *decide, const struct run *run
     TRY(wf_children_adopt(decide, run));
     TRY(inherited_mark(decide, run, past, old));
     old->heir = run->id;
-    if (old->status == RUN_FAULTED && decide->context->level >= LEVEL_EFFECTS)
+    if (old->status == RUN_FAULTED)
         TRY(wf_expiry_renew(decide, past->run, old)); /* it may have nothing left to settle */
     return wf_header_put(decide, past->run, old, false);
 }
@@ -309,7 +308,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
                                   .by = wf_asker(decide, control->by),
                                   .session = decide->command->session,
                                   .detail = control->reason};
-    if (control->version.size > 0 && decide->context->level >= LEVEL_NAMED_TARGETS)
+    if (control->version.size > 0)
         TRY(wf_version_resolve(decide, old->namespace_name, old->definition, &branch.version));
     TRY(run_new(decide, &start, run));
     run->row.since_index = old->since_index;

@@ -1,6 +1,5 @@
 /* Helping a run on that waits: for a person, for its next attempt, or for a step that nobody will
  * do. */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/new_key.h"
@@ -71,8 +70,7 @@ bool wf_is_meant(const struct decide *decide, const struct run *run, const struc
                  const struct task_frame *top)
 {
     struct bytes wanted = decide->command->control.task;
-    if (row->undoing.undo != 0 && run->row.past_versions.count > 0 && !run->definition->is_code &&
-        decide->context->level >= LEVEL_PROCESSES)
+    if (row->undoing.undo != 0 && run->row.past_versions.count > 0 && !run->definition->is_code)
         wanted = former_path_shorten(run->definition, wanted);
 
     const bool is_idle = run->definition->is_code && branch_place(row) == BRANCH_LISTENING &&
@@ -116,23 +114,17 @@ static struct reason repeats_step(struct decide *decide)
     return REASON_WITH(decide->arena, REPEATS_STEP, named_flag("needsRepeat", true));
 }
 
-/* An older leader applies `repeat` only to child workflows, also when it replays this history. */
-static bool accepts_repeated_step(const struct decide *decide)
-{
-    return decide->command->control.repeats && decide->context->level >= LEVEL_EFFECTS;
-}
-
 /* Nobody knows whether it took effect, and it may run at most once. */
 static enum pawl_error refuse_unknown(struct decide *decide, const struct run *run,
                                       const struct task_frame *frame)
 {
     struct step_row step = {0};
-    if (run->reliving != NULL || accepts_repeated_step(decide))
+    if (run->reliving != NULL || decide->command->control.repeats)
         return PAWL_OK;
     if (frame->retried_step != 0)
         TRY(wf_step_get(decide, run, frame->retried_step, &step));
 
-    /* Below LEVEL_EFFECTS, the `try` did not count the step. */
+    /* Below cluster version 13, the `try` did not count the step. */
     const bool is_uncounted = step.outcome == OUTCOME_UNRECORDED && step.is_at_most_once &&
                               step_state_of(&step) == STEP_ABANDONED && step_was_out(&step);
     if (frame->unrepeatable_count == 0 && !is_uncounted)
@@ -192,26 +184,19 @@ static enum pawl_error consent_check(struct decide *decide, struct run *run,
     const struct bytes name = task_of(run, token)->name;
     if (!token->may_have_run && !wf_outcome_is_unrepeatable(&token->row.awaited))
         return PAWL_OK;
-    if (run->reliving != NULL || accepts_repeated_step(decide))
+    if (run->reliving != NULL || decide->command->control.repeats)
         return PAWL_OK;
 
     if (is_selected && control->task.size > 0) {
-        if (decide->context->level >= LEVEL_EFFECT_FACTS) {
-            run->warning.reason = "repeats-step";
-            run->warning.message =
-                wf_text(decide,
-                        "'%.*s' may already have taken effect, and a retry that names its task "
-                        "runs it again; check for a second effect",
-                        (int)name.size, (const char *)name.data);
-        }
+        run->warning.reason = "repeats-step";
+        run->warning.message =
+            wf_text(decide,
+                    "'%.*s' may already have taken effect, and a retry that names its task "
+                    "runs it again; check for a second effect",
+                    (int)name.size, (const char *)name.data);
         return PAWL_OK;
     }
 
-    if (decide->context->level < LEVEL_EFFECTS)
-        return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
-                         "'%.*s' may run at most once, and may have: find out, then skip it, or "
-                         "retry it by its task",
-                         (int)name.size, (const char *)name.data);
     if (wf_outcome_rule(token->row.awaited.outcome)->effect == EFFECT_DONE)
         return wf_reject(decide, PAWL_E_CONFLICT, repeats_step(decide),
                          "'%.*s' has taken effect; nothing was changed; settle it with its result, "
@@ -336,8 +321,7 @@ bool wf_retry_spares_unknown(const struct decide *decide, const struct run *run)
     const struct msg_control *control = &decide->command->control;
     if (run->reliving != NULL)
         return value_map_is_true(run->reliving->event->value, BYTES_LITERAL("sparesUnknown"));
-    if (control->act != CONTROL_RETRY || control->task.size > 0 || control->incident != 0 ||
-        decide->context->level < LEVEL_EFFECTS)
+    if (control->act != CONTROL_RETRY || control->task.size > 0 || control->incident != 0)
         return false;
 
     /* For a single run without other branches, a retry can mean nothing but that compensation. */
@@ -350,8 +334,7 @@ bool wf_retry_spares_unknown(const struct decide *decide, const struct run *run)
 static enum pawl_error key_renew(struct decide *decide, struct run *run)
 {
     /* A batch cannot name the items of each run, so it renews all of them or none. */
-    const bool takes_several =
-        (run->is_in_batch || run->reliving != NULL) && decide->context->level >= LEVEL_EFFECT_FACTS;
+    const bool takes_several = run->is_in_batch || run->reliving != NULL;
     struct token *found = NULL;
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         if (!(run->is_reopened || can_retry(&token->row)) || !is_meant(decide, run, token))
@@ -472,13 +455,11 @@ static enum pawl_error output_take(struct decide *decide, struct run *run,
 }
 
 /* An incident keeps a task from starting that could store a compensation (capture.h). */
-static bool is_kept_back(const struct decide *decide, const struct run *run,
-                         const struct token *token)
+static bool is_kept_back(const struct run *run, const struct token *token)
 {
     const struct task *task =
         wf_task_in(run->definition, &run->row, top_of(token), token->row.task);
     return branch_place(&token->row) == BRANCH_STOPPED &&
-           decide->context->level >= LEVEL_COMPENSATION_INCIDENTS &&
            (task->compensation != NULL || task->awaits_child || task->is_committing_step);
 }
 
@@ -537,7 +518,7 @@ enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct tok
             TRY(output_take(decide, run, token, &token->row.value));
         return wf_capture_skip(decide, run, token);
     }
-    if (is_unstarted || is_kept_back(decide, run, token)) {
+    if (is_unstarted || is_kept_back(run, token)) {
         TRY(wf_frame_push(decide, run, token, token->row.task, token->row.value));
         token->row.task = token->row.value = 0;
         wf_token_release(token);
@@ -567,7 +548,7 @@ enum pawl_error wf_skip(struct decide *decide, struct run *run)
     struct token *found = NULL;
     size_t count = 0;
     for (struct token *token = run->tokens; token != NULL; token = token->next)
-        if ((can_skip(token) || is_kept_back(decide, run, token)) && is_meant(decide, run, token)) {
+        if ((can_skip(token) || is_kept_back(run, token)) && is_meant(decide, run, token)) {
             found = token;
             count++;
         }

@@ -368,8 +368,7 @@ static enum pawl_error innermost_check(struct migration *migration, struct place
     if (is_set && is_given && !is_begun && !step->is_child) /* its arguments are made of that */
         place->anew = restart;
     TRY(input_find(migration, place, &place->input));
-    if (place->input == 0 && place->anew == to->index && ignores_input(to) &&
-        migration->decide->context->level >= LEVEL_WIDER_MIGRATION)
+    if (place->input == 0 && place->anew == to->index && ignores_input(to))
         return wf_value_add(migration->decide, migration->run, value_empty_map, &place->input);
     if (place->input == 0 && !is_set)
         TRY(input_recover(migration, place));
@@ -765,7 +764,7 @@ static enum pawl_error tasks_find(struct migration *migration)
     TRY(wf_version_get(decide, &other, &to));
     /* A repeated renewal finds runs at the target version, to which its map no longer applies. */
     const bool is_there = bytes_equal(other.version, migration->run->row.version);
-    const bool is_by_block = decide->context->level >= LEVEL_PROCESSES && !control->ignores_blocks;
+    const bool is_by_block = !control->ignores_blocks;
     const enum pawl_error error = (is_by_block ? counterparts_find_by_block : counterparts_find)(
         migration->run->definition, to, is_there ? bytes_of(NULL, 0) : control->map, decide->arena,
         &migration->tasks, &decide->decision->diag);

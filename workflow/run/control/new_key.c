@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/run/decision/decision.h"
@@ -77,7 +76,7 @@ static enum pawl_error task_renew(struct decide *decide, struct run *run, const 
 
 enum pawl_error wf_key_remember(struct decide *decide, const struct run *run, struct token_row *row)
 {
-    if (decide->context->level < LEVEL_EFFECT_FACTS || !wf_step_has_outcome(&row->awaited))
+    if (!wf_step_has_outcome(&row->awaited))
         return PAWL_OK;
     row->replaced_may_have_effect = may_have_effect(&row->awaited);
     return wf_idempotency_key(decide->arena, run->id, &row->awaited, &row->replaced_key);

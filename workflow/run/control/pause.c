@@ -1,6 +1,5 @@
 /* A run that a person has paused. Steps that are out go on, and their reports count; no task and no
  * step begins. Timers go on: what was to follow one waits, but the limits of tasks are kept. */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -37,22 +36,18 @@ enum pawl_error wf_pause(struct decide *decide, struct run *run)
 
 /* A skip has ended the token's wait, although its row still describes it. Earlier releases let the
  * timer fire too, which replaced the result, and a replay follows such a history. */
-static bool has_continued(const struct decide *decide, const struct run *run,
-                          const struct token *token)
+static bool has_continued(const struct run *run, const struct token *token)
 {
     if (token->move.kind == MOVE_NONE)
         return false;
     return run->reliving == NULL || token->frame_count == 0 ||
-           !wf_undo_rule_applies(decide, run, wf_run_task(run, wf_token_top(token)),
-                                 EV_TIMER_FIRED);
+           !wf_undo_rule_applies(run, wf_run_task(run, wf_token_top(token)), EV_TIMER_FIRED);
 }
 
 enum pawl_error wf_unpause(struct decide *decide, struct run *run)
 {
-    const bool can_settle = decide->context->level >= LEVEL_EFFECTS;
     TRY(deferred_cancel_check(decide, run));
-    if (can_settle && !run->row.is_held && run->tokens != NULL &&
-        wf_undo_undecided(run, run->tokens) != NULL)
+    if (!run->row.is_held && run->tokens != NULL && wf_undo_undecided(run, run->tokens) != NULL)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(OUTCOME_UNDECIDED),
                          "the run has an open incident about an unknown outcome; find out whether "
                          "the step happened, and settle it");
@@ -70,7 +65,7 @@ enum pawl_error wf_unpause(struct decide *decide, struct run *run)
     run->row.is_held = false;
     for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
          token = token->next)
-        if (!has_continued(decide, run, token))
+        if (!has_continued(run, token))
             TRY(wf_token_continue(decide, run, token));
     return wf_coming_expect(decide, run); /* a run that had failed, or is new, has not looked */
 }

@@ -1,6 +1,5 @@
 #include "workflow/run/control/quarantine.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/attempts/lease.h"
 #include "workflow/run/control/control.h"
@@ -127,7 +126,7 @@ enum pawl_error wf_quarantine(struct decide *decide)
 enum pawl_error wf_quarantine_with_version(struct decide *decide, struct run *run)
 {
     if (run->row.is_quarantined || !run_status_is_open(run->row.status) ||
-        decide->context->level < LEVEL_QUARANTINE || !wf_version_is_quarantined(decide, &run->row))
+        !wf_version_is_quarantined(decide, &run->row))
         return PAWL_OK;
     return run_quarantine(decide, run, QUARANTINED_VERSION_CAUSE);
 }

@@ -9,7 +9,6 @@
  * 4. One whose place another has taken can only be cancelled, and undoes what is its own. No two
  * that run have one workflow id: if its own is taken, its run id serves as one from then on.
  */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
@@ -65,15 +64,7 @@ static enum link_verdict verdict_of(const struct decide *decide, const struct ru
     const uint8_t act = decide->command->control.act;
     if (act == CONTROL_CANCEL)
         return wf_link_verdict(state, LINK_CANCEL);
-    if (!run->is_in_batch)
-        return wf_link_verdict(state, LINK_CONTINUE);
-    if (decide->context->level >= LEVEL_CHILD_LINKS)
-        return wf_link_verdict(state, LINK_CONTINUE_IN_BATCH);
-
-    /* Earlier batches restricted only retries, but also below an ancestor that still waits. */
-    if (act != CONTROL_RETRY)
-        return wf_link_verdict(state, LINK_CONTINUE);
-    return state == LINK_AWAITED ? LINK_REJECTS : wf_link_verdict(state, LINK_CONTINUE_IN_BATCH);
+    return wf_link_verdict(state, run->is_in_batch ? LINK_CONTINUE_IN_BATCH : LINK_CONTINUE);
 }
 
 static const char *rejection_of(enum link_state state)

@@ -1,6 +1,5 @@
 /* Changing the data of a run: its variables (`$context`), and what the task at hand works on. An
  * object is laid over the one that is there, key by key; anything else takes its place. */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/read/blocks.h"
@@ -143,8 +142,7 @@ static enum pawl_error data_put(struct decide *decide, struct run *run, struct d
 static bool has_precedence(const struct decide *decide, const struct run *run,
                            const struct token *token)
 {
-    return decide->context->level >= LEVEL_FAMILY_REPAIRS &&
-           decide->command->control.task.size > 0 && token->row.undoing.is_on &&
+    return decide->command->control.task.size > 0 && token->row.undoing.is_on &&
            token_row_has_incident(&token->row) &&
            wf_is_meant(decide, run, &token->row, wf_token_top(token));
 }
@@ -192,7 +190,7 @@ static enum pawl_error undo_reads_input(struct decide *decide, struct run *run,
     if (!*reads_out || (spec->with->slots & slots) != 0)
         return PAWL_OK;
     /* The comparison below fails for arguments that need $output, even if they ignore the input. */
-    if (!template_uses_dot(spec->with) && decide->context->level >= LEVEL_FOLLOWED_RECORDS) {
+    if (!template_uses_dot(spec->with)) {
         *reads_out = false;
         return PAWL_OK;
     }

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
@@ -45,8 +44,7 @@ static enum pawl_error selection_record(struct decide *decide, struct run *run,
         TRY(wf_settle_token_find(decide, run, settlements[0].key, &token));
 
     /* A single completion has its result in the next history event. */
-    const bool has_results = decide->context->level >= LEVEL_EFFECT_FACTS &&
-                             (token == NULL || !completes(&settlements[0], token));
+    const bool has_results = token == NULL || !completes(&settlements[0], token);
     const size_t begin = out->size;
     pack_map(out, 2);
     pack_pair_string(out, "effect",
@@ -196,7 +194,7 @@ static enum pawl_error tries_rule_out(struct decide *decide, struct run *run, st
 static enum pawl_error listing_update(struct decide *decide, struct run *run,
                                       const struct settlement *settlement)
 {
-    if (!has_happened(decide) && decide->context->level >= LEVEL_KNOWN_ANSWERS)
+    if (!has_happened(decide))
         TRY(tries_rule_out(decide, run, settlement->key));
 
     bool is_lost;
@@ -282,11 +280,6 @@ static enum pawl_error step_settle(struct decide *decide, struct run *run,
     struct token *token;
     TRY(wf_settle_token_find(decide, run, settlement->key, &token));
     const bool is_completion = completes(settlement, token);
-    if (settlement->result.size > 0 && !is_completion &&
-        decide->context->level < LEVEL_EFFECT_FACTS)
-        return wf_reject(decide, PAWL_E_CONFLICT, REASON(STEP_NOT_AWAITED),
-                         "the run no longer waits for the result of that step; nothing was "
-                         "changed; settle it without one");
     if (has_happened(decide) && !is_completion)
         wf_work_forbid_repeat(run, EFFECT_DONE);
     if (token == NULL) {
@@ -468,8 +461,7 @@ static void places_close(struct run *run)
 static enum pawl_error released_work_note(struct decide *decide, struct run *run)
 {
     enum link_state link = LINK_NONE;
-    if (has_happened(decide) && run->reliving == NULL &&
-        decide->context->level >= LEVEL_FAMILY_REPAIRS)
+    if (has_happened(decide) && run->reliving == NULL)
         TRY(wf_link_find(&decide->changes, &run->row, &link));
     if (link == LINK_RELEASED)
         wf_work_lasts(run);
@@ -491,7 +483,7 @@ enum pawl_error wf_settle_reopens(struct decide *decide, struct run *run, bool *
 
     /* A replayed command has an output only if it has completed a step. */
     *reopens_out = decide->command->control.output.size > 0;
-    if (run->reliving != NULL || decide->context->level < LEVEL_EFFECT_FACTS)
+    if (run->reliving != NULL)
         return PAWL_OK;
 
     struct list selected;

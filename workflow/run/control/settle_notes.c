@@ -1,5 +1,6 @@
 /* Selects the notes of a run for `settle`, so that an operator can release runs that have started
- * below LEVEL_NOTES. Their entries do not record reads, so the definition has to show them. */
+ * below cluster version 15. Their entries do not record reads, so the definition has to show
+ * them. */
 #include "workflow/definition/calls/reads.h"
 #include "workflow/rows/derived/note.h"
 #include "workflow/run/control/settle.h"

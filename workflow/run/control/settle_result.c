@@ -73,7 +73,7 @@ enum pawl_error wf_settle_result_give(struct decide *decide, struct run *run,
         return undo.lacks_result ? reject(decide, BYTES_LITERAL("a migration has removed it"))
                                  : PAWL_OK;
 
-    /* Rows from before LEVEL_EFFECT_FACTS have no `lacks_result`. A reported result stays. */
+    /* Rows from before cluster version 14 have no `lacks_result`. A reported result stays. */
     const bool was_in_doubt = settlement->compensation.size > 0;
     const bool is_incomplete =
         undo.error.size > 0 || (was_in_doubt && task->compensation->on_unknown);

@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "proto/base/array.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/derived/attention.h"
@@ -514,9 +513,8 @@ enum pawl_error wf_settle_select(struct decide *decide, struct run *run, struct 
     if (control->key.size > 0)
         TRY(doubt_select(&selection));
 
-    const bool is_only_result = selection.count == 0 && control->output.size > 0 &&
-                                run->definition != NULL &&
-                                decide->context->level >= LEVEL_EFFECT_FACTS;
+    const bool is_only_result =
+        selection.count == 0 && control->output.size > 0 && run->definition != NULL;
     for (size_t i = 0; i < run->undo_count && is_only_result; i++)
         TRY(resultless_select(&selection, &run->undos[i]));
 

@@ -1,5 +1,4 @@
 /* Discards a run's unconsumed signals of one type. */
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
@@ -18,10 +17,6 @@ static enum pawl_error request_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID,
                          "skipping signals takes no task, item, output or incident; nothing was "
                          "changed; skip the task with another request");
-    if (decide->context->level < LEVEL_SIGNAL_IDS)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "skipping signals needs cluster version %d; upgrade all nodes first",
-                         LEVEL_SIGNAL_IDS);
     return PAWL_OK;
 }
 

@@ -1,7 +1,6 @@
 /* A requester ends their own request, if its definition offers that: by a cancel, or by an exit. */
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -53,8 +52,7 @@ static enum pawl_error run_cancel(struct decide *decide, struct run *run)
 
     struct bytes context;
     TRY(wf_value_get(decide, run, run->row.context, &context));
-    if (run_is_irrevocable(&run->row) ||
-        (decide->context->level >= LEVEL_PROCESSES && request_is_binding(&form, context)))
+    if (run_is_irrevocable(&run->row) || request_is_binding(&form, context))
         return wf_withdrawal_reject(decide, "it has progressed too far");
 
     if (form.withdraws_by_exit)

@@ -160,9 +160,10 @@ struct command_context {
     uint64_t now_us; /* cluster clock, microseconds since 1970 UTC */
     uint32_t partition;
     uint64_t term, index; /* of the entry this decision will be */
-    uint32_t level;       /* what every node understands: LEVEL_... of peer_messages.h */
+    uint32_t level;       /* the cluster version; at least OLDEST_LEVEL (peer_messages.h) */
     /* No entry of a lower version was decided after this time. 0: there is no such entry. */
     uint64_t level_since_us;
+    bool keeps_headers_whole; /* no function is paged out; tests compare a paged run with that */
     uint64_t seed[2];     /* fresh random bits: ids and jitter are drawn from them */
     uint64_t begun_us;    /* not 0: the time of an earlier attempt, which had the same seed */
     const struct dispatch *dispatch;

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "workflow/run/decision/decision.h"
 
@@ -43,9 +42,5 @@ enum pawl_error wf_problem_summary(struct arena *arena, const struct problem *pr
 
 enum pawl_error wf_fault_summary(struct decide *decide, struct bytes *summary_out)
 {
-    if (decide->context->level >= LEVEL_EXACT_INCIDENTS)
-        return wf_problem_summary(decide->arena, &decide->fault.problem, summary_out);
-
-    *summary_out = problem_reason(&decide->fault.problem);
-    return PAWL_OK;
+    return wf_problem_summary(decide->arena, &decide->fault.problem, summary_out);
 }

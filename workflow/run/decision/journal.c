@@ -10,7 +10,6 @@
 #include "workflow/run/decision/journal.h"
 
 #include "proto/base/array.h"
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/decision/original_task.h"
@@ -116,11 +115,10 @@ static bool is_at_once(const struct run *run, const struct journal_event *event)
 }
 
 /* Gives the newest event an original task, unless that would only repeat its task. */
-static void original_set(const struct decide *decide, struct run *run, struct bytes original)
+static void original_set(struct run *run, struct bytes original)
 {
     struct journal_event *event = &run->events[run->event_count - 1];
-    const bool is_recorded =
-        decide->context->level >= LEVEL_STEP_IDENTITY && !bytes_equal(original, event->task);
+    const bool is_recorded = !bytes_equal(original, event->task);
     event->original_task = is_recorded ? original : bytes_of(NULL, 0);
     run->event_bytes += event->original_task.size;
 }
@@ -140,7 +138,7 @@ enum pawl_error wf_journal(struct decide *decide, struct run *run,
     run->event_bytes += EVENT_BYTES + event->task.size + event->type.size + event->value.size +
                         event->detail.size + event->warning.size;
     if (event->original_task.size > 0)
-        original_set(decide, run, event->original_task);
+        original_set(run, event->original_task);
     return PAWL_OK;
 }
 
@@ -162,7 +160,7 @@ static enum pawl_error original_add(struct decide *decide, struct run *run,
         original = undo->name.pointer.size > 0 ? undo->name.pointer : undo->pointer;
     else if (run->row.names != 0)
         TRY(wf_original_task_find(decide, run, event->task, &original));
-    original_set(decide, run, original);
+    original_set(run, original);
     return PAWL_OK;
 }
 

@@ -1,6 +1,5 @@
 #include "workflow/run/decision/loop.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 
 bool wf_frame_is_loop(const struct definition *definition, const struct task_frame *frame)
@@ -31,7 +30,7 @@ enum pawl_error wf_loop_indices(struct decide *decide, const struct run *run,
     uint32_t first = 1;
     while (first < token->frame_count && !wf_frame_is_loop(run->definition, &token->frames[first]))
         first++;
-    if (first >= token->frame_count || decide->context->level < LEVEL_ITEM_INDICES)
+    if (first >= token->frame_count)
         return PAWL_OK;
     const size_t begin = decide->scratch->size;
     wf_loop_indices_pack(run->definition, token->frames, token->frame_count, decide->scratch);

@@ -2,7 +2,7 @@
  *
  * A migration can change the path of a task, so one step can be dispatched at /do/0/pay and
  * complete at /do/1/pay. Its idempotency key keeps the first path (run/state/name.c). From
- * LEVEL_STEP_IDENTITY on, a history event has that path as `original_task` if `task` differs from
+ * cluster version 15 on, a history event has that path as `original_task` if `task` differs from
  * it, so event_identity is the same for all events of a step and of its compensation.
  *
  * The rows of steps, compensations and incidents store the path, because they outlive the version

@@ -1,6 +1,5 @@
 #include "workflow/run/decision/quota.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/gate/gate.h"
 #include "workflow/run/decision/decision.h"
@@ -124,20 +123,6 @@ static enum pawl_error payload_check(struct decide *decide, struct bytes name,
                      what, bytes, (int)name.size, (const char *)name.data, (ull)most);
 }
 
-/* An older node that becomes the leader could not use a value with more parts. */
-static enum pawl_error parts_check(struct decide *decide, const char *what, struct bytes value)
-{
-    struct value_limits limits = value_limits_default;
-    limits.nodes_max = VALUE_NODES_MAX_V6;
-    if (decide->context->level >= LEVEL_WIDER_INPUT ||
-        value_check(value, &limits, NULL) != PAWL_E_LIMIT)
-        return PAWL_OK;
-    return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
-                     "%s has more than %d scalars, keys, arrays and maps, which needs cluster "
-                     "version %d; upgrade all nodes first",
-                     what, VALUE_NODES_MAX_V6, LEVEL_WIDER_INPUT);
-}
-
 static enum pawl_error rate_take(struct decide *decide, struct bytes name, struct quota_row *row)
 {
     const struct gate_rule rule = {
@@ -166,8 +151,6 @@ enum pawl_error wf_quota_start(struct decide *decide, struct bytes namespace_nam
     const struct command *command = decide->command;
     const bool is_child = !id128_is_none(command->parent.run);
     struct quota_row row;
-    if (command->start.input.size > VALUE_NODES_MAX_V6)
-        TRY(parts_check(decide, "the input", command->start.input));
     const enum pawl_error error = wf_quota_get(decide, namespace_name, &row);
     if (error != PAWL_OK)
         return unless_none(error);
@@ -189,8 +172,6 @@ enum pawl_error wf_quota_payload(struct decide *decide, struct bytes namespace_n
                                  const char *what, struct bytes value)
 {
     struct quota_row row;
-    if (value.size > VALUE_NODES_MAX_V6)
-        TRY(parts_check(decide, what, value));
     const enum pawl_error error = wf_quota_get(decide, namespace_name, &row);
     return error == PAWL_OK ? payload_check(decide, namespace_name, &row, what, value.size)
                             : unless_none(error);

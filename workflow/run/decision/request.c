@@ -1,6 +1,5 @@
 #include "workflow/run/decision/request.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/value/value_sum.h"
@@ -43,7 +42,7 @@ static uint64_t control_sum(uint64_t sum, const struct msg_control *control)
 
     /* Stored sums fix how the older options count. */
     for (const struct repair_option *each = repair_options; each->name != NULL; each++)
-        if (each->level >= REPAIR_LEVEL_VERSIONED && repair_option_get(each, control).size > 0)
+        if (each->level != 0 && repair_option_get(each, control).size > 0)
             sum = wf_sum(wf_sum(sum, bytes_string(each->name)), repair_option_get(each, control));
     return sum_of(sum, parts, sizeof parts / sizeof parts[0]);
 }
@@ -237,7 +236,7 @@ enum pawl_error wf_request_find(struct decide *decide, struct request_row *row_o
 enum pawl_error wf_request_keep(struct decide *decide, struct request_row *row)
 {
     row->kind = (uint8_t)decide->command->kind;
-    row->content = content_of(decide->command, decide->context->level >= LEVEL_VALUE_SUMS);
+    row->content = content_of(decide->command, true);
     return changes_put_row(&decide->changes, TABLE_REQUEST,
                            key_run(decide->arena, decide->command->request), &schema_request_row,
                            row, !WF_MUTANT(REQUEST_FORGOTTEN));

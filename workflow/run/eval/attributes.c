@@ -3,7 +3,6 @@
 #include <assert.h>
 
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/value/value_merge.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/node.h"
@@ -14,11 +13,6 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
-
-static bool is_searched(const struct decide *decide)
-{
-    return decide->context->level >= LEVEL_SEARCH;
-}
 
 /* ---- attributes ---- */
 
@@ -153,9 +147,6 @@ enum pawl_error wf_attributes_give(struct decide *decide, struct run *run, struc
     pairs.count = 0;
     if (given.size == 0 && run->definition->attributes == NULL)
         return PAWL_OK;
-    if (!is_searched(decide)) /* another node, which does not know them, may lead next */
-        return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
-                         "not all nodes know attributes yet: upgrade them first");
     TRY(definition_add(decide, run, input, &pairs));
     if (given.size > 0)
         TRY(pairs_add(decide, &pairs, given));
@@ -231,18 +222,11 @@ enum pawl_error wf_attributes_change(struct decide *decide, struct run *run, str
 
 /* ---- statuses ---- */
 
-static bool are_ids_indexed(const struct decide *decide)
-{
-    return decide->context->level >= LEVEL_RELATION_SEARCH;
-}
-
 /* `first_us` is from when on runs are indexed if none has been so far. */
 static enum pawl_error search_begin(struct decide *decide, uint64_t first_us)
 {
     struct search_since since = {.statuses_us = first_us};
     struct bytes row;
-    if (!is_searched(decide))
-        return PAWL_OK;
     const enum pawl_error error =
         changes_get(&decide->changes, TABLE_META, META_SEARCH_SINCE, &row);
     if (error != PAWL_E_NOT_FOUND) {
@@ -251,9 +235,9 @@ static enum pawl_error search_begin(struct decide *decide, uint64_t first_us)
             return PAWL_E_CORRUPT;
     }
 
-    const bool starts_ids = since.ids_us == 0 && are_ids_indexed(decide);
-    const bool starts_concerns = since.concerns_us == 0 && decide->context->level >= LEVEL_EFFECTS;
-    const bool starts_runs = !since.has_run_index && decide->context->level >= LEVEL_RUN_INDEX;
+    const bool starts_ids = since.ids_us == 0;
+    const bool starts_concerns = since.concerns_us == 0;
+    const bool starts_runs = !since.has_run_index;
     if (error == PAWL_OK && !starts_ids && !starts_concerns && !starts_runs)
         return PAWL_OK;
 
@@ -281,8 +265,6 @@ enum pawl_error wf_search_begin(struct decide *decide)
 enum pawl_error wf_search_id_add(struct decide *decide, struct id128 run,
                                  struct bytes namespace_name, struct bytes workflow_id)
 {
-    if (!are_ids_indexed(decide))
-        return PAWL_OK;
     return changes_put(&decide->changes, TABLE_SEARCH,
                        key_search_id(decide->arena, namespace_name, workflow_id, run),
                        bytes_of("", 0));
@@ -291,8 +273,6 @@ enum pawl_error wf_search_id_add(struct decide *decide, struct id128 run,
 enum pawl_error wf_search_id_remove(struct decide *decide, struct id128 run,
                                     const struct run_row *row)
 {
-    if (!are_ids_indexed(decide))
-        return PAWL_OK;
     return changes_delete(&decide->changes, TABLE_SEARCH,
                           key_search_id(decide->arena, row->namespace_name, row->workflow_id, run));
 }
@@ -301,7 +281,7 @@ static enum pawl_error status_move(struct decide *decide, struct id128 run,
                                    struct bytes namespace_name, uint8_t from, uint8_t to)
 {
     const bool was_found = run_status_is_found(from), is_found = run_status_is_found(to);
-    if (from == to || (!was_found && !is_found) || !is_searched(decide))
+    if (from == to || (!was_found && !is_found))
         return PAWL_OK;
     TRY(wf_search_begin(decide));
     if (was_found)
@@ -316,7 +296,7 @@ static enum pawl_error status_move(struct decide *decide, struct id128 run,
 enum pawl_error wf_search_concerns(struct decide *decide, struct id128 run, struct run_row *row)
 {
     const uint8_t concerns = run_concerns(row), changed = concerns ^ row->indexed_concerns;
-    if (changed == 0 || decide->context->level < LEVEL_EFFECTS)
+    if (changed == 0)
         return PAWL_OK;
 
     for (enum concern concern = 0; concern < CONCERN_COUNT; concern++) {
@@ -358,26 +338,6 @@ static enum pawl_error rows_move(struct decide *decide, struct id128 run, const 
                                 : row_put(decide, key, is_new);
 }
 
-/* A store that has the index keeps it correct, whatever the version of the cluster around it. */
-static enum pawl_error is_index_kept(struct decide *decide, bool *is_kept_out)
-{
-    struct search_since since;
-    struct bytes row;
-    *is_kept_out = decide->context->level >= LEVEL_RUN_INDEX;
-    if (*is_kept_out)
-        return PAWL_OK;
-
-    const enum pawl_error error =
-        changes_get(&decide->changes, TABLE_META, META_SEARCH_SINCE, &row);
-    if (error == PAWL_E_NOT_FOUND)
-        return PAWL_OK;
-    TRY(error);
-    if (!search_since_read(row, &since))
-        return PAWL_E_CORRUPT;
-    *is_kept_out = since.has_run_index;
-    return PAWL_OK;
-}
-
 enum pawl_error wf_index_move(struct decide *decide, struct id128 run, const struct run_row *row,
                               uint8_t from, uint8_t to)
 {
@@ -386,11 +346,8 @@ enum pawl_error wf_index_move(struct decide *decide, struct id128 run, const str
     TRY(status_move(decide, run, row->namespace_name, from, to));
 
     const enum run_phase before = run_phase_of(from), after = run_phase_of(to);
-    bool is_kept = false;
-    if (before != after)
-        TRY(is_index_kept(decide, &is_kept));
     /* The rows are new, because no run has one for a phase that it is not in. */
-    return is_kept ? rows_move(decide, run, row, before, after, true) : PAWL_OK;
+    return before != after ? rows_move(decide, run, row, before, after, true) : PAWL_OK;
 }
 
 /* ---- runs that are older than the index ---- */
@@ -438,8 +395,6 @@ enum pawl_error wf_index(struct decide *decide)
     const struct index_piece *piece = &decide->command->index_piece;
     struct search_since since;
     struct bytes row;
-    if (decide->context->level < LEVEL_RUN_INDEX)
-        return PAWL_OK;
 
     TRY(search_begin(decide, decide->context->now_us + 1)); /* it starts no run itself */
     TRY(changes_get(&decide->changes, TABLE_META, META_SEARCH_SINCE, &row));

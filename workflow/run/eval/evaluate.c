@@ -1,6 +1,5 @@
 #include "workflow/run/eval/evaluate.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/reads.h"
@@ -742,12 +741,8 @@ enum pawl_error wf_duration(struct decide *decide, struct run *run, const struct
 
 enum pawl_error wf_duration_read(struct decide *decide, struct bytes value, uint64_t *us_out)
 {
-    struct bytes text;
     const char *problem = "";
     int64_t us;
-    if (decide->context->level < LEVEL_WIDER_INPUT && value_string(value, &text) &&
-        !duration_is_iso(text))
-        return wf_fault(decide, PROBLEM_EXPRESSION, "the expression gave %s", duration_not_iso);
     if (!duration_read(value, &us, &problem))
         return wf_fault(decide, PROBLEM_EXPRESSION, "the expression gave %s", problem);
     *us_out = us < 0 ? 0 : (uint64_t)us; /* until a moment that has passed */

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "proto/value/counted.h"
 #include "workflow/run/decision/decision.h"
@@ -109,9 +108,6 @@ static enum pawl_error program_of(struct decide *decide, const struct task *task
 enum pawl_error wf_output_filter_assign(struct decide *decide, const struct task *task,
                                         struct step_row *step)
 {
-    if (decide->context->level < LEVEL_LARGE_RESULTS)
-        return PAWL_OK;
-
     TRY(program_of(decide, task, &step->output_filter));
     if (step->output_filter.size > STEP_FILTER_BYTES_MAX)
         step->output_filter = bytes_of(NULL, 0);
@@ -124,8 +120,6 @@ enum pawl_error wf_output_filter_offer(struct decide *decide, const struct task 
     struct value_cursor members = value_cursor_of(*arguments);
     struct value_head head;
     struct bytes program;
-    if (decide->context->level < LEVEL_WIDER_INPUT)
-        return PAWL_OK;
     if (!task_calls_http(task))
         return wf_output_filter_assign(decide, task, step);
 

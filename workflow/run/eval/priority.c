@@ -1,7 +1,6 @@
 #include "workflow/run/eval/priority.h"
 
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/priority.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
@@ -29,9 +28,6 @@ enum pawl_error wf_priority_give(struct decide *decide, struct run *run, struct 
     struct pawl_diag *diag = &decide->decision->diag;
     if (given > PRIORITY_LAST)
         return diag_fail(diag, PAWL_E_INVALID, "a priority is a number from 1 (first) to 5");
-    if (given != 0 && decide->context->level < LEVEL_PRIORITIES)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "not all nodes know priorities yet: upgrade them first");
     run->row.priority = given != 0 ? given : run->row.parent.priority;
     if (given != 0 || run->definition->priority == NULL)
         return PAWL_OK;

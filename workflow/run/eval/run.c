@@ -1,7 +1,6 @@
 #include "workflow/run/eval/run.h"
 
 #include "proto/codec/codec_delta.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/code/pages.h"
@@ -303,7 +302,7 @@ static enum pawl_error request_note(struct decide *decide, struct run *run)
 {
     const struct bytes before = run->journaled_context;
     struct bytes output;
-    if (run->definition == NULL || decide->context->level < LEVEL_PROCESSES)
+    if (run->definition == NULL)
         return PAWL_OK;
 
     if (run->row.status == RUN_COMPLETED && run->status_before != RUN_COMPLETED) {
@@ -316,7 +315,7 @@ static enum pawl_error request_note(struct decide *decide, struct run *run)
         return PAWL_OK;
     TRY(wf_value_get(decide, run, run->row.context, &run->journaled_context));
 
-    /* `onMigrate` needs LEVEL_FOLLOWED_RECORDS, so older definitions keep their first title. A
+    /* `onMigrate` came with 0.7.0, so older definitions keep their first title. A
      * migration or a fork can change the title without changing the record. */
     if (run->definition->on_migrate != NULL && run->reliving == NULL &&
         (decide->command->kind == CMD_CONTROL || !bytes_equal(before, run->journaled_context)))
@@ -435,7 +434,7 @@ static void error_note(const struct decide *decide, struct incident_row *inciden
     const struct problem *problem = &decide->fault.problem;
     const bool has_error = bytes_equal(incident->kind, BYTES_LITERAL("fault")) ||
                            bytes_equal(incident->kind, BYTES_LITERAL("compensation-exhausted"));
-    if (!has_error || decide->context->level < LEVEL_BULK_REPAIRS)
+    if (!has_error)
         return;
 
     incident->error_type = utf8_cut(problem->type, TEXT_BYTES_KEPT);
@@ -451,7 +450,7 @@ enum pawl_error wf_incident_raise(struct decide *decide, struct run *run, struct
                                     .detail = detail,
                                     .raised_us = decide->context->now_us,
                                     .step = token->row.step,
-                                    .is_listed = decide->context->level >= LEVEL_INCIDENTS};
+                                    .is_listed = true};
     error_note(decide, &incident);
     TRY(incident_put(decide, run, token, &incident));
     struct journal_event event = {.kind = EV_WORKFLOW_PAUSED, .task = pointer, .detail = detail};

@@ -1,6 +1,5 @@
 #include "workflow/run/eval/starter.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/rows/find.h"
 
@@ -13,15 +12,13 @@ static void starter_set(const struct decide *decide, struct run_row *row)
         row->starter_subject = given->subject;
     } else if (by != NULL && !decide->command->is_scheduled) {
         row->started_by = arena_copy(decide->arena, by->name);
-        if (by->subject.size > 0 && decide->context->level >= LEVEL_SUBJECTS)
+        if (by->subject.size > 0)
             row->starter_subject = arena_copy(decide->arena, by->subject);
     }
 }
 
 enum pawl_error wf_starter_record(struct decide *decide, struct run *run)
 {
-    if (decide->context->level < LEVEL_STARTERS)
-        return PAWL_OK;
     starter_set(decide, &run->row);
     if (run->definition->is_code && decide->command->started_by != NULL)
         run->row.parent_workflow_id = decide->command->started_by->parent_workflow_id;

@@ -1,7 +1,6 @@
 #include "workflow/run/eval/undo.h"
 
 #include "proto/base/array.h"
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -79,10 +78,9 @@ static bool is_retried(const struct run *run, const struct token *token, uint32_
     return is_found;
 }
 
-static struct bytes business_key_of(const struct decide *decide, const struct undo_row *undo)
+static struct bytes business_key_of(const struct undo_row *undo)
 {
-    return decide->context->level >= LEVEL_OUTCOMES &&
-                   bytes_have_prefix(undo->type, BYTES_LITERAL("sql."))
+    return bytes_have_prefix(undo->type, BYTES_LITERAL("sql."))
                ? value_map_part(undo->arguments, BYTES_LITERAL("businessKey"))
                : bytes_of(NULL, 0);
 }
@@ -94,8 +92,7 @@ static enum pawl_error undo_supersede(struct decide *decide, struct run *run,
 {
     struct undo_row undo;
     TRY(wf_undo_get(decide, run, pending->number, &undo));
-    if (undo.error.size > 0 ||
-        bytes_equal(business_key_of(decide, &undo), business_key_of(decide, fresh)))
+    if (undo.error.size > 0 || bytes_equal(business_key_of(&undo), business_key_of(fresh)))
         return wf_undo_delete(decide, run, pending->number);
     const struct bytes visit = undo.visit.size > 0 ? undo.visit : BYTES_LITERAL("0");
     undo.visit =
@@ -151,21 +148,18 @@ static bool is_in_history(const struct reliving *past, enum event_kind kind, str
     return false;
 }
 
-bool wf_undo_rule_applies(const struct decide *decide, const struct run *run,
-                          const struct task *task, enum event_kind kind)
+bool wf_undo_rule_applies(const struct run *run, const struct task *task, enum event_kind kind)
 {
     const struct bytes pointer = task != NULL ? task->pointer : bytes_of(NULL, 0);
-    return decide->context->level >= LEVEL_COMPENSATION_INCIDENTS &&
-           (run->reliving == NULL || is_in_history(run->reliving, kind, pointer, false));
+    return run->reliving == NULL || is_in_history(run->reliving, kind, pointer, false);
 }
 
 /* Earlier releases raised a fault instead of storing a compensation that has an error or exceeds
- * the limit. The nodes of a mixed cluster and the replays of such histories must do the same. */
-static bool is_dropped(const struct decide *decide, const struct run *run,
-                       const struct undo_row *undo)
+ * the limit. The replays of such histories must do the same. */
+static bool is_dropped(const struct run *run, const struct undo_row *undo)
 {
     const struct reliving *past = run->reliving;
-    return decide->context->level < LEVEL_COMPENSATION_INCIDENTS || WF_MUTANT(CAPTURE_DROPPED) ||
+    return WF_MUTANT(CAPTURE_DROPPED) ||
            (past != NULL && is_in_history(past, EV_TASK_FAULTED, bytes_of(NULL, 0), false) &&
             !is_in_history(past, EV_COMPENSATION_CAPTURED, undo->pointer, undo->error.size > 0));
 }
@@ -194,7 +188,7 @@ enum pawl_error wf_undo_append(struct decide *decide, struct run *run, const str
 static enum pawl_error undo_add(struct decide *decide, struct run *run, const struct token *token,
                                 struct undo_row *undo)
 {
-    if (run->undo_count >= UNDOS_PENDING_MAX && is_dropped(decide, run, undo))
+    if (run->undo_count >= UNDOS_PENDING_MAX && is_dropped(run, undo))
         return wf_fault(decide, PROBLEM_RUNTIME, "a run can keep at most %d compensations ready",
                         UNDOS_PENDING_MAX);
     TRY(wf_undo_append(decide, run, token, undo));
@@ -226,8 +220,6 @@ static enum pawl_error arguments_render(struct decide *decide, struct run *run,
     place.output = output;
     if (spec->with == NULL)
         return PAWL_OK;
-    if (decide->context->level < LEVEL_CHECKED_VALUES) /* its row has no flaws yet */
-        return wf_render(decide, run, &place, spec->with, &undo->arguments);
     return wf_arguments_render(decide, run, &place, spec->type, spec->with, &undo->arguments,
                                &undo->flaws);
 }
@@ -253,7 +245,7 @@ static enum pawl_error visit_find(struct decide *decide, const struct run *run,
     if (token->ended_task == undo->task) /* another branch may have renewed its keys since */
         return PAWL_OK;
     const enum pawl_error error = wf_visit(decide, run, token, &undo->visit);
-    if (error != PAWL_E_EXPRESSION || is_dropped(decide, run, undo))
+    if (error != PAWL_E_EXPRESSION || is_dropped(run, undo))
         return error;
     undo->visit = wf_text(decide, "0@%u", run->row.undo_last + 1); /* short, and unique */
     return undo->visit.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
@@ -267,7 +259,7 @@ enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct t
     struct undo_row undo = {
         .task = task->index, .pointer = task->pointer, .captured_us = decide->context->now_us};
     TRY(wf_undo_compute(decide, run, token, output, &undo));
-    if (undo.error.size > 0 && is_dropped(decide, run, &undo))
+    if (undo.error.size > 0 && is_dropped(run, &undo))
         return PAWL_E_EXPRESSION;
     TRY(visit_find(decide, run, token, &undo));
 
@@ -306,8 +298,7 @@ enum pawl_error wf_undo_capture_undecided(struct decide *decide, struct run *run
 {
     const struct fault fault = decide->fault;
     /* With a null result, an operator has to set only the arguments that read it. */
-    const bool is_drafted = decide->context->level >= LEVEL_EFFECTS;
-    TRY(wf_undo_compute(decide, run, token, is_drafted ? value_null : bytes_of(NULL, 0), undo));
+    TRY(wf_undo_compute(decide, run, token, value_null, undo));
     decide->fault = fault;
     if (wf_undo_reads_output(wf_run_task(run, wf_token_top(token))->compensation)) {
         undo->error = BYTES_LITERAL("they need the result, which is unknown");
@@ -344,7 +335,7 @@ enum pawl_error wf_undo_is_stored(struct decide *decide, const struct run *run,
             !bytes_equal(run->undos[i].visit, visit))
             continue;
         TRY(wf_undo_get(decide, run, run->undos[i].number, &undo));
-        *is_stored_out = business_key_of(decide, &undo).size == 0; /* or it may not be replaced */
+        *is_stored_out = business_key_of(&undo).size == 0; /* or it may not be replaced */
     }
     return PAWL_OK;
 }
@@ -400,7 +391,7 @@ enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
         TRY(wf_undo_drop(decide, run, wf_undo_of_child(run, step->session)));
     TRY(undo_add(decide, run, token, &undo));
     run->undos[run->undo_count - 1].commits_workflow = step->commits_workflow;
-    run->undos[run->undo_count - 1].commit_mark = wf_child_call_mark(decide, run, token);
+    run->undos[run->undo_count - 1].commit_mark = wf_child_call_mark(run, token);
     return PAWL_OK;
 }
 
@@ -476,7 +467,6 @@ enum pawl_error wf_undo_key_renew(struct decide *decide, struct run *run, const 
     return wf_visit_renew(decide, run, pending->task, pending->item);
 }
 
-/* Nodes of an earlier release count for all tasks together. */
 enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
                                    const struct token *token)
 {
@@ -485,7 +475,7 @@ enum pawl_error wf_undo_keys_renew(struct decide *decide, struct run *run,
     /* A function repeats work only as a new operation, which has a new key. */
     if (undoing->count > 0 || run->definition->is_code || is_partial(run, token))
         return PAWL_OK;
-    if (undoing->has_scope && undoing->scope != 0 && decide->context->level >= LEVEL_FORK)
+    if (undoing->has_scope && undoing->scope != 0)
         return wf_visit_renew(decide, run, undoing->scope,
                               wf_item_of_scope(run, token, undoing, &buffer));
     run->row.undo_rounds++;
@@ -507,8 +497,7 @@ static enum pawl_error undo_detach(struct decide *decide, struct run *run,
     pending->visit = undo.visit;
 
     /* No service has seen the key of a reusable task with several steps. */
-    if (pending->is_unknown && run->definition->tasks[pending->task]->first == 0 &&
-        decide->context->level >= LEVEL_FAMILY_REPAIRS)
+    if (pending->is_unknown && run->definition->tasks[pending->task]->first == 0)
         undo.origin = origin;
     return wf_undo_put(decide, run, pending->number, &undo);
 }

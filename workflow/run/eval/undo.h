@@ -8,8 +8,8 @@
 /* Stores the compensation of the innermost frame's call. `output` is empty if the result was lost.
  * If the arguments cannot be computed, it is stored with the error instead.
  *
- * This and the other captures return PAWL_E_EXPRESSION only below LEVEL_COMPENSATION_INCIDENTS, or
- * in the replay of a history from that time. */
+ * This and the other captures return PAWL_E_EXPRESSION only in the replay of a history from before
+ * cluster version 10. */
 MUST_USE enum pawl_error wf_undo_capture(struct decide *decide, struct run *run,
                                          struct token *token, struct bytes output);
 /* Stores a row as the newest pending compensation, without a history event. */
@@ -27,10 +27,9 @@ MUST_USE enum pawl_error wf_undo_is_stored(struct decide *decide, const struct r
                                            const struct token *token, bool *is_stored_out);
 /* Returns the number of the compensation that the innermost frame's call has stored, or 0. */
 uint32_t wf_undo_of_call(const struct run *run, const struct token *token);
-/* Whether a rule of LEVEL_COMPENSATION_INCIDENTS applies that records an event of this kind for the
+/* Whether a rule of cluster version 10 applies that records an event of this kind for the
  * task. A replay follows the history, which may be older than the rule. */
-bool wf_undo_rule_applies(const struct decide *decide, const struct run *run,
-                          const struct task *task, enum event_kind kind);
+bool wf_undo_rule_applies(const struct run *run, const struct task *task, enum event_kind kind);
 /* What a child has done that did this step of the innermost frame can be undone, by itself.
  * PAWL_E_EXPRESSION: there are too many. */
 MUST_USE enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,

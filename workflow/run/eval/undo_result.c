@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/value/counted.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
@@ -37,8 +36,6 @@ enum pawl_error wf_undo_variables_keep(struct decide *decide, struct run *run,
                                        const struct token *token, struct undo_row *undo)
 {
     const struct place place = {.token = token, .frame = wf_token_top(token)};
-    if (decide->context->level < LEVEL_EFFECT_FACTS)
-        return PAWL_OK;
     undo->lacks_result = true;
 
     /* For the work that a fork inherits, $workflow remains the original run. */

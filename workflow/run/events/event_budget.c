@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
@@ -33,25 +32,6 @@ static enum pawl_error holder_describe(struct decide *decide, const struct event
     *text_out = wf_text(decide, "; expired events are kept for workflow '%.*s'",
                         (int)run.workflow_id.size, (const char *)run.workflow_id.data);
     return text_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
-}
-
-static enum pawl_error fixed_limits_check(struct decide *decide, enum publisher publisher,
-                                          size_t event_bytes, const struct events_row *kept,
-                                          struct pawl_diag *diag)
-{
-    struct bytes holder;
-    if (kept->count < EVENTS_KEPT_MAX && kept->bytes + event_bytes <= EVENTS_KEPT_BYTES_MAX)
-        return PAWL_OK;
-    TRY(holder_describe(decide, kept, &holder));
-    if (publisher == PUBLISHER_CLIENT)
-        decide->decision->reason = REASON_WITH(decide->arena, EVENT_BUDGET_FULL,
-                                               named_number("requiredVersion", LEVEL_EVENT_BUDGET));
-    return diag_fail(
-        diag, PAWL_E_LIMIT,
-        "the namespace keeps %llu events of %llu MiB, the most below cluster version %d; nothing "
-        "was published; use a shorter time to live, or upgrade all nodes%.*s",
-        (ull)kept->count, (ull)kept->bytes >> 20, LEVEL_EVENT_BUDGET, (int)holder.size,
-        (const char *)holder.data);
 }
 
 /* An event that is larger than the whole budget is accepted alone, so that a retry can succeed. */
@@ -85,9 +65,7 @@ enum pawl_error wf_event_budget_charge(struct decide *decide, struct bytes names
                                        enum publisher publisher, size_t event_bytes,
                                        struct events_row *kept, struct pawl_diag *diag)
 {
-    TRY(decide->context->level >= LEVEL_EVENT_BUDGET
-            ? budget_check(decide, namespace_name, publisher, event_bytes, kept, diag)
-            : fixed_limits_check(decide, publisher, event_bytes, kept, diag));
+    TRY(budget_check(decide, namespace_name, publisher, event_bytes, kept, diag));
     kept->count++;
     kept->bytes += event_bytes;
     return PAWL_OK;

@@ -5,7 +5,6 @@
  * 3. An `emit` task cannot wait, because the events that fill the budget may be kept for its own
  *    run. Nor should it fail whenever clients keep the budget full. It may therefore use a reserve
  *    of the same size as the budget.
- * 4. Below LEVEL_EVENT_BUDGET, fixed limits on the number and the size of the events apply.
  */
 #ifndef PAWL_WORKFLOW_RUN_EVENT_BUDGET_H
 #define PAWL_WORKFLOW_RUN_EVENT_BUDGET_H
@@ -16,7 +15,7 @@
 enum publisher { PUBLISHER_CLIENT, PUBLISHER_TASK };
 
 /* Adds an event of that size to `kept`, which the caller writes. If the event does not fit, returns
- * PAWL_E_QUOTA, or PAWL_E_LIMIT below LEVEL_EVENT_BUDGET. */
+ * PAWL_E_QUOTA. */
 MUST_USE enum pawl_error wf_event_budget_charge(struct decide *decide, struct bytes namespace_name,
                                                 enum publisher publisher, size_t event_bytes,
                                                 struct events_row *kept, struct pawl_diag *diag);

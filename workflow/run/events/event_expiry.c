@@ -11,7 +11,6 @@
  */
 #include "workflow/run/events/event_expiry.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
@@ -199,25 +198,16 @@ static enum pawl_error event_keep(struct decide *decide, struct expiry *expiry)
     return timer_put(decide, expiry, wait_us < OWED_US_MAX ? wait_us : OWED_US_MAX);
 }
 
-/* Its id is remembered on, so that it does not come again. An older leader needs a timer for each
- * ID, and the ID's row to say that the event is deleted. */
+/* Its id is remembered on, so that it does not come again. */
 static enum pawl_error event_drop(struct decide *decide, struct expiry *expiry)
 {
-    uint64_t dedup_us;
     for (size_t at = 0; at < expiry->id.topics.size; at += TOPIC_BYTES)
         TRY(topic_leave(decide, expiry, topic_at(expiry->id.topics, at)));
     TRY(changes_delete(&decide->changes, TABLE_EVENT,
                        key_event(decide->arena, expiry->namespace_name, expiry->id.number)));
     TRY(wf_event_budget_release(decide, expiry->namespace_name, &expiry->id));
-    expiry->is_deleted = decide->context->level >= LEVEL_EVENT_RANGES;
-    if (expiry->is_deleted)
-        return PAWL_OK;
-    TRY(wf_event_dedup_get(decide, expiry->namespace_name, &dedup_us));
-    expiry->id.topics = expiry->after = bytes_of(NULL, 0);
-    expiry->id.is_over = true;
-    expiry->id.until_us = decide->context->now_us + dedup_us;
-    TRY(id_put(decide, expiry));
-    return timer_put(decide, expiry, dedup_us);
+    expiry->is_deleted = true;
+    return PAWL_OK;
 }
 
 bool wf_expiry_yield_to_timers(const struct decide *decide, struct expiry *expiry)

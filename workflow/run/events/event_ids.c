@@ -1,6 +1,5 @@
 #include "workflow/run/events/event_ids.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/events/event_budget.h"
 
@@ -32,11 +31,9 @@ enum pawl_error wf_event_id_find(const struct changes *rows, struct bytes namesp
 struct bytes wf_event_id_key(const struct decide *decide, struct bytes namespace_name,
                              struct bytes event)
 {
-    const bool is_ordered = decide->context->level >= LEVEL_ORDERED_EVENT_IDS;
     uint64_t sum[2];
     wf_event_sum(event, sum);
-    return key_event_id(decide->arena, namespace_name,
-                        is_ordered ? id_of(event) : bytes_of(NULL, 0), sum);
+    return key_event_id(decide->arena, namespace_name, id_of(event), sum);
 }
 
 enum pawl_error wf_event_dedup_get(struct decide *decide, struct bytes namespace_name,

@@ -1,6 +1,6 @@
 /* The rows of TABLE_EVENT_ID, by which duplicates are recognised.
  *
- * 1. From LEVEL_ORDERED_EVENT_IDS on, a key starts with the ID itself. IDs that increase, such as
+ * 1. From cluster version 9 on, a key starts with the ID itself. IDs that increase, such as
  *    time-ordered UUIDs and offsets, then share the pages of the store.
  * 2. Older keys are only a hash. They are still found, until they expire.
  */

@@ -1,6 +1,5 @@
 #include "workflow/run/events/expiry_timers.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/event.h"
 
@@ -54,8 +53,7 @@ enum pawl_error wf_expiry_timer_set(struct decide *decide, struct bytes id_key,
 {
     const struct bytes namespace_name = key_namespace(id_key);
     const uint64_t due_us = wf_expiry_tick_us(id->until_us + EVENT_GRACE_US);
-    const bool can_share =
-        decide->context->level >= LEVEL_EVENT_RANGES && event.size <= RANGE_EVENT_BYTES_MAX;
+    const bool can_share = event.size <= RANGE_EVENT_BYTES_MAX;
     const bool is_open = kept->range.index != 0;
     const bool is_alike = can_share && due_us == kept->expiry_us;
     if (is_alike && kept->streak >= RANGE_STREAK_MIN)

@@ -5,7 +5,6 @@
  */
 #include "workflow/run/events/listen.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
@@ -298,7 +297,6 @@ static struct bytes type_of(const struct task *task)
 
 enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct token *token)
 {
-    enum { LISTENER_FUEL = 16 };
     struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
     struct listening_filter *filters =
@@ -329,10 +327,6 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
     if (!run_has_rules_2(&run->row))
         return wf_listen_on(decide, run, token);
 
-    if (decide->context->level < LEVEL_WAITING_ROWS) { /* it looks at all the other listens */
-        decide->fuel_spent += LISTENER_FUEL * run_code(&run->row)->operations.count;
-        return wf_listen_on(decide, run, token);
-    }
     wf_token_wait(token, BRANCH_LISTENING);
     return wf_coming_expect_for(decide, run, &listening);
 }

@@ -2,16 +2,15 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/event_ids.h"
 #include "workflow/run/state/value.h"
 
-static bool is_enabled(const struct decide *decide)
+static bool is_enabled()
 {
-    return decide->context->level >= LEVEL_SIGNAL_IDS && !WF_MUTANT(SIGNAL_REDELIVERED);
+    return !WF_MUTANT(SIGNAL_REDELIVERED);
 }
 
 static struct id128 digest_of(struct bytes namespace_name, struct bytes workflow_id,
@@ -46,7 +45,7 @@ enum pawl_error wf_signal_id_find(struct decide *decide, struct bytes namespace_
                                   struct id128 *run_out)
 {
     struct event_id_row id;
-    if (!is_enabled(decide))
+    if (!is_enabled())
         return PAWL_E_NOT_FOUND;
     TRY(id_get(decide, namespace_name, digest_of(namespace_name, workflow_id, event), &id));
     *run_out = id.run;
@@ -57,7 +56,7 @@ static enum pawl_error id_put(struct decide *decide, const struct run *run, stru
 {
     const struct bytes namespace_name = run->row.namespace_name;
     uint64_t dedup_us;
-    if (!is_enabled(decide))
+    if (!is_enabled())
         return PAWL_OK;
     TRY(wf_event_dedup_get(decide, namespace_name, &dedup_us));
     const struct event_id_row id = {.until_us =
@@ -84,14 +83,13 @@ enum pawl_error wf_signal_id_keep(struct decide *decide, const struct run *run, 
     return id_put(decide, run, digest_of(run->row.namespace_name, run->row.workflow_id, event));
 }
 
-void wf_signal_mark(const struct decide *decide, struct run *run, struct bytes event,
-                    enum signal_mode mode)
+void wf_signal_mark(struct run *run, struct bytes event, enum signal_mode mode)
 {
     assert(run->row.arrivals.count > 0 && mode >= SIGNAL_STARTING);
     struct pending_event *arrivals = run->row.arrivals.elements;
     struct pending_event *newest = &arrivals[run->row.arrivals.count - 1];
     newest->mode = (uint8_t)mode;
-    if (is_enabled(decide))
+    if (is_enabled())
         newest->digest = digest_of(run->row.namespace_name, run->row.workflow_id, event);
 }
 

@@ -64,7 +64,7 @@ static enum pawl_error function_end(struct decide *decide, struct run *run, stru
     const struct task *task = wf_run_task(run, wf_token_top(token));
     struct bytes output;
     if (task->compensation != NULL && task->compensation->on_completed &&
-        wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED)) {
+        wf_undo_rule_applies(run, task, EV_COMPENSATION_CAPTURED)) {
         TRY(wf_value_get(decide, run, value, &output));
         TRY(wf_undo_capture(decide, run, token, output));
     }

@@ -19,7 +19,6 @@
  */
 #include "workflow/run/execute/child.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/read/node.h"
@@ -55,8 +54,7 @@ static enum pawl_error errand_send(struct decide *decide, struct run *run, struc
     return errand_send_at(decide, run, decide->context->now_us, owner, errand);
 }
 
-static struct errand errand_of(const struct decide *decide, const struct run *run,
-                               enum errand_kind kind, struct id128 child)
+static struct errand errand_of(const struct run *run, enum errand_kind kind, struct id128 child)
 {
     struct errand errand = {
         .kind = (uint8_t)kind, .namespace_name = run->row.namespace_name, .child = child};
@@ -64,8 +62,7 @@ static struct errand errand_of(const struct decide *decide, const struct run *ru
         errand.started_by = run->row.started_by;
         errand.starter_subject = run->row.starter_subject;
         errand.baggage = run->row.baggage;
-        if (decide->context->level >= LEVEL_BAGGAGE)
-            errand.workflow_id = run->row.workflow_id;
+        errand.workflow_id = run->row.workflow_id;
     }
     return errand;
 }
@@ -285,7 +282,7 @@ enum pawl_error wf_child_start(struct decide *decide, struct run *run, const str
     TRY(chosen_id_check(decide, run, token));
     *child_out = wf_id_make(decide);
     wf_work_lasts(run);
-    struct errand errand = errand_of(decide, run, ERRAND_START, *child_out);
+    struct errand errand = errand_of(run, ERRAND_START, *child_out);
     errand.parent = (struct parent){.run = run->id, .links = links, .priority = run->row.priority};
     errand.type = type;
     errand.value = input;
@@ -397,10 +394,7 @@ static enum pawl_error going_on_check(struct decide *decide, struct run *run,
         return refuse_child(decide, step,
                             "has begun with another input: cancel that workflow first, or move to "
                             "its task, which does all of it again");
-    if (decide->context->level < LEVEL_CHILDREN_GO_ON)
-        return refuse_child(decide, step, "can go on with it once all nodes run this release");
-    if (decide->context->level >= LEVEL_FAMILY_REPAIRS)
-        TRY(grandchildren_check(decide, &child));
+    TRY(grandchildren_check(decide, &child));
     return doubt_check(decide, step, &child);
 }
 
@@ -482,7 +476,7 @@ static const struct journal_event *lived_find(const struct run *run, const struc
 }
 
 /* Finds whether the replayed record has stored the compensation of this step. Other items of a loop
- * have the same path. History events from before LEVEL_ITEM_INDICES do not name their item. */
+ * have the same path. History events from before cluster version 12 do not name their item. */
 static enum pawl_error capture_recall(struct decide *decide, struct run *run,
                                       const struct token *token, const struct step_row *step,
                                       bool *was_captured_out)
@@ -526,7 +520,7 @@ static enum errand_kind kind_of(const struct token *token, const struct step_row
 enum pawl_error wf_child_send(struct decide *decide, struct run *run, const struct token *token,
                               const struct step_row *step)
 {
-    struct errand errand = errand_of(decide, run, kind_of(token, step), step->session);
+    struct errand errand = errand_of(run, kind_of(token, step), step->session);
     errand.parent = (struct parent){.run = run->id,
                                     .step = token->row.step,
                                     .fence = step->fence,
@@ -555,11 +549,11 @@ enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
         return PAWL_OK; /* it goes on undoing */
 
     /* The run reports to its parent before it could learn what that child has done. */
-    if (run->is_terminated && decide->context->level >= LEVEL_FAMILY_REPAIRS)
+    if (run->is_terminated)
         wf_work_lasts(run);
 
-    struct errand errand = errand_of(
-        decide, run, run->is_terminated ? ERRAND_TERMINATE : ERRAND_CANCEL, step->session);
+    struct errand errand =
+        errand_of(run, run->is_terminated ? ERRAND_TERMINATE : ERRAND_CANCEL, step->session);
     errand.type = step->type;
     run->told_count++;
     if (WF_MUTANT(CHILD_ORPHANED))
@@ -571,7 +565,7 @@ enum pawl_error wf_child_ask_to_cancel(struct decide *decide, struct run *run,
                                        const struct token *token)
 {
     const struct step_row *step = &token->row.awaited;
-    struct errand errand = errand_of(decide, run, ERRAND_CANCEL, step->session);
+    struct errand errand = errand_of(run, ERRAND_CANCEL, step->session);
     errand.type = step->type;
     errand.parent.step = token->row.step;
     return run->reliving != NULL ? PAWL_OK : errand_send(decide, run, step->session, &errand);
@@ -621,7 +615,7 @@ enum pawl_error wf_child_incident_check(struct decide *decide, const struct run 
 
 enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const struct step_row *step)
 {
-    struct errand errand = errand_of(decide, run, ERRAND_TERMINATE, step->session);
+    struct errand errand = errand_of(run, ERRAND_TERMINATE, step->session);
     struct run_row child;
     struct id128 id;
     wf_work_lasts(run);
@@ -644,11 +638,11 @@ enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const stru
 enum pawl_error wf_child_report(struct decide *decide, struct run *run, enum run_status status,
                                 struct bytes value)
 {
-    struct errand errand = errand_of(decide, run, ERRAND_REPORT, run->row.request);
+    struct errand errand = errand_of(run, ERRAND_REPORT, run->row.request);
     errand.parent = run->row.parent;
     errand.status = (uint8_t)status;
     errand.value = value;
-    errand.leaves_work = decide->context->level >= LEVEL_OUTCOMES && wf_work_may_last(&run->row);
+    errand.leaves_work = wf_work_may_last(&run->row);
     errand.has_committed = run->row.has_committed;
     errand.is_irrevocable = run_commits_parent(&run->row);
     errand.leaves_undos = run->undo_count > 0;
@@ -677,8 +671,7 @@ enum pawl_error wf_child_is_needed(struct decide *decide, struct id128 id,
     struct run_row parent;
     bool has_work = wf_child_is_counted_on(row);
     *is_needed_out = false;
-    if (!has_work && row->parent.step != 0 && row->status == RUN_FAULTED &&
-        decide->context->level >= LEVEL_FAMILY_REPAIRS)
+    if (!has_work && row->parent.step != 0 && row->status == RUN_FAULTED)
         TRY(wf_children_have_work(decide, id, &row->tokens, &has_work));
     if (!has_work)
         return PAWL_OK;

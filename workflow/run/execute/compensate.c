@@ -9,7 +9,6 @@
  */
 #include "workflow/run/execute/compensate.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/definition/calls/reads.h"
 #include "workflow/run/arguments/argument_check.h"
@@ -269,7 +268,7 @@ enum pawl_error wf_undos_commit(struct decide *decide, struct run *run, struct t
             TRY(wf_undo_delete(decide, run, run->undos[i].number));
     if (run->undo_count < count_before) {
         wf_work_lasts(run);
-        run->row.has_committed = decide->context->level >= LEVEL_COMMITTING_STEPS;
+        run->row.has_committed = true;
     }
     return wf_journal_task(
         decide, run, token, EV_TASK_COMPLETED, task,
@@ -293,9 +292,7 @@ enum pawl_error wf_compensate_begin(struct decide *decide, struct run *run, stru
         .has_scope = task->has_scope,
         .scope = task->scope,
         .mark = wf_scope_mark(token, task),
-        .last = run->tokens->next != NULL && decide->context->level >= LEVEL_OUTCOMES
-                    ? run->row.undo_last
-                    : 0,
+        .last = run->tokens->next != NULL ? run->row.undo_last : 0,
     };
     TRY(wf_journal_task(decide, run, token, EV_COMPENSATION_STARTED, task, bytes_of(NULL, 0)));
     return undo_next(decide, run, token);

@@ -16,7 +16,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
@@ -83,7 +82,7 @@ static enum pawl_error frame_restart(struct decide *decide, struct run *run,
 
 enum pawl_error wf_deadlines_restart(struct decide *decide, struct run *run)
 {
-    if (run->tokens == NULL || !run->definition->is_safe || decide->context->level < LEVEL_EFFECTS)
+    if (run->tokens == NULL || !run->definition->is_safe)
         return PAWL_OK;
 
     /* No timeout may interrupt the compensations with which a run finishes. */

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -69,7 +68,7 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
                                   .type = step.type,
                                   .step = token->row.step,
                                   .attempt = step.attempt};
-    if (wf_effect_is_possible(decide, run, &step))
+    if (wf_effect_is_possible(run, &step))
         event.detail = BYTES_LITERAL(DETAIL_OUTCOME_UNKNOWN);
     if (step.is_child && !step.is_undo && !id128_is_none(step.session))
         TRY(wf_child_effect_abandon(decide, run, token, step.session, &event));
@@ -133,8 +132,7 @@ enum pawl_error wf_steps_revoke(struct decide *decide, struct run *run, const st
 static enum pawl_error doubt_keep(struct decide *decide, struct run *run, const struct token *token)
 {
     struct step_row step;
-    if (token->row.undoing.undo == 0 || token->row.step == 0 || run->is_terminated ||
-        decide->context->level < LEVEL_EFFECTS)
+    if (token->row.undoing.undo == 0 || token->row.step == 0 || run->is_terminated)
         return PAWL_OK;
     const enum pawl_error error = wf_step_get(decide, run, token->row.step, &step);
     if (error != PAWL_OK || !step.is_undo)
@@ -143,7 +141,7 @@ static enum pawl_error doubt_keep(struct decide *decide, struct run *run, const 
     if (wf_attempt_is_unseen(decide, &step))
         step.fence = (struct msg_fence){.index = 0};
     if (step_is_awaited(&step))
-        wf_outcome_record(decide, &step);
+        wf_outcome_record(&step);
     for (size_t i = 0; i < run->undo_count; i++)
         if (run->undos[i].number == token->row.undoing.undo)
             run->undos[i].is_in_doubt = step.outcome >= OUTCOME_UNKNOWN;

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/decision/decision.h"
@@ -61,8 +60,7 @@ bool wf_accepts_repetition(const struct command *command)
 
 static bool forbids_repetition(const struct decide *decide)
 {
-    return decide->context->level >= LEVEL_OUTCOMES && !wf_accepts_repetition(decide->command) &&
-           !WF_MUTANT(CHILD_REPEATED);
+    return !wf_accepts_repetition(decide->command) && !WF_MUTANT(CHILD_REPEATED);
 }
 
 static bool leaves_work(const struct run_row *child)
@@ -93,15 +91,14 @@ static enum pawl_error missing_add(struct decide *decide, struct id128 run,
 
     /* The history that a fork has replayed does not say whether the child has left work. */
     bool is_workless = step->is_workless;
-    if (error == PAWL_OK && is_workless && decide->context->level >= LEVEL_CHILD_LINKS) {
+    if (error == PAWL_OK && is_workless) {
         struct run_row child;
         error = find_header(&decide->changes, request.run, &child);
         is_workless = error != PAWL_OK || !leaves_work(&child);
     }
 
     /* Nor does a report include steps in doubt. After a deletion, only the parent counts them. */
-    if (error == PAWL_E_NOT_FOUND && is_workless &&
-        decide->context->level >= LEVEL_FAMILY_REPAIRS) {
+    if (error == PAWL_E_NOT_FOUND && is_workless) {
         struct run_row parent;
         error = find_header(&decide->changes, run, &parent);
         is_workless = error != PAWL_OK || parent.unknown_count == 0;
@@ -186,18 +183,12 @@ void wf_repeated_postpone(const struct decide *decide, struct step_row *step)
     step->may_repeat_child |= step->is_child && wf_accepts_repetition(decide->command);
 }
 
-void wf_repeated_expire(const struct decide *decide, struct step_row *step)
-{
-    if (decide->context->level >= LEVEL_CHILD_LINKS)
-        step->may_repeat_child = false;
-}
-
 enum pawl_error wf_repeated_check_again(struct decide *decide, struct run *run, struct token *token,
                                         bool *is_stopped_out)
 {
     struct step_row *step = &token->row.awaited;
     *is_stopped_out = false;
-    if (!step->may_repeat_child && decide->context->level >= LEVEL_RESUMED_CHILDREN)
+    if (!step->may_repeat_child)
         TRY(token_stop(decide, run, token, is_stopped_out));
 
     /* The flag describes the last attempt, which the dispatch is about to replace. */
@@ -231,7 +222,7 @@ static enum pawl_error work_find(struct decide *decide, struct id128 run, const 
 enum pawl_error wf_deleted_work_note(struct decide *decide, struct id128 id,
                                      const struct run_row *child)
 {
-    if (child->parent.depth == 0 || decide->context->level < LEVEL_FAMILY_REPAIRS)
+    if (child->parent.depth == 0)
         return PAWL_OK;
 
     struct run_row parent;
@@ -261,8 +252,6 @@ enum pawl_error wf_child_effect_find(struct decide *decide, struct id128 run, st
     struct run_row row;
     struct id128 id;
     *effect_out = EFFECT_UNSTATED;
-    if (decide->context->level < LEVEL_EFFECTS)
-        return PAWL_OK;
     const enum pawl_error error = find_child(&decide->changes, run, child, &id, &row);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
@@ -307,8 +296,6 @@ void wf_child_effect_take(const struct decide *decide, struct run *run, const st
 {
     const struct msg_fault *fault = &decide->command->report.fault;
     enum step_effect effect = fault->effect;
-    if (decide->context->level < LEVEL_EFFECTS)
-        return;
     wf_work_forbid_repeat(run, effect);
 
     /* A successor would also repeat what remains of a child that an operator has ended. */

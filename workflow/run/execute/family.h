@@ -33,8 +33,6 @@ struct bytes wf_repeated_describe(struct decide *decide, const struct repeated *
 MUST_USE enum pawl_error wf_repeated_stop(struct decide *decide, struct run *run);
 /* A pause delays the retry of a step. The step remembers if the command accepts a repetition. */
 void wf_repeated_postpone(const struct decide *decide, struct step_row *step);
-/* The step was revoked. An acceptance covers one attempt, even if that was never dispatched. */
-void wf_repeated_expire(const struct decide *decide, struct step_row *step);
 /* The token's step is about to be dispatched again. Opens an incident instead if its child has
  * become such a one meanwhile, and nobody has accepted that. */
 MUST_USE enum pawl_error wf_repeated_check_again(struct decide *decide, struct run *run,

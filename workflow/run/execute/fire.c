@@ -1,6 +1,5 @@
 #include "workflow/run/execute/fire.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/journal.h"
@@ -96,8 +95,7 @@ static struct bytes queue_advice(const struct decide *decide, const struct run *
 {
     if (run->reliving != NULL)
         return run->reliving->event->warning;
-    if (decide->context->level < LEVEL_ATTEMPT_TIMEOUTS ||
-        !has_expired_in_queue(decide, run, token, depth, is_attempt))
+    if (!has_expired_in_queue(decide, run, token, depth, is_attempt))
         return bytes_of(NULL, 0);
     return BYTES_LITERAL("the step spent most of that time waiting to be dispatched; to count "
                          "only from its dispatch, use the option attemptTimeout instead");
@@ -129,7 +127,7 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
     TRY(fired(decide, run, token, frame,
               is_attempt ? DETAIL_TIMER_TRY_ATTEMPT : DETAIL_TIMER_TIMEOUT));
     if (run_is_cleaning_up(&run->row) && frame->task == CODE_FUNCTION) {
-        run_code(&run->row)->ending = wf_unfinished_ending(decide);
+        run_code(&run->row)->ending = ENDING_UNFINISHED;
         return PAWL_OK;
     }
     if (is_draining(token, depth, is_attempt || task->catch_spec == NULL)) {

@@ -1,6 +1,5 @@
 #include "workflow/run/execute/limit.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"
@@ -76,10 +75,6 @@ enum pawl_error wf_limit_stands(struct decide *decide, const struct run *run,
         enum queue_hold hold = QUEUE_FREE;
         if (!is_inside(other, token, depth))
             continue;
-        if (other != token && decide->context->level < LEVEL_HELD_FORKS) {
-            *stands_out = false; /* a leader of an earlier release would not have it go on */
-            break;
-        }
         if (branch_place(&other->row) == BRANCH_JOINED)
             continue;
         if (is_queued(&other->row.awaited))
@@ -152,8 +147,7 @@ enum pawl_error wf_limit_extend(struct decide *decide, struct run *run, struct t
         TRY(limit_move(decide, run, TIMER_ATTEMPT, by_us, &frame->attempt_us,
                        &frame->attempt_timer));
         const uint64_t held_ms = frame->held_ms + by_us / 1000;
-        if (i + 1 < token->frame_count ||
-            (decide->context->level >= LEVEL_HELD_STEPS && !token->row.undoing.is_on))
+        if (i + 1 < token->frame_count || !token->row.undoing.is_on)
             frame->held_ms = held_ms < UINT32_MAX ? (uint32_t)held_ms : UINT32_MAX;
         wf_limit_share(run, token, i);
     }

@@ -10,7 +10,6 @@
  */
 #include "workflow/run/execute/raise.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -35,8 +34,7 @@
 static bool is_exit(const struct decide *decide, const struct run *run, const struct token *token)
 {
     const struct bytes type = decide->fault.problem.type;
-    if (!bytes_have_prefix(type, BYTES_LITERAL("https://pawl.dev/exits/")) ||
-        decide->context->level < LEVEL_RECORDS)
+    if (!bytes_have_prefix(type, BYTES_LITERAL("https://pawl.dev/exits/")))
         return false;
 
     for (uint32_t i = 0; i < token->frame_count; i++) {
@@ -193,8 +191,7 @@ static enum pawl_error fault_keep(struct decide *decide, struct run *run, struct
     TRY(functions_complete(decide, run, token, plan->scope));
     if (plan->course == FAULT_STOPS)
         return wf_halt_with_incident(decide, run, token, plan->reason);
-    const bool is_caught = plan->course == FAULT_DRAINS && plan->verdict == CATCH_HANDLES &&
-                           decide->context->level >= LEVEL_EFFECTS;
+    const bool is_caught = plan->course == FAULT_DRAINS && plan->verdict == CATCH_HANDLES;
     const struct kept_error error = {.source = kind, .depth = depth, .is_caught = is_caught};
     TRY(wf_halt_with_fault(decide, run, token, error));
     if (plan->course != FAULT_DRAINS)

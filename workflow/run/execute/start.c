@@ -2,7 +2,6 @@
  * tasks. */
 #include "workflow/run/execute/start.h"
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/traceparent.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
@@ -56,10 +55,6 @@ static enum pawl_error queue_policy_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID,
                          "a queued start reuses its workflow ID, so its reuse policy must be "
                          "'allow'; nothing was started");
-    if (decide->context->level < LEVEL_QUEUED_STARTS)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "a queued start needs cluster version %d; upgrade all nodes first",
-                         LEVEL_QUEUED_STARTS);
     return PAWL_OK;
 }
 
@@ -71,10 +66,6 @@ enum pawl_error wf_baggage_check(struct decide *decide, struct bytes baggage)
                          "the baggage is malformed; nothing was changed; send at most %d bytes "
                          "like 'tenant=acme,user=Ada%%20L', with percent-encoded values",
                          BAGGAGE_BYTES_MAX);
-    if (baggage.size > 0 && decide->context->level < LEVEL_BAGGAGE)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "baggage needs cluster version %d; upgrade all nodes first",
-                         LEVEL_BAGGAGE);
     return PAWL_OK;
 }
 
@@ -345,11 +336,9 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
         .is_named_child =
             !id128_is_none(decide->command->parent.run) && start_of(decide)->workflow_id.size > 0,
         .parent = decide->command->parent,
-        .work = decide->command->parent.depth > 0 && decide->context->level >= LEVEL_OUTCOMES
-                    ? WORK_TRACKED
-                    : 0,
-        .keeps_notes = decide->context->level >= LEVEL_NOTES,
-        .takes_answers = decide->context->level >= LEVEL_KNOWN_ANSWERS,
+        .work = decide->command->parent.depth > 0 ? WORK_TRACKED : 0,
+        .keeps_notes = true,
+        .takes_answers = true,
         .is_scheduled = decide->command->is_scheduled,
     };
     TRY(wf_run_begin(decide, run));
@@ -411,7 +400,7 @@ enum pawl_error wf_initial_signal_give(struct decide *decide, struct run *run, s
     bool is_known;
     TRY(wf_event_receive(decide, run, event, sent != NULL ? sent : &nobody, &is_known));
     if (!is_known)
-        wf_signal_mark(decide, run, event, SIGNAL_INITIAL);
+        wf_signal_mark(run, event, SIGNAL_INITIAL);
     return PAWL_OK;
 }
 

@@ -10,7 +10,6 @@
 #include "workflow/run/execute/step.h"
 
 #include "proto/base/array.h"
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/calls/reads.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/decision.h"
@@ -66,8 +65,8 @@ static enum pawl_error over_keep(struct decide *decide, const struct run *run, s
     if (over == NULL)
         return PAWL_E_NO_MEMORY;
     if (step_state_of(step) == STEP_ABANDONED)
-        wf_lost_attempt_note(decide, run, token, step);
-    wf_outcome_record(decide, step);
+        wf_lost_attempt_note(run, token, step);
+    wf_outcome_record(step);
     if (wf_outcome_is_unrepeatable(step))
         wf_unrepeatable_count(run, token, 1);
     *over = *step;
@@ -220,13 +219,13 @@ static enum pawl_error handout_put(struct decide *decide, struct run *run, uint3
 
 /* A child or a subscription may rightly take any time. Dispatch loads no definition, so a
  * subscription is recognised by the path that tasks/subscription.c gives its step. */
-static bool is_timed(const struct decide *decide, const struct step_row *step)
+static bool is_timed(const struct step_row *step)
 {
     const struct bytes path = step->pointer, end = BYTES_LITERAL("/call/0/subscription");
     const bool is_subscription =
         path.size > end.size &&
         bytes_equal(bytes_of(path.data + path.size - end.size, end.size), end);
-    return decide->context->level >= LEVEL_EFFECTS && !step->is_child && !is_subscription;
+    return !step->is_child && !is_subscription;
 }
 
 enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct token *token,
@@ -236,8 +235,7 @@ enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct 
     wf_step_become(step, STEP_OUT);
     wf_attempt_count(step);
     step->ready_us = 0;
-    step->assigned_s =
-        is_timed(decide, step) ? step_assigned_s(&run->row, decide->context->now_us) : 0;
+    step->assigned_s = is_timed(step) ? step_assigned_s(&run->row, decide->context->now_us) : 0;
     step->session = session;
     step->fence = (struct msg_fence){
         .partition = decide->context->partition,
@@ -496,15 +494,13 @@ enum pawl_error wf_step_reopen(struct decide *decide, struct run *run, struct to
     TRY(wf_step_needs_consent(&decide->changes, run->id, &token->row, &token->may_have_run));
     if (wf_outcome_is_unrepeatable(step)) /* it counts again unless this attempt completes */
         wf_unrepeatable_count(run, token, -1);
-    wf_repeated_expire(decide, step);
+    step->may_repeat_child = false; /* an acceptance covers one attempt, dispatched or not */
     wf_step_become(step, STEP_HELD);
     step->fence = (struct msg_fence){.index = 0};
     step->deadline_us = wf_limit_first_us(token);
     if (!is_another)
         return PAWL_OK;
     token->row.step = ++run->row.step_last;
-    if (decide->context->level < LEVEL_EFFECTS) /* later, the attempts under its key count on */
-        step->attempt = 1;
     step->has_row = false;
     return PAWL_OK;
 }
@@ -534,8 +530,7 @@ static enum pawl_error retried_find(struct decide *decide, struct run *run, stru
     for (uint32_t i = 1; i + 1 < token->frame_count; i++) {
         struct task_frame *frame = &token->frames[i];
         struct step_row step;
-        if (frame->retried_step == 0 ||
-            (fresh->is_at_most_once && decide->context->level < LEVEL_EFFECTS))
+        if (frame->retried_step == 0)
             continue;
         TRY(wf_step_get(decide, run, frame->retried_step, &step));
         if (step.task != fresh->task || !bytes_equal(step.visit, fresh->visit))
@@ -585,7 +580,7 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
     if (run->observer != NULL)
         TRY(wf_observe_step(decide, run, token, step));
     /* A migration may open a human task again. */
-    if (!task->keeps_input && !(task->is_human && decide->context->level >= LEVEL_WIDER_MIGRATION))
+    if (!task->keeps_input && !task->is_human)
         frame->raw_input = frame->input = 0;
     token->row.step = number;
     wf_token_wait(token, BRANCH_CALLING);

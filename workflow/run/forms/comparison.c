@@ -1,6 +1,5 @@
 #include "workflow/run/forms/comparison.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/time/time.h"
@@ -116,7 +115,7 @@ static enum pawl_error rules_check(struct decide *decide, struct bytes form, str
     const struct bytes items = value_map_part(form, BYTES_LITERAL("items"));
     struct node_pair field;
     struct bytes each, shown;
-    if (data.size == 0 || decide->context->level < LEVEL_PROCESSES)
+    if (data.size == 0)
         return PAWL_OK;
 
     struct node_elements prefills = node_elements_of(prefill);

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
 
@@ -129,7 +128,7 @@ enum pawl_error wf_contact_delete_subject(struct decide *decide, struct bytes su
 
 enum pawl_error wf_contact_store(struct decide *decide, const struct credential_row *issued)
 {
-    if (decide->context->level < LEVEL_TASK_CONTACTS || issued->kind != CREDENTIAL_PERSON)
+    if (issued->kind != CREDENTIAL_PERSON)
         return PAWL_OK;
 
     TRY(wf_contact_delete_subject(decide, issued->subject));

@@ -1,6 +1,5 @@
 #include "workflow/run/forms/open_tasks.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/value/counted.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/execute/step.h"
@@ -49,8 +48,6 @@ static enum pawl_error arguments_renew(struct decide *decide, struct run *run,
 enum pawl_error wf_open_tasks_follow(struct decide *decide, struct run *run, struct bytes given)
 {
     struct setting context = {.before = {NULL, 0}};
-    if (decide->context->level < LEVEL_TASK_REVISIONS)
-        return PAWL_OK;
 
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         struct step_row *step = &token->row.awaited;

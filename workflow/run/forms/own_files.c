@@ -1,10 +1,8 @@
 #include "workflow/run/forms/own_files.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/text/file_id.h"
 #include "workflow/run/decision/decision.h"
 
-enum { LEVEL_OWN_FILES = LEVEL_SERVE_RECORD }; /* which records the identity of the store */
 enum { FILES_MAX = 100 };                      /* each may cost a search of what is shown */
 
 enum pawl_error wf_own_files_check(struct decide *decide, struct bytes space, struct bytes data,
@@ -12,8 +10,7 @@ enum pawl_error wf_own_files_check(struct decide *decide, struct bytes space, st
 {
     const struct credential_row *by = decide->context->by;
     struct pawl_diag *diag = &decide->decision->diag;
-    if (decide->context->level < LEVEL_OWN_FILES || by == NULL ||
-        rights_allow(&by->rights, VERB_READ, space, bytes_of(NULL, 0)))
+    if (by == NULL || rights_allow(&by->rights, VERB_READ, space, bytes_of(NULL, 0)))
         return PAWL_OK;
 
     unsigned count = 0;

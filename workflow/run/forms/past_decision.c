@@ -3,7 +3,6 @@
 #include <assert.h>
 
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/value/counted.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/decision.h"
@@ -91,7 +90,7 @@ enum pawl_error wf_decision_put(struct decide *decide, struct run *run, const st
     assert(task.by.size > 0 && task.decider.size == 0);
 
     /* A scenario has no credential, and so no list. */
-    if (decide->context->level >= LEVEL_TASK_CONTACTS && decide->context->by != NULL)
+    if (decide->context->by != NULL)
         TRY(listing_add(decide, run, step, &task, data));
     return changes_put_row(&decide->changes, TABLE_TAKEN,
                            wf_decision_key(decide->arena, run->id, task.number), &schema_human_task,

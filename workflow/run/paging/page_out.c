@@ -19,7 +19,6 @@
 #include <assert.h>
 
 #include "proto/base/array.h"
-#include "proto/messages/peer_messages.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/paging/stub.h"
 #include "workflow/run/paging/values.h"
@@ -349,7 +348,7 @@ enum pawl_error wf_page_out(struct decide *decide, struct id128 id, struct run_r
 
     /* A quarantine must succeed even if the defect is in paging out. */
     if (has_room && !row->is_quarantined && code->operations.count >= WAITING_MIN &&
-        decide->context->level >= LEVEL_WAITING_ROWS && are_lanes_independent(row) &&
+        !decide->context->keeps_headers_whole && are_lanes_independent(row) &&
         waiting_count(row) >= WAITING_MIN)
         return waiting_page_out(
             &(struct pager){.decide = decide, .id = id, .row = row, .stored = stored_out});

@@ -1,6 +1,5 @@
 #include "workflow/run/records/builds.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
@@ -53,7 +52,7 @@ static enum pawl_error build_check(struct decide *decide, const struct definitio
  * the version without a build, and the latest one. */
 enum pawl_error wf_builds_check(struct decide *decide, const struct definition *definition)
 {
-    if (decide->context->level < LEVEL_SAFE_FUNCTIONS || !definition->is_code)
+    if (!definition->is_code)
         return PAWL_OK;
 
     const struct bytes plain = version_without_build(definition->version);

@@ -1,6 +1,5 @@
 #include "workflow/run/records/child_commits.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/analysis/acceptance.h"
 #include "workflow/definition/calls/committing_step.h"
 #include "workflow/run/execute/child.h"
@@ -23,7 +22,7 @@ enum pawl_error wf_child_commits_check(struct decide *decide, const struct defin
                                        struct definition_warning *warning_out)
 {
     *warning_out = (struct definition_warning){.diag.line = 0};
-    if (decide->context->level < LEVEL_WORKFLOW_COMMITS || definition->is_code)
+    if (definition->is_code)
         return PAWL_OK;
 
     for (uint32_t i = 1, count = 0; i < definition->task_count && count < CHILDREN_READ_MAX; i++) {

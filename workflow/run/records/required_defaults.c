@@ -1,6 +1,5 @@
 #include "workflow/run/records/required_defaults.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/required_defaults.h"
 #include "workflow/definition/clauses/task.h"
@@ -14,8 +13,6 @@ enum pawl_error wf_defaults_are_required(struct decide *decide, bool *are_requir
 {
     struct bytes row;
     *are_required_out = false;
-    if (decide->context->level < LEVEL_REQUIRED_DEFAULTS)
-        return PAWL_OK;
 
     const enum pawl_error error =
         changes_get(&decide->changes, TABLE_META, META_REQUIRED_DEFAULTS, &row);
@@ -47,10 +44,6 @@ enum pawl_error wf_defaults(struct decide *decide)
 {
     const bool are_wanted = decide->command->defaults.are_required;
     bool are_required;
-    if (are_wanted && decide->context->level < LEVEL_REQUIRED_DEFAULTS)
-        return diag_fail(&decide->decision->diag, PAWL_E_VERSION,
-                         "'defaults: safe' needs cluster version %d; upgrade all nodes first",
-                         LEVEL_REQUIRED_DEFAULTS);
 
     TRY(wf_defaults_are_required(decide, &are_required));
     decide->decision->answer = value_empty_map;

@@ -19,7 +19,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/undo.h"
@@ -58,11 +57,10 @@ static const struct task *branch_task(const struct run *run, const struct task *
 }
 
 /* An earlier attempt of a `try` has stored compensations for the same visit of the branch. */
-static uint32_t mark_of(const struct decide *decide, const struct token *token, uint32_t depth)
+static uint32_t mark_of(const struct token *token, uint32_t depth)
 {
     uint32_t mark = token->frames[depth].undo_mark;
-    while (--depth > 0 && decide->context->level >= LEVEL_FAMILY_REPAIRS &&
-           token->frames[depth].loops == 0 && token->frames[depth].round == 0)
+    while (--depth > 0 && token->frames[depth].loops == 0 && token->frames[depth].round == 0)
         if (token->frames[depth].retries > 0)
             mark = token->frames[depth].undo_mark;
     return mark;
@@ -74,8 +72,7 @@ static enum pawl_error branch_note(struct decide *decide, const struct run *run,
 {
     while (depth < ended->frame_count && !is_concurrent(wf_run_task(run, &ended->frames[depth])))
         depth++;
-    if (depth == ended->frame_count || run->definition->is_code ||
-        !wf_effects_are_kept(decide, run))
+    if (depth == ended->frame_count || run->definition->is_code || !wf_effects_are_kept(run))
         return PAWL_OK;
 
     const struct task_frame *frame = &ended->frames[depth];
@@ -92,7 +89,7 @@ static enum pawl_error branch_note(struct decide *decide, const struct run *run,
 
     *noted =
         (struct abandoned){.scope = task->is_batch ? task : branch_task(run, task, frame->branch),
-                           .mark = mark_of(decide, ended, depth),
+                           .mark = mark_of(ended, depth),
                            .item = arena_copy(decide->arena, item),
                            .next = token->abandoned};
     token->abandoned = noted;
@@ -243,7 +240,7 @@ enum pawl_error wf_abandoned_redone(struct decide *decide, struct run *run, stru
 {
     /* The report of a step removes that step itself. */
     const bool is_reusable = wf_run_task(run, wf_token_top(token))->first != 0;
-    if (!is_reusable || run->row.unknown_count == 0 || !wf_effects_are_kept(decide, run))
+    if (!is_reusable || run->row.unknown_count == 0 || !wf_effects_are_kept(run))
         return PAWL_OK;
 
     const struct pending_undo *pending;

@@ -17,7 +17,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
@@ -62,7 +61,7 @@ static bool is_unexpected(const struct decide *decide, const struct run *run,
 
     if (run->reliving == NULL || commits)
         return !decide->fault.is_final;
-    return wf_undo_rule_applies(decide, run, wf_run_task(run, &token->frames[call - 1]),
+    return wf_undo_rule_applies(run, wf_run_task(run, &token->frames[call - 1]),
                                 EV_COMPENSATION_CAPTURED);
 }
 
@@ -128,7 +127,7 @@ static struct failed_attempt attempt_read(const struct decide *decide, const str
                                        .is_recorded = true};
 
     struct failed_attempt attempt = attempt_infer(decide, run, token, step->type);
-    if (past != NULL || decide->context->level < LEVEL_EFFECTS)
+    if (past != NULL)
         return attempt;
 
     attempt.is_recorded = true;
@@ -210,7 +209,7 @@ static enum pawl_error compensation_store(struct decide *decide, struct run *run
 {
     const struct task *task = wf_run_task(run, wf_token_top(token));
     const bool has_completed = accounting == ACCOUNTS_AS_COMPLETED;
-    if (!wf_undo_rule_applies(decide, run, task, EV_COMPENSATION_CAPTURED))
+    if (!wf_undo_rule_applies(run, task, EV_COMPENSATION_CAPTURED))
         return PAWL_OK;
 
     if (task->compensation->on_unknown && (has_completed || is_doubtful))

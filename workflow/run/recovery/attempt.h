@@ -8,7 +8,7 @@ struct failed_attempt {
     enum work_outcome outcome; /* of this attempt alone */
     bool is_retryable;
     bool is_inferred; /* the worker has not stated the effect */
-    bool is_recorded; /* false below LEVEL_EFFECTS, and in the replay of such a history */
+    bool is_recorded; /* false below cluster version 13, and in the replay of such a history */
 };
 
 /* Returns whether the error states or implies that the attempt has taken effect. */

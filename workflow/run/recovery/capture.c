@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
@@ -130,7 +129,7 @@ enum pawl_error wf_capture_prepare(struct decide *decide, struct run *run, struc
     struct bytes detail = {NULL, 0};
     assert(token->move.kind == MOVE_ENTER && token->move.task == task->index);
     *is_stopped_out = false;
-    if (!wf_undo_rule_applies(decide, run, task, EV_INCIDENT_RAISED))
+    if (!wf_undo_rule_applies(run, task, EV_INCIDENT_RAISED))
         return PAWL_OK;
     TRY(room_check(decide, run, token, &detail));
     if (detail.size == 0) {
@@ -260,9 +259,7 @@ enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct to
     const struct task *task = wf_undo_task(run, token->row.undoing.undo);
     const char *state = "' may have taken effect under the key ";
     const char *remedy =
-        decide->context->level >= LEVEL_EFFECTS
-            ? "; find out, then settle it: the effect done compensates it, and none does not"
-            : "; find out: retry compensates it, and skip states that nothing happened";
+        "; find out, then settle it: the effect done compensates it, and none does not";
     struct bytes key;
     TRY(wf_undo_work_key(decide, run, undo, &key));
     TRY(wf_evidence_recall(decide, run, key));

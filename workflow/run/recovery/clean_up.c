@@ -1,14 +1,8 @@
 #include "workflow/run/recovery/clean_up.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/recovery/attempt.h"
 #include "workflow/run/storage/unknown.h"
-
-uint8_t wf_unfinished_ending(const struct decide *decide)
-{
-    return decide->context->level >= LEVEL_FUNCTION_RULES ? ENDING_UNFINISHED : ENDING_CANCEL;
-}
 
 /* The function cleans up after the step. That replaces neither a compensation nor the decision
  * about an at-most-once step, and says nothing about a lost worker, which may still be running. */

@@ -4,8 +4,6 @@
 
 #include "workflow/run/eval/run.h"
 
-/* Returns the enum code_ending of a clean-up that has failed or timed out. */
-uint8_t wf_unfinished_ending(const struct decide *decide);
 /* Ends the `stop` operations that wait for the report in decide->command, which is of `step`. */
 MUST_USE enum pawl_error wf_stop_confirm(struct decide *decide, struct run *run,
                                          const struct step_row *step, bool *was_awaited_out);

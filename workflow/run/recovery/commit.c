@@ -78,7 +78,7 @@ static enum pawl_error commit_apply(struct decide *decide, struct run *run,
     }
 
     if (!commits_workflow)
-        wf_narrow_commit_note(decide, run, commit.task, commit.item);
+        wf_narrow_commit_note(run, commit.task, commit.item);
 
     run->row.commit_count++;
     run->row.has_committed = true;
@@ -301,11 +301,11 @@ enum pawl_error wf_child_commit_note(struct decide *decide, struct run *run,
     if (run->definition->is_code)
         return function_work_mark(decide, run, step->type,
                                   step->is_undo ? stored_mark(run, undo)
-                                                : wf_child_call_mark(decide, run, token));
+                                                : wf_child_call_mark(run, token));
 
     /* The row of a compensation may name another version. */
     const struct task *call =
         step->is_undo ? wf_undo_task(run, undo) : wf_run_task(run, wf_token_top(token));
-    wf_narrow_commit_note(decide, run, call->index, bytes_of(NULL, 0));
+    wf_narrow_commit_note(run, call->index, bytes_of(NULL, 0));
     return PAWL_OK;
 }

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/eval/undo.h"
@@ -13,7 +12,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 
-/* Stored in `work` beside enum work_flag, from LEVEL_EFFECTS on. */
+/* Stored in `work` beside enum work_flag, from cluster version 13 on. */
 enum {
     WORK_ACCEPTED = 8,  /* a step has failed after it took effect */
     WORK_IN_DOUBT = 16, /* an at-most-once step has had an unknown outcome */
@@ -61,24 +60,17 @@ uint32_t wf_compensated_frames(const struct run *run, const struct token *token)
     return count;
 }
 
-bool wf_effect_is_possible(const struct decide *decide, const struct run *run,
-                           const struct step_row *step)
+bool wf_effect_is_possible(const struct run *run, const struct step_row *step)
 {
-    return decide->context->level >= LEVEL_OUTCOMES && !step->is_undo && !step->is_child &&
-           !step->is_human && (step_was_out(step) || step->losses > 0 || step->was_handed_over) &&
+    return !step->is_undo && !step->is_child && !step->is_human &&
+           (step_was_out(step) || step->losses > 0 || step->was_handed_over) &&
            (run->definition == NULL || !run->definition->tasks[step->task]->is_part);
 }
 
 /* The keys of a replayed history belong to the original run, which lists them. */
-static bool is_naming(const struct decide *decide, const struct run *run)
+bool wf_effects_are_kept(const struct run *run)
 {
-    return decide->context->level >= LEVEL_OUTCOMES && run->reliving == NULL &&
-           !WF_MUTANT(OUTCOME_UNNAMED);
-}
-
-bool wf_effects_are_kept(const struct decide *decide, const struct run *run)
-{
-    return decide->context->level >= LEVEL_EFFECT_FACTS && is_naming(decide, run);
+    return run->reliving == NULL && !WF_MUTANT(OUTCOME_UNNAMED);
 }
 
 static enum pawl_error items_find(struct decide *decide, const struct run *run,
@@ -131,7 +123,7 @@ static struct msg_fence sole_attempt_of(const struct run *run, const struct step
 static enum pawl_error step_list(struct decide *decide, struct run *run, const struct token *token,
                                  const struct step_row *step, struct unknown_step entry)
 {
-    if (!is_naming(decide, run))
+    if (!wf_effects_are_kept(run))
         return PAWL_OK;
 
     entry.task = step->pointer;
@@ -157,7 +149,7 @@ static enum pawl_error step_list(struct decide *decide, struct run *run, const s
     TRY(wf_unknown_add(decide, run, &entry));
 
     struct unknown_step *listed = NULL;
-    if (wf_effects_are_kept(decide, run))
+    if (wf_effects_are_kept(run))
         TRY(wf_unknown_find(decide, run, entry.key, &listed));
     if (listed == NULL)
         return PAWL_OK;
@@ -168,9 +160,9 @@ static enum pawl_error step_list(struct decide *decide, struct run *run, const s
 }
 
 /* Notes on the undecided compensation of the innermost call that a step of it has completed. */
-static void partial_note(const struct decide *decide, struct run *run, const struct token *call)
+static void partial_note(struct run *run, const struct token *call)
 {
-    if (decide->context->level < LEVEL_EFFECTS || !wf_token_top(call)->has_completed_step)
+    if (!wf_token_top(call)->has_completed_step)
         return;
     const uint32_t number = wf_undo_of_call(run, call);
     for (size_t i = 0; i < run->undo_count; i++)
@@ -185,9 +177,9 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
         run->row.takes_answers && step->losses > 0 && step->lost_index == step->fence.index;
     struct unknown_step unknown = {.sole_attempt = sole_attempt_of(run, step, is_lost_last)};
     struct token call = *token;
-    if (!wf_effect_is_possible(decide, run, step))
+    if (!wf_effect_is_possible(run, step))
         return PAWL_OK;
-    if (step->is_at_most_once && decide->context->level >= LEVEL_EFFECTS)
+    if (step->is_at_most_once)
         wf_work_forbid_repeat(run, EFFECT_UNKNOWN);
     if (wf_step_commits(run, step))
         TRY(wf_commit_defer(decide, run, token, step));
@@ -205,7 +197,7 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
         if (pending == NULL && run->definition->is_safe && !run->is_terminated &&
             !spec->is_explicit)
             TRY(wf_undo_capture_undecided(decide, run, &call, &undo));
-        partial_note(decide, run, &call);
+        partial_note(run, &call);
         TRY(wf_undo_work_key(decide, run, &undo, &unknown.covered_by));
     }
     return step_list(decide, run, token, step, unknown);
@@ -216,7 +208,7 @@ enum pawl_error wf_effect_doubted(struct decide *decide, struct run *run, const 
     const struct step_row *step = &token->row.awaited;
     assert(step_is_awaited(step));
 
-    if (!wf_effect_is_possible(decide, run, step))
+    if (!wf_effect_is_possible(run, step))
         return PAWL_OK;
 
     const uint32_t own_losses = step_is_running(step) ? 0 : 1;
@@ -251,11 +243,11 @@ static enum pawl_error unseen_list(struct decide *decide, struct run *run,
                                    const struct token *token, const struct step_row *step,
                                    enum listing_cause cause)
 {
-    if (decide->context->level < LEVEL_EFFECTS || run->definition->tasks[step->task]->is_part)
+    if (run->definition->tasks[step->task]->is_part)
         return PAWL_OK;
 
     struct unknown_step entry = {.is_interrupted = true};
-    if (wf_effects_are_kept(decide, run))
+    if (wf_effects_are_kept(run))
         entry.cause = (uint8_t)cause;
     return step_list(decide, run, token, step, entry);
 }
@@ -276,7 +268,7 @@ enum pawl_error wf_effect_accepted(struct decide *decide, struct run *run,
 {
     assert(step_state_of(step) == STEP_FAILED);
 
-    if (!wf_effects_are_kept(decide, run) || !wf_step_has_outcome(step))
+    if (!wf_effects_are_kept(run) || !wf_step_has_outcome(step))
         return PAWL_OK;
     return unseen_list(decide, run, token, step, LISTED_ACCEPTED);
 }
@@ -321,7 +313,7 @@ enum pawl_error wf_effect_caught(struct decide *decide, struct run *run, const s
     const struct step_row *step = token->over;
     const bool was_accepted = step != NULL && step->task == wf_token_top(token)->task &&
                               step_state_of(step) == STEP_FAILED && step->outcome == OUTCOME_DONE;
-    if (wf_effects_are_kept(decide, run) || !was_accepted || !run->definition->is_safe ||
+    if (wf_effects_are_kept(run) || !was_accepted || !run->definition->is_safe ||
         !is_reversible(run, token))
         return PAWL_OK;
 
@@ -343,7 +335,7 @@ enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const st
         if (run->definition->is_safe && wf_frames_shared(token, other) >= call)
             other->frames[call - 1].has_completed_step = true;
     if (call > 0 && call < token->frame_count)
-        partial_note(decide, run, &(struct token){.frames = token->frames, .frame_count = call});
+        partial_note(run, &(struct token){.frames = token->frames, .frame_count = call});
     if (!is_reversible(run, token))
         wf_work_lasts(run);
 
@@ -367,7 +359,7 @@ enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,
             TRY(wf_undo_of_work(decide, run, &call, &undo, &pending));
             if (pending == NULL)
                 TRY(wf_undo_capture_undecided(decide, run, &call, &undo));
-            partial_note(decide, run, &call);
+            partial_note(run, &call);
         }
         call.frame_count--;
     }
@@ -413,7 +405,7 @@ static enum pawl_error quarantined_abandon(struct decide *decide, struct run *ru
 enum pawl_error wf_effects_abandon(struct decide *decide, struct run *run,
                                    const struct token *token)
 {
-    if (!is_naming(decide, run) || WF_MUTANT(COMPENSATION_CUT))
+    if (!wf_effects_are_kept(run) || WF_MUTANT(COMPENSATION_CUT))
         return PAWL_OK;
     if (run->definition == NULL)
         return quarantined_abandon(decide, run, token);

@@ -9,10 +9,9 @@
 /* Returns the number of frames up to the innermost call that has a compensation, or 0. */
 uint32_t wf_compensated_frames(const struct run *run, const struct token *token);
 /* Returns whether the run lists accepted steps and abandoned work, and keeps late reports. */
-bool wf_effects_are_kept(const struct decide *decide, const struct run *run);
+bool wf_effects_are_kept(const struct run *run);
 /* Returns whether giving up this step leaves its outcome unknown. */
-bool wf_effect_is_possible(const struct decide *decide, const struct run *run,
-                           const struct step_row *step);
+bool wf_effect_is_possible(const struct run *run, const struct step_row *step);
 /* Names the token's step, which has just ended with an unknown outcome. Under `defaults: safe`, it
  * also stores the compensation. */
 MUST_USE enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run,
@@ -29,7 +28,7 @@ MUST_USE enum pawl_error wf_effect_accepted(struct decide *decide, struct run *r
 /* Removes such a step from the list, because an operator gives the token its result. */
 MUST_USE enum pawl_error wf_effect_supplied(struct decide *decide, struct run *run,
                                             const struct token *token);
-/* Below LEVEL_EFFECT_FACTS, such a step is listed only when the definition handles its error. */
+/* Below cluster version 14, such a step is listed only when the definition handles its error. */
 MUST_USE enum pawl_error wf_effect_caught(struct decide *decide, struct run *run,
                                           const struct token *token);
 /* Under `defaults: safe`, an operator decides about the compensation of a function that is

@@ -172,7 +172,7 @@ enum pawl_error wf_evidence_keep(struct decide *decide, struct run *run, const s
 {
     const struct msg_report *report = &decide->command->report;
     assert(report->outcome == REPORT_COMPLETED || report->outcome == REPORT_FAILED);
-    if (!wf_effects_are_kept(decide, run) || !wf_step_has_outcome(step) ||
+    if (!wf_effects_are_kept(run) || !wf_step_has_outcome(step) ||
         !is_past_attempt(step, &report->fence))
         return PAWL_OK;
 

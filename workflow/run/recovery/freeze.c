@@ -18,7 +18,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/decision/journal.h"
@@ -61,8 +60,7 @@ bool wf_drain_is_needed(const struct decide *decide, const struct run *run,
             !(compensates && outlasts_timeout(run, other, expired)))
             continue;
         return run->definition->is_safe || branch_is_in_drain(&token->row) ||
-               (decide->context->level >= LEVEL_OUTCOMES &&
-                wf_undo_rule_applies(decide, run, NULL, EV_DRAIN_STARTED));
+               wf_undo_rule_applies(run, NULL, EV_DRAIN_STARTED);
     }
     return false;
 }

@@ -149,8 +149,8 @@ enum pawl_error wf_halt_repetition(struct decide *decide, struct run *run, struc
     const struct task *task = wf_run_task(run, frame);
     assert(frame->phase == PHASE_RETRY);
 
-    *is_stopped_out = frame->unrepeatable_count > 0 &&
-                      wf_undo_rule_applies(decide, run, task, EV_INCIDENT_RAISED);
+    *is_stopped_out =
+        frame->unrepeatable_count > 0 && wf_undo_rule_applies(run, task, EV_INCIDENT_RAISED);
     if (!*is_stopped_out)
         return PAWL_OK;
 

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/clauses/request_form.h"
 #include "workflow/run/state/outcome.h"
@@ -12,7 +11,7 @@ uint32_t wf_handled_candidate(const struct decide *decide, const struct run *run
                               const struct token *token, const struct step_row *step)
 {
     /* A quarantined run has no definition that could show a compensation. */
-    if (decide->context->level < LEVEL_HANDLED_FAILURES || run->definition == NULL)
+    if (run->definition == NULL)
         return 0;
     if (step->is_at_most_once || step->has_compensation || wf_outcome_is_unrepeatable(step))
         return 0;

@@ -1,6 +1,6 @@
 /* Handled failures: unknown outcomes that stay listed, but do not make a finished run unsettled.
  *
- * 1. Only a repeatable step without a compensation qualifies, from LEVEL_HANDLED_FAILURES on.
+ * 1. Only a repeatable step without a compensation qualifies, from cluster version 14 on.
  * 2. Its own error or timeout must reach a `catch`, a loop that tolerates it, or a function. A
  *    retry handles nothing, and neither does the end of a branch in which the step was running.
  * 3. A run that may have ended by raising a caught error again has no handled failures.

@@ -1,6 +1,5 @@
 #include "workflow/run/recovery/http_step.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/state/visit.h"
@@ -27,8 +26,7 @@ static struct bytes keyless_key(struct decide *decide, const struct run *run, st
 enum pawl_error wf_keyless_remember(struct decide *decide, const struct run *run,
                                     const struct token *token, const struct step_row *step)
 {
-    if (step->is_undo || decide->context->level < LEVEL_CONNECTOR_FACTS ||
-        !is_in_try(run, token, 0))
+    if (step->is_undo || !is_in_try(run, token, 0))
         return PAWL_OK;
 
     return changes_put(&decide->changes, TABLE_TAKEN,

@@ -1,6 +1,5 @@
 #include "workflow/run/recovery/lost_attempt.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/run/state/outcome.h"
 
 /* A `try` that runs again, or a migration, can give a new step a key that was used before. */
@@ -18,11 +17,9 @@ static bool has_clean_past(const struct run *run, const struct token *token,
     return step->attempt == 1;
 }
 
-void wf_lost_attempt_note(const struct decide *decide, const struct run *run,
-                          const struct token *token, struct step_row *step)
+void wf_lost_attempt_note(const struct run *run, const struct token *token, struct step_row *step)
 {
-    if (decide->context->level < LEVEL_UNBEGUN_STEPS || run->reliving != NULL ||
-        !wf_step_has_outcome(step) || step_is_turn(&run->row, step))
+    if (run->reliving != NULL || !wf_step_has_outcome(step) || step_is_turn(&run->row, step))
         return;
     if (step->lost_index != 0 || !step_was_out(step) || !has_clean_past(run, token, step))
         return;

@@ -10,8 +10,7 @@
 #include "workflow/run/eval/run.h"
 
 /* Starts the count at the step's newest attempt, unless an earlier one may have had an effect. */
-void wf_lost_attempt_note(const struct decide *decide, const struct run *run,
-                          const struct token *token, struct step_row *step);
+void wf_lost_attempt_note(const struct run *run, const struct token *token, struct step_row *step);
 
 static inline void wf_attempt_count(struct step_row *step)
 {

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/state/value.h"
@@ -84,9 +83,8 @@ void recovered_failure_pack(struct buffer *out, const char *cause, const char *r
 struct bytes wf_recovered(const struct decide *decide)
 {
     const struct command *command = decide->command;
-    const bool is_usable = command->control.act == CONTROL_MIGRATE &&
-                           command->past.error == PAWL_OK &&
-                           decide->context->level >= LEVEL_BULK_REPAIRS;
+    const bool is_usable =
+        command->control.act == CONTROL_MIGRATE && command->past.error == PAWL_OK;
     if (!is_usable || command->past.found.size == 0 || bytes_equal(command->past.found, value_null))
         return bytes_of(NULL, 0);
     return command->past.found;

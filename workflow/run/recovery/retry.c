@@ -5,7 +5,6 @@
  * the input. */
 #include "workflow/run/recovery/retry.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/time/duration.h"
@@ -112,7 +111,6 @@ struct retry_choice wf_retry_default(struct decide *decide, uint32_t retries)
 uint64_t wf_retry_delay_us(const struct decide *decide, struct token *token, uint64_t policy_us)
 {
     const uint64_t asked_us = decide->fault.retry_after_us;
-    token->row.is_postponed =
-        asked_us > policy_us && asked_us > POSTPONED_US && decide->context->level >= LEVEL_EFFECTS;
+    token->row.is_postponed = asked_us > policy_us && asked_us > POSTPONED_US;
     return asked_us > policy_us ? asked_us : policy_us;
 }

@@ -1,6 +1,5 @@
 #include "workflow/run/repair/items.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/kind.h"
@@ -48,17 +47,12 @@ static enum pawl_error task_check(struct decide *decide, const struct run *run,
     const char *reason = NULL;
     if (to->index == 0) /* the migration reports a missing task itself */
         return PAWL_OK;
-    const bool needs_upgrade = batch_can_become(from, to) && !batch_is_same(from, to) &&
-                               decide->context->level < LEVEL_WIDER_MIGRATION;
     if ((from->until != NULL) != (to->until != NULL))
         reason = "a running loop cannot gain or lose 'until': let it finish, or move the run out "
                  "of it";
     else if (!batch_can_become(from, to))
         reason = "a running loop cannot gain or lose 'concurrency' or its list of results, and a "
                  "sequential one cannot gain 'tolerate': let it finish, or move the run out of it";
-    else if (needs_upgrade)
-        reason = "changing the concurrency, tolerate or collect of a running loop needs cluster "
-                 "version 12: let it finish, or finish the upgrade";
     else if ((from->concurrency > 1 || (from->concurrency == 1 && run->row.has_lanes)) &&
              decide->command->control.input.size > 0)
         reason = "all of its running items would receive the same input: migrate without one";
@@ -69,11 +63,8 @@ static enum pawl_error task_check(struct decide *decide, const struct run *run,
     if (reason == NULL)
         return PAWL_OK;
 
-    struct reason blocked =
+    const struct reason blocked =
         REASON_WITH(decide->arena, MIGRATION_BLOCKED, named_text("version", tasks->to->version));
-    if (needs_upgrade)
-        blocked = REASON_ADD(decide->arena, blocked,
-                             named_number("requiredVersion", LEVEL_WIDER_MIGRATION));
     return wf_reject(decide, PAWL_E_CONFLICT, blocked, "cannot migrate to version %.*s: %.*s (%s)",
                      TEXT_OF(tasks->to->version), TEXT_OF(from->pointer), reason);
 }

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
@@ -95,13 +94,6 @@ static enum pawl_error collected_report(struct decide *decide, struct run *run)
 static enum pawl_error queued_check(struct decide *decide, struct run *run)
 {
     struct bytes input;
-    if (decide->context->level < LEVEL_QUEUED_MIGRATION)
-        return wf_reject(decide, PAWL_E_CONFLICT,
-                         REASON_WITH(decide->arena, CLUSTER_VERSION_TOO_LOW,
-                                     named_number("requiredVersion", LEVEL_QUEUED_MIGRATION)),
-                         "the run is queued, and migrating it needs cluster version %d; nothing "
-                         "was changed; upgrade all nodes first",
-                         LEVEL_QUEUED_MIGRATION);
     TRY(wf_value_get(decide, run, run->row.input, &input));
     const enum pawl_error error =
         wf_schema_hold(decide, run, run->definition->tasks[0]->input_schema, input, "input");

@@ -13,7 +13,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -234,8 +233,6 @@ enum pawl_error wf_migration_deadlines(struct decide *decide, struct run *run,
                                        const struct counterparts *tasks)
 {
     const bool renews = decide->command->control.renews_deadlines;
-    if (!renews && !wf_is_preview(decide) && decide->context->level < LEVEL_RENEWED_DEADLINES)
-        return PAWL_OK;
 
     /* No timeout may interrupt the compensations with which a run finishes. */
     if (run->tokens == NULL || run->definition->is_code || run->row.is_cancelling ||

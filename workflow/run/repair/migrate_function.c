@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
@@ -28,8 +27,6 @@ static const char *obstacle_find(const struct decide *decide, const struct run *
         return "a function takes neither a new input nor a task map";
     if (control->renews_deadlines)
         return "the deadlines of a function cannot be renewed";
-    if (decide->context->level < LEVEL_FUNCTION_RULES)
-        return "a function can migrate only after all nodes have been upgraded";
     return NULL;
 }
 

@@ -1,6 +1,5 @@
 #include "workflow/run/repair/variables.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/blocks.h"
@@ -212,7 +211,7 @@ enum pawl_error wf_outdated_steps_find(struct decide *decide, struct run *run, s
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {
         struct bytes arguments;
         TRY(wf_arguments_after_set(decide, run, token, given, &context, &arguments));
-        if (token->row.awaited.is_human && decide->context->level >= LEVEL_TASK_REVISIONS)
+        if (token->row.awaited.is_human)
             TRY(candidates_compare(decide, run, &token->row.awaited, &arguments));
         if (arguments.size == 0)
             continue;

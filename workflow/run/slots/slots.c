@@ -3,7 +3,6 @@
 #include <assert.h>
 
 #include "proto/base/utf8.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/rows/find.h"
@@ -137,7 +136,7 @@ static enum pawl_error claim_open(struct decide *decide, struct run *run, struct
 {
     claim_out->run = run;
     claim_out->slot = NULL;
-    if (run->reliving != NULL || decide->context->level < LEVEL_RUN_LIMITS)
+    if (run->reliving != NULL)
         return PAWL_OK;
 
     const enum pawl_error error =

@@ -38,7 +38,7 @@ static void running_keep(const struct decide *decide, struct token_row *place)
 {
     struct step_row step = place->awaited;
     if (!wf_attempt_is_unseen(decide, &step))
-        wf_outcome_record(decide, &step);
+        wf_outcome_record(&step);
     step_keep(place, place->step, &step);
 }
 

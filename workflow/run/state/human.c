@@ -5,7 +5,6 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/issued.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/regex/character.h"
@@ -305,8 +304,7 @@ enum pawl_error wf_human_open(struct decide *decide, struct run *run, const stru
     wf_step_become(step, STEP_DETACHED);
     if (run->reliving != NULL)
         return PAWL_OK;
-    if (decide->context->level >= LEVEL_SUBJECTS)
-        TRY(subjects_exclude(decide, run, &task));
+    TRY(subjects_exclude(decide, run, &task));
     step->human = codec_encode_in(decide->arena, &schema_human_task, &task);
     return step->human.data != NULL ? rows_change(decide, run, step, true) : PAWL_E_NO_MEMORY;
 }

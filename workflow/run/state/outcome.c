@@ -12,7 +12,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 
 /* clang-format off */
 static const struct outcome_rule rules[] = {
@@ -91,7 +90,7 @@ enum pawl_error wf_step_needs_consent(const struct changes *rows, struct id128 r
     if (!*needs_out || token->awaited.outcome != OUTCOME_UNRECORDED)
         return PAWL_OK;
 
-    /* Below LEVEL_EFFECTS, the only evidence is that the attempt ended without a report. */
+    /* Below cluster version 13, the only evidence is that the attempt ended without a report. */
     struct step_row attempt;
     TRY(changes_get_row(rows, TABLE_STEP, key_run_number(rows->arena, run, token->step),
                         &schema_step_row, &attempt));
@@ -99,8 +98,7 @@ enum pawl_error wf_step_needs_consent(const struct changes *rows, struct id128 r
     return PAWL_OK;
 }
 
-void wf_outcome_record(const struct decide *decide, struct step_row *step)
+void wf_outcome_record(struct step_row *step)
 {
-    if (decide->context->level >= LEVEL_EFFECTS)
-        step->outcome = (uint8_t)wf_step_outcome(step);
+    step->outcome = (uint8_t)wf_step_outcome(step);
 }

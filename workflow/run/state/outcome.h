@@ -57,6 +57,6 @@ MUST_USE enum pawl_error wf_step_needs_consent(const struct changes *rows, struc
                                                const struct token_row *token, bool *needs_out);
 
 /* Adds the doubt about an interrupted attempt to the step's outcome. */
-void wf_outcome_record(const struct decide *decide, struct step_row *step);
+void wf_outcome_record(struct step_row *step);
 
 #endif

@@ -1,6 +1,5 @@
 #include "workflow/run/state/retention.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/value/counted.h"
 #include "workflow/rows/derived/attention.h"
 
@@ -51,7 +50,7 @@ enum pawl_error wf_retention_forgot(struct decide *decide, struct bytes namespac
                                     uint64_t index)
 {
     struct retention_row row;
-    if (decide->context->level < LEVEL_EVENTS || WF_MUTANT(GAP_UNTOLD))
+    if (WF_MUTANT(GAP_UNTOLD))
         return PAWL_OK;
     TRY(wf_retention_get(decide, namespace_name, &row));
     if (row.forgotten_index >= index)

@@ -19,7 +19,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/decision/decision.h"
 
@@ -228,8 +227,6 @@ static enum pawl_error patch_try(struct sharing *sharing, struct slot *slot, str
 enum pawl_error wf_values_share(struct decide *decide, struct run *run)
 {
     struct sharing sharing = {.decide = decide, .run = run};
-    if (decide->context->level < LEVEL_SHARED_VALUES)
-        return PAWL_OK;
     bases_find(&sharing);
     for (size_t i = 0; i < run->slot_count; i++) {
         struct slot *slot = &run->slots[i];

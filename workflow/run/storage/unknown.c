@@ -400,8 +400,7 @@ static enum pawl_error count_send(struct decide *decide, struct id128 child, str
                                   struct id128 parent, struct counts before, struct counts after)
 {
     /* An operator can confirm a step after the child has reported that it leaves no work. */
-    const bool tells_work =
-        decide->context->level >= LEVEL_FAMILY_REPAIRS && (row->work & WORK_LASTING) != 0;
+    const bool tells_work = (row->work & WORK_LASTING) != 0;
     const struct timer_row timer = {.kind = TIMER_ERRAND,
                                     .errand = {.kind = ERRAND_OUTCOMES,
                                                .parent.run = parent,

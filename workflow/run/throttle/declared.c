@@ -18,9 +18,8 @@ enum pawl_error wf_rules_take(struct decide *decide, struct bytes document, stru
 {
     struct pawl_diag *diag = &decide->decision->diag;
     struct limit rules;
-    TRY(wf_queues_count_runs(queues)
-            ? run_limit_read(document, decide->arena, &rules, diag)
-            : limit_read(document, decide->context->level, decide->arena, &rules, diag));
+    TRY(wf_queues_count_runs(queues) ? run_limit_read(document, decide->arena, &rules, diag)
+                                     : limit_read(document, decide->arena, &rules, diag));
     rules_replace(&queues->limit, rules);
     return PAWL_OK;
 }

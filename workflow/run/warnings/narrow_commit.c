@@ -1,6 +1,5 @@
 #include "workflow/run/warnings/narrow_commit.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/calls/committing_step.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/code/code_row.h"
@@ -10,11 +9,10 @@
 /* The frames of the workflow and the function come before that of an operation. */
 enum { OPERATION_DEPTH = 2 };
 
-void wf_narrow_commit_note(const struct decide *decide, struct run *run, uint32_t committed,
-                           struct bytes item)
+void wf_narrow_commit_note(struct run *run, uint32_t committed, struct bytes item)
 {
     struct task *const *tasks = run->definition->tasks;
-    if (decide->context->level < LEVEL_WORKFLOW_COMMITS || run->definition->is_code)
+    if (run->definition->is_code)
         return;
 
     for (struct pending_undo *each = run->undos; each < run->undos + run->undo_count; each++)
@@ -23,11 +21,9 @@ void wf_narrow_commit_note(const struct decide *decide, struct run *run, uint32_
                                  !tasks_share_loop(tasks, each->task, committed);
 }
 
-uint32_t wf_child_call_mark(const struct decide *decide, const struct run *run,
-                            const struct token *token)
+uint32_t wf_child_call_mark(const struct run *run, const struct token *token)
 {
-    if (decide->context->level < LEVEL_WORKFLOW_COMMITS || !run->definition->is_code ||
-        token->frame_count <= OPERATION_DEPTH)
+    if (!run->definition->is_code || token->frame_count <= OPERATION_DEPTH)
         return 0;
     return token->frames[OPERATION_DEPTH].undo_mark;
 }

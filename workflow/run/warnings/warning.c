@@ -1,6 +1,5 @@
 #include "workflow/run/warnings/warning.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/argument_notes.h"
 #include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/node.h"
@@ -58,7 +57,7 @@ static enum pawl_error text_claim(struct decide *decide, struct run *run, struct
     const struct bytes warned = run->row.warned;
     uint8_t sum[sizeof(uint64_t)];
     *is_new_out = false;
-    if (decide->context->level < LEVEL_CHECKED_VALUES || warned.size > WARNINGS_MAX * SUM_BYTES)
+    if (warned.size > WARNINGS_MAX * SUM_BYTES)
         return PAWL_OK;
 
     le64_put(sum, wf_sum(wf_sum(0, pointer), text));

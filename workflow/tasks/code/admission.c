@@ -16,8 +16,8 @@
  *
  * Each kind has its own limit. Children, listens and human tasks also share a *budget*, which
  * bounds the rows that ending them would delete. A detached step gives its slot to the next step.
- * The steps beyond STEP_LANES_MAX take nothing from the other kinds: they exist only from the
- * cluster version at which a log entry holds ENTRY_WRITES_MAX writes.
+ * The steps beyond STEP_LANES_MAX take nothing from the other kinds: a log entry has room for
+ * them (ENTRY_WRITES_MAX).
  *
  * The operations of one queue enter the header in the order of their IDs. A kind that has nothing
  * in the header always has room for one operation, so the other kinds cannot starve it.

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -141,7 +140,7 @@ static enum pawl_error code_catch(struct decide *decide, struct run *run, struct
         return PAWL_OK;
 
     if (is_turn_lane(token)) {
-        run_code(&run->row)->ending = wf_unfinished_ending(decide);
+        run_code(&run->row)->ending = ENDING_UNFINISHED;
         wf_token_wait(token, BRANCH_LISTENING);
         return wf_decision_closed(decide, run->id); /* as in code_resume */
     }
@@ -208,7 +207,7 @@ static enum pawl_error turn_dispatch(struct decide *decide, struct run *run, boo
 
     /* The last turn has consumed all that a wake offers, so its step needs no further turn. */
     code->offered_count = code_is_woken(run) ? code->turn_count - 1 : code->turn_count;
-    if (code->turn_count == 0 && decide->context->level >= LEVEL_FUNCTION_RULES)
+    if (code->turn_count == 0)
         code->rules = CODE_RULES_MAX;
     wf_token_enter(run->tokens, CODE_TURN, input);
     *has_moved_out = true;
@@ -273,7 +272,6 @@ static void code_check(const struct task *task, const struct token_row *token,
 
 const struct task_kind task_code = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_CODE,
     .key = "call",
     .has_rounds = true,
     .read = code_read,

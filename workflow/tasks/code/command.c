@@ -4,7 +4,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/read/node.h"
@@ -219,16 +218,6 @@ static enum pawl_error milliseconds_read(struct decide *decide, struct bytes val
     return PAWL_OK;
 }
 
-/* Rejects a member that an older leader could not read in the stored command. */
-static enum pawl_error level_check(struct decide *decide, const struct members *members,
-                                   enum member member, uint32_t level)
-{
-    if ((members->given & 1u << member) == 0 || decide->context->level >= level)
-        return PAWL_OK;
-    return code_turn_reject(decide, "'%.*s' needs cluster version %u",
-                            TEXT_OF(member_rules[member].key), level);
-}
-
 /* ---- steps ---- */
 
 static enum pawl_error factor_read(struct decide *decide, struct bytes value, uint32_t *permille)
@@ -321,7 +310,6 @@ static enum pawl_error commit_read(struct decide *decide, const struct members *
     if (!operation->commits_workflow)
         return PAWL_OK;
 
-    TRY(level_check(decide, members, MEMBER_COMMIT, LEVEL_WORKFLOW_COMMITS));
     if (!bytes_equal(text_of(members, MEMBER_COMMIT), BYTES_LITERAL("workflow")))
         return code_turn_reject(decide, "'commit' can only be 'workflow'");
     if ((members->given & HAS(COMPENSATE)) != 0 || operation->is_harmless || operation->is_detached)
@@ -333,7 +321,6 @@ static enum pawl_error step_read(struct decide *decide, const struct run *run,
                                  const struct members *members, struct code_command *command)
 {
     struct code_operation *operation = &command->operation;
-    TRY(level_check(decide, members, MEMBER_ATTEMPT_TIMEOUT, LEVEL_ATTEMPT_TIMEOUTS));
     TRY(milliseconds_read(decide, members->of[MEMBER_ATTEMPT_TIMEOUT], "attemptTimeoutMs", 1,
                           &operation->attempt_timeout_us));
     if ((members->given & HAS(RETRY)) != 0)
@@ -349,7 +336,6 @@ static enum pawl_error step_read(struct decide *decide, const struct run *run,
     else if (operation->compensates_unknown)
         return code_turn_reject(decide, "'compensateUnknown' needs 'compensate'");
 
-    TRY(level_check(decide, members, MEMBER_HARMLESS, LEVEL_NOTES));
     operation->is_harmless = flag_of(members, MEMBER_HARMLESS);
     if (operation->is_harmless && (operation->is_at_most_once || operation->compensation.size > 0))
         return code_turn_reject(decide,
@@ -524,8 +510,6 @@ bool code_signal_parse(struct bytes text, uint64_t sum_out[2])
 static enum pawl_error answer_read(struct decide *decide, const struct members *members,
                                    struct code_command *command)
 {
-    TRY(level_check(decide, members, MEMBER_DATA, LEVEL_ERROR_DATA));
-    TRY(level_check(decide, members, MEMBER_DATA_OMITTED, LEVEL_ERROR_DATA));
     command->data = error_data_of(members->of[MEMBER_DATA], flag_of(members, MEMBER_DATA_OMITTED));
 
     if (command->kind == COMMAND_REJECT)

@@ -29,7 +29,7 @@ static enum pawl_error omission_list(struct decide *decide, struct run *run, str
                                      struct bytes type, const char *key, enum listing_cause cause)
 {
     char id[37];
-    if (!wf_effects_are_kept(decide, run))
+    if (!wf_effects_are_kept(run))
         return PAWL_OK;
 
     id128_format(run->id, id);

@@ -1,6 +1,5 @@
 #include "workflow/tasks/code/signal.h"
 
-#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
@@ -134,5 +133,4 @@ static enum pawl_error signal_run(struct decide *decide, struct run *run, struct
                                    TEXT_OF(operation->workflow_id)));
 }
 
-const struct task_kind task_code_signal = {
-    .effect = KIND_ACTS, .level = LEVEL_CODE, .key = "call", .run = signal_run};
+const struct task_kind task_code_signal = {.effect = KIND_ACTS, .key = "call", .run = signal_run};

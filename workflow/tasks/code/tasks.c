@@ -2,7 +2,6 @@
 
 #include <assert.h>
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/kind.h"
@@ -32,7 +31,7 @@ static enum pawl_error sleep_run(struct decide *decide, struct run *run, struct 
 }
 
 static const struct task_kind task_sleep = {
-    .effect = KIND_CONTROLS, .level = LEVEL_CODE, .key = "wait", .run = sleep_run};
+    .effect = KIND_CONTROLS, .key = "wait", .run = sleep_run};
 
 /* ---- reading ---- */
 
@@ -206,7 +205,6 @@ static enum pawl_error defaults_read(struct compile *compile, struct bytes node)
                             FINDING(compile, INVALID_VALUE, named_string("key", "defaults")),
                             "defaults can only be 'safe'");
 
-    compile_need_level(compile, LEVEL_SAFE_FUNCTIONS);
     compile->definition->is_safe_function = true;
     return PAWL_OK;
 }
@@ -243,10 +241,8 @@ enum pawl_error code_read(struct compile *compile, struct bytes node, struct tas
         TRY(clean_up_read(compile, part, spec));
     if (node_get(with, "defaults", &part))
         TRY(defaults_read(compile, part));
-    if (node_get(with, "mayFail", &part)) {
+    if (node_get(with, "mayFail", &part))
         TRY(node_want_bool(compile, part, "mayFail", &spec->may_fail));
-        compile_need_level(compile, LEVEL_FAILING_JOBS);
-    }
     TRY(type_make(compile, node, spec));
     TRY(all_fixed_read(compile, spec));
     if (node_get(with, "calls", &part))

@@ -1,7 +1,6 @@
 #include "workflow/tasks/code/turn.h"
 
 #include "proto/messages/fence_text.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/attribute.h"
@@ -152,7 +151,7 @@ static enum pawl_error error_make(struct decide *decide, struct bytes given,
         .detail = utf8_cut(problem.detail, FAULT_TEXT_BYTES_MAX),
         .message = problem.message,
         .data = problem.data};
-    problem = wf_reported_problem(decide, &fault);
+    problem = wf_reported_problem(&fault);
     problem_pack(&problem, decide->scratch);
     return wf_scratch_take(decide, begin, error_out);
 }
@@ -338,9 +337,6 @@ static enum pawl_error state_set(struct decide *decide, struct run *run, struct 
     code->oversized_state = 0;
     if (size <= STATE_BYTES_MAX)
         return wf_value_add(decide, run, turn->state, &code->state);
-    if (decide->context->level < LEVEL_FUNCTION_RULES)
-        return code_turn_reject(decide, "the exposed state has %zu bytes; the limit is %d",
-                                (size_t)size, STATE_BYTES_MAX);
 
     const size_t begin = decide->scratch->size;
     code->state = 0;

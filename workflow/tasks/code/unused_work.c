@@ -73,14 +73,14 @@ static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_
                                 .is_interrupted = true};
     TRY(wf_undo_work_key(decide, run, &undo, &step.key));
     step.covered_by = step.key;
-    if (wf_effects_are_kept(decide, run))
+    if (wf_effects_are_kept(run))
         step.cause = LISTED_ABANDONED;
     TRY(wf_unknown_add(decide, run, &step));
 
     /* A full list counts the work without its key, so the compensation has to remember that. */
     struct unknown_step *listed;
     TRY(wf_unknown_find(decide, run, step.key, &listed));
-    pending->is_counted = listed == NULL && wf_effects_are_kept(decide, run);
+    pending->is_counted = listed == NULL && wf_effects_are_kept(run);
     return PAWL_OK;
 }
 

@@ -2,7 +2,6 @@
  * records no turn, so the replays of workers never see it. */
 #include "workflow/tasks/code/wake.h"
 
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/decision/decision.h"
@@ -41,9 +40,6 @@ static bool is_after_turn(const struct run *run, const struct msg_fence *fence)
 enum pawl_error code_wake(struct decide *decide, struct run *run)
 {
     struct pawl_diag *diag = &decide->decision->diag;
-    if (decide->context->level < LEVEL_FUNCTION_WAKES)
-        return diag_fail(diag, PAWL_E_STALE, "a wake needs cluster version %d",
-                         LEVEL_FUNCTION_WAKES);
     if (!is_after_turn(run, &decide->command->save.fence))
         return diag_fail(diag, PAWL_E_STALE, "the function has taken another turn, or has ended");
 

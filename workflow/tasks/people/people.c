@@ -11,7 +11,6 @@
 #include <assert.h>
 
 #include "proto/messages/issued.h"
-#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
@@ -281,7 +280,6 @@ static enum pawl_error people_run(struct decide *decide, struct run *run, struct
 
 const struct task_kind task_people = {
     .effect = KIND_CONTROLS,
-    .level = LEVEL_TASK_CONTACTS,
     .read = people_read,
     .run = people_run,
 };

@@ -120,8 +120,7 @@ static bool awaited_written(const struct page *page, struct id128 run, uint32_t 
                     (struct stub_filter){stub_has_step, &number, .is_unique = true}) != PAWL_OK)
         return false;
     if (run_paging(&header) != NULL)
-        totals_count(&page->sim->totals,
-                     page->sim->plan.upgrades_functions ? TOTAL_PAGED_AFTER_UPGRADE : TOTAL_PAGED);
+        totals_count(&page->sim->totals, TOTAL_PAGED);
 
     const struct step_row *awaited = awaited_step(&header, number);
     if (awaited != NULL) {
