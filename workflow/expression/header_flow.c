@@ -1,7 +1,6 @@
 #include "workflow/expression/header_flow.h"
 
 #include "proto/base/array.h"
-#include "workflow/expression/header_use.h"
 #include "workflow/expression/reads.h"
 #include "workflow/expression/syntax/compile.h"
 
@@ -14,7 +13,9 @@ enum {
     ROLE_PART = 16,   /* any part of such a value, as from `..` */
     ROLE_TEXT = 32,   /* a string that quotes masked values */
     ROLE_HOLDER = 64, /* a map that has masked values in some member */
-    ROLES_WITH_MASKS = ROLE_MASKED | ROLE_PART | ROLE_TEXT | ROLE_HOLDER,
+    ROLE_STATE = 128, /* the workflow's data, which is such a map in some task or other */
+    ROLES_OF_MAPS = ROLE_MASKED | ROLE_HOLDER | ROLE_STATE,
+    ROLES_WITH_MASKS = ROLES_OF_MAPS | ROLE_PART | ROLE_TEXT,
 };
 
 /* An expression beyond these limits counts as one that can read any header. */
@@ -51,11 +52,6 @@ struct binding {
     const struct function *function; /* of a function */
 };
 
-static const struct header_use *use_of(const struct flow *flow)
-{
-    return (const struct header_use *)flow->site;
-}
-
 static void misuse_note(struct flow *flow, enum header_misuse misuse)
 {
     if (flow->finding.misuse == MISUSE_NONE)
@@ -66,10 +62,10 @@ static void misuse_note(struct flow *flow, enum header_misuse misuse)
         flow->reads->unnamed = flow->site;
 }
 
-/* A holder is exempt: it is usually the workflow's data, which is compared for other members. */
+/* The state is exempt, because the input of most tasks is another value than that map. */
 static void decision_note(struct flow *flow, unsigned roles)
 {
-    if ((roles & (ROLE_MASKED | ROLE_PART | ROLE_TEXT)) != 0)
+    if ((roles & ROLES_WITH_MASKS & ~(unsigned)ROLE_STATE) != 0)
         misuse_note(flow, MISUSE_DECISION);
 }
 
@@ -77,6 +73,12 @@ static void decision_note(struct flow *flow, unsigned roles)
 static unsigned masks_as(unsigned roles, unsigned role)
 {
     return (roles & ROLES_WITH_MASKS) != 0 ? role : 0;
+}
+
+/* Returns the roles of a map whose members have these. */
+static unsigned holder_of(unsigned roles)
+{
+    return masks_as(roles & ~(unsigned)ROLE_STATE, ROLE_HOLDER) | (roles & ROLE_STATE);
 }
 
 static void name_note(struct flow *flow, struct bytes name)
@@ -138,7 +140,7 @@ static void store(struct flow *flow, struct bytes key, unsigned roles)
     }
 
     /* The `message` that a task sends to a log is not the `.message` that another task tests. */
-    carrier_add(flow, key, use_of(flow)->is_kept ? NULL : flow->site, roles & ROLES_WITH_MASKS);
+    carrier_add(flow, key, flow->site->is_kept ? NULL : flow->site, roles & ROLES_WITH_MASKS);
     carrier_add(flow, key, NULL, roles & ~(unsigned)ROLES_WITH_MASKS);
 }
 
@@ -150,12 +152,16 @@ static struct bytes literal_of(const struct node *node)
                : bytes_of(NULL, 0);
 }
 
-static unsigned member_select(struct flow *flow, unsigned target, struct bytes key)
+static unsigned stored_roles(struct flow *flow, struct bytes key)
 {
     const struct carrier *shared = carrier_find(flow, key, NULL);
     const struct carrier *own = carrier_find(flow, key, flow->site);
-    unsigned roles =
-        flow->unkeyed_roles | (shared != NULL ? shared->roles : 0) | (own != NULL ? own->roles : 0);
+    return (shared != NULL ? shared->roles : 0) | (own != NULL ? own->roles : 0);
+}
+
+static unsigned member_select(struct flow *flow, unsigned target, struct bytes key)
+{
+    unsigned roles = flow->unkeyed_roles | stored_roles(flow, key);
     if ((target & (ROLE_HEADERS | ROLE_PART)) != 0)
         name_note(flow, key);
     if ((target & ROLE_ERROR) != 0 && bytes_equal(key, BYTES_LITERAL("data")))
@@ -284,7 +290,7 @@ static unsigned object_trace(struct flow *flow, const struct node *node, unsigne
         store(flow, literal_of(key), roles);
         members |= roles;
     }
-    return masks_as(members, ROLE_HOLDER);
+    return holder_of(members);
 }
 
 /* `contains` compares only the members that its pattern has. */
@@ -300,7 +306,7 @@ static void pattern_trace(struct flow *flow, unsigned target, const struct node 
                           input, scope);
         (void)object_trace(flow, pattern, input, scope);
     } else if (pattern->kind == NODE_CONSTANT) {
-        decision_note(flow, target & ~(unsigned)ROLE_MASKED); /* no map contains a scalar */
+        decision_note(flow, target & ~(unsigned)ROLES_OF_MAPS); /* no map contains a scalar */
     } else {
         decision_note(flow, target | trace(flow, pattern, input, scope));
     }
@@ -333,7 +339,7 @@ static unsigned assignment_trace(struct flow *flow, const struct node *node, uns
     const unsigned roles =
         trace(flow, node->child[1], is_named(node, "_modify") ? old : input, scope);
     store(flow, path->kind == NODE_INDEX ? literal_of(path->child[0]) : bytes_of(NULL, 0), roles);
-    return input | masks_as(roles, ROLE_HOLDER);
+    return input | holder_of(roles);
 }
 
 /* For a builtin that has no rule of its own. */
@@ -359,7 +365,7 @@ static unsigned result_find(struct flow *flow, const struct node *node, unsigned
     if (is_named(node, "inside"))
         decision_note(flow, input | arguments);
     if (is_among(node, searching)) /* a worker's data can be a string, but then has no headers */
-        decision_note(flow, (input & ~(unsigned)ROLE_MASKED) | arguments);
+        decision_note(flow, (input & ~(unsigned)ROLES_OF_MAPS) | arguments);
     if (is_among(node, keyed))
         decision_note(flow, arguments);
 
@@ -368,7 +374,7 @@ static unsigned result_find(struct flow *flow, const struct node *node, unsigned
         return roles | ((input & ROLE_MASKED) != 0 ? ROLE_PART : 0);
     if (is_among(node, keyed) || is_among(node, rearranging))
         return arguments | roles;
-    return arguments | (roles & ~(unsigned)(ROLE_MASKED | ROLE_HOLDER));
+    return arguments | (roles & ~(unsigned)ROLES_OF_MAPS);
 }
 
 static unsigned builtin_trace(struct flow *flow, const struct node *node, unsigned input,
@@ -378,7 +384,7 @@ static unsigned builtin_trace(struct flow *flow, const struct node *node, unsign
         return node->count == 0 ? input : children_trace(flow, node, 0, input, scope);
     if (is_named(node, "delpaths")) /* to delete a header is not to read it */
         return deletes_headers(flow, node->child[0], input, scope)
-                   ? input & ~(unsigned)(ROLE_MASKED | ROLE_HOLDER)
+                   ? input & ~(unsigned)ROLES_OF_MAPS
                    : input;
     if (is_named(node, "_assign") || is_named(node, "_assign_alternative") ||
         is_named(node, "_modify"))
@@ -393,7 +399,7 @@ static unsigned builtin_trace(struct flow *flow, const struct node *node, unsign
     const unsigned arguments = children_trace(flow, node, 0, input, scope);
     if (is_named(node, "setpath")) {
         store(flow, bytes_of(NULL, 0), arguments);
-        return input | masks_as(arguments, ROLE_HOLDER);
+        return input | holder_of(arguments);
     }
     if (is_named(node, "has")) {
         presence_note(flow, input, literal_of(node->child[0]));
@@ -423,6 +429,21 @@ static unsigned pipe_trace(struct flow *flow, const struct node *node, unsigned 
     return input;
 }
 
+/* A map literal compares the members that it names with those of the other operand. */
+static void members_compare(struct flow *flow, const struct node *literal, unsigned other)
+{
+    if (literal->kind != NODE_OBJECT || (other & (ROLE_HOLDER | ROLE_STATE)) == 0)
+        return;
+
+    for (uint32_t i = 0; i + 1 < literal->count; i += 2) {
+        const unsigned member = stored_roles(flow, literal_of(literal->child[i]));
+        if (is_distinct_literal(literal->child[i + 1], member))
+            members_compare(flow, literal->child[i + 1], member);
+        else
+            decision_note(flow, member);
+    }
+}
+
 static unsigned operation_trace(struct flow *flow, const struct node *node, unsigned input,
                                 const struct binding *scope)
 {
@@ -435,6 +456,8 @@ static unsigned operation_trace(struct flow *flow, const struct node *node, unsi
 
     if (!is_distinct_literal(node->child[0], left) && !is_distinct_literal(node->child[1], right))
         decision_note(flow, left | right);
+    members_compare(flow, node->child[0], left);
+    members_compare(flow, node->child[1], right);
     return 0;
 }
 
@@ -499,8 +522,10 @@ static unsigned kind_trace(struct flow *flow, const struct node *node, unsigned 
     case NODE_SLOT:
         if ((flow->site->error_slots >> node->slot & 1) != 0)
             return ROLE_ERROR | ((flow->slots_with_data >> node->slot & 1) != 0 ? ROLE_MASKED : 0);
+        if ((flow->site->plain_slots >> node->slot & 1) != 0)
+            return 0;
         return flow->unkeyed_roles |
-               ((use_of(flow)->data_slots >> node->slot & 1) != 0 ? flow->data_roles : 0);
+               ((flow->site->data_slots >> node->slot & 1) != 0 ? flow->data_roles : 0);
     case NODE_VARIABLE:
     case NODE_CLOSURE:
         return name_trace(flow, node, input, scope);
@@ -579,30 +604,41 @@ static uint64_t slots_with_data_find(const struct header_site *site)
     return slots;
 }
 
+static unsigned input_roles(const struct flow *flow)
+{
+    switch (flow->site->input) {
+    case HEADER_INPUT_ERROR:
+        return ROLE_ERROR | ROLE_MASKED;
+    case HEADER_INPUT_PLAIN:
+        return 0;
+    case HEADER_INPUT_DATA:
+        break;
+    }
+    return flow->unkeyed_roles | flow->data_roles;
+}
+
 static void site_trace(struct flow *flow)
 {
     const struct header_site *site = flow->site;
-    const struct header_use *use = use_of(flow);
     flow->slots_with_data = slots_with_data_find(site);
 
-    const unsigned input =
-        site->has_error_input ? ROLE_ERROR | ROLE_MASKED : flow->unkeyed_roles | flow->data_roles;
-    const unsigned output = trace(flow, site->expression->root, input, NULL);
+    const unsigned output = trace(flow, site->expression->root, input_roles(flow), NULL);
     const unsigned stored = site->is_consumed ? masks_as(output, ROLE_TEXT) : output;
 
     store(flow, site->key, stored);
-    if (!use->is_kept)
+    if (!site->is_kept)
         return;
 
-    if (use->outer_key.size > 0)
-        store(flow, use->outer_key, masks_as(stored, ROLE_HOLDER));
+    if (site->outer_key.size > 0)
+        store(flow, site->outer_key, holder_of(stored));
+    const unsigned whole = site->key.size > 0 ? holder_of(stored) : stored & ROLES_WITH_MASKS;
     roles_add(flow, &flow->data_roles,
-              site->key.size > 0 ? masks_as(stored, ROLE_HOLDER) : stored & ROLES_WITH_MASKS);
+              (whole & ~(unsigned)ROLE_HOLDER) | masks_as(whole & ROLE_HOLDER, ROLE_STATE));
 }
 
-static enum pawl_error sites_trace(const struct header_site *sites, struct arena *arena,
-                                   struct header_reads *reads_out,
-                                   struct header_finding *finding_out)
+enum pawl_error header_flow_trace(const struct header_site *sites, struct arena *arena,
+                                  struct header_reads *reads_out,
+                                  struct header_finding *finding_out)
 {
     struct flow flow = {.arena = arena, .reads = reads_out, .fuel = FUEL};
     *reads_out = (struct header_reads){};
@@ -610,7 +646,7 @@ static enum pawl_error sites_trace(const struct header_site *sites, struct arena
     for (const struct header_site *at = sites; at != NULL; at = at->next) {
         const struct bytes text = at->expression->text;
         flow.has_grown |=
-            at->has_error_input || (at->error_slots & at->expression->slots_used) != 0;
+            at->input == HEADER_INPUT_ERROR || (at->error_slots & at->expression->slots_used) != 0;
         flow.mentions_headers |=
             text.size > 0 && memmem(text.data, text.size, "headers", 7) != NULL;
     }
@@ -623,16 +659,4 @@ static enum pawl_error sites_trace(const struct header_site *sites, struct arena
     }
     *finding_out = flow.finding;
     return flow.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
-}
-
-enum pawl_error header_reads_find(const struct header_site *sites, struct arena *arena,
-                                  struct header_reads *reads_out)
-{
-    return sites_trace(sites, arena, reads_out, &(struct header_finding){});
-}
-
-enum pawl_error header_misuse_find(const struct header_site *sites, struct arena *arena,
-                                   struct header_finding *finding_out)
-{
-    return sites_trace(sites, arena, &(struct header_reads){}, finding_out);
 }

@@ -170,6 +170,12 @@ def case_a_decision_on_masked_values_is_rejected(test):
          setting(why='.kept | tojson | test("quota")')],
         [setting(kept=WHOLE), search],
         [{'why': search['why'] | {'input': {'from': '$error.data'}}}]]
+    programs += [[setting(why=f'{{ all: $error.data.headers }} | {text}')] for text in (
+        '. == { all: {"X-Why": "quota"} }', '. != $workflow.input', 'IN($workflow.input[])',
+        '{ outer: . } == { outer: { all: $workflow.input } }', 'contains($workflow.input)')]
+    programs += [
+        [setting(kept='$error.data.headers'), setting(why='. == { kept: {"X-Why": "quota"} }')],
+        [setting(kept='{ error: $error.data }'), setting(why='.kept == $context.earlier')]]
 
     for tasks in programs:
         assert 'compares or searches' in rejection(test, *tasks), tasks
@@ -191,6 +197,66 @@ def case_a_decision_on_recorded_values_works(test):
                  '"failed: \\($error.data)" | . != "ok" and startswith("failed") and length > 9'):
         assert shop.result(caught(setting(holds=text)), {}) == {'holds': True}, text
         assert TOKEN not in history(shop), text
+
+
+def case_the_data_beside_stored_headers_can_be_compared(test):
+    test.use_node()
+    for text in ('. == $workflow.input', 'map(select(. > $workflow.input.least))', '. != {}',
+                 '. == { other: { a: "b" } }', '. == { kept: null }', '.count == $context.count',
+                 '{ old: . } == $workflow.input'):
+        assert not rejection(test, setting(kept='$error.data.headers'), setting(why=text)), text
+
+
+def case_only_an_error_that_can_have_masked_headers_is_checked(test):
+    test.use_node()
+    search, work = 'tojson | test("x")', only({'call': 'work'})
+    searching = setting(why=f'$error.data | {search}')
+
+    def is_rejected(tasks, **more):
+        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0'}
+        path = test.write('any.json', json.dumps({'document': head, 'do': tasks, **more}))
+        outcome = test.pawl('-o', 'json', 'def', 'lint', path)
+        assert (outcome.code != 0) == ('unnamed-header' in outcome.out), outcome
+        return outcome.code != 0
+
+    def compensated(body):
+        retry = {'when': search, 'limit': {'attempt': {'count': 1}}}
+        undo = body[0]['only'] | {'retry': retry}
+        return only({'call': 'work', 'metadata': {'pawl': {'compensate': undo}}})
+
+    def collected(body):
+        options = {'tolerate': 1, 'collect': f'$error.data | {search}'}
+        return only({'for': {'in': '[1]'}, 'do': body, 'metadata': {'pawl': options}})
+
+    def raising(**data):
+        error = {'type': 'https://example.com/no', 'status': 400, **data}
+        return caught(searching, body=only({'raise': {'error': error}}))
+
+    first = [{'first': GET[0]['only']}]
+    for body in (work, GET):
+        inner = caught(setting(why=f'$outer.data | {search}'), body=work if body is GET else GET)
+        for tasks in (caught(searching, *GET, body=body), caught(body=body, when=search),
+                      caught(setting(why='$error.data.headers | to_entries'), body=body),
+                      caught(*inner, body=body, **{'as': 'outer'}),
+                      caught(searching, body=only({'do': body})),
+                      compensated(body), collected(body)):
+            assert is_rejected(first + tasks) == (body is GET), tasks
+        functions = {'guarded': caught(searching, body=body)[0]['guard']}
+        assert is_rejected(only({'call': 'guarded'}), use={'functions': functions}) == (body is GET)
+
+    child = {'namespace': 'default', 'name': 'child', 'version': '1.0.0'}
+    assert is_rejected(caught(searching, body=only({'run': {'workflow': child}})))
+    assert is_rejected(first + raising(data='${ .kept }'))
+    assert not is_rejected(first + raising())
+    assert not is_rejected(raising(data='${ .kept }'))
+
+
+def case_the_error_of_a_worker_reveals_no_header_of_another_step(test):
+    _, shop = set_up(test)
+    unreached = {'if': 'false', 'try': only({'call': 'work'}),
+                 'catch': {'do': [setting(why='$error.data.headers | to_entries, .["X-Next"]')]}}
+    shop.error([{'work': unreached}, *GET])
+    assert TOKEN not in history(shop)
 
 
 def case_masked_headers_can_be_sent_to_a_log(test):

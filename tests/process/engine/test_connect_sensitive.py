@@ -7,7 +7,7 @@ import pytest
 from cluster import Test
 from connector import Shop, only
 from model_provider import ModelProvider, failure, text
-from named_services import history, serve
+from named_services import call, connect, history, serve
 from stored_files import StoredFiles
 
 pytestmark = pytest.mark.shared
@@ -100,3 +100,19 @@ def case_other_steps_reject_the_argument(test: Test, task: str) -> None:
     head = "document: { dsl: 1.0.3, namespace: default, name: a, version: 1.0.0 }"
     linted = test.pawl("def", "lint", test.write("a.yaml", f"{head}\ndo: [ a: {{ {task} }} ]"))
     assert linted.code != 0 and "'sensitive'" in linted.out + linted.err
+
+
+def case_a_resource_of_its_own_reads_the_code_of_a_rejection(test: Test) -> None:
+    stub = serve(test, {"*": lambda _: (402, {}, {"code": "declined", "name": "Ada Private"})})
+    classify = "select(.status == 402) | { success: true }"
+    shop = connect(test, {"billing": {"url": stub.at("")},
+                          "checks": {"url": stub.at(""), "classify": classify}})
+
+    def charge(resource: str) -> Any:
+        [task] = call(resource, "post", "/charges", sensitive=True)
+        return only(task["only"] | {"output": {"as": "{ code }"}})
+
+    error = shop.error(charge("billing"))
+    assert (error["status"], error.get("data")) == (402, None)
+    assert shop.result(charge("checks")) == {"code": "declined"}
+    assert "Private" not in history(shop)

@@ -1,20 +1,28 @@
 #include "workflow/definition/read/read_headers.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/calls/connector.h"
 #include "workflow/definition/read/variable.h"
-#include "workflow/expression/header_use.h"
+
+bool read_headers_are_masked(struct bytes type)
+{
+    return connector_is_served(type) || bytes_have_prefix(type, BYTES_LITERAL("api.")) ||
+           bytes_have_prefix(type, BYTES_LITERAL("model."));
+}
 
 enum pawl_error read_headers_note(struct compile *compile, struct bytes node,
                                   const struct expression *expression)
 {
-    struct header_use *use = ARENA_NEW(compile->arena, struct header_use);
-    if (use == NULL)
+    struct header_site *site = ARENA_NEW(compile->arena, struct header_site);
+    if (site == NULL)
         return PAWL_E_NO_MEMORY;
-    *use = (struct header_use){
-        .site = {.expression = expression, .node = node, .error_slots = compile->error_slots},
-        .data_slots = 1U << SLOT_CONTEXT | 1U << SLOT_INPUT | 1U << SLOT_OUTPUT};
+    *site = (struct header_site){.expression = expression,
+                                 .task = compile->task,
+                                 .node = node,
+                                 .error_slots = compile->error_slots,
+                                 .data_slots =
+                                     1U << SLOT_CONTEXT | 1U << SLOT_INPUT | 1U << SLOT_OUTPUT};
 
-    struct header_site *site = &use->site;
     if (compile->last_header_site != NULL)
         compile->last_header_site->next = site;
     else
@@ -34,14 +42,95 @@ void read_headers_enclose(struct compile *compile, struct header_site *before, s
         if (at->key.size == 0)
             at->key = key;
         else
-            ((struct header_use *)at)->outer_key = key;
+            at->outer_key = key;
 }
 
 void read_headers_keep(struct compile *compile, struct header_site *before)
 {
     for (struct header_site *at = site_after(compile, before); at != NULL; at = at->next)
-        ((struct header_use *)at)->is_kept = true;
+        at->is_kept = true;
 }
+
+/* ---- Which errors can have masked headers. ---- */
+
+/* Counts, up to each index, the earlier tasks that can fail with such an error. */
+struct sources {
+    uint16_t before[DEFINITION_TASKS_MAX + 1];
+};
+
+static bool fails_with_headers(const struct task *task)
+{
+    return task->awaits_child || read_headers_are_masked(task->call_type);
+}
+
+static bool raises_data(const struct task *task)
+{
+    const bool is_raise = task->kind->key != NULL && strcmp(task->kind->key, "raise") == 0;
+    const struct error_spec *spec = is_raise ? task->spec : NULL;
+    return spec != NULL && spec->data != NULL;
+}
+
+static void sources_count(const struct compile *compile, struct sources *sources_out)
+{
+    bool has_any = false; /* whose data a `raise` can then pass on */
+    for (uint32_t i = 0; i < compile->task_count; i++)
+        has_any |= fails_with_headers(compile->tasks[i]);
+
+    sources_out->before[0] = 0;
+    for (uint32_t i = 0; i < compile->task_count; i++) {
+        const struct task *task = compile->tasks[i];
+        const bool is_source = fails_with_headers(task) || (has_any && raises_data(task));
+        sources_out->before[i + 1] = (uint16_t)(sources_out->before[i] + is_source);
+    }
+}
+
+/* Judges the error that a try catches, that a batch collects, or that a compensation retries. */
+static bool handles_headers(const struct sources *sources, const struct task *task)
+{
+    if (task->compensation != NULL)
+        return read_headers_are_masked(task->compensation->type);
+
+    const uint32_t handler = task->catch_spec != NULL ? task->catch_spec->first : 0;
+    return sources->before[handler != 0 ? handler : task->last + 1] > sources->before[task->index];
+}
+
+/* Returns those of the site's errors that cannot have masked headers. */
+static uint64_t plain_slots_find(const struct compile *compile, const struct sources *sources,
+                                 const struct header_site *site)
+{
+    uint64_t left = site->error_slots, plain = 0;
+    for (const struct task *at = site->task; at->index != 0; at = compile->tasks[at->owner]) {
+        const uint64_t slot =
+            at->catch_spec != NULL ? left & (uint64_t)1 << at->catch_spec->error_slot : 0;
+        if (slot != 0 && !handles_headers(sources, at))
+            plain |= slot;
+        left &= ~slot;
+    }
+
+    /* Only the `collect` of a batch has an error that belongs to no catch. */
+    return site->task->is_batch && !handles_headers(sources, site->task) ? plain | left : plain;
+}
+
+static void plain_errors_mark(const struct compile *compile)
+{
+    struct sources sources;
+    sources_count(compile, &sources);
+
+    for (struct header_site *site = compile->header_sites; site != NULL; site = site->next) {
+        const struct task *task = site->task;
+        if (task == NULL)
+            continue;
+
+        /* The first reading of a function or an extension is a check, and discards its tasks. */
+        const bool runs = task->index < compile->task_count && compile->tasks[task->index] == task;
+        site->plain_slots = runs ? plain_slots_find(compile, &sources, site) : site->error_slots;
+        site->error_slots &= ~site->plain_slots;
+        if (site->input == HEADER_INPUT_ERROR && !(runs && handles_headers(&sources, task)))
+            site->input = HEADER_INPUT_PLAIN;
+    }
+}
+
+/* ---- The result. ---- */
 
 static const char *const messages[] = {
     [MISUSE_UNNAMED] =
@@ -64,14 +153,11 @@ static const char *const messages[] = {
 
 enum pawl_error read_headers_find(struct compile *compile)
 {
-    TRY(header_reads_find(compile->header_sites, compile->arena,
-                          &compile->definition->header_reads));
-    if (!compile_is_new(compile))
-        return PAWL_OK;
-
     struct header_finding finding;
-    TRY(header_misuse_find(compile->header_sites, compile->arena, &finding));
-    if (finding.misuse == MISUSE_NONE)
+    plain_errors_mark(compile);
+    TRY(header_flow_trace(compile->header_sites, compile->arena, &compile->definition->header_reads,
+                          &finding));
+    if (finding.misuse == MISUSE_NONE || !compile_is_new(compile))
         return PAWL_OK;
     return compile_fail(compile, finding.site->node, PAWL_E_INVALID, REASON(UNNAMED_HEADER), "%s",
                         messages[finding.misuse]);

@@ -5,6 +5,9 @@
 
 #include "workflow/definition/read/compile.h"
 
+/* Returns true if the errors of this step type have their headers masked. */
+bool read_headers_are_masked(struct bytes type);
+
 /* Call this for each expression. It becomes compile->last_header_site. */
 MUST_USE enum pawl_error read_headers_note(struct compile *compile, struct bytes node,
                                            const struct expression *expression);

@@ -287,7 +287,7 @@ enum pawl_error compile_error_condition(struct compile *compile, struct bytes no
                                         const char *what, const struct expression **expression_out)
 {
     TRY(compile_expression(compile, node, PLACE_TASK, what, expression_out));
-    compile->last_header_site->has_error_input = true;
+    compile->last_header_site->input = HEADER_INPUT_ERROR;
     return PAWL_OK;
 }
 

@@ -1,8 +1,8 @@
 #include "workflow/run/attempts/error_headers.h"
 
 #include "proto/value/counted.h"
-#include "workflow/definition/calls/connector.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/definition/read/read_headers.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/run.h"
@@ -62,12 +62,6 @@ static bool is_same_header(struct bytes one, struct bytes other)
         if (lower(one.data[i]) != lower(other.data[i]))
             return false;
     return true;
-}
-
-static bool is_of_connector(struct bytes type)
-{
-    return connector_is_served(type) || bytes_have_prefix(type, BYTES_LITERAL("api.")) ||
-           bytes_have_prefix(type, BYTES_LITERAL("model."));
 }
 
 static enum pawl_error readers_find(struct decide *decide, const struct run *run,
@@ -172,7 +166,7 @@ enum pawl_error wf_error_headers_mask(struct decide *decide, const struct run *r
 {
     const struct bytes data = problem->data.value;
     /* A fork must get the errors that its original got. */
-    if (data.size == 0 || run->reliving != NULL || !is_of_connector(step->type) ||
+    if (data.size == 0 || run->reliving != NULL || !read_headers_are_masked(step->type) ||
         value_kind_of(value_map_part(data, BYTES_LITERAL("headers"))) != VALUE_MAP)
         return PAWL_OK;
 
