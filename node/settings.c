@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "proto/base/limits.h"
 #include "proto/base/suggestion.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
@@ -21,6 +22,9 @@ enum { FILE_BYTES_MAX = 64 << 10, HELP_COLUMN = 22 };
 #define VERSION_FORM    "a cluster version that this release can hold: 16 (0.8.0) or 17 (0.9.0)"
 #define VERSION_CHOICES "16|17"
 static_assert(OLDEST_LEVEL == 16 && RELEASE_LEVEL == 17, "update both texts");
+
+#define NAME_FORM "a name of at most 128 bytes"
+_Static_assert(NAME_BYTES_MAX == 128, "change the text too");
 
 /* Durations are members of the options' `timing`. */
 #define OFFSET_TEXT(member)     offsetof(struct daemon_options, member)
@@ -107,6 +111,8 @@ static bool is_choice(const char *choices, const char *value)
 static const char *problem_of(const struct setting *setting, const char *value)
 {
     const struct bytes text = bytes_string(value);
+    if (setting->offset == OFFSET_TEXT(name) && text.size > NAME_BYTES_MAX)
+        return NAME_FORM;
     if (setting->kind == SETTING_TEXT || setting->kind == SETTING_FLAG || text.size == 0)
         return NULL;
     if (setting->kind == SETTING_CHOICE)
