@@ -2,53 +2,71 @@
 beyond it."""
 import json
 import re
+import resource
+import select
+import socket
 import uuid
 from pathlib import Path
 from urllib.parse import quote
 
 import pytest
 from cluster import ROOT, wait_until
+from hooks import Hooks
+from mail_server import MailServer
+from mcp_client import Mcp
+from model_provider import ModelProvider
+from model_provider import text as model_text
 from serving import open_shop
 from stored_files import StoredFiles
-from stub import Stub
+from stub import Stub, raw
 
 UNITS = {'': 1, 'bytes': 1, 'KiB': 1 << 10, 'MiB': 1 << 20, 'GiB': 1 << 30, 'hours': 3600_000}
 PAGE = Path(ROOT, 'docs/reference/limits.md').read_text()
 STATED = {subject: int(number) * UNITS[unit] for subject, number, unit in re.findall(
     r'^\| (.*) \| (\d+) ?(\w*) \|$', PAGE, re.MULTILINE)}
 
-# Limits that take too long to reach through the API: the file of tests/ that reaches each one, and
-# the words with which it does.
+# Limits that take too long to reach through the API, with the C test that reaches each one. The
+# page is generated from the constants that those tests use.
 REACHED_ELSEWHERE = {
     'Pending compensations of a run':
-        ('workflow/run/compensation_limit_test.c', 'UNDOS_PENDING_MAX'),
+        ('workflow/run/compensation_limit_test.c',
+         'test_skip_omits_the_step_and_cancel_refunds_all'),
     'Unknown outcomes that a run stores; it counts the rest':
-        ('workflow/recovery/unknown_list_test.c', 'UNKNOWN_LISTED_MAX'),
+        ('workflow/recovery/unknown_list_test.c', 'test_a_child_beyond_a_full_list_is_counted'),
     'Kept events in a namespace, unless its quota sets `events`':
-        ('workflow/run/event_limits_test.c', 'EVENTS_KEPT_BYTES_MAX - 1000'),
-    'Active filters of a run': ('workflow/run/event_limits_test.c', 'LISTENERS_MAX'),
-    'Queued runs of a workflow ID': ('workflow/run/id_queue_test.c', 'QUEUED_RUNS_MAX'),
+        ('workflow/run/event_limits_test.c', 'test_the_event_budget_is_used_to_its_last_byte'),
+    'Active filters of a run':
+        ('workflow/run/event_limits_test.c', 'test_run_listens_with_no_more_filters_than_it_may'),
+    'Queued runs of a workflow ID':
+        ('workflow/run/id_queue_test.c', 'test_full_queue_rejects_until_a_run_leaves'),
     'Time for which a request ID is remembered':
-        ('workflow/run/forget_test.c', 'REQUEST_HORIZON_MS'),
-    'Step types of all connected workers': ('workflow/run/dispatch_test.c', 'TYPES_SERVED_MAX'),
+        ('workflow/run/forget_test.c', 'test_request_of_a_deleted_run_starts_no_other'),
+    'Step types of all connected workers':
+        ('workflow/run/dispatch_test.c',
+         'test_session_whose_types_are_too_many_for_all_is_refused'),
     'HTTP workers of one [credential](shares.md)':
-        ('node/replica/remote_test.c', 'REMOTE_WORKERS_MAX + 1'),
+        ('node/replica/remote_test.c', 'test_the_number_of_workers_is_limited'),
     'Lost workers before a step fails': ('transcripts/workflow/leases.txt', 'were lost 11 times'),
-    'Client connections to a node': ('node/host/descriptors_test.c', 'CLIENT_CONNECTIONS_MAX'),
     'Unanswered requests on one connection':
-        ('node/replica/replica_test.c', 'CONNECTION_REQUESTS_MAX'),
+        ('node/replica/replica_test.c',
+         'test_a_connection_has_a_limited_number_of_unanswered_requests'),
     'In addition, requests that wait for a result or for events':
-        ('node/replica/replica_test.c', 'CONNECTION_WAITS_MAX'),
-    'Nodes in a cluster': ('node/replica/configuration_test.c', 'MEMBERS_MAX - 1'),
+        ('node/replica/replica_test.c', 'test_abandoned_results_do_not_block_their_connection'),
+    'Nodes in a cluster':
+        ('node/replica/configuration_test.c', 'test_configuration_has_room_for_nine'),
     '[Issued credentials](sso.md#issued-credentials), in addition':
-        ('node/replica/issued_test.c', 'ISSUED_MAX - 1'),
-    'Audit records that are kept': ('workflow/run/credential_test.c', 'AUDIT_ROWS_MAX + 3'),
-    'Compiled definitions': ('workflow/run/cache_test.c', 'DEFINITIONS_CACHED_BYTES_MAX'),
+        ('node/replica/issued_test.c', 'test_issued_credentials_have_their_own_limit'),
+    'Audit records that are kept':
+        ('workflow/run/credential_test.c', 'test_the_audit_trail_keeps_the_newest_acts'),
+    'Compiled definitions':
+        ('workflow/run/cache_test.c', 'test_the_least_recently_used_definitions_make_room'),
     'Compiled event filters and keys of limits':
-        ('workflow/run/text_cache_test.c', 'TEXT_CACHE_BYTES_MAX'),
+        ('workflow/run/text_cache_test.c', 'test_full_cache_keeps_its_entries_until_it_is_trimmed'),
     'Large values that runs read repeatedly':
-        ('workflow/values/value_cache_test.c', 'MEMOS_BYTES_MAX'),
+        ('workflow/values/value_cache_test.c', 'test_a_full_cache_evicts_the_least_recently_used'),
 }
+CONNECTIONS = 'Client connections to a node'
+SLOW = (pytest.mark.shared, pytest.mark.slow)
 PROBES, PAGE_PROBES = [], []
 SET = {'set': {'a': 1}}
 REST = {'wait': 'PT1H'}
@@ -124,12 +142,53 @@ class Shop:
         [step] = self.poll(worker, types=[kind], waitMs=30_000).json['steps']
         return worker, step, run
 
-    def connect(self, *types):
+    def connect(self, *words):
         """Starts a connector, once, and returns its file store."""
         if self.files is None:
             self.files = StoredFiles(self.test)
-            self.test.spawn('connector', self.test.words('connect', *types, '--allow', 'private'))
+            self.test.spawn('connector', self.test.words('connect', *words, '--allow', 'private'))
         return self.files
+
+    def serve(self, answers):
+        stub = Stub(answers)
+        self.test.defer(stub.close)
+        return stub
+
+    def mails(self, **arguments):
+        self.connect_mail()
+        return self.completes(self.deploy({'call': 'mail.office', 'with': {
+            'to': 'a@example.com', 'subject': 'Hi', 'text': 'Hello', **arguments}}))
+
+    def connect_mail(self):
+        if self.files is not None:
+            return self.files
+        server = MailServer()
+        self.test.defer(server.close)
+        office = {'url': server.listen('smtp', None), 'from': 'a@example.com', 'tls': False}
+        return self.connect('--resources',
+                            self.test.write('mail.yaml', json.dumps({'mail': {'office': office}})))
+
+    def prompts(self, suffix, size):
+        """Gives a model two files that have this size together."""
+        if self.files is None:
+            provider = ModelProvider()
+            self.test.defer(provider.stub.close)
+            provider.respond = lambda _: model_text('Read.')
+            self.connect('--resources', provider.resources(self.test.path('model.yaml')))
+        files = [self.files.put(f'a.{suffix}', b'x' * part) for part in (1, size - 1)]
+        return self.completes(self.deploy({'call': 'model.small', 'with': {
+            'messages': [{'role': 'user', 'content': 'Read'}], 'files': files}}))
+
+    def delivers(self, body):
+        """Posts to a webhook whose rule has the largest `maxBodySize`, and selects all."""
+        rule = {'path': '/a', 'verify': {'scheme': 'token', 'secret': {'env': 'SECRET'}},
+                'maxBodySize': '32MiB', 'start': {'definition': 'await'}}
+        rules = json.dumps({'namespace': self.test.shop, 'in': [rule]})
+        hooks = Hooks(self.test, self.test.write('hooks.yaml', rules),
+                      environment={'SECRET': 's'}).start()
+        status = hooks.post('/a', body, {'Authorization': 'Bearer s'})
+        assert status in (200, 413), hooks.log()
+        return status == 200
 
     def reads(self, kind, name, content, **arguments):
         file = self.connect(kind).put(name, content)
@@ -212,6 +271,22 @@ def step_type(shop, size):
     answers = {bool(shop.deploy({'call': 'x' * size})), is_taken(shop.poll(types=['x' * size]))}
     assert len(answers) == 1
     return answers.pop()
+
+
+@probe('A workflow ID, step type or node name', marks=())
+def node_name(shop, size):
+    cluster = shop.test.cluster(3)
+    for node, letter in zip(cluster.nodes, 'abc', strict=True):
+        node.name = letter * size
+        node.start(wait=False)
+        wait_until('a verdict', lambda it=node: re.search('listening|at most 128 bytes', it.said()))
+        if 'listening' not in node.said():
+            assert node.wait() != 0
+            return False
+
+    assert cluster.init().code == 0
+    report = shop.test.pawl_ok('-o', 'json', 'cluster', 'status').json
+    return [node['name'] for node in report['nodes']] == [letter * size for letter in 'abc']
 
 
 @probe('One string of an error')
@@ -467,20 +542,147 @@ def row_columns(shop, count):
     return shop.reads('pawl.file.rows', 'a.csv', row * 2, header=1)
 
 
-@stated('connector-steps.md', '`pawl.file.read` takes 60 MiB', 60 << 20,
-        marks=(pytest.mark.shared, pytest.mark.slow))
+@stated('connector-steps.md', '`pawl.file.read` takes 60 MiB', 60 << 20, marks=SLOW)
 def file_bytes(shop, size):
     return shop.reads('pawl.file.read', 'a.txt', b'x' * size, format='text')
 
 
+@stated('connector-steps.md', '`pawl.file.read` takes 60 MiB', 60 << 20, marks=SLOW)
+def json_file_bytes(shop, size):
+    return shop.reads('pawl.file.read', 'a.json', b'["%b"]' % (b'x' * (size - 4)), format='json')
+
+
+@stated('connector-steps.md', 'The most rows of a page, from 1 to 10,000', 10_000)
+def page_rows(shop, count):
+    return shop.reads('pawl.file.rows', 'a.csv', b'name\nx\n', header=1, limit=count)
+
+
+@stated('connector-steps.md', 'exactly one of the first 100 rows', 100)
+def header_row(shop, number):
+    content = b'a,b\n' * (number - 1) + b'name,size\nx,1\n'
+    return shop.reads('pawl.file.rows', 'a.csv', content, header='name')
+
+
+@stated('connector-steps.md', 'Each of up to 100 values there', 100)
+def stored_lists(shop, count):
+    content = json.dumps([[1]] * count).encode()
+    return shop.reads('pawl.file.read', 'a.json', content, format='json', store='.[]')
+
+
 @stated('connector-steps.md', 'a result can have 10 MiB', 10 << 20)
 def response_bytes(shop, size):
-    stub = Stub({'*': lambda _: (200, {'Content-Type': 'text/plain'}, 'x' * size)})
-    shop.test.defer(stub.close)
+    stub = shop.serve({'*': lambda _: (200, {'Content-Type': 'text/plain'}, 'x' * size)})
     shop.connect('http')
     return shop.completes(shop.deploy({
         'call': 'http', 'with': {'method': 'get', 'endpoint': stub.at('/')},
         'output': {'as': 'length'}}))
+
+
+@stated('connector-steps.md', 'Up to ten redirects are followed', 10)
+def redirects(shop, count):
+    def answer(asked):
+        left = int(asked.path[1:])
+        return (302, {'Location': f'/{left - 1}'}, '') if left > 0 else (200, {}, 'end')
+    shop.connect('http')
+    return shop.completes(shop.deploy({'call': 'http', 'with': {
+        'method': 'get', 'endpoint': shop.serve({'*': answer}).at(f'/{count}')}}))
+
+
+@stated('connector-steps.md', 'A document can have 10 MiB', 10 << 20)
+def openapi_bytes(shop, size):
+    stub = shop.serve({'/a': lambda _: (200, {}, {})})
+    document = json.dumps({'openapi': '3.0.0', 'servers': [{'url': stub.at('')}],
+                           'paths': {'/a': {'get': {'operationId': 'get'}}}})
+    stub.answers['/api'] = raw(document.encode().ljust(size), 'application/json')
+    shop.connect('openapi')
+    return shop.completes(shop.deploy({'call': 'openapi', 'with': {
+        'document': {'endpoint': stub.at('/api')}, 'operationId': 'get'}}))
+
+
+@stated('connector-steps.md', 'A `source` may have 10 MiB', 10 << 20)
+def script_bytes(shop, size):
+    stub = shop.serve({'*': raw(b'print(1) #'.ljust(size), 'text/plain')})
+    shop.connect('script')
+    return shop.completes(shop.deploy({'run': {'script': {
+        'language': 'python', 'source': {'endpoint': stub.at('/a.py')}}}}))
+
+
+@stated('resources.md', 'at most 50 resources besides SQL', 50)
+def resources(shop, count):
+    stub = shop.serve({'*': lambda _: (200, {}, {})})
+    services = {f's{count}-{at}': {'url': stub.at('')} for at in range(count)}
+    path = shop.test.write(f'{count}.yaml', json.dumps({'api': services}))
+    connector = shop.test.spawn(f'connector{count}',
+                                shop.test.words('connect', '--resources', path))
+    run = shop.started(shop.deploy({'call': f'api.s{count}-{count - 1}',
+                                    'with': {'method': 'get', 'path': '/'}}))
+    wait_until('an outcome',
+               lambda: not connector.is_running() or shop.get(run).json['status'] == 'completed')
+    return connector.is_running()
+
+
+@stated('connector-steps.md', 'takes [files](#files) of up to 20 MiB together', 20 << 20,
+        marks=SLOW)
+def attachment_bytes(shop, size):
+    files = [shop.connect_mail().put('a.bin', b'x' * part) for part in (1, size - 1)]
+    return shop.mails(attachments=files)
+
+
+@stated('connector-steps.md', 'a table of up to 1,000 objects', 1000)
+def table_rows(shop, count):
+    return shop.mails(table={'columns': [{'field': 'a'}], 'rows': [{'a': 1}] * count})
+
+
+@stated('connector-steps.md', 'Each of up to 20 columns', 20)
+def table_columns(shop, count):
+    return shop.mails(table={'columns': [{'field': 'a'}] * count, 'rows': [{'a': 1}]})
+
+
+@stated('../guides/files.md', 'such as PDF documents and images, up to 20 MiB', 20 << 20,
+        marks=SLOW)
+def model_file_bytes(shop, size):
+    return shop.prompts('pdf', size)
+
+
+@stated('connector-steps.md', 'Text, JSON and XML can have 2 MiB together', 2 << 20)
+def model_text_bytes(shop, size):
+    return shop.prompts('txt', size)
+
+
+@stated('mappings.md', '`maxBodySize` beside `verify` allows up to 32 MiB', 32 << 20)
+def webhook_bytes(shop, size):
+    return shop.delivers(b'{}'.ljust(size))
+
+
+@stated('mappings.md', 'the rule must select at most 1 MiB', 1 << 20, slack=256)
+def selected_bytes(shop, size):
+    return shop.delivers(json.dumps('x' * (size - 5)))
+
+
+@stated('mcp.md', 'A result has at most 32 KiB', 32 << 10, slack=512)
+def tool_result_bytes(shop, size):
+    mcp = Mcp(shop.gateway)
+    mcp.deploy('same', '[a: {set: "${ . }"}]')
+    return '$shortened' not in mcp.call('same', input='x' * size)
+
+
+@stated('mcp.md', '`waitSeconds` (at most 45)', 45)
+def tool_wait(shop, seconds):
+    mcp = Mcp(shop.gateway)
+    mcp.deploy('quick')
+    return not mcp.result('quick', {'waitSeconds': seconds})['isError']
+
+
+@stated('language/batch-loops.md', 'a literal from 1 to 256', 256)
+def batch_concurrency(shop, count):
+    name = shop.deploy({'for': {'in': f'[range({count})]'}, 'do': named({'wait': 'PT0.1S'}),
+                        'metadata': {'pawl': {'concurrency': count}}})
+    return name and shop.completes(name)
+
+
+@stated('language/error-handling.md', 'up to 16 KiB and 32 levels', 32)
+def error_depth(shop, depth):
+    return 'data' in shop.failure(data=nested(depth, 0, lambda inner: [inner]))
 
 
 @pytest.mark.parametrize(('page', 'words', 'number', 'takes', 'slack'), PAGE_PROBES)
@@ -498,8 +700,25 @@ def test_a_limit_holds_on_both_sides(test, subject, takes, slack):
     assert not takes(shop, STATED[subject] + 1)
 
 
+def test_a_node_drops_a_silent_connection_for_one_too_many(test):
+    limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (limits[1], limits[1]))
+    test.defer(lambda: resource.setrlimit(resource.RLIMIT_NOFILE, limits))
+    [node] = test.cluster(1).form().nodes
+    host, port = node.client.split(':')
+
+    closed, descriptors = select.poll(), []
+    for _ in range(STATED[CONNECTIONS] + 1):
+        connection = socket.create_connection((host, int(port)))
+        test.defer(connection.close)
+        closed.register(connection, select.POLLRDHUP)
+        descriptors.append(connection.fileno())
+    wait_until('a connection to be dropped', lambda: closed.poll(0))
+    assert [descriptor for descriptor, _ in closed.poll(100)] == descriptors[:1]
+
+
 def test_every_stated_limit_has_a_test():
     assert len(STATED) == len(re.findall(r'^\| (?!Subject)', PAGE, re.MULTILINE))
-    assert set(STATED) == {*REACHED_ELSEWHERE, *(it.values[0] for it in PROBES)}
-    for path, words in REACHED_ELSEWHERE.values():
-        assert words in Path(ROOT, 'tests', path).read_text(), path
+    assert set(STATED) == {*REACHED_ELSEWHERE, CONNECTIONS, *(it.values[0] for it in PROBES)}
+    for path, case in REACHED_ELSEWHERE.values():
+        assert case in Path(ROOT, 'tests', path).read_text().rpartition('int main(')[2], case

@@ -287,6 +287,21 @@ static void up_to_256_records_are_in_flight(void **state)
     assert_int_equal(count, 256);
 }
 
+static void records_are_read_until_they_have_4_mib(void **state)
+{
+    struct entry most = {.bytes = (4 << 20) - 1}, last = {.offset = 1, .bytes = 1};
+    struct window window;
+    (void)state;
+    window_init(&window);
+    window_add(&window, &most);
+    assert_ptr_equal(window_next(&window, 0), &most);
+    window_answer(&window, &most, OUTCOME_WAIT, 0);
+    assert_true(window_has_room(&window));
+
+    window_add(&window, &last);
+    assert_false(window_has_room(&window));
+}
+
 static void a_pause_repeats_the_oldest_record_at_least_once_a_second(void **state)
 {
     struct entry entries[4] = {{0}};
@@ -381,6 +396,7 @@ int main(void)
         cmocka_unit_test(no_record_is_lost_or_reordered),
         cmocka_unit_test(a_start_passes_the_signals_that_wait_for_it),
         cmocka_unit_test(a_wait_counts_from_its_start_or_from_the_last_pause),
+        cmocka_unit_test(records_are_read_until_they_have_4_mib),
         cmocka_unit_test(up_to_256_records_are_in_flight),
         cmocka_unit_test(a_pause_repeats_the_oldest_record_at_least_once_a_second),
         cmocka_unit_test(the_offset_follows_a_recreated_topic_back)};

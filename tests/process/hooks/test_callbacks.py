@@ -272,3 +272,12 @@ def test_lint_and_scenarios(test):
     source, scenarios = re.findall(r'^```yaml\n(.*?)^```', guide, re.S | re.M)[:2]
     test.pawl_ok('def', 'lint', '--strict', test.write('scan.yaml', source))
     test.pawl_ok('def', 'test', test.write('scan.test.yaml', scenarios))
+
+
+def test_a_callback_can_have_one_mib(test):
+    rig = Rig(test)
+    path = rig.start('large', scan(rig.stub.at('/accept')))
+    rig.wait_detached('large')
+    assert rig.hooks.post(path, '7'.ljust((1 << 20) + 1)) == 413
+    assert rig.hooks.post(path, '7'.ljust(1 << 20)) == 200
+    assert rig.result('large') == 7

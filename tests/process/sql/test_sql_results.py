@@ -59,6 +59,19 @@ def case_a_query_becomes_a_file(test, dialect):
     assert sorted(path for path in files.folder.rglob('*') if path.is_file()) == before
 
 
+def case_the_result_of_a_write_can_have_8_mib(test, dialect):
+    server, service, _ = start(test, dialect)
+
+    def write(size):
+        task = sql_task("insert into items values ('c')", f"select repeat('x', {size}) as x")
+        return {**task, 'output': {'as': '.results[-1].rows[0].x | length'}}
+
+    most = (8 << 20) - 512  # the rest of the result and its digests count too
+    assert service.result(write(most)) == most
+    assert '8 MiB' in service.error(write(8 << 20))['detail']
+    assert len(server.query('select * from items')) == 3
+
+
 def case_a_large_result_is_reduced_before_the_commit(test, dialect):
     server, service, _ = start(test, dialect)
     write = sql_task("insert into items values ('c')", report(server, 7000), businessKey='${ .k }')

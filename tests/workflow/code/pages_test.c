@@ -326,6 +326,29 @@ static uint32_t open_count(const char *id, uint32_t task)
     return count;
 }
 
+static void each_kind_starts_as_many_operations_as_its_queue_allows(void **state)
+{
+    static const struct {
+        enum kind kind;
+        uint32_t task, open_max;
+    } queues[] = {{BARE_STEP, CODE_STEP, 64},
+                  {CHILD, CODE_CHILD, 1024},
+                  {LISTEN, CODE_LISTEN, 1024},
+                  {HUMAN, CODE_HUMAN, 190},
+                  {SLEEP, CODE_SLEEP, 4096}};
+    (void)state;
+    checks_disable();
+
+    for (size_t i = 0; i < sizeof queues / sizeof *queues; i++) {
+        const char *id = text("wide%zu", i);
+        driver_start("fn", id, "1");
+        wide_start(id);
+        issue(id, queues[i].open_max + 1, queues[i].kind, "");
+        assert_int_equal(open_count(id, queues[i].task), queues[i].open_max);
+        assert_int_equal(header_of(id).status, RUN_RUNNING);
+    }
+}
+
 static void one_decision_ends_the_heaviest_steps_beside_other_kinds(void **state)
 {
     (void)state;
@@ -502,6 +525,7 @@ int main(void)
         FUNCTION_TEST(unused_work_beyond_the_list_is_counted_once),
         FUNCTION_TEST(unused_work_beyond_the_list_is_settled_by_its_compensation),
         FUNCTION_TEST(detached_steps_make_room_for_500),
+        FUNCTION_TEST(each_kind_starts_as_many_operations_as_its_queue_allows),
         FUNCTION_TEST(one_decision_ends_the_heaviest_steps_beside_other_kinds),
         FUNCTION_TEST(large_detached_steps_leave_room_for_children),
         FUNCTION_TEST(one_entry_cancels_large_listens),

@@ -56,6 +56,14 @@ static void an_sdk_that_states_no_runtime_leaves_the_cause_open(void **state)
     assert_json(driver_why("new", CHANGE), "[{'recorded':'Go 1.27'}]");
 }
 
+static void a_runtime_has_at_most_32_bytes(void **state)
+{
+    (void)state;
+    begin("w", text(ON("%032d"), 1));
+    fail_step("w", 0, defect_on(text("%033d", 2)));
+    assert_json(driver_why("w", CHANGE), text("[{'recorded':'%032d'}]", 1));
+}
+
 static void changed_code_does_not_blame_the_runtime_of_the_last_turn(void **state)
 {
     (void)state;
@@ -194,6 +202,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         FUNCTION_TEST(why_names_both_runtimes_and_one_way_out),
         FUNCTION_TEST(an_sdk_that_states_no_runtime_leaves_the_cause_open),
+        FUNCTION_TEST(a_runtime_has_at_most_32_bytes),
         FUNCTION_TEST(changed_code_does_not_blame_the_runtime_of_the_last_turn),
         FUNCTION_TEST(other_errors_do_not_blame_it_either),
         FUNCTION_TEST(one_retry_reaches_the_only_old_worker_among_many),

@@ -193,6 +193,7 @@ static void test_session_whose_types_are_too_many_for_all_is_refused(void **stat
             dispatch_session_put(dispatch, id((uint8_t)session), types, SESSION_TYPES_MAX, 1),
             session < SESSIONS ? PAWL_OK : PAWL_E_LIMIT);
     }
+    assert_int_equal(dispatch_session_put(dispatch, id(SESSIONS), types, 1, 1), PAWL_E_LIMIT);
     assert_false(dispatch_session_has(dispatch, id(SESSIONS)));
     dispatch_session_remove(dispatch, id(0));
     assert_int_equal(dispatch_session_put(dispatch, id(SESSIONS), types, SESSION_TYPES_MAX, 1),

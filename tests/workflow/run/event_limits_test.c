@@ -150,6 +150,25 @@ static void test_namespace_keeps_no_more_events_than_it_may(void **state)
     assert_refused(publish(world, 1, 500, 0, NULL), PAWL_E_QUOTA, "the event budget is full");
 }
 
+static void test_the_event_budget_is_used_to_its_last_byte(void **state)
+{
+    struct world *world = *state;
+    struct arena arena = {};
+    struct events_row kept;
+    struct bytes value;
+    assert_int_equal(publish(world, 1, 500, 0, NULL)->rejection, PAWL_OK);
+    assert_true(world_get(world, TABLE_EVENT, key_events(&arena, space), &value));
+    assert_int_equal(codec_decode(&schema_events_row, value, &arena, &kept, NULL), PAWL_OK);
+
+    /* Each of the two events uses its size and 256 bytes. */
+    const uint64_t room = EVENTS_KEPT_BYTES_MAX - kept.bytes - 2 * 256ULL;
+    kept_put(world, 1, room + 1);
+    assert_refused(publish(world, 1, 500, 0, NULL), PAWL_E_QUOTA, "the event budget is full");
+    kept_put(world, 1, room);
+    assert_int_equal(publish(world, 1, 500, 0, NULL)->rejection, PAWL_OK);
+    arena_done(&arena);
+}
+
 static void test_task_listens_with_no_more_filters_than_it_may(void **state)
 {
     struct world *world = *state;
@@ -174,7 +193,8 @@ static void test_run_listens_with_no_more_filters_than_it_may(void **state)
         say(&text, HEAD "[ { ears: { fork: { branches: [ ", names[more]);
         for (int i = 0; i < LISTENERS_MAX / EVENT_FILTERS_MAX + more; i++) {
             say(&text, i > 0 ? ", { b%d: { do: [ " : "{ b%d: { do: [ ", i);
-            listen_write(&text, i * EVENT_FILTERS_MAX, EVENT_FILTERS_MAX, false);
+            const int first = i * EVENT_FILTERS_MAX;
+            listen_write(&text, first, first < LISTENERS_MAX ? EVENT_FILTERS_MAX : 1, false);
             say(&text, " ] } }");
         }
         say(&text, " ] } } } ]");
@@ -218,6 +238,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         TEST(test_event_is_refused_that_is_too_much),
         TEST(test_namespace_keeps_no_more_events_than_it_may),
+        TEST(test_the_event_budget_is_used_to_its_last_byte),
         TEST(test_task_listens_with_no_more_filters_than_it_may),
         TEST(test_run_listens_with_no_more_filters_than_it_may),
         TEST(test_listeners_ask_no_more_of_a_type_than_they_may),

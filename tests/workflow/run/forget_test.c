@@ -323,6 +323,7 @@ static void test_request_of_a_deleted_run_starts_no_other(void **state)
     (void)state;
     struct play play;
     setup(&play);
+    const uint64_t last_us = play.world.now_us + REQUEST_HORIZON_MS * 1000 - 1;
     const struct id128 run = start(&play, "order", "", value_null);
     const struct command again = {
         .kind = CMD_START,
@@ -331,10 +332,11 @@ static void test_request_of_a_deleted_run_starts_no_other(void **state)
     assert_int_equal(control(&play, run, CONTROL_TERMINATE)->rejection, PAWL_OK);
     assert_int_equal(control(&play, run, CONTROL_DELETE)->rejection, PAWL_OK);
     assert_int_equal(sweep(&play), 1);
+    play.world.now_us = last_us - 2'000'000; /* which fire_all adds */
+    fire_all(&play);
     const struct decision *decision = world_decide(&play.world, &again);
     assert_int_equal(decision->rejection, PAWL_OK);
     assert_int_equal(decision->write_count, 0);
-    play.world.now_us += REQUEST_HORIZON_MS * 1000;
     fire_all(&play);
     assert_null(world_first(&play.world, TABLE_REQUEST));
     world_done(&play.world);

@@ -63,6 +63,7 @@ static void test_full_cache_keeps_its_entries_until_it_is_trimmed(void **state)
         (void)get(i);
     assert_ptr_equal(get(0), first);
     assert_true(spare.used > 0);
+    assert_in_range(cache.arena.used, TEXT_CACHE_BYTES_MAX, TEXT_CACHE_BYTES_MAX * 9 / 8);
     text_cache_trim(&cache);
     assert_int_equal(cache.count, 0);
 }

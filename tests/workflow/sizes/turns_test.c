@@ -126,6 +126,9 @@ static void a_turn_is_accepted_exactly_up_to_its_limits(void **state)
         turn_judge(series(COMMAND("'cancel', 'id': #"), 1, 512 + excess), "", !excess);
         turn_judge("", text(", 'signals': [%s]", series("'t#',", 1, 64 + excess)), !excess);
         turn_judge("", text(", 'signals': ['a', '%s', 'b']", letters(256 + excess)), !excess);
+        turn_judge(
+            text(WORK(1, "") COMMAND("'return', 'losers': [%s]"), series("1,", 1, 1024 + excess)),
+            RULES_2, !excess);
         command_judge(CORRELATE("'b': '@'"), letters(1024 - 3 + excess), !excess);
 
         const char *exposing = run_start();
@@ -195,6 +198,22 @@ static void large_results_arrive_oldest_first_in_turns_of_512_kib(void **state)
     assert_offered_ids("2,");
     turn("w", RESULT(2), "");
     assert_offered_ids("1,");
+}
+
+static void a_turn_is_offered_2048_inputs(void **state)
+{
+    const char *nap = text(COMMAND("'sleep', 'id': #, 'until': %llu"),
+                           (unsigned long long)driven.now_us / 1000 + 1000);
+    (void)state;
+    checks_skip();
+    turn("w", text(START "%s", series(nap, 1, 1)), RULES_2 ", 'more': true");
+    for (uint32_t first = 2; first < 2049; first += 512)
+        turn("w", series(nap, first, first + 511), ", 'more': true");
+    driver_advance_ms(1000);
+
+    turn("w", COMMAND("'commit'"), ", 'more': true");
+    const struct bytes inputs = part_at(assigned("w", 0).handout.input, "inputs");
+    assert_int_equal(node_elements_of(inputs).left, 2048);
 }
 
 static void signals_and_results_are_merged_by_time(void **state)
@@ -301,17 +320,22 @@ static void a_stale_turn_before_each_accepted_one_is_never_an_incident(void **st
     turn("w", RESULT(101) RETURN(1), "");
 }
 
+static void letters_signal(size_t count)
+{
+    driver_signal("w", text("{\"type\": \"add\", \"data\": \"%s\"}", letters(count)));
+}
+
 static void a_continuation_takes_up_to_two_mib_of_signals(void **state)
 {
-    const char *signal = text("{\"type\": \"add\", \"data\": \"%s\"}", letters(250000));
+    enum { COUNT = 16, ATTRIBUTES_BYTES = 200, DATA_BYTES = (2 << 20) / COUNT - ATTRIBUTES_BYTES };
     (void)state;
     checks_skip();
-    for (int i = 0; i < 8; i++)
-        driver_signal("w", signal);
+    for (int i = 0; i < COUNT; i++)
+        letters_signal(DATA_BYTES);
     turn("w", START COMMAND("'continue'"), "");
-    assert_string_equal(driver_show("w", ".pendingEvents | length"), "8");
+    assert_string_equal(driver_show("w", ".pendingEvents | length"), "16");
 
-    driver_signal("w", signal);
+    letters_signal((size_t)COUNT * ATTRIBUTES_BYTES);
     assert_string_equal(verdict("w", START COMMAND("'continue'"), ""), "stale");
 }
 
@@ -347,6 +371,7 @@ int main(void)
         FUNCTION_TEST(a_turn_is_accepted_exactly_up_to_its_limits),
         FUNCTION_TEST(long_labels_and_errors_are_truncated),
         FUNCTION_TEST(large_results_arrive_oldest_first_in_turns_of_512_kib),
+        FUNCTION_TEST(a_turn_is_offered_2048_inputs),
         FUNCTION_TEST(signals_and_results_are_merged_by_time),
         FUNCTION_TEST(an_input_of_the_wrong_kind_or_a_consumed_one_is_stale),
         FUNCTION_TEST(turns_are_read_in_pages_of_256_or_one_mib),
