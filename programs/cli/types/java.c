@@ -1,5 +1,5 @@
-/* Java 17: one class with a nested record for each record. The file is ASCII, because the default
- * encoding of javac 17 is that of the platform. */
+/* Java: one class with a nested record for each record. The file is ASCII, so it compiles whatever
+ * encoding a project gives javac. */
 #include "programs/cli/types/languages.h"
 
 enum { PARAMETER_SLOTS_MAX = 254 }; /* of a constructor; a long or a double takes two */
