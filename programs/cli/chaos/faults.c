@@ -29,9 +29,11 @@ const char *const fault_names[FAULT_KINDS] = {
 
 static bool is_in_default(enum fault_kind kind, bool has_workers)
 {
-    if (kind == CHAOS_OVERLAP || kind == CHAOS_WORKER_KILL || kind == CHAOS_WORKER_FREEZE)
+    if (kind == CHAOS_WORKER_KILL || kind == CHAOS_WORKER_FREEZE)
         return has_workers;
-    return kind != CHAOS_LOST_REPORT && kind != CHAOS_CANCEL && kind != CHAOS_ROLLBACK;
+
+    /* These two change the outcome of a correct program. */
+    return kind != CHAOS_LOST_REPORT && kind != CHAOS_CANCEL;
 }
 
 static bool name_add(struct fault_set *set, struct bytes name, bool has_workers)
@@ -56,8 +58,8 @@ enum pawl_error fault_set_read(const char *text, bool has_workers, struct fault_
         if (!name_add(set_out, bytes_of(at, size), has_workers))
             return diag_fail(diag, PAWL_E_INVALID,
                              "unknown fault \"%.*s\"; --faults takes default, kill, freeze, "
-                             "partition, gateway, repeat, replay, overlap, worker-kill, "
-                             "worker-freeze, lost-report, cancel and rollback",
+                             "partition, gateway, repeat, replay, overlap, rollback, worker-kill, "
+                             "worker-freeze, lost-report and cancel",
                              (int)size, at);
         at += size;
         if (*at == '\0')

@@ -31,7 +31,8 @@ def test_every_fault_strikes_one_order(test):
     assert lines_of(test, 'books') == [
         f'{name} {attempt}' for name in ('reserve', 'charge', 'ship') for attempt in (1, 2)]
     seed = re.search(r'--seed \d+', outcome.err)[0]
-    assert outcome.out.replace(seed, '--seed 7') in pathlib.Path(ROOT, 'README.md').read_text()
+    verdict = re.sub(r'.* had no free slot .*\n', '', outcome.out)  # unlike the README's worker
+    assert verdict.replace(seed, '--seed 7') in pathlib.Path(ROOT, 'README.md').read_text()
 
 
 @pytest.mark.slow

@@ -36,8 +36,7 @@ def judge(test: Any, mistake: str, *options: str) -> int:
 
 def judge_seeds(test: Any, mistake: str) -> list[int]:
     def judge_seed(seed: int) -> int:
-        faults = 'default,rollback' if mistake in ('beside-once', 'none') else 'default'
-        return judge(test, mistake, f'--seed={seed}', '--faults', faults)
+        return judge(test, mistake, f'--seed={seed}')
 
     with ThreadPoolExecutor(5) as pool:  # a chaos test mostly waits
         return list(pool.map(judge_seed, range(1, 21)))
