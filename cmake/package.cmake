@@ -39,7 +39,7 @@ foreach(name IN LISTS optional_programs)
   set(CPACK_DEBIAN_${upper}_PACKAGE_SECTION net)
   set(CPACK_DEBIAN_${upper}_PACKAGE_DEPENDS "pawl (= ${PROJECT_VERSION})")
   set(CPACK_DEBIAN_${upper}_PACKAGE_CONTROL_EXTRA
-    ${scripts}/optional/postinst ${scripts}/optional/prerm ${scripts}/optional/postrm)
+    ${CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA})
 endforeach()
 set(CPACK_COMPONENT_SQL_DESCRIPTION
   "The program behind pawl sql, which executes the SQL steps of workflows in
@@ -75,19 +75,8 @@ function(pawl_install_code component code)
     include([[${PROJECT_SOURCE_DIR}/cmake/install.cmake]])
     ${code}" COMPONENT ${component})
 endfunction()
-pawl_install_code(node "
-  pawl_install_relocated(lib/systemd/system pawl.service pawld.service pawl-connect@.service
-                         pawl-gateway.service pawl-stats.service pawl-traces.service
-                         pawl-sso.service pawl-hooks.service)
-  pawl_install_relocated(share/pawl/defaults defaults/pawld.yaml defaults/gateway.env
-                         defaults/stats.env defaults/traces.env defaults/sso.env
-                         defaults/hooks.env)")
-foreach(name IN LISTS optional_programs)
-  pawl_install_code(${name} "
-    pawl_install_relocated(lib/systemd/system pawl-${name}.service)
-    pawl_install_relocated(share/pawl/defaults defaults/${name}.env)")
-endforeach()
-pawl_install_code(settings "pawl_install_settings()") # in no package; postinst does that
+pawl_install_code(node
+  "pawl_install_relocated(lib/systemd/system pawl.service pawl-connect@.service)")
 if(NOT CMAKE_CROSSCOMPILING)
   pawl_install_code(node
     "pawl_install_manual([[$<TARGET_FILE:pawl_command>]] [[$<TARGET_FILE:pawld>]])")

@@ -37,9 +37,6 @@ void manual_print(FILE *file)
                     "variable: --listen-peer is listen-peer and PAWLD_LISTEN_PEER. An option "
                     "overrides a variable, and a variable overrides the file.");
     options_print(file);
-    roff_heading(file, "SH", "FILES");
-    roff_item(file, "/etc/pawl/pawld.yaml", NULL, "The settings of the systemd service");
-    roff_item(file, "/var/lib/pawl", NULL, "The data directory of the systemd service");
     roff_heading(file, "SH", "EXIT STATUS");
     roff_text(file, "0 after a requested stop, 2 for an invalid setting, and another code for a "
                     "failure.");

@@ -107,18 +107,20 @@ class Release:
         """Creates a tree with these folders of the release, without building it."""
         _extract(self.commit, tree, *paths)
 
-    def package(self):
-        """Returns the Debian package `pawl` of the release, as its own build rules make it."""
-        packages = self.build() / 'packages'
-        if not any(packages.glob('pawl_*.deb')):
-            with tempfile.TemporaryDirectory() as directory:
-                tree = Path(directory, 'source')
-                _extract(self.commit, tree)
-                _compile(tree, ('pawld', 'pawl_command', 'pawl_connector', 'pawl_shared'))
-                _run('cpack', '--config', 'build/CPackConfig.cmake', cwd=tree)
-                packages.mkdir(exist_ok=True)
-                shutil.move(next(tree.glob('pawl_*.deb')), packages)
-        return next(packages.glob('pawl_*.deb'))
+    def packages(self, folder: Path) -> list[Path]:
+        """Returns pawl, pawl-kafka and pawl-sql for Debian, as the release's rules make them."""
+        tree = self.build()
+        configured = tree.with_suffix('.partial')  # the path that the build has recorded
+        with tree.with_suffix('.lock').open('w') as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            configured.unlink(missing_ok=True)
+            configured.symlink_to(tree)
+            try:
+                _run('cpack', '--config', 'build/CPackConfig.cmake', '-B', str(folder),
+                     '-D', 'CPACK_COMPONENTS_ALL=node;sql;kafka', cwd=tree)
+            finally:
+                configured.unlink()
+        return list(folder.glob('*.deb'))
 
     def optimised(self):
         """Returns a directory that has `pawld` and `pawl` in bin/, built as they were shipped.

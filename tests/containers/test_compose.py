@@ -111,20 +111,12 @@ def kill_and_wipe(test, project, orders):
     project.up('shop')
 
 
-def add_programs(test, project):
+def add_single_sign_on(test, project):
     project.down()
-    project.services = compose.read_services(
-        'connector', 'sso', 'hooks', 'sql', **SECRETS, SSO_FILE=str(FILES / 'sso.yaml'),
-        HOOKS_FILE=str(FILES / 'hooks.yaml'), RESOURCES_FILE=str(FILES / 'mail.yaml'),
-        SQL_FILE=str(FILES / 'resources.yaml'))
+    project.services = compose.read_services('sso', **SECRETS, SSO_FILE=str(FILES / 'sso.yaml'))
     project.up()
-    gateway, node = project.containers['gateway'], project.containers['n1']
-    assert 'identity' not in gateway.execute_ok('ls', '/etc/pawl/secrets').out
+    assert 'identity' not in project.containers['gateway'].execute_ok('ls', '/etc/pawl/secrets').out
     assert web.request(f'{CONSOLE}/v1/sso').json
-    wait_until('the listener', lambda: project.containers['hooks'].execute(
-        'pawl', 'health', 'hooks').code == 0)
-    wait_until('the connector', lambda: 'mail.office' in node.execute_ok(
-        'pawl', 'worker', 'ls', '-n', 'shop').out)
     codes = project.down()
     test.check('the added programs stop cleanly', set(codes.values()) == {0}, codes)
 
@@ -160,7 +152,7 @@ def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
             found = web.request(f'{CONSOLE}/v1/namespaces/shop/statistics', **browser).json
             return found['runs']['completed']
         wait_until('the statistics to count every order', lambda: completed() == len(orders.ids))
-        add_programs(test, project)
+        add_single_sign_on(test, project)
 
 
 def case_the_volumes_of_the_released_file_get_parts_from_pawl_yaml(test):

@@ -3,7 +3,6 @@ import pathlib
 import re
 
 import jsonschema
-import pytest
 import yaml
 
 from cluster import ROOT
@@ -27,6 +26,13 @@ def test_the_image_is_built_from_every_module():
         assert f'!{module}\n' in read('.dockerignore')
 
 
+def test_both_images_fetch_their_toolchains_alike():
+    """A Containerfile cannot include another."""
+    first, second = (re.search(r'^FROM \S+ AS tools\n.*?\n\n', read(path), re.M | re.S)[0]
+                     for path in ('Containerfile', 'examples/shop/Containerfile'))
+    assert first == second
+
+
 def test_the_default_values_match_their_schema():
     jsonschema.validate(yaml.safe_load(read('packaging/helm/pawl/values.yaml')),
                         yaml.safe_load(read('packaging/helm/pawl/values.schema.json')))
@@ -40,14 +46,11 @@ def test_compose_mounts_existing_files_and_publishes_only_on_loopback():
             assert not source.startswith('.') or pathlib.Path(ROOT, source).is_file()
 
 
-@pytest.mark.parametrize(('name', 'variable'), [
-    ('connector', 'PAWL_CONNECT_RESOURCES'), ('sso', 'PAWL_SSO_RULES'),
-    ('hooks', 'PAWL_HOOKS_FILE'), ('sql', 'PAWL_SQL_RESOURCES')])
-def test_a_program_that_is_added_to_compose_gets_its_file(name, variable):
+def test_the_overlay_for_single_sign_on_gets_its_file():
     base, extra = (yaml.safe_load(read(path))
-                   for path in ('compose.yaml', f'packaging/compose/{name}.yaml'))
-    program = extra['services'][name]
-    path = program['environment'][variable]
+                   for path in ('compose.yaml', 'packaging/compose/sso.yaml'))
+    program = extra['services']['sso']
+    path = program['environment']['PAWL_SSO_RULES']
     assert program['volumes'].pop(0).endswith(f':-./{path.rpartition("/")[2]}}}:{path}:ro,z')
     for service in extra['services'].values():
         assert all(port.startswith('127.0.0.1:') for port in service.get('ports', []))

@@ -31,12 +31,8 @@ def read(path: str) -> str:
     return Path(ROOT, path).read_text()
 
 
-def schema_keys(*path: str) -> set[str]:
-    node = json.loads(read('packaging/pawl.schema.json'))
-    node = node['$defs'][path[0]] if path else node
-    for key in path[1:]:
-        node = node['properties'][key]
-    return set(node['properties'])
+def schema_keys() -> set[str]:
+    return set(json.loads(read('packaging/pawl.schema.json'))['properties'])
 
 
 def test_the_chart_has_every_part_and_step_type(tmp_path: Path) -> None:
@@ -74,10 +70,6 @@ def test_compose_provides_for_every_section() -> None:
     within_nodes = {'nodes', 'node', 'listen', 'ports', 'tls', 'shutdownDelay', 'traces',
                     'namespaces', 'defaults'}
     assert provided == dict.fromkeys(schema_keys() - within_nodes - {'dev'}, True)
-
-    overlays = read('packaging/compose/connector.yaml') + read('packaging/compose/sql.yaml')
-    for kind in schema_keys('namespace', 'resources') - {'http'}:  # that one serves no steps
-        assert f'serve:{kind}.*' in overlays
 
 
 def test_a_paused_release_reads_no_source_and_takes_no_backup(tmp_path: Path) -> None:
@@ -195,8 +187,9 @@ def test_compose_stores_restores_and_sends_a_file(test: Any) -> None:
         if not is_private:
             pytest.skip('needs the permission to create namespaces')
         archive = archive_start(test)
-        resources = json.dumps({'api': {'archive': {'url': archive.at('')}}})
-        project = Project(test, 'connector', RESOURCES_FILE=test.write('resources', resources))
+        shop = json.dumps({'resources': {'api': {'archive': {'url': archive.at('')}}}})
+        settings = f'{read("packaging/compose/pawl.yaml")}namespaces:\n  shop: {shop}\n'
+        project = Project(test, PAWL_FILE=test.write('settings', settings))
 
         def pawl(*words: str) -> str:
             return project.run('n1', ['pawl', '-n', 'shop', *words])
@@ -204,13 +197,13 @@ def test_compose_stores_restores_and_sends_a_file(test: Any) -> None:
         wait_until('the store', lambda: list(project.volume('files').glob('.store-*')))
         file = upload(project.wait_ready('PAWL_GATEWAY_LISTEN'), pawl('auth', 'token'))
         pawl('def', 'deploy', test.write('archive.yaml', ARCHIVE))
+        pawl('limit', 'pause', 'pawl.file.read')  # so that the backup has an open run
         pawl('wf', 'start', 'archive', '--id', 'open', '-i', json.dumps(file))
-        project.run('connector-setup')
         project.follow(back_up)
 
         (project.volume('files') / file['$file']).unlink()
         project.follow(restore)
-        project.start('connector')
+        pawl('limit', 'resume', 'pawl.file.read')
         assert 'cluster is paused' in pawl('wf', 'why', 'open')
 
         project.follow(resume)

@@ -15,9 +15,11 @@ import yaml
 
 import web
 from booted import Booted, base_root, build_packages
-from cluster import Failed, Test, wait_until
+from cluster import ROOT, Failed, Test, wait_until
+from images import run
 from machine import ADDRESS, Machine
 from production import SECRET, Person, Site, blocks
+from releases import LAST
 
 pytestmark = [pytest.mark.integration, pytest.mark.slow, pytest.mark.timeout(3600),
               pytest.mark.skipif(os.geteuid() != 0, reason='needs root for namespaces')]
@@ -216,25 +218,24 @@ def test_orders_finish_while_each_machine_and_each_part_is_killed(site: Site) ->
 def test_orders_finish_after_a_changeover_machine_by_machine(site: Site) -> None:
     first = site.machines[0]
     site.execute(INSTALL, SCHEMA)
+    unit = run('git', 'show', f'{LAST.commit}:packaging/pawld.service', cwd=ROOT)
     for machine in site.machines:
         name = machine.name
-        with (machine.root / 'etc/pawl/pawld.yaml').open('a') as file:
-            file.write(f'name: {name}\npeer: {name}.example:4771\nclient: {name}.example:4770\n')
-        machine.run('systemctl restart pawld')
+        (machine.root / 'etc/systemd/system/pawld.service').write_text(unit)
+        (machine.root / 'etc/pawl/pawld.yaml').write_text(
+            f'data: /var/lib/pawl\nhttp: 127.0.0.1:4779\nname: {name}\n'
+            f'peer: {name}.example:4771\nclient: {name}.example:4770\n')
+        machine.run('systemctl enable --now pawld')
         machine.run('pawl cluster init' if machine is first else
                     f'pawl cluster join {first.run("pawl cluster token create")}')
     site.wait_healthy()
-    first.run(r"for name in stats sso hooks sql; do sed -n 's/^#   \(pawl\|echo\)/\1/p' "
-              '/etc/pawl/$name.env | bash -e; done')
-    first.run('pawl auth create till -n shop --can start --out till.pawl;'
-              'echo "PAWL_CONNECTION=$(cat till.pawl)" >>/etc/pawl/gateway.env;'
-              'systemctl enable --now pawl-gateway')
-    wait_until('the separate units', lambda: first.run('pawl health gateway; pawl health stats'))
+    first.run("pawl auth create sso --can 'issue:sso:*,work' --out sso.pawl;"
+              'pawl auth create till -n shop --can start --out till.pawl')
     shop, cluster = Shop(site), site.status()['clusterId']
 
     edit(site, {}, nodes=[{'name': one.name, 'host': f'{one.name}.example'}
                           for one in site.machines])
-    site.execute(*blocks('sh', 'older/separate-programs.md')[-1].splitlines(), COPY)
+    site.execute(*blocks('sh', 'reference/separate-parts.md')[-1].splitlines(), COPY)
     for machine in site.machines:
         shop.orders.append(f'before-{machine.name}')
         first.run('pawl --connection till.pawl wf start order '
@@ -244,5 +245,5 @@ def test_orders_finish_after_a_changeover_machine_by_machine(site: Site) -> None
     site.wait_ready()
     with shop.interrupted():
         site.lose(first)
-        site.bring_back(first)  # with the old units still enabled
+        site.bring_back(first)  # with the old unit still enabled
     assert site.status()['clusterId'] == cluster

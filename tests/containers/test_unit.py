@@ -137,7 +137,6 @@ def check_growth(lab: Lab) -> None:
     lab.follow('reference/cluster.md', 'From one node to three')
     lab.wait_healthy(1)
 
-    # The package has enabled pawld, which must not get the node's directory at the next boot.
     last = lab.machines['n3']
     last.kill()
     last.boot()
@@ -147,13 +146,13 @@ def check_growth(lab: Lab) -> None:
 
 def check_restore(lab: Lab) -> None:
     lab.first.run('pawl backup create monday.pawl')
-    for machine in lab.machines.values():
-        machine.run('systemctl disable --now pawl; rm -r /var/lib/pawl; systemctl start pawld')
-    lab.first.run(f'find {STORE} -mindepth 1 -delete')
-
-    with pytest.raises(Failed, match='systemctl stop pawl pawld'):
+    with pytest.raises(Failed, match='systemctl stop pawl'):
         lab.follow('operating/recovery.md', 'Restore')
-    lab.first.run('systemctl stop pawl pawld')
+
+    # As on a new machine, the restore has to create the data directory.
+    for machine in lab.machines.values():
+        machine.run('systemctl disable --now pawl; rm -r /var/lib/pawl')
+    lab.first.run(f'find {STORE} -mindepth 1 -delete')
     lab.follow('operating/recovery.md', 'Restore')
     lab.wait_healthy(1)
 

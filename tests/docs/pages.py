@@ -57,8 +57,7 @@ def check_installed(build):
                        env=dict(os.environ, DESTDIR=root), check=True, stdout=subprocess.DEVNULL)
         pages = list(pathlib.Path(root).rglob("*.md"))
         errors = broken_links(pages) + ([] if len(pages) > 20 else ["the manual is not installed"])
-        for unit in [*pathlib.Path(root).rglob("*.service"),
-                     *pathlib.Path(root).rglob("defaults/*")]:
+        for unit in pathlib.Path(root).rglob("*.service"):
             errors += [f"{unit.name} names {path}, which is not installed"
                        for path in re.findall(r"/usr/share/doc/\S+\.md", unit.read_text())
                        if not os.path.exists(root + path)]

@@ -150,9 +150,9 @@ static enum exit_code failure_print(const struct arguments *arguments, struct by
         (void)value_integer(number, &error);
     snprintf(text, sizeof text, "%.*s", (int)detail.size, (const char *)detail.data);
 
-    /* The package starts pawld by itself, so the user may not know of any process. */
-    const char *hint =
-        error == PAWL_E_LOCKED ? "if systemd runs that node, run systemctl stop pawl pawld" : NULL;
+    const char *hint = error == PAWL_E_LOCKED
+                           ? "if systemd runs that node, stop its unit, as in systemctl stop pawl"
+                           : NULL;
     return error_print(arguments, (enum pawl_error)error, text, hint);
 }
 

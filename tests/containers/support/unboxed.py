@@ -87,14 +87,12 @@ class Release(Runner):
 class Project(Runner):
     """The nodes keep their ports, so this needs a network namespace."""
 
-    def __init__(self, test: Any, *overlays: str, **variables: str) -> None:
+    def __init__(self, test: Any, **variables: str) -> None:
         super().__init__(test)
-        self.services: dict[str, Any] = {}
         self.running: list[Any] = []
-        for path in ('compose.yaml', *(f'packaging/compose/{name}.yaml' for name in overlays)):
-            text = re.sub(r'\$\{(\w+):-(.*?)\}', lambda found: variables.get(found[1], found[2]),
-                          Path(ROOT, path).read_text())
-            self.services |= yaml.safe_load(text.replace('$$', '$'))['services']
+        text = re.sub(r'\$\{(\w+):-(.*?)\}', lambda found: variables.get(found[1], found[2]),
+                      Path(ROOT, 'compose.yaml').read_text())
+        self.services: dict[str, Any] = yaml.safe_load(text.replace('$$', '$'))['services']
 
     def start(self, name: str, command: list[str] | None = None) -> Any:
         service = self.services[name]

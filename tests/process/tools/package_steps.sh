@@ -4,17 +4,18 @@ set -euxo pipefail
 export DEBIAN_FRONTEND=noninteractive HOME=/root LC_ALL=C PATH=/usr/sbin:/usr/bin
 unset XDG_CONFIG_HOME PAWL_CONNECTION
 cd /tmp
-wants=/etc/systemd/system/multi-user.target.wants
+local=/etc/systemd/system
+wants=$local/multi-user.target.wants
 examples=/usr/share/doc/pawl/examples
 
 mock_systemd() {
-    mkdir -p /run/systemd/system
+    mkdir -p /run/systemd/system /tmp/state $wants
     cat >/usr/sbin/systemctl <<END
 #!/bin/sh
 for unit; do :; done
 case " \$* " in
 *" is-enabled "*) if [ -L $wants/\$unit ]; then echo enabled; else echo disabled; exit 1; fi ;;
-*" is-active "*) exit 3 ;;
+*" is-active "*) cat /tmp/state/\$unit 2>/dev/null || exit 3 ;;
 *" daemon-reload "*) ;;
 *) echo "\$*" | sed 's/--[a-z]* //g' >>/tmp/calls ;;
 esac
@@ -29,26 +30,38 @@ expect_calls() {
     : >calls
 }
 
-unit_value() {
-    sed -e :a -e '/\\$/{N;s/\\\n//;ba}' "/usr/lib/systemd/system/$1.service" | sed -n "s/^$2=//p"
+enable() {
+    for unit; do
+        ln -sf "/usr/lib/systemd/system/${unit/@*/@}.service" "$wants/$unit.service"
+    done
 }
 
-# in_unit UNIT KEY: runs ExecStart or ExecCondition with the unit's environment, user and directory.
+# expect_units FOLDER UNIT...: the folder has exactly these units, and none is a dangling link.
+expect_units() {
+    diff <(printf '%s.service\n' "${@:2}" | sed '/^.service$/d' | sort) \
+        <(find "$1" -maxdepth 1 -name 'pawl*' ! -type d -printf '%f\n' | sort)
+    [[ -z $(find "$1" -maxdepth 1 -name 'pawl*' -xtype l) ]]
+}
+
+unit_value() {
+    local file=$local/$1.service
+    [[ -e $file ]] || file=/usr/lib/systemd/system/$1.service
+    sed -n "s/^$2=//p" "$file"
+}
+
+# in_unit UNIT: runs the unit's command with its environment, user and directory.
 in_unit() {
-    local user state file command variables
-    user=$(unit_value "$1" User) state=$(unit_value "$1" StateDirectory)
-    file=$(unit_value "$1" EnvironmentFile) command=$(unit_value "$1" "$2")
-    mapfile -t variables < <(unit_value "$1" Environment | tr ' ' '\n'
-                             [[ -z $file ]] || grep '^[A-Z]' "${file#-}")
-    [[ -z $state ]] || install -d -o "${user:=nobody}" -m 700 "/var/lib/$state"
-    exec setpriv --reuid "${user:-nobody}" --regid nogroup --no-new-privs \
-        --groups "$(unit_value "$1" '\(Supplementary\)\?Groups\?' | grep . || echo nogroup)" \
-        env -i "${variables[@]}" sh -c "exec ${command//\$\$/\$}"
+    local user variables
+    user=$(unit_value "$1" User)
+    mapfile -t variables < <(unit_value "$1" Environment)
+    install -d -o "$user" -m 700 "/var/lib/$(unit_value "$1" StateDirectory)"
+    exec setpriv --reuid "$user" --regid "$user" --clear-groups --no-new-privs \
+        env -i "${variables[@]}" sh -c "exec $(unit_value "$1" ExecStart)"
 }
 
 # start UNIT CHECK...: starts the unit, and waits until the check succeeds.
 start() {
-    in_unit "$1" ExecStart &
+    in_unit "$1" &
     until "${@:2}" &>/dev/null; do
         kill -0 $!
         sleep 0.1
@@ -77,7 +90,10 @@ step_install() {
     if dpkg -s librdkafka1; then false; fi
     apt-get install -y -qq --no-install-recommends ./pawl-kafka.deb ./pawl-sql.deb
     [[ -z $(dpkg --verify pawl pawl-kafka pawl-sql) ]]
-    expect_calls 'start pawld.service'
+    expect_calls
+    expect_units /usr/lib/systemd/system pawl pawl-connect@
+    expect_units $wants
+    [[ -d /etc/pawl && -z $(ls /etc/pawl) && ! -e /var/lib/pawl ]]
     grep -q '^==== react-dom .*(MIT)' /usr/share/pawl/console/third-party-licenses.txt
     grep -q 'Yann Collet' /usr/share/doc/pawl/copyright
     ls /usr/share/man/man1/pawl{,-kafka,-gateway}.1.gz /usr/share/man/man8/pawld.8.gz \
@@ -85,104 +101,51 @@ step_install() {
         /usr/share/fish/vendor_completions.d/pawl.fish
 }
 
-# The gateway reaches the reader with the address and the key that the package has set.
-expect_statistics() {
-    local socket
-    exec {socket}<>/dev/tcp/127.0.0.1/4780
-    printf '%s\r\n' 'GET /v1/namespaces/default/statistics/hello HTTP/1.0' 'Host: 127.0.0.1:4780' \
-        "Authorization: Bearer $(pawl auth token)" '' >&$socket
-    cat <&$socket | tee statistics
-    exec {socket}>&-
-    grep -q '"freshness"' statistics
-}
-
-# Follows the instructions in the settings files.
-check_services() {
-    (in_unit pawl-stats ExecCondition) >skipped || echo "exit $?" >>skipped
-    grep -qz 'see /etc/pawl/stats.env.exit 1' skipped
-    for name in stats traces sso hooks sql; do
-        sed -n 's/^#   \(pawl\|echo\)/\1/p' /etc/pawl/$name.env | bash -e
-        [[ $(stat -c %a /etc/pawl/$name.env) == 600 ]]
-    done
-    (in_unit pawl-stats ExecCondition)
-    start pawl-stats pawl health stats
-    start pawl-traces pawl health traces --live
-    local key
-    key=$(pawl node status | sed -n 's/^clusterKey: //p')
-    sed -i "s/^#\(PAWL_CONNECTION=.*\)KEY/\1$key/" /etc/pawl/gateway.env
-    start pawl-gateway pawl health gateway
-    pawl health http://127.0.0.1:4780/third-party-licenses.txt
-    expect_statistics
-    pawl auth create kafka --can admin --out kafka.pawl
-    echo "PAWL_CONNECTION=$(cat kafka.pawl)" >>/etc/pawl/kafka.env
-    pawl kafka --help | sed -n '/^  name:/,/^$/s/^  //p' >/etc/pawl/kafka.yaml
-    start pawl-kafka pawl health kafka --live
-
-    cp services/{sso,hooks,resources}.yaml /etc/pawl
-    echo WEBHOOK_SECRET=a-secret-of-the-test >>/etc/pawl/hooks.env
-    echo DATABASE_URL=postgresql://pawl@127.0.0.1:1/stock >>/etc/pawl/sql.env
-    start pawl-sso pawl health sso --live
-    start pawl-hooks pawl health hooks
-    start pawl-sql pawl health sql --live
-    if setpriv --reuid pawl-gateway --regid pawl-gateway --clear-groups \
-        cat /etc/pawl/sso-identity.key; then false; fi
-}
-
 step_use_remove_reinstall_purge() {
     ip link set lo up
-    start pawld pawl health node --live
-    pawl cluster init --voters 1
+    echo 'listen: 127.0.0.1' >/etc/pawl/pawl.yaml
+    start pawl pawl health node
+    until pawl health http://127.0.0.1:4780/third-party-licenses.txt; do sleep 0.1; done
     cp $examples/hello/hello.yaml .
     pawl def deploy hello.yaml
     run_hello first
-    check_services
     stop_all
-    setpriv --reuid pawl --regid pawl --clear-groups pawl offline check --data /var/lib/pawl
-    ln -s /usr/lib/systemd/system/pawl-{gateway,kafka,sso,hooks,sql}.service $wants
-    ln -s /usr/lib/systemd/system/pawl-connect@.service $wants/pawl-connect@shop.service
-    sha256sum /etc/pawl/* >settings
+    enable pawl pawl-connect@shop
 
     dpkg --remove pawl-kafka pawl-sql pawl
     [[ ! -e /usr/bin/pawld ]]
-    local units
-    units=$(printf 'pawl-%s.service ' 'connect@*' gateway stats traces sso hooks)
-    expect_calls 'stop pawl-'{kafka,sql}.service "stop ${units}pawld.service pawl.service"
+    expect_calls 'stop pawl-connect@*.service pawl.service'
     dpkg --install pawl.deb pawl-kafka.deb pawl-sql.deb
-    expect_calls 'start '{pawld,pawl-{gateway,connect@shop,kafka,sso,hooks,sql}}.service
-    sha256sum --check settings
-    start pawld pawl health node
+    expect_calls 'start '{pawl,pawl-connect@shop}.service
+    start pawl pawl health node
     pawl wf result first
     stop_all
 
-    ln -s /usr/lib/systemd/system/pawl.service $wants
-    dpkg --remove pawl-kafka pawl-sql pawl
-    : >calls
-    dpkg --install pawl.deb
-    expect_calls 'start '{pawl,pawl-{connect@shop,sso}}.service
-
-    rm /etc/pawl/{kafka,sso,hooks,resources}.yaml
+    touch /etc/pawl/{stats.key,sql.env} # an administrator's, although 0.8.0 had such files
     dpkg --purge pawl-kafka pawl-sql pawl
-    [[ ! -e /etc/pawl && -e /var/lib/pawl/identity.json ]]
-    [[ -z $(find /etc/systemd -name 'pawl*') ]]
+    rm /etc/pawl/{pawl.yaml,stats.key,sql.env}
+    [[ -e /var/lib/pawl/identity.json && -z $(find /etc/systemd -name 'pawl*') ]]
+    rm -r /etc/pawl /var/lib/pawl
 }
 
-# From the released package, with edited settings and a running node.
+# From the last release, with edited settings and a running node.
 step_upgrade() {
     ip link set lo up
-    rm -r /var/lib/pawl /root/.config
-    dpkg --install released.deb
+    rm -rf /root/.config
+    dpkg --install released-pawl.deb
     echo 'name: edited' >>/etc/pawl/pawld.yaml
     start pawld pawl node status
     pawl cluster init --voters 1
-    grep -v 'defaults: safe' hello.yaml >released.yaml # that release rejects the setting
-    pawl def deploy released.yaml
+    pawl def deploy $examples/hello/hello.yaml
     pawl wf start hello --id before -i '{"name": "Ada"}'
     : >calls
 
-    dpkg --install pawl.deb </dev/null | grep 'pawld was not restarted'
+    dpkg --install pawl.deb </dev/null >output
+    grep 'pawld.service .* was copied' output
+    grep 'was not restarted' output
     expect_calls
-    [[ $(cd $wants && echo pawl*) == pawld.service ]]
-    pawl node status | grep '^version: 0.1'
+    expect_units $wants pawld
+    pawl node status | grep "^version: $(dpkg-deb --field released-pawl.deb Version)"
     stop_all
     start pawld pawl health node
     pawl node status | grep '^name: edited'
@@ -190,8 +153,110 @@ step_upgrade() {
     run_hello after
     pawl wf result before
     stop_all
-    dpkg --purge pawl
-    [[ ! -e /etc/pawl ]]
+    purge
+}
+
+purge() {
+    dpkg --purge pawl-kafka pawl-sql pawl
+    [[ ! -e /etc/pawl && -z $(find /etc/systemd /var/lib/systemd -name 'pawl*') ]]
+    rm -rf /var/lib/pawl state/*
+    mkdir -p $wants
+}
+
+install_released() {
+    dpkg --install released-pawl{,-sql,-kafka}.deb
+    : >calls
+}
+
+# The optional packages come first, so that their units are gone when pawl is unpacked.
+upgrade() {
+    dpkg --install pawl{-sql,-kafka,}.deb </dev/null >output 2>&1
+    cat output
+}
+
+check_units_in_use_are_kept() {
+    install_released
+    enable pawl-{gateway,sql,hooks,sso,connect@shop}
+    echo activating >state/pawl-traces.service
+    ln -s /dev/null $local/pawl-hooks.service
+    echo '# edited' | cat - /usr/lib/systemd/system/pawl-sso.service >$local/pawl-sso.service
+    mkdir $local/pawld.service.d
+    echo '[Service]' >$local/pawld.service.d/override.conf
+    echo PAWL_SQL_LISTEN=127.0.0.1:1 >>/etc/pawl/sql.env
+    sha256sum /etc/pawl/* $local/pawl-sso.service $local/pawld.service.d/* >settings
+
+    local enabled=(pawld pawl-{gateway,sql,hooks,sso,connect@shop})
+    upgrade
+    [[ $(grep -c 'was copied' output) == 5 ]]
+    expect_calls
+    expect_units $local pawld pawl-{gateway,stats,traces,sql,hooks,sso}
+    expect_units $wants "${enabled[@]}"
+    [[ $(readlink $local/pawl-hooks.service) == /dev/null ]]
+    sha256sum --check settings
+
+    install_released # going back, and forward again
+    upgrade
+    expect_units $wants "${enabled[@]}"
+    sha256sum --check settings
+
+    dpkg --remove pawl-kafka pawl-sql pawl
+    grep -q 'pawl-gateway.service .* pawld.service' calls
+    grep -qx 'stop pawl-sql.service' calls
+    [[ ! -e $(unit_value pawld ConditionFileIsExecutable) ]]
+    : >calls
+    upgrade
+    [[ -x $(unit_value pawld ConditionFileIsExecutable) ]]
+    expect_calls 'start '{pawld,pawl-{gateway,sql,hooks,sso,connect@shop}}.service
+
+    dpkg --purge pawl-kafka pawl-sql pawl
+    rm -r $local/pawl-{hooks,sso}.service $local/pawld.service.d # the administrator's
+    purge
+}
+
+check_pawl_serve_gets_no_old_unit() {
+    install_released
+    enable pawl pawl-gateway
+    upgrade
+    expect_units $local
+    expect_units $wants pawl
+    if grep 'no longer' output; then false; fi
+
+    install_released
+    expect_units $wants pawl
+    echo active >state/pawld.service # the unit pawl has not been started yet
+    upgrade
+    expect_units $local pawld
+    purge
+}
+
+check_a_disabled_node_is_kept() {
+    install_released
+    rm $wants/pawld.service
+    mkdir /var/lib/pawl
+    upgrade
+    expect_units $local pawld
+    expect_units $wants
+    purge
+}
+
+check_a_removed_unit_is_reported() {
+    install_released
+    dpkg --remove pawl-kafka pawl-sql pawl
+    upgrade
+    grep 'pawld.service is enabled, but is no longer in the package' output
+
+    install_released
+    upgrade
+    expect_units $wants pawld
+    purge
+}
+
+# The units of separate programs, which the last release has.
+step_old_units() {
+    check_units_in_use_are_kept
+    check_pawl_serve_gets_no_old_unit
+    check_a_disabled_node_is_kept
+    check_a_removed_unit_is_reported
 }
 
 "step_$1"

@@ -7,8 +7,6 @@ import subprocess
 
 import pytest
 
-from cluster import ROOT
-
 # A line, and what it is after one press of the Tab key.
 COMPLETIONS = {
     'pawl inci': 'pawl incident',
@@ -36,7 +34,7 @@ def run(*words, **named):
 
 def install(test):
     prefix = pathlib.Path(test.path('prefix'))
-    for component in ('node', 'kafka', 'sql', 'settings'):
+    for component in ('node', 'kafka', 'sql'):
         run('cmake', '--install', test.options.build, '--prefix', prefix, '--component', component)
     return prefix
 
@@ -44,19 +42,14 @@ def install(test):
 def test_units_and_man_pages(test):
     prefix = install(test)
     units = sorted(prefix.glob('lib/systemd/system/*'))
-    assert [unit.name for unit in units] == sorted(
-        path.name for path in pathlib.Path(ROOT, 'packaging').glob('*.service'))
+    assert [unit.name for unit in units] == ['pawl-connect@.service', 'pawl.service']
     assert run('systemd-analyze', 'verify', *units) == ''
-    settings = prefix / 'etc/pawl/pawld.yaml'
-    for file in [*units, *settings.parent.iterdir()]:
-        assert not re.search(r'(/usr|/etc)/', file.read_text().replace(f'{prefix}/etc/', '')), file
+    for unit in units:
+        assert not re.search(r'(/usr|/etc)/', unit.read_text().replace(f'{prefix}/etc/', '')), unit
     command = re.search('^ExecStart=(.*)', units[-1].read_text(), re.M)[1].split()
-    assert command == [f'{prefix}/bin/pawld', '--config', str(settings)]
-    keys = re.findall(r'^([a-z-]+):', run(*command, '--check-config'), re.M)
-    assert (prefix / 'etc/pawl/stats.env').stat().st_mode & 0o077 == 0
-    settings.write_text('data: /edited\n')
-    install(test)
-    assert settings.read_text() == 'data: /edited\n'
+    assert command == [f'{prefix}/bin/pawl', 'serve', f'{prefix}/etc/pawl/pawl.yaml']
+    settings = run(prefix / 'bin/pawld', '--data', test.path('data'), '--check-config')
+    keys = re.findall(r'^([a-z-]+):', settings, re.M)
 
     def page(name):
         return run('man', '--warnings', '-M', prefix / 'share/man', name,

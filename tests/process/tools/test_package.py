@@ -14,7 +14,7 @@ import pytest
 from c_starter import check_c_starter
 from cluster import ROOT, Failed
 from fresh_root import bootstrap
-from releases import RELEASES
+from releases import LAST
 
 BUILD = os.path.join(ROOT, 'build')
 
@@ -54,7 +54,8 @@ def _packages(test):
 @pytest.mark.timeout(3600)
 @pytest.mark.skipif(os.geteuid() != 0, reason='needs root for debootstrap')
 def case_fresh_root(test):
-    packages = {**_packages(test), 'released': RELEASES[0].package()}
+    released = LAST.packages(pathlib.Path(test.path('released')))
+    packages = _packages(test) | {f'released-{path.name.split("_")[0]}': path for path in released}
     root = pathlib.Path(tempfile.mkdtemp(prefix='root-', dir=BUILD))
     test.defer(shutil.rmtree, root, True)
     root.chmod(0o755)
@@ -62,7 +63,6 @@ def case_fresh_root(test):
     for name, path in packages.items():
         shutil.copy(path, root / f'tmp/{name}.deb')
     shutil.copy(pathlib.Path(__file__).with_name('package_steps.sh'), root / 'tmp')
-    shutil.copytree(os.path.join(ROOT, 'tests', 'containers', 'services'), root / 'tmp/services')
 
     def step(name, *namespaces):
         test.note(_run(*_apart(*namespaces, f'--mount-proc={root}/proc', 'chroot', root, 'bash',
@@ -75,3 +75,4 @@ def case_fresh_root(test):
     check_c_starter(test, root / 'usr/bin/pawl', f'-DCMAKE_PREFIX_PATH={root}/usr')
     step('use_remove_reinstall_purge', '--net')  # the services use their default ports
     step('upgrade', '--net')
+    step('old_units')
