@@ -46,13 +46,3 @@ if(PAWL_FAILPOINTS AND BUILD_TESTING)
 endif()
 
 include(cmake/package.cmake)
-
-# Users have the two folders of release 0.2.0 on their PATH, so both are links to bin/.
-function(pawl_link_to_bin link bin)
-  if(NOT IS_SYMLINK ${PROJECT_BINARY_DIR}/${link})
-    file(REMOVE_RECURSE ${PROJECT_BINARY_DIR}/${link}) # the output of an older build
-    file(CREATE_LINK ${bin} ${PROJECT_BINARY_DIR}/${link} SYMBOLIC)
-  endif()
-endfunction()
-pawl_link_to_bin(node bin)
-pawl_link_to_bin(client/cli ../bin)

@@ -259,23 +259,21 @@ struct pawl_schedule {
 /* Sets, deletes, pauses, resumes, triggers or backfills a schedule. Returns PAWL_E_NOT_FOUND if
  * there is no such schedule or, for SET, if the definition has no release.
  *
- * Answer: the schedule, as from pawl_schedules. A trigger adds workflowId and run of the new
+ * Answer: the schedule, as from pawl_schedule_list. A trigger adds workflowId and run of the new
  * workflow, and overlaps: the open runs that it was started alongside despite `overlap: skip`. */
 enum pawl_error pawl_schedule(struct pawl *pawl, const struct pawl_schedule *schedule,
                               struct pawl_answer **answer_out, struct pawl_diag *diag);
-/* Lists the schedules of the handle's namespace, or of all if it has none.
+
+struct pawl_list;
+/* Lists the schedules of the handle's namespace, or of all if it has none. The options are `after`,
+ * `limit` (default: 1,000) and `definition`. That selects all schedules of a definition or, as
+ * DEFINITION:KEY, a single one.
  *
  * Answer (ScheduleList): schedules, each with namespace, definition, version; kind (every, cron,
  * after, on), when, timeZone; isPaused; nextAt, null if it depends on a run or an event;
  * lastRun; the numbers started and missed; backfilledTo, null without a backfill; backfill,
  * while one runs: from, until, total, done. A schedule with a key also has key and settings.
  * areMore is true if the list is truncated, and next is then the cursor of the next page. */
-enum pawl_error pawl_schedules(struct pawl *pawl, struct pawl_answer **answer_out,
-                               struct pawl_diag *diag);
-
-struct pawl_list;
-/* Like pawl_schedules, with the options `after`, `limit` (default: 1,000) and `definition`. That
- * selects all schedules of a definition or, as DEFINITION:KEY, a single one. */
 enum pawl_error pawl_schedule_list(struct pawl *pawl, const struct pawl_list *list,
                                    struct pawl_answer **answer_out, struct pawl_diag *diag);
 

@@ -45,15 +45,6 @@ enum pawl_error pawl_schedule_list(struct pawl *pawl, const struct pawl_list *li
     return question_list(pawl, REQUEST_SCHEDULE_LIST, list, waiting_way(answer_out), diag);
 }
 
-enum pawl_error pawl_schedules(struct pawl *pawl, struct pawl_answer **answer_out,
-                               struct pawl_diag *diag)
-{
-    const struct msg_list message = {.namespace_name = question_namespace(pawl)};
-    const struct question question = {
-        .kind = REQUEST_SCHEDULE_LIST, .message = &message, .timeout_ms = pawl->timeout_ms};
-    return question_wait(pawl, &question, answer_out, diag);
-}
-
 /* limits */
 
 static enum pawl_error limit_ask(struct pawl *pawl, const struct pawl_limit *limit,

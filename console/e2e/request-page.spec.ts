@@ -145,7 +145,7 @@ test('requester, approver and operator see one request', async ({ page, cluster 
     await expect(page).toHaveURL(
       (url) =>
         url.searchParams.get('q')?.endsWith(`"${text}"`) === true &&
-        !url.searchParams.get('q')?.startsWith('id'),
+        !url.searchParams.get('q')?.startsWith('@workflowId'),
     );
     await expect(line).toContainText('Order from Acme · orderer');
   }

@@ -66,7 +66,7 @@ test('a word has no result only once the requests have been searched too', async
     (route) => released.then(() => route.continue()),
   );
 
-  await page.goto(`/n/unused/workflows?q=${encodeURIComponent('id = "desk"')}`);
+  await page.goto(`/n/unused/workflows?q=${encodeURIComponent('@workflowId = "desk"')}`);
   await expect(page.getByText('0 workflows')).toBeVisible();
   await expect(nothing).toBeHidden();
 

@@ -5,9 +5,9 @@ scenarios:
   the build succeeds:
     steps:
       vm.build: { output: { image: i-1 } }
-    expect: { output: { image: i-1 }, undone: [ vm.delete ] }
+    expect: { output: { image: i-1 }, compensations: [ vm.delete ] }
 
   the build hangs:
     steps:
       vm.build: { after: never }
-    expect: { error: timeout, undone: [ vm.delete ], took: PT1H }
+    expect: { error: timeout, compensations: [ vm.delete ], took: PT1H }

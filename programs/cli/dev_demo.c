@@ -285,7 +285,7 @@ static void operations_seed(struct pawl *pawl)
     const struct pawl_batch batch = {.size = sizeof batch,
                                      .act = PAWL_BATCH_BEGIN,
                                      .asks = PAWL_ACT_CANCEL,
-                                     .query = "id = refund-6",
+                                     .query = "@workflowId = refund-6",
                                      .reason = "duplicate request"};
     (void)pawl_schedule(pawl, &trigger, NULL, NULL);
     (void)pawl_batch(pawl, &batch, NULL, NULL);

@@ -8,6 +8,7 @@ import pytest
 from releases import FORMAT_4, RELEASES, ROOT
 
 HEADER = ROOT / 'client' / 'pawl.h'
+REMOVED = {'pawl_schedules'}  # the changelog has the upgrade step
 
 
 def _interface(release, scratch):
@@ -18,14 +19,16 @@ def _interface(release, scratch):
 @pytest.mark.parametrize('release', RELEASES, ids=str)
 def test_header_is_compatible(release, tmp_path):
     today = abi.read_header(HEADER, ROOT, tmp_path)
-    assert abi.header_breaks(_interface(release, tmp_path), today) == {}
+    assert abi.header_breaks(_interface(release, tmp_path), today).keys() == {
+        f'{name}()' for name in REMOVED}
 
 
 @pytest.mark.parametrize('release', [FORMAT_4], ids=str)
 def test_format_4_header_differs_only_where_the_library_detects_it(tmp_path, release):
     today = abi.read_header(HEADER, ROOT, tmp_path)
     breaks = abi.header_breaks(_interface(release, tmp_path), today)
-    assert {name.split('.')[0] for name in breaks} == {'pawl_options', 'pawl_init()'}
+    assert {name.split('.')[0] for name in breaks} == {
+        'pawl_options', 'pawl_init()', *(f'{name}()' for name in REMOVED)}
 
 
 @pytest.mark.parametrize('release', [*RELEASES, FORMAT_4], ids=str)
@@ -35,7 +38,7 @@ def test_symbols_keep_their_versions(release, today):
     if release == FORMAT_4:  # the next release added to the same node
         breaks = {name: text for name, text in breaks.items() if name in old}
     assert old
-    assert breaks == {}
+    assert breaks.keys() == REMOVED
 
 
 def test_library_exports_the_header(today, tmp_path):

@@ -207,7 +207,7 @@ def _nodes(session, test, cluster):
     session.run('cluster transfer {}', first.name)
     session.run('node drain {}', first.name, code=4)
     session.run('node resume {}', first.name)
-    session.run('node compact {}', first.name)
+    session.run('node defragment {}', first.name)
     wait_until('the compaction', lambda: not first.status()['compacting'])
     session.run('cluster token create')
     session.run('cluster token ls')
@@ -269,7 +269,7 @@ def _added_in_0_3(session, test):
         schedule stop-backfill report
         worker resume pawl
         sql schema""")
-    session.run('node defragment missing', code=3)  # `node compact` has its answer
+    session.run('node defragment missing', code=3)
     for program in (gateway, sso, reader):
         program.kill()
     shutil.rmtree(reader.data)

@@ -7,6 +7,9 @@ import command_line
 import pytest
 from releases import FORMAT_4, RELEASES
 
+# The changelog has the upgrade step of each.
+REMOVED = {'node compact', 'worker drain --over', 'auth create --kind person'}
+
 
 def _rejected_today(test, today, release):
     test.cluster(1)  # never started: a command that ran by mistake would reach nothing
@@ -18,6 +21,7 @@ def _rejected_today(test, today, release):
         rejection
         for command, text in helps.items()
         for rejection in command_line.rejected(test, command, command_line.flags(text))
+        if rejection not in REMOVED
     ]
 
 

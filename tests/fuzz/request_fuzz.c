@@ -40,7 +40,7 @@ static const char *const texts[] = {"default",
                                     "running",
                                     "n1",
                                     "status = running",
-                                    "definition = a or id = b",
+                                    "definition = a or @workflowId = b",
                                     " ",
                                     "\xef\xbb\xbf",
                                     new_definition};

@@ -152,7 +152,7 @@ def test_idempotency_keys(api):
     replay('signalRun', {'type': 'ping'}, {'type': 'pong'}, run=run)
     assert len(api.getRun(run=run)['pendingEvents']) == 1
     replay('publishEvent', {'type': 'ping'}, {'type': 'pong'})
-    batches = [api.startBatch({'operation': operation, 'query': 'id = none'},
+    batches = [api.startBatch({'operation': operation, 'query': '@workflowId = none'},
                               headers={'Idempotency-Key': 'batch'})['batchId']
                for operation in ('pause', 'pause', 'resume')]
     assert batches[0] == batches[1] != batches[2]

@@ -71,7 +71,7 @@ COMMANDS = {
     'cluster standby': ['changeMembers'], 'cluster resume': ['resumeCluster'],
     'cluster transfer': ['transferLeadership'], 'cluster unblock': ['unblockCluster'],
     'cluster token': ['createJoinToken', 'listJoinTokens', 'revokeJoinToken'],
-    'node drain': ['drainNode'], 'node resume': ['resumeNode'], 'node compact': ['defragmentNode'],
+    'node drain': ['drainNode'], 'node resume': ['resumeNode'],
     'node status': ['getNode'], 'top': ['getCluster', 'listWorkers', 'listQueues', 'listLimits'],
     'backup create': ['getBackup'], 'auth create': ['createCredential'],
     'auth ls': ['listCredentials'], 'auth delete': ['revokeCredential'], 'auth whoami': ['whoami'],

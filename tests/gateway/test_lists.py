@@ -101,7 +101,7 @@ def test_terminations_and_bulk_repairs_are_audited(api: Api) -> None:
     api.terminateRun({'dryRun': True}, run=runs['c'])
     for _ in range(2):
         api.terminateRun({'reason': 'a duplicate'}, run=runs['a'])
-    batch = api.startBatch({'operation': 'terminate', 'query': 'id = b', 'reason': 'old'})
+    batch = api.startBatch({'operation': 'terminate', 'query': '@workflowId = b', 'reason': 'old'})
     wait_until('the batch', lambda: api.getBatch(batchId=batch['batchId'])['finishedAt'])
     api.skipRunTask({'incident': 1, 'dryRun': True}, run=runs['c'])
     api.skipRunTask({'incident': 7}, run=runs['c'], status=409)
@@ -110,5 +110,5 @@ def test_terminations_and_bulk_repairs_are_audited(api: Api) -> None:
     api.terminateRun(run=runs['c'], status=409)
 
     assert records(api, 'workflow-terminated') == [('shop', 'a', 'a duplicate', None)]
-    assert records(api, 'batch-started') == [('shop', 'terminate: id = b', 'old', None)]
+    assert records(api, 'batch-started') == [('shop', 'terminate: @workflowId = b', 'old', None)]
     assert records(api, 'incidents-resolved') == [('shop', 'skip: order /do/0/pay', 'paid', 3)]

@@ -79,7 +79,7 @@ def fill(test, pawl):
     for name in ('done', 'open'):
         pawl('wf', 'start', 'saga', '--id', name, '-i', json.dumps(DATA))
         wait_until('the second step', lambda name=name: "'pay'" in pawl('wf', 'why', name).out)
-    pawl('batch', 'cancel', '--query', 'id = done', '--yes')
+    pawl('batch', 'cancel', '--query', '@workflowId = done', '--yes')
     assert test.pawl('wf', 'result', 'done', namespace='shop').code == 7
     wait_until('the batch', lambda: 'completed' in pawl('batch', 'ls').out)
     stuck = test.pawl('wf', 'result', 'stuck', namespace='shop')
@@ -140,9 +140,8 @@ def check_input(test, pawl):
         assert event['event'] == 'asked-for'
     typo = test.pawl('events', '--type', 'step-completed,operator-requests')
     assert (typo.code, "did you mean 'operator-request'" in typo.err) == (1, True)
-    for kind in ('user', 'person'):
-        pawl('auth', 'create', kind, '--kind', kind, '--can', 'serve:a', '--out', test.path(kind))
-        assert 'kind: user' in pawl('auth', 'whoami', '--connection', test.path(kind)).out
+    pawl('auth', 'create', 'user', '--kind', 'user', '--can', 'serve:a', '--out', test.path('user'))
+    assert 'kind: user' in pawl('auth', 'whoami', '--connection', test.path('user')).out
     nothing = test.pawl('wf', 'set', 'open', namespace='shop')
     assert 'hint: pass --variables or --input' in nothing.err
 

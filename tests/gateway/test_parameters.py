@@ -122,7 +122,7 @@ def test_controlling(api):
     api.getRun(run=run, status=404)
 
     def batch(operation, **members):
-        started = api.startBatch({'operation': operation, 'query': 'id = b', **members})
+        started = api.startBatch({'operation': operation, 'query': '@workflowId = b', **members})
         wait_until('the batch', lambda: api.getBatch(batchId=started['batchId'])['applied'] == 1)
         return started, api.getWorkflow(workflowId='b')
     api.start('two', 'b', version='1.0.0')
@@ -139,7 +139,7 @@ def test_controlling(api):
                                       ('pause', {'version': '2.0.0'}, 'only to'),
                                       ('pause', {'input': 1}, 'only to'),
                                       ('pause', {'taskMap': {'a': 'b'}}, 'only to')):
-        body = {'operation': operation, 'query': 'id = b', **members}
+        body = {'operation': operation, 'query': '@workflowId = b', **members}
         assert named in api.startBatch(body, status=400)['detail']
     api.getBatch(batchId=run, status=404)
 

@@ -66,7 +66,7 @@ def calls_of(marked: Marked) -> Iterator[Call]:
         yield 'deleteRun', None, {'run': run, 'dryRun': True}
     yield 'retryWorkflow', {}, {'workflowId': 'broken'}
     for batch in ({'operation': 'retry'}, {'operation': 'migrate', 'version': '2.0.0'}):
-        yield 'evaluateBatch', {**batch, 'query': 'started > 1d ago'}, {}
+        yield 'evaluateBatch', {**batch, 'query': '@startedAt > 1d ago'}, {}
     for name in ('pauseSchedule', 'resumeSchedule', 'triggerSchedule'):
         yield name, None, {'name': 'plain:1'}
 
@@ -110,13 +110,13 @@ def check_every_answer(marked: Marked, tokens: dict[str, str]) -> None:
 
 def check_searches(marked: Marked, token: str) -> None:
     api = marked.api
-    for query in ('customer = "zq*"', 'id = a or not @error = "zq*"', '@request = zq'):
+    for query in ('customer = "zq*"', '@workflowId = a or not @error = "zq*"', '@request = zq'):
         api.listWorkflows(q=query, token=token, status=403)
         api.countWorkflows(q=query, token=token, status=403)
         api.evaluateBatch({'operation': 'pause', 'query': query}, token=token, status=403)
     assert api.countWorkflows(q='incident = true and @task = pay', token=token)['count'] == 1
     assert [each['query'] for each in api.listBatches(token=token)['batches']] == [
-        'id = broken', HIDDEN]
+        '@workflowId = broken', HIDDEN]
 
 
 def check_the_command_line(marked: Marked) -> None:

@@ -360,7 +360,7 @@ def check_operators_see_and_drain_the_worker(shop):
     shop.test.pawl_ok('worker', 'drain', worker.id, namespace='shop')
     shop.start('drain')
     assert worker.poll(**identity).json['steps'] == []
-    shop.test.pawl_ok('worker', 'drain', '--over', 'pod-7:41', namespace='shop')
+    shop.test.pawl_ok('worker', 'resume', 'pod-7:41', namespace='shop')
     worker.take(**identity)
     assert 'till (pod-7:41)' in shop.test.pawl_ok('wf', 'why', 'drain-0', namespace='shop').out
 

@@ -72,7 +72,8 @@ def settle(api):
 
 
 def assert_searches_agree(api, report, runs, condition):
-    query = (f"definition = order and started >= {report['from']} and started < {report['until']}"
+    query = (f"definition = order and @startedAt >= {report['from']}"
+             f" and @startedAt < {report['until']}"
              f' and {condition}')
     assert {name: runs[name] for name in STATUSES} == {
         name: count(api, f'{query} and status in ({words})') for name, words in STATUSES.items()}

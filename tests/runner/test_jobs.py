@@ -117,15 +117,8 @@ def test_the_first_tier_has_one_c_build():
     assert scripts_test().stdout.count('scripts/build ') == 1
 
 
-def test_the_released_options_and_names_work():
-    names = '''all-cases archive arm64 artifacts asan-ctest browser budget build-console build-dev
-        build-manual build-old build-release build-sdks build-search build-sim build-tsan
-        build-typescript cases collect compat console console-lint console-unit ctest debian
-        first-browser first-cases first-sdk-cases fuzz ingress install-integration instructions
-        kafka layering lint linters long long-cases long-seeds more-browser more-cases
-        more-sdk-cases more-seeds mutants pack-sdks process quick-cases random release release-cases
-        sanitized sdk sdk-cases sdk-libraries sdk-lint sdk-unit seeds sim style style-rules tsan
-        tsan-cases tsan-ctest unit'''
+def test_the_options_and_each_kind_of_name_work():
+    names = 'budget console lint sdk seeds'
     for words in (f'--only {names}', '--thorough', '--integration', '--quick', '--changed',
                   '--changed HEAD'):
         ended = scripts_test(*words.split())

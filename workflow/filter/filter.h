@@ -1,6 +1,6 @@
 /* Filters: which runs are wanted, as people write it, and as a tree.
  *
- *     status = failed and started > 2h ago and (customer = "acme" or total >= 100)
+ *     status = faulted and @startedAt > 2h ago and (customer = "acme" or total >= 100)
  *     not definition = order and customer = "ac*"
  *
  * 1. A name is one of those that every run has (struct name of fields.h), or an attribute.
@@ -67,6 +67,12 @@ struct filter {
  * PAWL_E_LIMIT, PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error filter_read(struct bytes text, uint64_t now_us, struct arena *arena,
                                      const struct filter **filter_out, struct pawl_diag *diag);
+/* Like filter_read, for a query that a client sends. From cluster version 17 on, it rejects `id`,
+ * `started`, `ended` and the status `failed`, and names the word to use. Stored batches still have
+ * those words, and the parts of 0.8.0 send them during an upgrade. */
+MUST_USE enum pawl_error filter_read_new(struct bytes text, uint64_t now_us, uint32_t level,
+                                         struct arena *arena, const struct filter **filter_out,
+                                         struct pawl_diag *diag);
 
 struct definition;
 

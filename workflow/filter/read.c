@@ -21,6 +21,7 @@
 enum {
     COMPARISONS_MAX = 100,
     DEPTH_MAX = 32,
+    LEVEL_WITHOUT_OLD_WORDS = 17,
 };
 
 enum piece_kind {
@@ -43,6 +44,7 @@ struct reader {
     size_t at;
     struct piece piece; /* the next */
     uint64_t now_us;
+    bool rejects_old_words; /* see filter_read_new */
     struct arena *arena;
     struct pawl_diag *diag;
     uint32_t comparisons, depth;
@@ -184,6 +186,20 @@ static enum pawl_error wrong_piece(struct reader *reader, const char *wanted)
 
 /* ---- comparisons ---- */
 
+static enum pawl_error old_field_check(struct reader *reader)
+{
+    static const char *const renamed[][2] = {
+        {"id", "@workflowId"}, {"started", "@startedAt"}, {"ended", "@finishedAt"}};
+    for (size_t i = 0; i < sizeof renamed / sizeof renamed[0]; i++)
+        if (reader->rejects_old_words && is_word(reader, renamed[i][0])) {
+            char why[64];
+            snprintf(why, sizeof why, "'%s' is not a field; write %s", renamed[i][0],
+                     renamed[i][1]);
+            return wrong(reader, &reader->piece, why);
+        }
+    return PAWL_OK;
+}
+
 static struct name name_of(struct bytes text)
 {
     const bool is_marked = bytes_have_prefix(text, BYTES_LITERAL("@"));
@@ -226,6 +242,8 @@ static enum pawl_error status_read(struct reader *reader, struct filter *filter)
     struct bytes status;
     if (piece->is_beginning || (filter->order != IS_EQUAL && filter->order != IS_UNEQUAL))
         return wrong(reader, piece, "a status can be compared only with = or !=");
+    if (reader->rejects_old_words && word_is(piece->text, "failed"))
+        return wrong(reader, piece, "'failed' is not a workflow status; write faulted");
     uint8_t *lower = arena_room(reader->arena, piece->text.size + 1);
     if (lower == NULL)
         return PAWL_E_NO_MEMORY;
@@ -466,6 +484,7 @@ static enum pawl_error comparison_read(struct reader *reader, const struct filte
     struct filter like = {.kind = FILTER_COMPARE, .subject = known.subject, .name = name};
     if (reader->piece.kind != PIECE_WORD || reader->piece.is_beginning)
         return wrong_piece(reader, "a field such as status or an attribute");
+    TRY(old_field_check(reader));
     if (known.subject == OF_ATTRIBUTE && name.data[0] == '@')
         return wrong_piece(reader, "@workflowId, @startedAt, @finishedAt, @task, @parent, @run, "
                                    "@unsettled or another built-in field");
@@ -556,8 +575,19 @@ static enum pawl_error either_read(struct reader *reader, const struct filter **
 enum pawl_error filter_read(struct bytes text, uint64_t now_us, struct arena *arena,
                             const struct filter **filter_out, struct pawl_diag *diag)
 {
+    return filter_read_new(text, now_us, LEVEL_WITHOUT_OLD_WORDS - 1, arena, filter_out, diag);
+}
+
+enum pawl_error filter_read_new(struct bytes text, uint64_t now_us, uint32_t level,
+                                struct arena *arena, const struct filter **filter_out,
+                                struct pawl_diag *diag)
+{
     static const struct filter all = {.kind = FILTER_ALL};
-    struct reader reader = {.text = text, .now_us = now_us, .arena = arena, .diag = diag};
+    struct reader reader = {.text = text,
+                            .now_us = now_us,
+                            .rejects_old_words = level >= LEVEL_WITHOUT_OLD_WORDS,
+                            .arena = arena,
+                            .diag = diag};
     const struct filter *filter = NULL;
     go_on(&reader);
     if (reader.piece.kind == PIECE_END) {

@@ -107,7 +107,7 @@ enum pawl_error allowed_search(struct bytes query, struct pawl_diag *diag)
     if (error == PAWL_OK && !is_visible(filter))
         error = diag_fail(diag, PAWL_E_FORBIDDEN,
                           "a search by an attribute, @error or @request needs the permission read; "
-                          "search by another field, such as id, status, @task or @cause");
+                          "search by another field, such as status, @task or @cause");
     arena_done(&arena);
     return error;
 }

@@ -154,7 +154,8 @@ static enum pawl_error filter_of(struct query *query, const struct msg_list *lis
     struct filter *parts = arena_array(query->arena, 4, sizeof *parts);
     if (parts == NULL)
         return PAWL_E_NO_MEMORY;
-    TRY(filter_read(list->query, list->asked_us, query->arena, filter_out, query->diag));
+    TRY(filter_read_new(list->query, list->asked_us, query->level, query->arena, filter_out,
+                        query->diag));
     if (list->definition.size > 0) {
         parts[0] = (struct filter){.kind = FILTER_COMPARE, .subject = OF_DEFINITION};
         parts[0].value = (struct value_head){.kind = VALUE_STRING, .bytes = list->definition};

@@ -236,9 +236,9 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
                                      struct expected *expected)
 {
     static const struct key_rule rules[] = {
-        {"path", NULL},       {"compensations", NULL}, {"undone", NULL},   {"output", NULL},
-        {"error", NULL},      {"took", NULL},          {"incident", NULL}, {"emitted", NULL},
-        {"attributes", NULL}, {"replies", NULL},       {"status", NULL},   {NULL, NULL}};
+        {"path", NULL},    {"compensations", NULL}, {"output", NULL},  {"error", NULL},
+        {"took", NULL},    {"incident", NULL},      {"emitted", NULL}, {"attributes", NULL},
+        {"replies", NULL}, {"status", NULL},        {NULL, NULL}};
     struct bytes node, text;
     struct duration took;
     if (!node_get(map, "expect", &node))
@@ -250,22 +250,18 @@ static enum pawl_error expected_read(struct compile *compile, struct bytes map,
                                 FINDING(compile, UNKNOWN_KEY, named_string("key", statuses[i])),
                                 "'expect' has no key '%s'; write 'status: %s'", statuses[i],
                                 statuses[i]);
+    if (node_get(node, "undone", &text))
+        return compile_fail(compile, node_key(node, "undone"), PAWL_E_INVALID,
+                            FINDING(compile, UNKNOWN_KEY, named_string("key", "undone")),
+                            "'expect' has no key 'undone'; write 'compensations'");
     CHECK(compile, node_want_keys(compile, node, "'expect'", rules));
     (void)node_get(node, "path", &expected->path);
-    const bool is_legacy = node_get(node, "undone", &expected->undone);
-    if (node_get(node, "compensations", &text) && is_legacy)
-        return compile_fail(compile, node_key(node, "undone"), PAWL_E_INVALID,
-                            FINDING(compile, CONFLICTING_KEYS, named_string("key", "undone"),
-                                    named_string("otherKey", "compensations")),
-                            "'undone' is the legacy name of 'compensations'; use only one");
-    if (!is_legacy)
-        (void)node_get(node, "compensations", &expected->undone);
+    (void)node_get(node, "compensations", &expected->undone);
     (void)node_get(node, "emitted", &expected->emitted);
     (void)node_get(node, "output", &expected->output);
     CHECK(compile, expected_error_read(compile, node, &expected->error));
     CHECK(compile, names_check(compile, expected->path, "'path'"));
-    CHECK(compile,
-          names_check(compile, expected->undone, is_legacy ? "'undone'" : "'compensations'"));
+    CHECK(compile, names_check(compile, expected->undone, "'compensations'"));
     CHECK(compile, names_check(compile, expected->emitted, "'emitted'"));
     if (node_get(node, "attributes", &expected->attributes))
         CHECK(compile, node_want_map(compile, expected->attributes, "'attributes'"));

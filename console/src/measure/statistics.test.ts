@@ -18,6 +18,6 @@ test('a link searches for exactly the runs of its figure', () => {
   const link = linkTo({ namespace: 'shop', name: 'order', version: '1.0.0', ...range }, 'a = 1');
   expect(new URL(link, 'http://localhost').searchParams.get('q')?.replaceAll('"', '')).toBe(
     'definition = order and version = 1.0.0 and a = 1 and ' +
-      'started >= 2026-01-01T00:00Z and started < 2026-01-02T00:00Z',
+      '@startedAt >= 2026-01-01T00:00Z and @startedAt < 2026-01-02T00:00Z',
   );
 });

@@ -90,15 +90,15 @@ export function linkTo(scope: Scope, ...conditions: string[]): string {
     scope.name && `definition = ${literal(scope.name)}`,
     scope.version && `version = ${literal(scope.version)}`,
     ...conditions,
-    `started >= ${scope.from.replace(':00.000Z', 'Z')}`,
-    `started < ${scope.until.replace(':00.000Z', 'Z')}`,
+    `@startedAt >= ${scope.from.replace(':00.000Z', 'Z')}`,
+    `@startedAt < ${scope.until.replace(':00.000Z', 'Z')}`,
   ];
   return searchLink(scope.namespace, all.filter(Boolean).join(' and '));
 }
 
 export const COMPLETED = 'status = completed';
-export const FAILED = 'status = failed';
-export const FINISHED = 'status in (completed, failed)';
+export const FAILED = 'status = faulted';
+export const FINISHED = 'status in (completed, faulted)';
 export const STOPPED = 'status in (cancelled, terminated)';
 export const OPEN = 'status in (running, waiting, paused)';
 

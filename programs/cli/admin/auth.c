@@ -19,7 +19,7 @@ static const char *const kinds[] = {"person", "service", "worker"};
 /* Who is to be handed steps is a worker, unless it is said otherwise. */
 static enum pawl_credential_kind kind_of(const struct arguments *arguments)
 {
-    const unsigned chosen = option_choice(arguments, OPTION_KIND) % 3; /* person is user */
+    const unsigned chosen = option_choice(arguments, OPTION_KIND);
     if (arguments->values[OPTION_KIND] != NULL)
         return (enum pawl_credential_kind)(PAWL_CREDENTIAL_PERSON + chosen);
     return credential_default_kind(arguments->values[OPTION_CAN]);

@@ -137,8 +137,7 @@ enum exit_code worker_drain(const struct arguments *arguments)
     enum exit_code code = session_open(&session, arguments);
     if (code != EXIT_OK)
         return code;
-    const bool is_over =
-        arguments->values[OPTION_OVER] != NULL || strcmp(arguments->command->verb, "resume") == 0;
+    const bool is_over = strcmp(arguments->command->verb, "resume") == 0;
     const enum pawl_error error = pawl_worker_drain(session.pawl, arguments->words[0], is_over,
                                                     &session.answer, &session.diag);
     code = error == PAWL_E_NOT_FOUND ? session_missed(&session)

@@ -1,6 +1,7 @@
 #include "programs/cli/archive/match.h"
 
 #include "programs/common/resources/document.h"
+#include "proto/messages/peer_messages.h"
 #include "runtime/clock.h"
 #include "workflow/filter/filter.h"
 #include "workflow/time/timestamp.h"
@@ -35,7 +36,7 @@ enum pawl_error match_prepare(struct bytes space, struct bytes text, struct aren
                               struct archive_query *query_out, struct pawl_diag *diag)
 {
     *query_out = (struct archive_query){.space = space};
-    TRY(filter_read(text, clock_wall_us(), arena, &query_out->filter, diag));
+    TRY(filter_read_new(text, clock_wall_us(), RELEASE_LEVEL, arena, &query_out->filter, diag));
 
     /* An unset variable in a script must not erase the whole archive. */
     if (query_out->filter->kind == FILTER_ALL)

@@ -107,7 +107,7 @@ enum pawl_error unfinished_find(struct injector *injector, struct pawl *pawl,
 {
     struct finder finder = {injector, unfinished_out};
     const struct run_search open = {OPEN_RUNS, 0, true, open_run_judge, &finder};
-    const struct run_search failed = {"status = failed", 0, false, failed_run_judge, &finder};
+    const struct run_search failed = {"status = faulted", 0, false, failed_run_judge, &finder};
     *unfinished_out = (struct unfinished){.unawaited.limit = SIZE_MAX, .failing.limit = SIZE_MAX};
 
     const struct counted unawaited = counted_array(&unfinished_out->unawaited);

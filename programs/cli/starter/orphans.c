@@ -140,8 +140,9 @@ bool orphans_unschedule(const struct project *project)
         if (file->state == WATCHED_CHANGING)
             return false;
 
+    const struct pawl_list all = {.size = sizeof all};
     bool is_done = cluster_open(project, NULL, &pawl, &diag) == PAWL_OK &&
-                   pawl_schedules(pawl, &answer, &diag) == PAWL_OK;
+                   pawl_schedule_list(pawl, &all, &answer, &diag) == PAWL_OK;
     if (is_done)
         EACH_ELEMENT (schedule, member_of(value_of(answer), "schedules"))
             is_done &= schedule_check(project, schedule);

@@ -615,8 +615,8 @@ enum exit_code archive_make(const struct arguments *arguments)
     const long long age_s =
         age_us < INT64_C(999999999000000) ? (age_us + 999999) / 1000000 : 999999999;
     /* Who has ended by then had started by then, and that is what they are found by. */
-    snprintf(archive.query, sizeof archive.query, "started < %llds ago and ended < %llds ago",
-             age_s, age_s);
+    snprintf(archive.query, sizeof archive.query,
+             "@startedAt < %llds ago and @finishedAt < %llds ago", age_s, age_s);
     archive.age_s = age_s;
     enum exit_code code = session_open(&archive.session, arguments);
     if (code != EXIT_OK)

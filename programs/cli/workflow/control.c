@@ -486,7 +486,7 @@ static void earlier_tell(struct session *session, const char *id)
     struct bytes runs, run;
     struct value_head head;
     size_t size;
-    const int length = snprintf(query, sizeof query, "id = \"%s\"", id);
+    const int length = snprintf(query, sizeof query, "@workflowId = \"%s\"", id);
     if (length < 0 || (size_t)length >= sizeof query || strpbrk(id, "\"\\*") != NULL)
         return;
     const struct pawl_list list = {.size = sizeof list, .query = query};

@@ -74,10 +74,11 @@ static void nearest_offer(struct nearest *nearest, const char *candidate)
 static const char *synonym_of(const char *word)
 {
     static const char *const pairs[][2] = {
-        {"workflow", "wf"},  {"workflows", "wf"},  {"definition", "def"}, {"definitions", "def"},
-        {"list", "ls"},      {"describe", "show"}, {"get", "show"},       {"remove", "rm"},
-        {"delete", "rm"},    {"rm", "delete"},     {"validate", "lint"},  {"apply", "deploy"},
-        {"logs", "history"}, {"kill", "terminate"}};
+        {"workflow", "wf"},     {"workflows", "wf"},   {"definition", "def"},
+        {"definitions", "def"}, {"list", "ls"},        {"describe", "show"},
+        {"get", "show"},        {"remove", "rm"},      {"delete", "rm"},
+        {"rm", "delete"},       {"validate", "lint"},  {"apply", "deploy"},
+        {"logs", "history"},    {"kill", "terminate"}, {"compact", "defragment"}};
     for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++)
         if (strcmp(word, pairs[i][0]) == 0)
             return pairs[i][1];

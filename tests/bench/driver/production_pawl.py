@@ -37,7 +37,7 @@ REQUESTS: dict[str, tuple[str, dict[str, object]]] = {
     'search by attribute': ('workflows', {'limit': 50, 'q': 'channel = web'}),
     'search by range': ('workflows', {'limit': 50, 'q': 'total > 1000 and total < 1000.1'}),
     'count': ('workflow-count', {}),
-    'failed today': ('workflow-count', {'q': 'status = failed and started > 1d ago'}),
+    'failed today': ('workflow-count', {'q': 'status = faulted and @startedAt > 1d ago'}),
     'long steps': ('workflow-count', {'q': '@assignedAt < 1h ago'}),
     'diagram': (
         'workflow-count',

@@ -146,9 +146,9 @@ static enum pawl_error ask_find(struct asked *asked, struct pawl_diag *diag)
         {"customer = c-", ""},
         {"customer = c-", " and order > 1000"},
         {"order >= ", "000"},
-        {"customer = c-", "* and status != failed"},
-        {"started < 1s ago and customer != c-", ""},
-        {"status in (paused, failed) or order = ", ""},
+        {"customer = c-", "* and status != faulted"},
+        {"@startedAt < 1s ago and customer != c-", ""},
+        {"status in (paused, faulted) or order = ", ""},
     };
     enum { QUERIES = sizeof queries / sizeof queries[0] };
     const uint64_t number = asked->due_us / (1000000 / LISTS_PER_S); /* one more each time */

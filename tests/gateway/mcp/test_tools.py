@@ -47,7 +47,7 @@ def test_tools_answer_as_their_operations(test):
         assert mcp.call(tool, **arguments) == gateway.get(url).json, tool
     assert mcp.problem('show_workflow', 'NOT_FOUND', **TARGET) == \
         gateway.get(f'{SHOP}/workflows/w').json
-    [found] = mcp.call('search_workflows', q=f'id = "{odd}"')['workflows']
+    [found] = mcp.call('search_workflows', q=f'@workflowId = "{odd}"')['workflows']
     assert found['workflowId'] == odd
 
     # The headers of the HTTP request are not those of the operation.

@@ -123,7 +123,7 @@ def case_killed_at_any_moment(test):
     _end(test, *names)
     before = _histories(test, names)
     wait_until('them to be old enough', lambda: test.pawl_ok(
-        'wf', 'count', 'ended < 1s ago', namespace='shop').out == f'{len(names)}\n')
+        'wf', 'count', '@finishedAt < 1s ago', namespace='shop').out == f'{len(names)}\n')
     words = ('archive', folder, *OLD)
     test.pawl_killed_at('archive-unfinished', *words, namespace='shop')
     test.check('it is killed while it writes', _has_file(folder, 'unfinished'))
@@ -162,7 +162,7 @@ def case_what_is_still_needed(test):
                                     namespace='shop'))
     _start(test, 'whole', 'trip')
     wait_until('the child to be old enough', lambda: test.pawl_ok(
-        'wf', 'count', 'ended < 1s ago', namespace='shop').out == '1\n')
+        'wf', 'count', '@finishedAt < 1s ago', namespace='shop').out == '1\n')
     folder = test.path('archive')
     early = test.pawl_ok('archive', folder, *OLD, namespace='shop')
     test.check('it is not written, and why is said', not early.out
@@ -204,7 +204,7 @@ def case_unsettled_runs_are_kept(test):
     for definition, name in (('failing', 'owes'), ('order', 'plain'), ('doubtful', 'unknown')):
         _start(test, definition, name)
     _end(test, 'plain')
-    wait_until('them to be old enough', lambda: _count(test, 'ended < 1s ago') == 3)
+    wait_until('them to be old enough', lambda: _count(test, '@finishedAt < 1s ago') == 3)
 
     folder = test.path('archive')
     first = test.pawl_ok('archive', folder, *OLD, namespace='shop')
@@ -250,7 +250,7 @@ def case_archived_runs_read_as_they_did_in_the_cluster(test):
     folder, name, answers = Path(test.path('archive')), 'Zoë "1"', {}
     for names in ('legacy', 'standard'):
         _start(test, 'part', name)
-        wait_until('it to be old enough', lambda: _count(test, 'ended < 1s ago') == 1)
+        wait_until('it to be old enough', lambda: _count(test, '@finishedAt < 1s ago') == 1)
         answers[names] = read(names, name)
         test.pawl_ok('archive', folder, *OLD, '--names', names, namespace='shop')
         assert read(names, name, '--archive', folder) == answers[names]

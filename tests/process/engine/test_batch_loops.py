@@ -73,7 +73,7 @@ scenarios:
         - { with: { item: 0 }, error: runtime, after: PT1S }
         - { with: { item: 1 }, error: runtime, after: PT3S }
         - { output: 1, times: 2 }
-    expect: { output: [0, 1], undone: [refund] }
+    expect: { output: [0, 1], compensations: [refund] }
   another item waits for the refund:
     steps: { ship: *both, refund: { after: PT5S } }
     expect: { output: [0, 1], compensations: [refund] }
@@ -81,12 +81,12 @@ scenarios:
     steps:
       ship: [{ with: { item: 0 }, error: runtime }, { output: 1, times: 3 }]
       refund: { after: PT2M }
-    expect: { output: { failed: true }, undone: [refund] }
+    expect: { output: { failed: true }, compensations: [refund] }
   a timeout interrupts the refund of a later item:
     steps:
       ship: [{ with: { item: 1 }, error: runtime }, { output: 1, times: 3 }]
       refund: { after: PT2M }
-    expect: { output: { failed: true }, undone: [refund] }
+    expect: { output: { failed: true }, compensations: [refund] }
 """
 
 

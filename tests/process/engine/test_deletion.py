@@ -186,11 +186,12 @@ def case_children_are_listed_or_deleted(test):
     assert gateway.get('/v1/audit').json['records'][1]['reason'] == 'again'
     assert (count('kid'), count('leaf'), count('open')) == (3, 3, 5)
     batches = '/v1/namespaces/default/batches'
-    assert gateway.post(batches, {'operation': 'pause', 'query': 'id = c',
+    assert gateway.post(batches, {'operation': 'pause', 'query': '@workflowId = c',
                                   'children': True}).status == 400
 
     def run_batch(workflow, **more):
-        batch = gateway.post(batches, {'operation': 'delete', 'query': f'id = {workflow}', **more})
+        batch = gateway.post(batches, {'operation': 'delete',
+                                       'query': f'@workflowId = {workflow}', **more})
         path = f'{batches}/{batch.json["batchId"]}'
         wait_until('the batch', lambda: gateway.get(path).json['state'] == 'completed')
         return gateway.get(path).json
@@ -239,7 +240,7 @@ def case_what_stays_after_an_erasure(test):
     assert secret not in test.pawl_ok('-o', 'json', 'events').out
     assert 'customer = 4711' in test.pawl_ok('audit').out
     assert 'customer = 4711' in test.pawl_ok('batch', 'ls').out
-    test.pawl_ok('node', 'compact', node.name)
+    test.pawl_ok('node', 'defragment', node.name)
     wait_until('the defragmentation', lambda: 'defragmented' in node.said())
     assert not holds(node.path('store', 'data.mdb'))
 

@@ -58,7 +58,8 @@ def test_commands_on_a_queue(test):
     test.pawl_ok('wf', 'delete', third)
     expect(test, 'a start prints that it waits', 0, [*words, '-i', '{"n":2}'],
            '^queued account-7  run ')
-    assert test.pawl_ok('wf', 'count', 'id = "account-7" and status = waiting').out.strip() == '3'
+    query = '@workflowId = "account-7" and status = waiting'
+    assert test.pawl_ok('wf', 'count', query).out.strip() == '3'
     test.pawl_ok('wf', 'signal', 'account-7', 'go')
     assert json.loads(test.pawl_ok('wf', 'result', 'account-7').out) == {'n': 2}
     assert json.loads(test.pawl_ok('wf', 'result', second).out) == {'n': 1}

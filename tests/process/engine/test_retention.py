@@ -60,7 +60,7 @@ def case_delete(test):
     earlier = re.search(r'(?m)^an earlier run .*: pawl (wf delete \S+)$', newest)
     test.check('an earlier run of the same id is named', earlier, newest)
     test.pawl_ok(*earlier.group(1).split(), namespace='shop')
-    kept = test.pawl_ok('wf', 'ls', 'id = first', namespace='shop').out
+    kept = test.pawl_ok('wf', 'ls', '@workflowId = first', namespace='shop').out
     test.check('and deleted by that name', 'first' not in kept, kept)
 
 

@@ -172,7 +172,7 @@ def case_drain(test):
     place = _drained_worker(test)
     _start(test, 'first', 'step')
     _soon(test, 'first', 'workers-drained', "^all workers of 'payment.charge' are drained")
-    _workers(test, 'drain', place, '--over')
+    _workers(test, 'resume', place)
     test.pawl_ok('wf', 'result', 'first', namespace='shop')
     _workers(test, 'drain', place)
     acts = _acts(test, place)

@@ -148,7 +148,7 @@ def test_an_erasure_sees_the_file_that_is_being_written(test):
     shop = Shop(test).fill()
     shop.finish('also-erased', 4711, 'SECOND')
     shop.finish('needs-the-scan', 3, shop.scan)
-    wait_until('their age', lambda: shop.pawl('wf', 'count', 'ended < 1s ago')['count'] == 4)
+    wait_until('their age', lambda: shop.pawl('wf', 'count', '@finishedAt < 1s ago')['count'] == 4)
 
     test.failpoints.pause_at('archive-unfinished')
     archiving = test.spawn('archiving', test.words(*shop.archiving))
@@ -165,7 +165,7 @@ def test_an_erasure_sees_the_file_that_is_being_written(test):
 def test_archiving_copies_a_file_again_that_an_erasure_has_deleted(test):
     shop = Shop(test).fill()
     shop.finish('needs-the-scan', 3, shop.scan)
-    wait_until('its age', lambda: shop.pawl('wf', 'count', 'ended < 1s ago')['count'] == 2)
+    wait_until('its age', lambda: shop.pawl('wf', 'count', '@finishedAt < 1s ago')['count'] == 2)
 
     test.failpoints.pause_at('erasure-unfinished')
     erasing = test.spawn('erasing', test.words(*shop.erasing, '--yes'))

@@ -148,7 +148,7 @@ def test_runs_stay_while_the_storage_hangs_or_is_unmounted(test: Any) -> None:
     shop.machine.wait_log('no longer mounted')
     shop.wait_alert()
     shop.finish('third')
-    wait_until('it to be overdue', lambda: shop.stored('ended < 3s ago') == {'third'})
+    wait_until('it to be overdue', lambda: shop.stored('@finishedAt < 3s ago') == {'third'})
 
 
 def test_a_run_stays_while_its_file_store_is_missing(test: Any) -> None:
@@ -208,7 +208,7 @@ def test_no_run_is_lost_to_a_full_disk_or_killed_machines(test: Any) -> None:
             shop.finish(name, files[name])
         shop.wait_alert()
         if turn == 0:
-            wait_until('the retention period', lambda: shop.stored('ended < 12s ago'))
+            wait_until('the retention period', lambda: shop.stored('@finishedAt < 12s ago'))
         assert shop.stored() | shop.archived() == set(files)
 
         ballast.unlink()

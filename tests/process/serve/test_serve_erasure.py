@@ -70,7 +70,7 @@ def test_the_recipe_erases_runs_schedules_and_files(test: Any) -> None:
     assert all(pawl('file', 'get', file, '-').code != 0 for file in listed)
     assert pawl('file', 'get', foreign['$file'], '-').out == 'foreign'
     assert [each['key'] for each in machine.pawl('schedule', 'ls')['schedules']] == ['1']
-    wait_until("only the other customer's runs", lambda: len(runs('started > 1d ago')) == 2)
+    wait_until("only the other customer's runs", lambda: len(runs('@startedAt > 1d ago')) == 2)
 
 
 class ArchivingMachine:

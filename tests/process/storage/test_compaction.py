@@ -41,7 +41,7 @@ def _wait_compacted(node, before):
 
 def _compact(test, node):
     before = node.said().count(COMPACTED)
-    asked = test.pawl('-o', 'json', 'node', 'compact', node.name)
+    asked = test.pawl('-o', 'json', 'node', 'defragment', node.name)
     test.check(f'{node.name} does it for the asking, and says how large its store is',
                asked.code == 0 and asked.json['storeBytes'] >= asked.json['storeUsedBytes'], asked)
     _wait_compacted(node, before)
@@ -49,7 +49,7 @@ def _compact(test, node):
 
 def _kill_while_copying(test, node):
     node.failpoints.exit_at('defragment-copying')
-    asked = test.spawn('compact', test.words('node', 'compact', node.name))
+    asked = test.spawn('compact', test.words('node', 'defragment', node.name))
     node.wait_exit_at('defragment-copying')
     asked.kill()  # it would ask the node's next life for another copy
     test.check('the kill leaves a part of the copy', os.path.exists(node.path('compacting')))

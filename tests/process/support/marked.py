@@ -113,7 +113,8 @@ class Marked:
             onMigrate: {updates: [{title: Room, as: '.room += "!"'}]}""")
 
         self.api.startBatch({'operation': 'pause', 'query': 'customer = zqquery'})
-        self.batch = self.api.startBatch({'operation': 'retry', 'query': 'id = broken'})['batchId']
+        self.batch = self.api.startBatch(
+            {'operation': 'retry', 'query': '@workflowId = broken'})['batchId']
         wait_until('the batch', lambda: self.api.getBatch(batchId=self.batch)['finishedAt'])
         wait_until('the statistics', lambda: markers_in(self.api.request(
             'getDefinitionStatistics', name='order', attribute='customer').body))

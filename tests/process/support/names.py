@@ -39,15 +39,7 @@ strings, a fence is one string, an optional field is omitted instead of null, an
 no `PAWL_` prefix. Fields that the API does not have keep their names. Your own data, such as
 inputs, outputs, attributes and events, is never changed.
 
-These legacy names are accepted, too:
-
-| Legacy name | Standard name | In |
-|---|---|---|
-| `id`, `started`, `ended` | `@workflowId`, `@startedAt`, `@finishedAt` | A query |
-| `failed` | `faulted` | The status in a query or a filter |
-| `undone` | `compensations` | `expect` in a [scenario](../reference/authoring.md) |
-| `pawl node compact` | `pawl node defragment` | The command line |
-| `pawl worker drain --over` | `pawl worker resume` | The command line |
+A filter by status, such as `--status`, also accepts `failed` for `faulted`.
 
 This page is generated from `programs/gateway/api`.
 """

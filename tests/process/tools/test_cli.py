@@ -137,8 +137,8 @@ def _finding(test):
     test.pawl_ok('wf', 'start', 'give', '--id', 'found', '--wait', '--attributes',
                  '{"customer":"acme corp","total":120,"finishedAt":"never"}')
     for query, count in (('customer = "acme corp" and total > 100', 1), ('customer = "ac*"', 1),
-                         ('total > 120 or status = failed', 0), ('not customer = "acme corp"', 4),
-                         ('id = found and started > 1h ago', 1), ('', 5),
+                         ('total > 120 or status = faulted', 0), ('not customer = "acme corp"', 4),
+                         ('@workflowId = found and @startedAt > 1h ago', 1), ('', 5),
                          ('@workflowId = found and @startedAt > 1h ago', 1),
                          ('finishedAt = never and @finishedAt > 1h ago', 1)):
         words = [query] if query else []
@@ -198,7 +198,7 @@ def case_definitions_and_workflows(test):
             r'^TIME +EVENT +DETAILS\n\S+ +workflow-started .*workflow-completed')
     _expect(test, 'node status for people', 0, ['node', 'status'],
             r'role: \w+\n.*NODE +NAME +ROLE +PEER +CLIENT.*\n3 +n3 ')
-    _expect(test, 'node compact of one that is none', 3, ['node', 'compact', 'n9'], '^$',
+    _expect(test, 'defragmenting an unknown node', 3, ['node', 'defragment', 'n9'], '^$',
             'has no member n9')
     wait_until('all nodes to answer one survey',
                lambda: _expect(test, 'cluster status for people', 0, ['cluster', 'status'],

@@ -75,7 +75,6 @@ def _nodes(story, cluster):
     assert 'does not run under a supervisor' in unsupervised.err
     story.tell(['node', 'maintain'])  # tests/process/serve runs it
     story('node status n1', 'drained: false')
-    story('node compact n3', 'storeBytes')
     story('node defragment n3', 'storeBytes')
 
 

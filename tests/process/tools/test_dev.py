@@ -167,8 +167,9 @@ def case_demo(test):
     for _ in range(2):
         dev = Dev(test, '--demo', '--data', test.path('kept')).ready()
         orders = count('definition = order')
-        for query in ('id = refund-1 and status = waiting', 'id = refund-2 and incident = true',
-                      'id = refund-3 and incident = true',
+        for query in ('@workflowId = refund-1 and status = waiting',
+                      '@workflowId = refund-2 and incident = true',
+                      '@workflowId = refund-3 and incident = true',
                       'declined = true and status = completed'):
             test.check_soon(query, lambda query=query: count(query) > 0)
         test.check_soon('orders keep coming', lambda n=orders: count('definition = order') > n)

@@ -83,7 +83,7 @@ def case_a_node_gathers_across_a_restart_and_shows_the_run(test, tmp_path):
     wait_until('a leader', lambda: node.status()['role'] == 'leader')
     ask('wf', 'signal', 'w', 'changed', '--data', '2')
     wait_until('the step', lambda: found('@task = push') == ['w'])
-    assert found('stage = ready') == found('id = w') == ['w']
+    assert found('stage = ready') == found('@workflowId = w') == ['w']
     assert ask('wf', 'show', 'w')['attributes'] == {'stage': 'ready'}
     history = test.pawl_ok('wf', 'history', 'w', '--wide', namespace='shop').out
     assert 'value={"at":"09:00","all":[1,2]}' in history

@@ -57,13 +57,6 @@ def test_libpawl_is_small_and_has_few_dependencies(test):
 
 
 @pytest.mark.release
-def test_the_folders_of_earlier_releases_lead_to_the_programs(test):
-    for folder, program in (('node', test.pawld), ('client/cli', test.pawl_path)):
-        old = os.path.join(test.options.build, folder, os.path.basename(program))
-        assert os.path.samefile(old, program)
-
-
-@pytest.mark.release
 def test_a_release_contains_any_assertion_except_those_of_the_store(test):
     source, library = test.write('cbrt.c', ASSERTING_CBRT), test.path('cbrt.so')
     subprocess.run(['cc', '-shared', '-fPIC', '-fno-builtin', '-o', library, source], check=True)

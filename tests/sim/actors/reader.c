@@ -49,13 +49,13 @@ static enum request_kind pick_kind(struct random *random)
 static struct bytes pick_query(struct random *random)
 {
     static const char *const queries[] = {
-        "status = failed",
+        "status = faulted",
         "status in (paused, cancelled) or customer = c1",
         "incident = true",
         "customer = c2",
         "customer = c0 and size > 4",
         "size <= 3 and not status = completed",
-        "customer = c* and started > 10s ago",
+        "customer = c* and @startedAt > 10s ago",
         "status = terminated and size != 1",
     };
     return bytes_string(queries[random_below(random, sizeof queries / sizeof queries[0])]);

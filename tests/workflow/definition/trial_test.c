@@ -289,7 +289,7 @@ static void test_committed_steps_are_not_compensated(void **state)
               "- undo: { call: pawl.compensate }\n",
          FILE "steps: { open: {}, pay: {} }\n"
               "scenarios:\n"
-              "  a: { expect: { undone: [ refund, close ],\n"
+              "  a: { expect: { compensations: [ refund, close ],\n"
               "                 path: [ open, bill, done, bill, undo ] } }\n",
          {NULL}},
     };
@@ -301,11 +301,11 @@ static void test_what_does_not_come_true_is_told_where_it_was_expected(void **st
     (void)state;
     static const struct example examples[] = {
         {TRIP,
-         FILE
-         "steps: { book: {}, rent: {} }\n"
-         "scenarios:\n"
-         "  a: { expect: { error: { type: 'a://full', status: 1 }, undone: [ return, cancel ],\n"
-         "                 path: [ room, car, check, undo, again ] } }\n",
+         FILE "steps: { book: {}, rent: {} }\n"
+              "scenarios:\n"
+              "  a: { expect: { error: { type: 'a://full', status: 1 },\n"
+              "                 compensations: [ return, cancel ],\n"
+              "                 path: [ room, car, check, undo, again ] } }\n",
          {NULL}},
         {TRIP,
          FILE "steps: { book: {}, rent: {} }\n"
@@ -315,7 +315,7 @@ static void test_what_does_not_come_true_is_told_where_it_was_expected(void **st
               "      error: { type: 'a://empty',\n"
               "               status: 2 }\n"
               "      path: [ room, check ]\n"
-              "      undone: [ cancel ]\n"
+              "      compensations: [ cancel ]\n"
               "      took: PT1S\n",
          {"6: the error's type is \"a://full\"; expected \"a://empty\"",
           "7: the error's status is 1; expected 2",

@@ -159,8 +159,8 @@ static void test_rows_find_what_looking_through_all_runs_finds(void **state)
         "(customer = acme or customer = zeta) and status = terminated",
         "status = paused or status = cancelled",
         "status in (paused, terminated) and total >= 0",
-        "status = paused and started < 2023-11-14T22:13:20.050Z",
-        "customer = acme and started > 2023-11-14T22:13:20.050Z",
+        "status = paused and @startedAt < 2023-11-14T22:13:20.050Z",
+        "customer = acme and @startedAt > 2023-11-14T22:13:20.050Z",
         "customer = nobody",
         "none = 1",
     };

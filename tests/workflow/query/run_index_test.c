@@ -234,14 +234,31 @@ static size_t table_count(enum row_table table)
 
 static void condition_draw(struct buffer *out, int depth)
 {
-    static const char *const conditions[] = {
-        "status = running",    "status = waiting",   "status = completed", "status = faulted",
-        "status = paused",     "status = cancelled", "status != running",  "definition = done",
-        "definition = late",   "definition = rest",  "definition = d*",    "definition != idle",
-        "version = \"2.0.0\"", "total > 2",          "total >= 5",         "total < 7",
-        "total <= 5",          "total = 3",          "total > a",          "id = w3",
-        "started > 4s ago",    "started < 4s ago",   "ended > 4s ago",     "@assignedAt < 1s ago",
-        "@unsettled = true"};
+    static const char *const conditions[] = {"status = running",
+                                             "status = waiting",
+                                             "status = completed",
+                                             "status = faulted",
+                                             "status = paused",
+                                             "status = cancelled",
+                                             "status != running",
+                                             "definition = done",
+                                             "definition = late",
+                                             "definition = rest",
+                                             "definition = d*",
+                                             "definition != idle",
+                                             "version = \"2.0.0\"",
+                                             "total > 2",
+                                             "total >= 5",
+                                             "total < 7",
+                                             "total <= 5",
+                                             "total = 3",
+                                             "total > a",
+                                             "@workflowId = w3",
+                                             "@startedAt > 4s ago",
+                                             "@startedAt < 4s ago",
+                                             "@finishedAt > 4s ago",
+                                             "@assignedAt < 1s ago",
+                                             "@unsettled = true"};
     static const char *const joints[] = {" and ", " and ", " or ", " and not "};
     const char *text = DRAW(conditions);
     if (depth == 0 || world_random(&driven) % 4 == 0) {
@@ -513,7 +530,7 @@ static const char *const namespace_queries[] = {
     "status in (running, waiting, paused)",
     "status = waiting",
     "status = completed",
-    "status = failed and started > 1d ago",
+    "status = faulted and @startedAt > 1d ago",
     "status in (cancelled, terminated)",
     "@pendingCompensations = true",
     "@unsettled = true and @unknownOutcomes = true",
@@ -526,7 +543,7 @@ static const char *const definition_queries[] = {
     "definition = rest and version = \"1.0.0\"",
     "definition = rest and version = \"1.0.0\" and status in (running, waiting, paused, faulted)",
     "definition = rest and version = \"1.0.0\" and @task = a",
-    "definition = rest and status in (completed, failed) and ended > 1d ago",
+    "definition = rest and status in (completed, faulted) and @finishedAt > 1d ago",
     "definition = rest and (status = faulted or incident = true)",
     "total > 100 and total < 103",
     "total <= 103 and version = \"1.0.0\" and total >= 100",

@@ -148,8 +148,8 @@ static void test_a_task_matches_every_branch_and_what_encloses_it(void **state)
     driver_complete();
     start("bad", "failed");
     start("done", "done");
-    assert_found("@task = charge and status != failed", "late");
-    assert_found("@task = charge and status = failed", "failed");
+    assert_found("@task = charge and status != faulted", "late");
+    assert_found("@task = charge and status = faulted", "failed");
     assert_found("@task = both and @task = rest", "late");
     assert_found("@task = /do/0/first", "early");
     assert_found("@task in (fir*, rest)", "early late");
@@ -251,18 +251,19 @@ static void test_every_run_of_an_id_is_found_without_a_scan(void **state)
     (void)state;
     driver_deploy(D("d", "{ a: { set: { a: 1 } } }"));
     start("d", "");
-    snprintf(by_request, sizeof by_request, "id = %s", find("", ".instances[0].workflowId"));
+    snprintf(by_request, sizeof by_request, "@workflowId = %s",
+             find("", ".instances[0].workflowId"));
     start("d", "other");
     for (int i = 0; i < 3; i++)
         start("d", "w");
-    assert_count("id = w", "[3,false]");
+    assert_count("@workflowId = w", "[3,false]");
     assert_count(by_request, "[1,false]");
-    assert_count("id in (other, nobody)", "[1,false]");
+    assert_count("@workflowId in (other, nobody)", "[1,false]");
     control("w", CONTROL_DELETE);
     sweep();
-    assert_count("id = w", "[2,false]");
+    assert_count("@workflowId = w", "[2,false]");
     start("d", "w");
-    assert_count("id = w", "[3,false]");
+    assert_count("@workflowId = w", "[3,false]");
 }
 
 static const char *find_everywhere(const char *query)
@@ -295,9 +296,9 @@ static void test_an_id_is_found_in_all_namespaces_without_a_scan(void **state)
             assert_int_equal(driver_decide((struct command){.kind = CMD_START, .start = elsewhere}),
                              PAWL_OK);
         if (i == SPACES_MAX - 1)
-            assert_string_equal(find_everywhere("id = w"), "[4,false]");
+            assert_string_equal(find_everywhere("@workflowId = w"), "[4,false]");
     }
-    assert_string_equal(find_everywhere("id = w"), "[4,true]");
+    assert_string_equal(find_everywhere("@workflowId = w"), "[4,true]");
 }
 
 static void test_queued_runs_are_found_by_their_id(void **state)
@@ -314,10 +315,10 @@ static void test_queued_runs_are_found_by_their_id(void **state)
                          PAWL_OK);
     assert_found("@task = a", "w");
     for (int i = 0; i < 3; i++) {
-        assert_count("id = w", "[3,false]");
+        assert_count("@workflowId = w", "[3,false]");
         driver_complete();
     }
-    assert_count("id = w and status = completed", "[3,false]");
+    assert_count("@workflowId = w and status = completed", "[3,false]");
 }
 
 static void test_runs_from_before_the_index_are_scanned(void **state)
@@ -325,10 +326,39 @@ static void test_runs_from_before_the_index_are_scanned(void **state)
     (void)state;
     /* Version 9 has finished two runs of `d` with the ID `w`. */
     old_rows_load(&driven, "runs-of-one-id");
-    assert_count("id = w", "[2,true]");
+    assert_count("@workflowId = w", "[2,true]");
     start("d", "w");
     start("d", "w");
-    assert_count("id = w", "[4,true]");
+    assert_count("@workflowId = w", "[4,true]");
+}
+
+static void test_old_words_are_rejected_but_a_stored_batch_keeps_them(void **state)
+{
+    static const char *const queries[] = {"id = a", "Started > 1h ago", "not ended < 1h ago",
+                                          "status in (paused, FAILED)"};
+    struct list steps;
+    (void)state;
+    driver_deploy(D("d", WORK("first")));
+    start("d", "a");
+    start("d", "b");
+    driven.level = 16;
+    assert_int_equal(batch_start("id = a and started > 1h ago and status != failed"), PAWL_OK);
+
+    driven.level = 17;
+    for (size_t i = 0; i < sizeof queries / sizeof queries[0]; i++)
+        assert_int_equal(batch_start(queries[i]), PAWL_E_INVALID);
+
+    const struct view view = world_view(&driven);
+    assert_int_equal(wf_batch_plan(driven.engine, &view, driven.now_us, (struct list){NULL, 0},
+                                   &(struct id128){{0}}, &driven.lasting, &steps),
+                     PAWL_OK);
+    driver_advance_ms(2000);
+    for (size_t i = 0; i < steps.count; i++)
+        assert_int_equal(
+            driver_decide((struct command){.kind = CMD_BATCH_STEP,
+                                           .batch_step = ((struct batch_step *)steps.elements)[i]}),
+            PAWL_OK);
+    assert_found("status = terminated", "a");
 }
 
 static void skip_incident(const char *id, const char *actor, const char *reason)
@@ -380,6 +410,7 @@ int main(void)
         TEST(test_concurrent_items_share_attributes_and_are_found),
         TEST(test_a_long_history_is_replaced_by_a_scan),
         TEST(test_a_batch_checks_the_task_again),
+        TEST(test_old_words_are_rejected_but_a_stored_batch_keeps_them),
         TEST(test_children_are_found_by_their_parent),
         TEST(test_every_run_of_an_id_is_found_without_a_scan),
         TEST(test_an_id_is_found_in_all_namespaces_without_a_scan),

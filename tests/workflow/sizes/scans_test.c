@@ -364,7 +364,7 @@ static void a_dry_run_counts_each_run_once_over_all_pages(void **state)
             control(text("w%u", i), i % 3 == 1 ? CONTROL_TERMINATE : CONTROL_CANCEL);
     }
 
-    batch.query = BYTES_LITERAL("started > 1m ago");
+    batch.query = BYTES_LITERAL("@startedAt > 1m ago");
     assert_evaluated(batch, 200);
 
     batch.query = bytes_of(NULL, 0);

@@ -211,7 +211,7 @@ static void test_a_query_finds_the_runs_that_wait_for_a_person(void **state)
     assert_int_equal(driver_control("paused", (struct msg_control){.act = CONTROL_PAUSE}), PAWL_OK);
 
     assert_string_equal(found("status = waiting or @waitsForPerson = true"), "1");
-    assert_string_equal(found("@waitsForPerson = true and id = asking"), "1");
+    assert_string_equal(found("@waitsForPerson = true and @workflowId = asking"), "1");
     assert_string_equal(found("@waitsForPerson = false"), "2");
 }
 

@@ -15,7 +15,7 @@ struct query {
     struct buffer *scratch;
     struct pawl_diag *diag;
     struct reason reason; /* of an error */
-    uint32_t level;       /* the cluster version; only `why` needs it */
+    uint32_t level;       /* the cluster version */
 };
 
 /* Like diag_fail on the query's diag, with a reason. */

@@ -69,8 +69,8 @@ static enum pawl_error names_offer(const struct search *search, struct bytes spa
 enum pawl_error names_note(struct search *search, const struct filter *filter,
                            struct bytes *note_out)
 {
-    static const char *const common[] = {"status", "definition", "version", "id",     "started",
-                                         "ended",  "incident",   "@task",   "@parent"};
+    static const char *const common[] = {"status",   "definition", "version",
+                                         "incident", "@task",      "@parent"};
     char text[256];
     struct suggestion suggestion;
     struct bytes name = {NULL, 0};

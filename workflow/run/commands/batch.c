@@ -175,7 +175,8 @@ static enum pawl_error asked_check(struct decide *decide, const struct msg_batch
         return option_reject(
             decide, "rate",
             "the rate of a batch must be between one run per day and 10000 per second");
-    return filter_read(asked->query, decide->context->now_us, decide->arena, &filter, diag);
+    return filter_read_new(asked->query, decide->context->now_us, decide->context->level,
+                           decide->arena, &filter, diag);
 }
 
 static enum pawl_error options_check(struct decide *decide, const struct msg_batch *asked)

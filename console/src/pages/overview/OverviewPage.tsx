@@ -16,7 +16,7 @@ import { useWorkers } from '../namespace/WorkersPage';
 import { workflowColumns } from '../search/columns';
 import { useConcerns } from './concerns';
 
-const FAILED_QUERY = 'status = failed and started > 1d ago';
+const FAILED_QUERY = 'status = faulted and @startedAt > 1d ago';
 const ITEMS_MAX = 6;
 const RECENT_COUNT = 8;
 

@@ -50,7 +50,7 @@ function useExisting(namespace: string, query: string) {
         query: { after: 'now' },
         signal,
       });
-      const started = `(${query}) and started < ${new Date(newest + 1).toISOString()}`;
+      const started = `(${query}) and @startedAt < ${new Date(newest + 1).toISOString()}`;
       return { started, unchanged: `${started} and @changed <= ${next}` };
     },
     staleTime: Infinity,

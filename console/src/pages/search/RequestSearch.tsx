@@ -10,7 +10,7 @@ const RUN_ID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
 /** Returns the text of a search that had no operator. `queryOf` turns one word into an ID. */
 function wordsOf(query: string): string | undefined {
-  const words = /^id = "([^"\\*]+)"$/.exec(query)?.[1] ?? query.trim();
+  const words = /^@workflowId = "([^"\\*]+)"$/.exec(query)?.[1] ?? query.trim();
   return /^[^"<>!=()]+$/.test(words) ? words : undefined;
 }
 

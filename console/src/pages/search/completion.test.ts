@@ -13,15 +13,14 @@ test.each([
   ['fin', 0, ['@finishedAt']],
   ['end', 0, []],
   ['@finishedAt ', 12, ['>', '<']],
-  ['ended > 7', 8, ['7d ago']],
+  ['@finishedAt > 7', 14, ['7d ago']],
   ['not (cu', 5, ['customer']],
-  ['started ', 8, ['>', '<']],
   ['status=f', 7, ['faulted']],
   ['status not in (faulted, c', 24, ['completed', 'cancelled']],
   ['definition = re', 13, ['"refund"']],
   ['customer = "acme c', 11, ['"acme corp"']],
   ['customer = "a and b" ', 21, ['and', 'or']],
-  ['started > 1h ago AND inc', 21, ['incident']],
+  ['@startedAt > 1h ago AND inc', 24, ['incident']],
   ['status = faulted', 9, []],
   ['constructor = ', 14, []],
 ])('after %j', (text, from, texts) => {
@@ -32,7 +31,7 @@ test.each([
 test('a quoted value is one token, whatever it contains', async () => {
   await fc.assert(
     fc.property(fc.string(), (value) => {
-      const { suggestions } = complete(`id = ${literal(value)} `, vocabulary);
+      const { suggestions } = complete(`@workflowId = ${literal(value)} `, vocabulary);
       expect(suggestions).toEqual([{ text: 'and' }, { text: 'or' }]);
     }),
   );
@@ -42,8 +41,8 @@ test('an asterisk in a value is no wildcard', () => expect(literal('a*')).toBe('
 
 test('a single word is a workflow ID', () => {
   expect(['order-17', 'order-*', 'a=1', ''].map(queryOf)).toEqual([
-    'id = "order-17"',
-    'id = "order-*"',
+    '@workflowId = "order-17"',
+    '@workflowId = "order-*"',
     'a=1',
     '',
   ]);

@@ -53,13 +53,6 @@ const FIELDS = new Map<string, { note: string; values?: string[] }>([
   ['@request', { note: 'part of the title or requester, or reference' }],
 ]);
 
-/** These names are not suggested, but their operators and values are. */
-const LEGACY_FIELDS = new Map([
-  ['id', '@workflowId'],
-  ['started', '@startedAt'],
-  ['ended', '@finishedAt'],
-]);
-
 type Expected = 'field' | 'operator' | 'value' | 'list' | 'connective';
 
 function advance(expected: Expected, token: string): Expected {
@@ -113,7 +106,7 @@ export function complete(text: string, vocabulary: Vocabulary): Completion {
   let expected: Expected = 'field';
   let field = '';
   for (const [token] of isTyping ? tokens.slice(0, -1) : tokens) {
-    if (expected === 'field') field = LEGACY_FIELDS.get(token) ?? token;
+    if (expected === 'field') field = token;
     expected = advance(expected, token.toLowerCase());
   }
   const bare = (word: string) => word.replace(/^"/, '').toLowerCase();
@@ -124,10 +117,8 @@ export function complete(text: string, vocabulary: Vocabulary): Completion {
   return { from: text.length - prefix.length, suggestions: suggestions.slice(0, 12) };
 }
 
-/**
- * Reads a single word as a workflow ID, and anything else as a query. Unlike `@workflowId`, `id`
- * works with every cluster version.
- */
+/** Reads a single word as a workflow ID, and anything else as a query. */
 export function queryOf(text: string): string {
-  return /^[^\s"<>!=()]+$/.test(text) ? `id = ${literal(text).replace(/\\\*"$/, '*"')}` : text;
+  if (!/^[^\s"<>!=()]+$/.test(text)) return text;
+  return `@workflowId = ${literal(text).replace(/\\\*"$/, '*"')}`;
 }
