@@ -201,7 +201,6 @@ def _nodes(session, test, cluster):
     session.run('top --once --every 100ms')
     session.run('node status')
     session.run('cluster status')
-    session.run('archive {} --older-than 1d', test.path('archive'))
     session.run('backup create {}', test.path('backup'))
     session.run('cluster voters 1')
     session.run('cluster transfer {}', first.name)
@@ -405,6 +404,9 @@ def _play(test, release, nodes, client):
         _added_in_0_7(session, cluster.nodes[0])
     if release.has_run_limits:
         _added_in_0_8(session, test)
+    nodes.use(test)  # the query of an older pawl archive has words that are now rejected
+    session.run('archive {} --older-than 1d', test.path('archive'))
+    client.use(test)
     _nodes(session, test, cluster)
     nodes.use(test)  # a release cannot read the files of a later one
     _files(session, test, cluster.nodes[0])
@@ -420,7 +422,7 @@ def test_answers_remain(test, today, release):
         for command in command_line.commands(test)
         if not any(f'{line} '.startswith(f'{command} ') for line in released.lines)
     }
-    assert untried <= SERVERS
+    assert untried <= SERVERS | {'node compact'}  # which has been removed
     assert sorted(released.facts - _play(test, release, today, today).facts) == []
     assert sorted(released.facts - _play(test, release, today, old).facts) == []
 
