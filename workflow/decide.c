@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "workflow/engine.h"
+#include "workflow/run/commands/batch.h"
 #include "workflow/run/commands/signals.h"
 #include "workflow/run/control/quarantine.h"
 #include "workflow/run/decision/commands.h"
@@ -114,6 +115,7 @@ static enum pawl_error command_decide(struct decide *decide)
         return wf_clock(decide);
     case CMD_CONTROL:
         decide->check_data = migrated_run_check;
+        decide->release_runs = wf_batch_release;
         return decide->command->control.act == CONTROL_FORK ? wf_fork(decide) : wf_control(decide);
     case CMD_CREDENTIAL:
         return decide->command->verb == VERB_ISSUE ? wf_issue(decide) : wf_credential(decide);

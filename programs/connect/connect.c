@@ -4,7 +4,6 @@
 
 #include "client/worker/assignment.h"
 #include "programs/common/exec/serving.h"
-#include "programs/common/exec/step_warning.h"
 #include "programs/connect/api/step.h"
 #include "programs/connect/api/token.h"
 #include "programs/connect/call/callback.h"
@@ -94,7 +93,6 @@ static enum pawl_error call_run(struct service *service, struct call *call, stru
     struct pawl_diag diag = {.line = 0};
     size_t size;
     const void *input = pawl_task_input_msgpack(call->task, &size);
-    step_log_engine_warning(call->task);
     const struct resource *resource = resource_find(service, pawl_task_type(call->task));
     struct provider *provider = provider_find(service, pawl_task_type(call->task));
     if (resource != NULL) { /* its arguments are workflow data, which must not name secrets */

@@ -148,7 +148,6 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
         failure_report(task, &transaction);
         return PAWL_TASK_DONE;
     }
-    step_log_engine_warning(task);
     const enum step_outcome outcome =
         arguments_read(service, bytes_of(input, size), &arena, &transaction) &&
                 business_key_check(task, &transaction)

@@ -585,9 +585,7 @@ enum empty_segment {
     EMPTY_SEGMENT_INNER = 1,
     EMPTY_SEGMENT_LAST = 2,
     EMPTY_SEGMENT_POSSIBLE = 3, /* the final slash comes from data, so an ID may be missing */
-    EMPTY_SEGMENT_NULL = 4,     /* a value in the path is null */
-    EMPTY_SEGMENT_QUERY = 5,    /* a value in the query is null or empty */
-    EMPTY_SEGMENT_ACCEPTED = 6, /* these are accepted, or the engine reports them */
+    EMPTY_SEGMENT_ACCEPTED = 6, /* these are accepted, or the engine has checked them */
 };
 
 struct msg_handout {

@@ -18,6 +18,7 @@
  * the features of RELEASE_LEVEL have a gate. Each has a name here, until the next release. */
 enum {
     OLDEST_LEVEL = 16, /* of the previous release */
+    LEVEL_DOUBTS = 17, /* a doubtful value raises an incident, instead of a warning */
     RELEASE_LEVEL = 17,
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */

@@ -8,11 +8,6 @@ bool header_is_idempotency_key(struct bytes name)
     return word_is(name, "idempotency-key") || word_is(name, "x-idempotency-key");
 }
 
-struct bytes argument_notes_warnings(struct bytes notes)
-{
-    return notes.size > 0 ? value_map_string(notes, BYTES_LITERAL(NOTE_WARNING)) : notes;
-}
-
 bool warning_line_take(struct bytes *lines, struct bytes *line_out)
 {
     if (lines->size == 0)

@@ -1,8 +1,8 @@
 /* What the engine tells a connector about the values in a step's arguments. It is a map:
  *
- *     warning      lines for the connector's log, which the engine itself adds to the history
  *     missingKeys  a name and an expression for each header whose joined values are all missing
- *     sharedKeys   likewise, if one is missing, and another step of the run has had the same text
+ *     sharedKeys   likewise, if one is missing, and another step of the run has had the same text;
+ *                  only until the upgrade to cluster version 17 is final
  *
  * Only the connector knows which header a service takes as its idempotency key, so the engine lists
  * every header that would have lost its identity. A parameter of an OpenAPI operation and the
@@ -13,7 +13,6 @@
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
 
-#define NOTE_WARNING      "warning"
 #define NOTE_MISSING_KEYS "missingKeys"
 #define NOTE_SHARED_KEYS  "sharedKeys"
 #define BUSINESS_KEY      "businessKey"
@@ -21,9 +20,7 @@
 /* Returns true for Idempotency-Key and X-Idempotency-Key, which are keys for every service. */
 bool header_is_idempotency_key(struct bytes name);
 
-/* `notes` may be empty. */
-struct bytes argument_notes_warnings(struct bytes notes);
-/* Removes the first line. Returns false if none is left. */
+/* Removes the first line of an event's warnings. Returns false if none is left. */
 bool warning_line_take(struct bytes *lines, struct bytes *line_out);
 
 /* Returns PAWL_E_INVALID, with the step's error in `diag`, if one of those headers or `key_name`

@@ -96,7 +96,7 @@ bool value_boolean(struct bytes value, bool *boolean_out);
 bool value_string(struct bytes value, struct bytes *text_out);
 /* Also from a float that is an exact integer. */
 bool value_integer(struct bytes value, int64_t *integer_out);
-/* Semantic equality: 1 equals 1.0, maps without regard to order. For tests. */
+/* Semantic equality: 1 equals 1.0, maps without regard to order. */
 bool value_equal(struct bytes a, struct bytes b);
 
 /* Appending to a buffer; msgpack-c packs. An error shows in buffer->is_failed. */

@@ -4,16 +4,47 @@
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/number.h"
+#include "workflow/expression/data/numeric_string.h"
 #include "workflow/expression/data/operate.h"
 #include "workflow/expression/data/paths.h"
+#include "workflow/expression/data/suspicion.h"
 #include "workflow/expression/data/text.h"
 #include "workflow/expression/machine.h"
+
+/* Returns whether a lookup that has given null has found that null. */
+static bool has_element(struct datum target, struct datum key)
+{
+    if (target.kind != DATUM_ARRAY || !datum_is_number(key))
+        return target.kind != DATUM_NULL;
+
+    const double count = datum_count(target);
+    return number_real(key) >= -count && number_real(key) < count;
+}
+
+/* Like path_index, but a null tells how it arose. */
+static bool member_get(struct work *work, const struct node *node, struct datum target,
+                       struct datum key, struct datum *output_out)
+{
+    const bool is_member = target.kind == DATUM_OBJECT && key.kind == DATUM_STRING;
+    bool is_found = true;
+    if (!(is_member ? datum_object_get(work, target, datum_bytes(key), output_out, &is_found)
+                    : path_index(work, target, key, output_out)))
+        return false;
+    if (output_out->kind != DATUM_NULL)
+        return true;
+
+    if (node->is_optional)
+        *output_out = null_marked(work);
+    else if (!is_found || !has_element(target, key))
+        *output_out = null_absent(work, (struct absence){node, target, key});
+    return true;
+}
 
 static bool index_target(struct work *work, const struct node *node, struct datum input,
                          const struct datum *operands, struct datum *output_out)
 {
-    (void)node, (void)input;
-    return path_index(work, operands[1], operands[0], output_out);
+    (void)input;
+    return member_get(work, node, operands[1], operands[0], output_out);
 }
 
 static bool slice_target(struct work *work, const struct node *node, struct datum input,
@@ -30,20 +61,61 @@ static bool get_path(struct work *work, const struct node *node, struct datum in
     return path_get(work, input, operands[0], output_out);
 }
 
-/* A literal, as in "0" * 3, is meant to be repeated. */
-static bool repeats_number(const struct node *node, const struct datum *operands)
+static bool is_boolean(struct datum datum)
 {
-    return is_numeric_string_with_number(&operands[0], &operands[1]) &&
-           node->child[operands[1].kind == DATUM_STRING]->kind != NODE_CONSTANT;
+    return datum.kind == DATUM_FALSE || datum.kind == DATUM_TRUE;
+}
+
+static enum doubt_check order_check(const struct work *work, enum operation operation,
+                                    struct datum left, struct datum right, struct datum result)
+{
+    if (datum_is_absent(work, left) || datum_is_absent(work, right))
+        return DOUBT_MISSING_OPERAND;
+    if (left.kind == DATUM_NULL || right.kind == DATUM_NULL ||
+        (is_boolean(left) && is_boolean(right)))
+        return DOUBT_NONE;
+    if (left.kind != right.kind)
+        return DOUBT_MIXED_TYPES;
+
+    int order;
+    if (numeric_strings_compare(&left, &right, &order))
+        return order_fits(operation, order) != datum_is_truthy(result) ? DOUBT_TEXT_ORDER
+                                                                       : DOUBT_NONE;
+    return work->failed_check; /* among the elements of two containers */
+}
+
+/* At most one of the operands is a number. */
+static enum doubt_check operation_check(const struct work *work, const struct node *node,
+                                        struct datum left, struct datum right, struct datum result)
+{
+    const enum operation operation = (enum operation)node->operation;
+    if (operation >= OPERATE_LESS)
+        return order_check(work, operation, left, right, result);
+    if (node->joins_text)
+        return DOUBT_NONE;
+
+    if (operation == OPERATE_ADD && is_numeric_string(&left) && is_numeric_string(&right))
+        return DOUBT_TEXT_SUM;
+    if (operation == OPERATE_MULTIPLY && is_numeric_string_with_number(&left, &right))
+        return DOUBT_TEXT_PRODUCT;
+    return DOUBT_NONE;
 }
 
 static bool operate_sides(struct work *work, const struct node *node, struct datum input,
                           const struct datum *operands, struct datum *output_out)
 {
     (void)input;
-    if (node->operation == OPERATE_MULTIPLY && repeats_number(node, operands))
-        work->numeric_string = NUMERIC_STRING_MULTIPLIED;
-    return operate(work, (enum operation)node->operation, operands[1], operands[0], output_out);
+    const struct datum left = operands[1], right = operands[0];
+    if (!operate(work, (enum operation)node->operation, left, right, output_out))
+        return false;
+    if (datum_is_number(left) && datum_is_number(right))
+        return true;
+
+    const enum doubt_check check = operation_check(work, node, left, right, *output_out);
+    work->failed_check = DOUBT_NONE;
+    if (check != DOUBT_NONE)
+        suspicion_note(work, check, (struct suspicion){node, left, right});
+    return true;
 }
 
 static bool negate(struct work *work, const struct node *node, struct datum input,
@@ -76,7 +148,8 @@ static bool make_object(struct work *work, const struct node *node, struct datum
         struct datum value = operands[i + 1];
         if (key.kind != DATUM_STRING)
             return work_fail(work, "Cannot use %v as object key", &key);
-        if (node->child[i + 1]->kind == NODE_SAME && !path_index(work, input, key, &value))
+        if (node->child[i + 1]->kind == NODE_SAME &&
+            !member_get(work, node->child[i + 1], input, key, &value))
             return false;
         if (!datum_object_put(work, &object, key, value))
             return false;
@@ -116,7 +189,15 @@ static bool call(struct work *work, const struct node *node, struct datum input,
     struct datum arguments[NATIVE_ARGUMENTS_MAX];
     for (uint32_t i = 0; i < node->count; i++)
         arguments[i] = operands[node->count - 1 - i];
-    return work_charge_elements(work, 4) && node->native(work, input, arguments, output_out);
+    const bool is_done =
+        work_charge_elements(work, 4) && node->native(work, input, arguments, output_out);
+    if (work->failed_check == DOUBT_NONE)
+        return is_done;
+
+    if (!node->joins_text)
+        suspicion_note(work, work->failed_check, (struct suspicion){.node = node});
+    work->failed_check = DOUBT_NONE;
+    return is_done;
 }
 
 bool combine(struct work *work, const struct node *node, struct datum input,

@@ -3,6 +3,7 @@
 #include "workflow/expression/data/extent.h"
 #include "workflow/expression/data/memo.h"
 #include "workflow/expression/data/text.h"
+#include "workflow/expression/explain.h"
 #include "workflow/expression/machine.h"
 
 enum { REPORT_BYTES_MAX = 400 };
@@ -54,6 +55,27 @@ static size_t arena_limit(const struct arena *arena, size_t bytes_max)
     return own < whole ? own : whole;
 }
 
+/* Whatever the search meets, such as an error or a limit, has no bearing on the first output. */
+static void second_output_seek(struct machine *machine, const struct expression *expression)
+{
+    struct work *work = machine->work;
+    const uint32_t checked = work->checked;
+
+    work->checked = 0;
+    const bool has_second = machine_has_more(machine);
+    work->checked = checked;
+    work->failure = PAWL_OK;
+    if (has_second)
+        suspicion_note(work, DOUBT_SECOND_OUTPUT, (struct suspicion){.node = expression->root});
+}
+
+static bool take_first(void *user, struct bytes value)
+{
+    struct bytes *first = user;
+    *first = value;
+    return false;
+}
+
 static inline enum pawl_error run(struct machine *machine, const struct expression *expression,
                                   struct datum input, struct bytes *error_out,
                                   struct pawl_diag *diag)
@@ -61,14 +83,20 @@ static inline enum pawl_error run(struct machine *machine, const struct expressi
     const struct expression_context *context = machine->context;
     const size_t limit = context->arena->limit;
     context->arena->limit = arena_limit(context->arena, context->arena_bytes_max);
-    machine->work->zones = context->zones;
+    struct work *work = machine->work;
+    work->zones = context->zones;
     enum pawl_error error = PAWL_OK;
     if (!machine_run(machine, expression->root, input))
-        error = report(machine->work, context, error_out, diag);
+        error = report(work, context, error_out, diag);
+    else if (machine->fork_count > 0 && machine->each == take_first && work->checked != 0)
+        second_output_seek(machine, expression);
     context->arena->limit = limit;
-    *context->fuel = machine->work->fuel;
-    if (machine->work->numeric_string != NUMERIC_STRING_UNUSED && context->numeric_string != NULL)
-        *context->numeric_string = machine->work->numeric_string;
+    *context->fuel = work->fuel;
+
+    if (work->has_traced_null && context->has_traced_null != NULL)
+        *context->has_traced_null = true;
+    if (work->suspicions != NULL && error != PAWL_E_LIMIT)
+        TRY(suspicions_explain(work, expression, context->doubts));
     return error;
 }
 
@@ -77,16 +105,12 @@ enum pawl_error expression_evaluate_each(const struct expression *expression,
                                          expression_each each, void *user, struct bytes *error_out,
                                          struct pawl_diag *diag)
 {
-    struct work work = {.arena = context->arena, .fuel = *context->fuel, .now_us = context->now_us};
+    struct work work = {.arena = context->arena,
+                        .fuel = *context->fuel,
+                        .now_us = context->now_us,
+                        .checked = context->doubts != NULL};
     struct machine machine = {.work = &work, .context = context, .each = each, .user = user};
     return run(&machine, expression, datum_of_value(context->input), error_out, diag);
-}
-
-static bool take_first(void *user, struct bytes value)
-{
-    struct bytes *first = user;
-    *first = value;
-    return false;
 }
 
 enum pawl_error expression_evaluate(const struct expression *expression,
@@ -106,6 +130,7 @@ struct expression_series {
     struct work work; /* keeps the opened views, and numbers all edits apart */
     struct extents extents;
     struct datum deferred;
+    uint32_t evaluation_count;
 };
 
 struct expression_series *expression_series_new(struct arena *arena)
@@ -132,7 +157,9 @@ static struct work *series_begin(struct expression_series *series, uint64_t fuel
     work->fuel = fuel;
     work->failure = PAWL_OK;
     work->limit = NULL;
-    work->numeric_string = NUMERIC_STRING_UNUSED;
+    work->checked = 0;
+    work->has_traced_null = false;
+    work->suspicions = NULL;
     work->deferred = &series->deferred;
     return work;
 }
@@ -161,6 +188,7 @@ enum pawl_error expression_series_evaluate(struct expression_series *series,
     struct work *work = series_begin(series, *context->fuel);
     struct machine machine = {.work = work, .context = context, .each = take_first, .user = &first};
     work->now_us = context->now_us;
+    work->checked = context->doubts != NULL ? ++series->evaluation_count : 0;
     TRY(run(&machine, expression,
             input.deferred != NULL ? *input.deferred : datum_of_value(input.bytes), NULL, diag));
     return series_result(series, first, value_out);

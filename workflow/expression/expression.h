@@ -6,14 +6,15 @@
  * is PAWL_E_LIMIT.
  * 3. No clock, no randomness: `now` is what the context says.
  * 4. Names are resolved at compile time: an unknown function or variable is an error of the text.
+ * 5. Results are jq's, even where they are doubtful. The context can ask for a list of the doubts.
  */
 #ifndef PAWL_WORKFLOW_EXPRESSION_EXPRESSION_H
 #define PAWL_WORKFLOW_EXPRESSION_EXPRESSION_H
 
 #include "proto/base/arena.h"
 #include "proto/value/value.h"
-#include "workflow/expression/data/numeric_string.h"
 
+struct doubts;
 struct expression;
 struct zone_uses;
 
@@ -66,6 +67,9 @@ bool expression_uses_zones(const struct expression *expression);
 bool expression_find_unknown_zone(const struct expression *expression,
                                   bool (*exists)(struct bytes name), struct bytes *name_out);
 
+/* Returns its text as a message quotes it: short, and on one line. No data means no memory. */
+struct bytes expression_quote(const struct expression *expression, struct arena *arena);
+
 /* What it was compiled from: its text, and the name of a slot that it uses. */
 struct bytes expression_text(const struct expression *expression);
 struct bytes expression_slot_name(const struct expression *expression, uint32_t slot);
@@ -78,7 +82,12 @@ struct expression_context {
     struct arena *arena;     /* results and work; results are views into it or into the inputs */
     size_t arena_bytes_max;  /* by which it may grow; 0: EXPRESSION_ARENA_MAX */
     struct zone_uses *zones; /* NULL: it can name only UTC and offsets */
-    enum numeric_string_use *numeric_string; /* is set if there is such a use; may be NULL */
+
+    /* Receives the checks of proto/reasons/doubts.def that the evaluation fails, one entry for each,
+     * with texts in `arena`. An error may follow from a doubt, so look at this list first. A caller
+     * that wants every output gets no DOUBT_SECOND_OUTPUT. NULL: nothing is checked. */
+    struct doubts *doubts;
+    bool *has_traced_null; /* is set if a checked path was absent or marked; may be NULL */
 };
 
 /* The first output; value_null's bytes when there is none. PAWL_E_EXPRESSION: the expression

@@ -3,12 +3,14 @@
 #include <assert.h>
 
 #include "workflow/expression/builtins/builtin.h"
+#include "workflow/expression/explain.h"
 #include "workflow/expression/machine.h"
 
 struct splitter {
     struct work *work;
     const struct expression_context *context;
     struct join_observer *observer;
+    const struct expression *expression;
 };
 
 /* A node that has been evaluated, and what the nodes around it do with its output. */
@@ -17,35 +19,31 @@ struct operand_use {
     const struct environment *environment;
     struct datum input, output;
     struct bytes converted; /* the text that a later filter has made of it; data NULL: none has */
-    bool is_in_text, is_escaped, is_default;
+    const struct node *defaulted; /* the left side of the `//` that it is the default of, or NULL */
+    bool is_in_text, is_escaped, is_marked;
+};
+
+struct part_source {
+    const struct splitter *splitter;
+    const struct operand_use *use;
 };
 
 static void operand_split(struct splitter *splitter, struct operand_use use);
 
 /* ---- evaluating again ---- */
 
-static bool first_take(void *user, struct bytes value)
-{
-    *(struct bytes *)user = value;
-    return false;
-}
-
 /* Sets the first output. Returns false if there is none, or if the fuel is spent. */
 static bool output_find(struct splitter *splitter, struct operand_use *use)
 {
-    struct bytes first = {NULL, 0};
-    struct machine machine = {.work = splitter->work,
-                              .context = splitter->context,
-                              .environment = use->environment,
-                              .each = first_take,
-                              .user = &first};
+    struct machine machine = {
+        .work = splitter->work, .context = splitter->context, .environment = use->environment};
     splitter->work->failure = PAWL_OK;
     if (use->node->is_plain)
         return plain_evaluate(&machine, use->node, use->environment, use->input, &use->output);
 
-    if (!machine_run(&machine, use->node, use->input) || first.size == 0)
+    if (!machine_run(&machine, use->node, use->input) || !machine.has_output)
         return false;
-    use->output = datum_of_value(first);
+    use->output = machine.item.value;
     return true;
 }
 
@@ -69,12 +67,30 @@ static bool is_origin(struct splitter *splitter, struct operand_use use)
 
 /* ---- parts ---- */
 
+/* Only a null carries its mark, so that of an empty string is found in the program. */
+static bool has_mark(const struct node *node)
+{
+    if (node->kind == NODE_TRY)
+        return node->child[1]->kind == NODE_EMPTY;
+    if (node->kind == NODE_PIPE)
+        return has_mark(node->child[0]) || has_mark(node->child[node->count - 1]);
+    return node->kind == NODE_INDEX && node->is_optional;
+}
+
 static void part_note(struct splitter *splitter, struct operand_use use, enum part_origin origin)
 {
+    const struct part_source source = {splitter, &use};
+    const bool is_marked = use.is_marked || datum_is_marked(splitter->work, use.output) ||
+                           (use.node != NULL && has_mark(use.node));
     struct joined_part part = {.origin = origin,
                                .is_null = use.output.kind == DATUM_NULL,
+                               .is_absent =
+                                   !is_marked && datum_is_absent(splitter->work, use.output),
+                               .is_marked = is_marked,
+                               .is_joined = use.is_in_text,
                                .is_escaped = use.is_escaped,
-                               .text = PART_OPAQUE};
+                               .text = PART_OPAQUE,
+                               .source = &source};
     if (use.converted.data != NULL)
         part.text = use.converted;
     else if (use.output.kind == DATUM_STRING)
@@ -85,12 +101,43 @@ static void part_note(struct splitter *splitter, struct operand_use use, enum pa
     splitter->observer->note(splitter->observer, &part);
 }
 
+void part_explain_missing(const struct joined_part *part, struct doubt *doubt)
+{
+    if (part->source == NULL)
+        return;
+
+    const struct splitter *splitter = part->source->splitter;
+    const struct operand_use *use = part->source->use;
+    const struct node *path = part->origin == PART_DEFAULT ? use->defaulted : use->node;
+    const struct absence *found = NULL;
+    if (part->is_absent) {
+        path = use->output.path;
+        found = absence_find(splitter->work, path);
+    } else if (path == NULL || path->kind != NODE_INDEX) {
+        return;
+    }
+
+    /* A default for the beginning of a longer path would be indexed. */
+    const bool needs_default = use->is_in_text && path == use->node;
+    absence_explain(splitter->work, splitter->expression,
+                    found != NULL ? found : &(struct absence){.node = path}, needs_default, doubt);
+}
+
+void part_explain_unescaped(const struct joined_part *part, struct doubt *doubt)
+{
+    const struct part_source *source = part->source;
+
+    if (source != NULL && source->use->node != NULL)
+        filter_explain(source->splitter->work, source->splitter->expression, source->use->node,
+                       "@uri", doubt);
+}
+
 static void leaf_note(struct splitter *splitter, struct operand_use use)
 {
     if (use.node->kind != NODE_CONSTANT)
         part_note(splitter, use, PART_VALUE);
     else
-        part_note(splitter, use, use.is_default ? PART_DEFAULT : PART_LITERAL);
+        part_note(splitter, use, use.defaulted != NULL ? PART_DEFAULT : PART_LITERAL);
 }
 
 static void opaque_note(struct splitter *splitter)
@@ -104,7 +151,7 @@ static struct operand_use joined_by(struct operand_use use)
 {
     use.converted = bytes_of(NULL, 0);
     use.is_in_text = true;
-    use.is_default = false;
+    use.defaulted = NULL;
     return use;
 }
 
@@ -169,29 +216,44 @@ static void interpolation_split(struct splitter *splitter, struct operand_use us
     }
 }
 
-/* Returns the node whose children are the elements of `[a, b]`, if each has one output. */
-static const struct node *elements_of(const struct node *array)
+/* Returns whether the node has at most one output. A `?` keeps it from being plain. */
+static bool is_single(const struct node *node)
+{
+    static const bool combines[NODE_KINDS] = {
+        [NODE_INDEX] = true, [NODE_SLICE] = true,  [NODE_PIPE] = true,       [NODE_TRY] = true,
+        [NODE_IF] = true,    [NODE_TEXT] = true,   [NODE_OPERATE] = true,    [NODE_NATIVE] = true,
+        [NODE_EMPTY] = true, [NODE_OBJECT] = true, [NODE_ALTERNATIVE] = true};
+    if (node->is_plain)
+        return true;
+
+    for (uint32_t i = 0; combines[node->kind] && i < node->count; i++)
+        if (!is_single(node->child[i]))
+            return false;
+    return combines[node->kind];
+}
+
+/* Returns the node whose children have made the `count` elements of `[a, b]`, one each, or NULL. */
+static const struct node *elements_of(const struct node *array, uint32_t count)
 {
     if (array->kind != NODE_ARRAY)
         return NULL;
 
     const struct node *list = array->child[0]->kind == NODE_COMMA ? array->child[0] : array;
     for (uint32_t i = 0; i < list->count; i++)
-        if (!list->child[i]->is_plain)
+        if (!is_single(list->child[i]))
             return NULL;
-    return list;
+    return list->count == count ? list : NULL;
 }
 
 /* Splits `list | join(separator)`. The separator is null for `add`. */
 static void list_split(struct splitter *splitter, struct operand_use list, struct datum separator)
 {
-    const struct node *written = elements_of(list.node);
     struct datum elements;
     if (list.output.kind != DATUM_ARRAY || !datum_open(splitter->work, list.output, &elements)) {
         opaque_note(splitter);
         return;
     }
-    assert(written == NULL || written->count == elements.size); /* `list` was just evaluated */
+    const struct node *written = elements_of(list.node, elements.size);
 
     if (elements.size == 0)
         part_note(splitter, (struct operand_use){.output = datum_text(BYTES_LITERAL(""))},
@@ -292,15 +354,25 @@ static void if_split(struct splitter *splitter, struct operand_use use)
         leaf_note(splitter, use);
 }
 
+/* In `.x? // ""`, the mark covers the default. It does not cover `.y` in `.x? // .y`. */
+static void default_split(struct splitter *splitter, struct operand_use left,
+                          struct operand_use right)
+{
+    if (right.node->kind == NODE_CONSTANT)
+        right.is_marked = has_mark(left.node) || (output_find(splitter, &left) &&
+                                                  datum_is_marked(splitter->work, left.output));
+    operand_split(splitter, right);
+}
+
 static void alternative_split(struct splitter *splitter, struct operand_use use)
 {
     struct operand_use left = child_of(use, 0), right = child_of(use, 1);
-    right.is_default = true;
+    right.defaulted = left.node;
 
     if (datum_is_truthy(use.output) && is_origin(splitter, left))
         operand_split(splitter, left);
     else if (is_origin(splitter, right))
-        operand_split(splitter, right);
+        default_split(splitter, left, right);
     else
         leaf_note(splitter, use);
 }
@@ -352,13 +424,12 @@ static void object_split(struct splitter *splitter, struct operand_use use)
 static void array_split(struct splitter *splitter, struct operand_use use)
 {
     assert(use.output.kind == DATUM_ARRAY);
-    const struct node *written = elements_of(use.node);
+    const struct node *written = elements_of(use.node, datum_count(use.output));
     struct datum elements;
     if (use.is_in_text || written == NULL || !datum_open(splitter->work, use.output, &elements)) {
         leaf_note(splitter, use);
         return;
     }
-    assert(written->count == elements.size);
 
     for (uint32_t i = 0; i < elements.size; i++) {
         use.node = written->child[i];
@@ -382,6 +453,31 @@ static void operand_split(struct splitter *splitter, struct operand_use use)
         leaf_note(splitter, use);
 }
 
+/* Finds the traced nulls that no rule reaches, such as those that `map` has put into objects. Only
+ * a container that the evaluation has built can have one. */
+static void nulls_note(struct splitter *splitter, struct datum container)
+{
+    struct join_observer *observer = splitter->observer;
+    const bool is_array = container.kind == DATUM_ARRAY;
+
+    for (uint32_t i = 0; i < container.size && work_charge_elements(splitter->work, 1); i++) {
+        const struct datum value =
+            is_array ? container.items->at[i] : container.entries->at[i].value;
+        const bool is_built = value.kind >= DATUM_ARRAY && !value.is_encoded;
+        if (!is_built && !datum_is_absent(splitter->work, value) &&
+            !datum_is_marked(splitter->work, value))
+            continue;
+
+        observer->enter(observer,
+                        is_array ? bytes_of(NULL, 0) : datum_bytes(container.entries->at[i].key));
+        if (is_built)
+            nulls_note(splitter, value);
+        else
+            part_note(splitter, (struct operand_use){.output = value}, PART_VALUE);
+        observer->leave(observer);
+    }
+}
+
 static struct datum datum_of(struct series_value value)
 {
     return value.deferred != NULL ? *value.deferred : datum_of_value(value.bytes);
@@ -391,18 +487,22 @@ void expression_observe_joins(const struct evaluated *evaluated,
                               const struct expression_context *context,
                               struct join_observer *observer)
 {
-    struct work own = {.arena = context->arena};
+    struct work own = {.arena = context->arena, .checked = 1};
     struct work *work = evaluated->series != NULL ? series_work(evaluated->series) : &own;
     work->fuel = *context->fuel;
     work->now_us = context->now_us;
     work->zones = context->zones;
     work->deferred = NULL;
 
-    struct splitter splitter = {work, context, observer};
+    struct splitter splitter = {work, context, observer, evaluated->expression};
     struct operand_use root = {.node = evaluated->expression->root,
                                .input = datum_of(evaluated->input),
                                .output = datum_of(evaluated->result),
                                .is_in_text = observer->is_in_text};
+    struct operand_use traced = root; /* an encoded result does not show how its nulls arose */
+    const bool is_traced = evaluated->has_traced_null && output_find(&splitter, &traced);
+    if (is_traced)
+        root.output = traced.output;
     if (root.is_in_text && root.output.kind == DATUM_NULL)
         root.converted = BYTES_LITERAL("null");
 
@@ -412,6 +512,8 @@ void expression_observe_joins(const struct evaluated *evaluated,
         leaf_note(&splitter, root);
     else
         operand_split(&splitter, root);
+    if (is_traced && !root.is_in_text && root.output.kind >= DATUM_ARRAY && !root.output.is_encoded)
+        nulls_note(&splitter, root.output);
     observer->expression = NULL;
     observer->is_in_text = false;
 }

@@ -7,7 +7,7 @@
  * have the literal "order-" and a null, which the first writes as "null" and the second drops. To
  * find the parts, the operands of `+`, interpolation, `join` and `add` are evaluated a second time,
  * through pipes, `if`, `//`, `as` and the construction of objects and arrays. Anything else is one
- * value. The evaluator itself keeps no record, so other expressions pay nothing for this. */
+ * value, in which only the absent and the marked nulls are found (data/suspicion.h). */
 #ifndef PAWL_WORKFLOW_EXPRESSION_JOINS_H
 #define PAWL_WORKFLOW_EXPRESSION_JOINS_H
 
@@ -19,12 +19,24 @@ enum part_origin {
     PART_VALUE,
 };
 
+struct doubt;
+struct part_source;
+
 struct joined_part {
     enum part_origin origin;
     bool is_null;
-    bool is_escaped;   /* by @uri */
-    struct bytes text; /* what it adds to the string */
+    bool is_absent;                   /* it is null because a member does not exist */
+    bool is_marked;                   /* with `?`, and so may be missing */
+    bool is_joined;                   /* its expression or its template makes a string of it */
+    bool is_escaped;                  /* by @uri */
+    struct bytes text;                /* what it adds to the string */
+    const struct part_source *source; /* valid during the call of the observer; may be NULL */
 };
+
+/* These set the subject and the fix of a doubt about the part, as far as they are known. The first
+ * also sets the members. */
+void part_explain_missing(const struct joined_part *part, struct doubt *doubt);
+void part_explain_unescaped(const struct joined_part *part, struct doubt *doubt);
 
 /* The text of a part that is not a string, or is not known. */
 #define PART_OPAQUE BYTES_LITERAL("*")
@@ -42,6 +54,7 @@ struct evaluated {
     const struct expression *expression;
     struct expression_series *series; /* NULL: neither `input` nor `result` is deferred */
     struct series_value input, result;
+    bool has_traced_null; /* as from struct expression_context */
 };
 
 /* Passes the parts of the result to the observer. `context` is that of the evaluation, except for

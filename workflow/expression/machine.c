@@ -159,21 +159,30 @@ static enum turn take_turn(struct machine *machine, enum turn turn)
     return turn;
 }
 
-bool machine_run(struct machine *machine, const struct node *node, struct datum input)
+static inline bool turns_take(struct machine *machine, enum turn turn)
 {
-    struct frame end = {.kind = FRAME_END};
-    bool has_ended = false;
-    machine->node = node;
-    machine->item = (struct item){input, NULL};
-    machine->frame = &end;
-    for (enum turn turn = TURN_EVALUATE; turn != TURN_STOP;) {
+    while (turn != TURN_STOP) {
         turn = work_charge_elements(machine->work, 2) ? take_turn(machine, turn) : TURN_FAIL;
         if (turn == TURN_FAIL)
             turn = fail(machine);
         if (turn == TURN_FAIL)
-            break;
-        has_ended = turn == TURN_STOP;
+            return false;
     }
-    machine->frame = NULL; /* the last one lived here */
-    return has_ended;
+    return true;
+}
+
+bool machine_run(struct machine *machine, const struct node *node, struct datum input)
+{
+    static struct frame end = {.kind = FRAME_END}; /* nothing writes to it */
+    machine->node = node;
+    machine->item = (struct item){input, NULL};
+    machine->frame = &end;
+    return turns_take(machine, TURN_EVALUATE);
+}
+
+bool machine_has_more(struct machine *machine)
+{
+    machine->each = NULL;
+    machine->has_output = false;
+    return turns_take(machine, TURN_BACKTRACK) && machine->has_output;
 }

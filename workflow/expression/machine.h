@@ -139,8 +139,9 @@ struct machine {
     struct mark mark;
     struct chunk *first_chunk;
 
-    expression_each each;
+    expression_each each; /* NULL: it stops at the first output, which stays in `item` */
     void *user;
+    bool has_output;
 };
 
 /* What the machine does next. */
@@ -154,6 +155,8 @@ enum turn {
 
 /* Run node on input; each output goes to each(). False: work->failure. */
 bool machine_run(struct machine *machine, const struct node *node, struct datum input);
+/* Continues a run that has stopped at an output, and returns whether it has another one. */
+bool machine_has_more(struct machine *machine);
 
 /* For the machine's own files. */
 enum turn machine_evaluate(struct machine *machine);

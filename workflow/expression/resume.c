@@ -1,6 +1,7 @@
 /* The other turns of the machine: an item meets a frame, and going back to a fork. */
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/number.h"
+#include "workflow/expression/data/suspicion.h"
 #include "workflow/expression/machine.h"
 
 static enum turn go(struct machine *machine, const struct node *node)
@@ -12,6 +13,9 @@ static enum turn go(struct machine *machine, const struct node *node)
 static enum turn deliver_output(struct machine *machine)
 {
     struct bytes value;
+    machine->has_output = true;
+    if (machine->each == NULL)
+        return TURN_STOP;
     if (!datum_encode(machine->work, machine->item.value, &value))
         return TURN_FAIL;
     return machine->each(machine->user, value) ? TURN_BACKTRACK : TURN_STOP;
@@ -67,6 +71,14 @@ static enum turn deliver_collect(struct machine *machine, struct frame *frame)
 {
     return datum_array_push(machine->work, &frame->item.value, machine->item.value) ? TURN_BACKTRACK
                                                                                     : TURN_FAIL;
+}
+
+/* `f?` has no handler. */
+static enum turn deliver_try(struct machine *machine, const struct frame *frame)
+{
+    if (machine->item.value.kind == DATUM_NULL && frame->node->child[1]->kind == NODE_EMPTY)
+        machine->item.value = null_marked(machine->work);
+    return TURN_DELIVER;
 }
 
 static enum turn deliver_alternative(struct machine *machine, struct frame *frame)
@@ -140,6 +152,7 @@ enum turn machine_deliver(struct machine *machine)
     case FRAME_STORE:
         return deliver_store(machine, frame);
     case FRAME_TRY:
+        return deliver_try(machine, frame);
     case FRAME_LABEL:
         return TURN_DELIVER;
     case FRAME_ALTERNATIVE:

@@ -44,7 +44,8 @@ bool allowed_message(struct bytes reason)
         "mailbox-full,migration-blocked,migration-changes-approved,"
         "migration-lacks-data,migration-too-complex,move-in-loop,move-repeats-iterations,"
         "move-target-ambiguous,move-target-not-found,needed-by-parent,never-listens,"
-        "no-changed-arguments,not-at-task,nothing-to-set,nothing-to-settle,"
+        "no-changed-arguments,no-doubtful-value,not-acceptable,not-at-task,"
+        "nothing-to-set,nothing-to-settle,"
         "only-unknown-outcomes,open-workflows-quota,outcome-undecided,repeats-child,"
         "repeats-step,request-blocked,request-id-reused,run-cancelling,run-changed,"
         "run-compensating,run-draining,run-faulted,run-finished,run-not-found,"
@@ -191,7 +192,7 @@ static const struct allowed runs = {
 /* ---- explanations ---- */
 
 static const struct allowed repair_request = {
-    .shown = "effect,key,task,incident,newKey,acceptArguments,lateReport",
+    .shown = "effect,key,task,incident,newKey,acceptArguments,accept,always,lateReport",
 };
 
 static const struct allowed repair = {
@@ -214,12 +215,16 @@ static const struct allowed wait_values = {
 
 static const struct allowed runtime_change = {.shown = "recorded,failed"};
 
+/* The other facts can quote the names of members, which are data. */
+static const struct allowed doubt = {.shown = "check,id,expression"};
+
 /* redact_why has removed the payloads that would reach `says`, `detail`, `summary` and `notes`. */
 static const struct allowed wait = {
     .shown = "because,says,detail,summary,notes,visit,task,type,source,by,effect,step,"
              "attempt,incident,toUndo,items,since,due,keys,harmless",
     .nested = {{"values", &wait_values},
                {"repairs,choices", &repair},
+               {"doubt", &doubt},
                {"runtimeChange", &runtime_change},
                {"workers", &allowed_everything}},
 };
@@ -241,7 +246,7 @@ static const struct allowed with_detail_and_fault = {
 };
 
 static const struct allowed repair_options = {
-    .shown = "from,to,byBlock,incident,effect,newKey,repeat",
+    .shown = "from,to,byBlock,incident,effect,newKey,repeat,accept,always,cause",
     .nested = {{"map", &allowed_everything}},
 };
 
@@ -312,7 +317,7 @@ static const struct allowed control_result = {
              "unknownOutcomes,noteCount,deletedChildCount,remainingChildCount,"
              "discardedSignals,discardedCompensations,unsettledChildCount,"
              "renewedCompensations,outdatedCompensations,version,dataUnchecked,"
-             "incidentLeftOpen,from,task,undoneBy,restartedCount,lastingWorkPartial",
+             "incidentLeftOpen,from,task,undoneBy,restartedCount,lastingWorkPartial,batch",
     .nested = {{"awaitedChildren,remainingChildren", &child},
                {"variables,input", &value_change},
                {"tasks", &task_change},

@@ -4,12 +4,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "proto/reasons/doubts.h"
 #include "proto/value/code_step.h"
 #include "proto/value/counted.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/run/control/control.h"
 
-enum { CHOICES_MAX = 12 };
+enum { CHOICES_MAX = 14 };
 
 struct choices {
     const struct repair_plan *plan;
@@ -37,6 +38,8 @@ static void repair_pack(struct buffer *out, const struct repair *repair)
     pack_optional_unsigned(out, "incident", repair->incident);
     pack_optional_flag(out, "newKey", repair->renews_key);
     pack_optional_flag(out, "acceptArguments", repair->accepts_arguments);
+    pack_optional_flag(out, "accept", repair->accepts_doubt);
+    pack_optional_flag(out, "always", repair->accepts_always);
     pack_optional_flag(out, "lateReport", repair->uses_late_report);
     counted_close(request);
     counted_close(whole);
@@ -54,7 +57,8 @@ void repairs_pack(struct buffer *out, const char *name, const struct repair *rep
 /* Only the first of several equal operations counts, unless the cause is in doubt. */
 static void add(struct choices *choices, struct repair repair)
 {
-    for (uint32_t i = 0; i < choices->count && repair.effect == EFFECT_UNSTATED; i++)
+    for (uint32_t i = 0;
+         i < choices->count && repair.effect == EFFECT_UNSTATED && !repair.accepts_doubt; i++)
         if (strcmp(choices->list[i].operation, repair.operation) == 0 &&
             strcmp(choices->list[i].when, "earlier-runtime") != 0 &&
             choices->list[i].renews_key == repair.renews_key &&
@@ -216,6 +220,24 @@ static enum pawl_error acceptance_add(struct choices *choices)
     return PAWL_OK;
 }
 
+static void answers_add(struct choices *choices)
+{
+    const struct doubt doubt = doubt_unpack(choices->wait->doubt);
+    const enum doubt_answer answer =
+        doubt.check != DOUBT_NONE ? doubt_rule(doubt.check)->answer : DOUBT_ANSWER_NEVER;
+    struct repair repair = {.operation = "retry",
+                            .when = "right-value",
+                            .incident = choices->wait->incident,
+                            .accepts_doubt = true};
+    if (answer >= DOUBT_ANSWER_ONCE)
+        add(choices, repair);
+
+    repair.when = "always-right";
+    repair.accepts_always = true;
+    if (answer == DOUBT_ANSWER_ALWAYS)
+        add(choices, repair);
+}
+
 /* A skip would drop the compensation of a step that may have happened, so `settle` comes first. */
 static void exits_add(struct choices *choices, bool may_have_effect)
 {
@@ -311,6 +333,7 @@ static enum pawl_error all_add(struct choices *choices)
             TRY(corrections_add(choices));
     }
     TRY(acceptance_add(choices));
+    answers_add(choices);
     exits_add(choices, may_have_effect);
     return PAWL_OK;
 }

@@ -16,7 +16,7 @@ struct repair {
     enum step_effect effect;
     struct bytes key, task;
     uint32_t incident;
-    bool renews_key, uses_late_report, accepts_arguments;
+    bool renews_key, uses_late_report, accepts_arguments, accepts_doubt, accepts_always;
 };
 
 /* The safe repairs of one wait. */

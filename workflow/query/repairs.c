@@ -486,6 +486,12 @@ static enum pawl_error plan_make(struct repair_plan *plan)
     if (wait->help == HELP_GIVEN_UP)
         return given_up_plan(plan);
 
+    /* Only a person can accept a doubt. One without a step has no outcome to ask about. */
+    if (wait->doubt.size > 0 && !wf_step_has_outcome(&token->awaited)) {
+        retry_add(plan, "corrected");
+        return PAWL_OK;
+    }
+
     const struct branch_state state = branch_state_of(token);
     if (state.tag == BRANCH_STOPPED && state.cause == STOP_COMPENSATING)
         return compensation_plan(plan);

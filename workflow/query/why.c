@@ -81,6 +81,7 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, error_status, 96, FIELD_U32),
     FIELD(struct wait, recorded_runtime, 97, FIELD_STRING),
     FIELD(struct wait, failed_runtime, 98, FIELD_STRING),
+    FIELD(struct wait, doubt, 99, FIELD_BINARY),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -145,6 +146,7 @@ static enum pawl_error incident_tell(struct search *search, uint32_t number, str
     wait->task = incident.pointer;
     wait->detail = incident.detail;
     wait->incident_kind = incident.kind;
+    wait->doubt = incident.doubt;
     wait->error_type = incident.error_type;
     wait->error_status = incident.error_status;
     wait->since_us = incident.raised_us;
@@ -199,6 +201,7 @@ static enum pawl_error child_tell(struct search *search, struct id128 child, str
         wait->place = row.workflow_id;
         wait->detail = incident.detail;
         wait->incident_kind = incident.kind;
+        wait->doubt = incident.doubt;
         return PAWL_OK;
     }
     return PAWL_OK;

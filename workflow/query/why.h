@@ -80,6 +80,7 @@ struct wait {
     struct bytes obstacle_reason; /* the same for programs; may be empty */
     bool has_response;            /* the error has a service's response as its data */
     struct bytes incident_kind;   /* of the incident that `detail` describes */
+    struct bytes doubt;           /* of that incident, as from doubt_pack; may be empty */
     struct bytes error_type;      /* of the error that it describes; may be empty */
     uint32_t error_status;
     struct bytes recorded_runtime, failed_runtime; /* as in run/attempts/runtime_change.h */

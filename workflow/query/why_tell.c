@@ -1,4 +1,5 @@
 /* Why a run stands still, in sentences. */
+#include "proto/reasons/doubts.h"
 #include "proto/value/counted.h"
 #include "workflow/query/why.h"
 
@@ -551,8 +552,22 @@ static void runtime_tell(struct teller *teller, const struct wait *wait)
             TEXT_OF(recorded), TEXT_OF(recorded));
 }
 
+/* The detail has the correction, and a plain retry would only stop again. */
+static void doubt_tell(struct teller *teller, const struct doubt *doubt)
+{
+    static const char *const answers[] = {
+        [DOUBT_ANSWER_NEVER] = "",
+        [DOUBT_ANSWER_ONCE] = "; if it is right as it is, retry with accept continues the run",
+        [DOUBT_ANSWER_ALWAYS] = "; if the value is right, retry with accept continues the run, and "
+                                "with always also the other runs of its version"};
+
+    say(teller, "; retry continues after a correction with set or migrate%s",
+        answers[doubt_rule(doubt->check)->answer]);
+}
+
 static void person_tell(struct teller *teller, const struct wait *wait)
 {
+    const struct doubt doubt = doubt_unpack(wait->doubt);
     teller->because = REASON_WAIT_INCIDENT;
     note(teller, named_text("incidentKind", wait->incident_kind));
     if (say_incident(teller, wait))
@@ -560,6 +575,8 @@ static void person_tell(struct teller *teller, const struct wait *wait)
     if (wait_has_runtime_change(wait)) {
         say(teller, "; ");
         runtime_tell(teller, wait);
+    } else if (doubt.check != DOUBT_NONE) {
+        doubt_tell(teller, &doubt);
     } else {
         repairs_tell(teller, wait);
     }
@@ -670,6 +687,7 @@ static void fields_pack(struct buffer *out, const struct wait *wait)
     pack_optional_string(out, "effect", bytes_string(step_effect_name(wait->effect)));
     pack_optional_flag(out, "harmless", wait->is_harmless);
     pack_optional_string(out, "detail", wait->detail);
+    pack_optional_value(out, "doubt", wait->doubt);
 
     if (wait_has_runtime_change(wait)) {
         pack_text(out, "runtimeChange");

@@ -253,6 +253,8 @@ uint64_t incident_cause(struct bytes definition, const struct incident_row *inci
     uint64_t hash = UINT64_C(0xcbf29ce484222325);
     hash = hash_add(hash, definition);
     hash = hash_add(hash, incident->kind);
+    if (incident->doubt.size > 0) /* one answer resolves all that have the same ID */
+        return hash_add(hash, value_map_string(incident->doubt, BYTES_LITERAL("id")));
     return hash_add(hash, incident->pointer);
 }
 

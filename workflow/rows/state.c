@@ -127,6 +127,7 @@ static const struct field halt_fields[] = {
     FIELD(struct halt, retry_after_ms, 9, FIELD_U32),
     FIELD(struct halt, is_expired, 10, FIELD_BOOL),
     FIELD(struct halt, is_caught, 15, FIELD_BOOL),
+    FIELD(struct halt, doubted, 16, FIELD_U8),
 };
 SCHEMA_LOOPS(halt)
 static const struct schema schema_halt = SCHEMA_LOOPED("halt", struct halt, halt);
@@ -153,6 +154,8 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, replaced_may_have_effect, 71, FIELD_BOOL),
     FIELD(struct token_row, order, 72, FIELD_U32),
     FIELD(struct token_row, is_attended, 76, FIELD_BOOL),
+    FIELD(struct token_row, doubts, 77, FIELD_BINARY),
+    FIELD(struct token_row, accepted, 78, FIELD_BINARY),
 };
 SCHEMA_LOOPS(token)
 const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
@@ -497,9 +500,18 @@ enum pawl_error run_row_read(struct bytes value, struct arena *arena, struct run
 }
 
 static const struct field flaw_fields[] = {
-    FIELD(struct flaw, kind, 1, FIELD_U8),       FIELD(struct flaw, site, 2, FIELD_U8),
-    FIELD(struct flaw, is_whole, 3, FIELD_BOOL), FIELD(struct flaw, has_other_value, 4, FIELD_BOOL),
-    FIELD(struct flaw, name, 5, FIELD_STRING),   FIELD(struct flaw, expression, 6, FIELD_STRING),
+    FIELD(struct flaw, kind, 1, FIELD_U8),
+    FIELD(struct flaw, site, 2, FIELD_U8),
+    FIELD(struct flaw, is_whole, 3, FIELD_BOOL),
+    FIELD(struct flaw, has_other_value, 4, FIELD_BOOL),
+    FIELD(struct flaw, name, 5, FIELD_STRING),
+    FIELD(struct flaw, expression, 6, FIELD_STRING),
+    FIELD(struct flaw, is_absent, 7, FIELD_BOOL),
+    FIELD(struct flaw, is_marked, 8, FIELD_BOOL),
+    FIELD(struct flaw, is_syntax, 9, FIELD_BOOL),
+    FIELD(struct flaw, subject, 10, FIELD_STRING),
+    FIELD(struct flaw, members, 11, FIELD_BINARY),
+    FIELD(struct flaw, fix, 12, FIELD_STRING),
 };
 static const struct schema schema_flaw = SCHEMA("flaw", struct flaw, flaw_fields);
 
@@ -521,6 +533,8 @@ static const struct field undo_row_fields[] = {
     FIELD(struct undo_row, flaws.list, 63, FIELD_MESSAGE, .is_list = true, .schema = &schema_flaw),
     FIELD(struct undo_row, flaws.is_observed, 64, FIELD_BOOL),
     FIELD(struct undo_row, origin, 65, FIELD_ID),
+    FIELD(struct undo_row, doubts, 66, FIELD_BINARY),
+    FIELD(struct undo_row, is_provisional, 67, FIELD_BOOL),
 };
 const struct schema schema_undo_row = SCHEMA("undo-row", struct undo_row, undo_row_fields);
 
@@ -699,6 +713,7 @@ static const struct field incident_row_fields[] = {
     FIELD(struct incident_row, error_title, 21, FIELD_STRING),
     FIELD(struct incident_row, error_status, 22, FIELD_U32),
     FIELD(struct incident_row, original_task, 23, FIELD_STRING),
+    FIELD(struct incident_row, doubt, 24, FIELD_BINARY),
 };
 const struct schema schema_incident_row =
     SCHEMA("incident-row", struct incident_row, incident_row_fields);

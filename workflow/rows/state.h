@@ -12,6 +12,7 @@
 #include "proto/messages/client_messages.h"
 #include "proto/messages/credential.h"
 #include "proto/messages/rows.h"
+#include "proto/reasons/flaw.h"
 #include "workflow/rows/event.h"
 #include "workflow/rows/run_status.h"
 #include "workflow/rows/topic.h"
@@ -181,7 +182,7 @@ struct step_row {
     bool has_callback;        /* only its callback URL completes it */
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
     bool has_compensation; /* its task had one, or `commit`, when scheduled; cluster version 13 */
-    bool is_shelved;          /* its attempt has ended and has a row; this describes the next one */
+    bool is_shelved;       /* its attempt has ended and has a row; this describes the next one */
     bool has_completed_before; /* see run/recovery/http_step.h */
     uint8_t empty_segment;     /* see run/arguments/argument_check.h */
     uint8_t nature;            /* enum step_nature */
@@ -245,6 +246,7 @@ struct halt {
     uint8_t frozen; /* the widest draining scope around the token; 0: none */
     uint8_t scope;  /* that drains for this token; 0: none */
     uint8_t depth;
+    uint8_t doubted;              /* enum doubted (derived/branch_state.h) */
     bool is_caught;               /* a `catch` will handle the error for which it drains */
     bool is_expired;              /* a timeout has ended the wait for its compensation */
     bool is_final, is_deliberate; /* these and the rest are as in struct fault */
@@ -279,6 +281,10 @@ struct token_row {
     /* The step that a migration has discarded, until the token moves; from cluster version 14. */
     struct bytes replaced_key;
     bool replaced_may_have_effect;
+
+    /* These last until the token has made its next move (run/warnings/watch.h). */
+    struct bytes doubts;   /* that stop it before that move, as from doubts_pack */
+    struct bytes accepted; /* the IDs of the doubts that an operator has accepted, 8 bytes each */
 
     uint32_t order; /* among the lanes of a function with pages; 0: after all numbered ones */
 };
@@ -545,32 +551,6 @@ struct undo_scope {
     struct bytes item; /* only in this item of a batch (run/state/item.h); empty: everywhere */
 };
 
-/* A doubtful value in a connector's arguments; see run/warnings/flaws.h. The numbers are stored. */
-enum flaw_kind {
-    FLAW_NULL = 1,
-    FLAW_EMPTY = 2,
-    FLAW_DEFAULTED = 3, /* the author has made it empty, with `// ""` */
-    FLAW_NULL_WORD = 4, /* its text has that word, perhaps from an earlier task */
-    FLAW_RESERVED = 5,  /* it has a character that has a meaning in a URL */
-};
-
-enum flaw_site {
-    SITE_TEXT = 0, /* any other string */
-    SITE_PATH = 1,
-    SITE_URL_QUERY = 2,
-    SITE_QUERY = 3,     /* a member of that argument, which the connector escapes */
-    SITE_HEADER = 4,    /* or the business key of a SQL step */
-    SITE_PARAMETER = 5, /* of an OpenAPI operation */
-};
-
-struct flaw {
-    uint8_t kind, site;
-    bool is_whole;        /* nothing is joined to it */
-    bool has_other_value; /* its string also has a value that is not missing */
-    struct bytes name;    /* of the header or the parameter; otherwise of the argument */
-    struct bytes expression;
-};
-
 struct flaws {
     struct list list; /* struct flaw */
     bool is_observed; /* otherwise the parts of the arguments are not known */
@@ -583,11 +563,13 @@ struct undo_row {
     struct bytes arguments;
     uint64_t captured_us;
     struct task_name name;
-    struct id128 child; /* workflow ID of the run that compensates itself; none: a worker does */
-    struct bytes error; /* why `arguments` could not be computed; empty: they are valid */
-    struct bytes items; /* as in struct journal_event */
-    bool is_renewed;    /* a migration has replaced its type and arguments */
-    struct flaws flaws; /* of `arguments`; from cluster version 16 on */
+    struct id128 child;  /* workflow ID of the run that compensates itself; none: a worker does */
+    struct bytes error;  /* why `arguments` could not be computed; empty: they are valid */
+    struct bytes items;  /* as in struct journal_event */
+    bool is_renewed;     /* a migration has replaced its type and arguments */
+    struct bytes doubts; /* about the expressions of `arguments`, as from doubts_pack */
+    bool is_provisional; /* its task has stopped at a doubtful output, which may yet change */
+    struct flaws flaws;  /* of `arguments`; from cluster version 16 on */
 
     /* From cluster version 14 on; see run/eval/undo_result.h. */
     bool lacks_result;     /* its arguments read a result that no worker has delivered */
@@ -602,6 +584,8 @@ static inline void undo_arguments_set(struct undo_row *undo, struct bytes argume
 {
     undo->arguments = arguments;
     undo->flaws = (struct flaws){.is_observed = false};
+    undo->doubts = bytes_of(NULL, 0);
+    undo->is_provisional = false;
 }
 
 enum timer_kind {
@@ -767,6 +751,7 @@ struct incident_row {
     struct bytes error_type, error_title; /* of the error that raised it; empty: not recorded */
     uint32_t error_status;
     struct bytes original_task; /* as in struct journal_event */
+    struct bytes doubt;         /* as from doubt_pack; empty: it is of another kind */
 };
 
 /* An administrative act. */

@@ -19,6 +19,7 @@
 #include "workflow/run/events/reply.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/warnings/kept_member.h"
+#include "workflow/run/warnings/lost_write.h"
 #include "workflow/tasks/specs.h"
 
 /* Of [what it was, [what each branch has made of it]]. What a branch left out of an object stays:
@@ -200,18 +201,24 @@ static const struct task *branch_of(const struct run *run, const struct token *t
     return branch;
 }
 
-static enum pawl_error removals_warn(struct decide *decide, struct run *run,
-                                     const struct ends *ends, struct context_versions context)
+static enum pawl_error merge_check(struct decide *decide, struct run *run, const struct task *fork,
+                                   const struct ends *ends, struct context_versions context)
 {
+    struct bytes *changed = arena_array(decide->arena, ends->count, sizeof *changed);
+    size_t count = 0;
+    if (changed == NULL)
+        return PAWL_E_NO_MEMORY;
+
     for (uint32_t i = 0; i < ends->count; i++) {
         const struct token *end = ends->branch[i];
         if (context_of(end) == wf_token_top(end)->context_before)
             continue;
 
         TRY(wf_value_get(decide, run, context_of(end), &context.left));
-        TRY(wf_kept_member_warn(decide, run, branch_of(run, end), context));
+        TRY(wf_kept_member_check(decide, run, branch_of(run, end), context));
+        changed[count++] = context.left;
     }
-    return PAWL_OK;
+    return wf_lost_write_check(decide, run, fork, context.before, changed, count);
 }
 
 static enum pawl_error context_merge(struct decide *decide, struct run *run, struct token *token,
@@ -239,8 +246,8 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
         TRY(wf_value_get(decide, run, current, &both[2].value));
     TRY(wf_render(decide, run, &place, &question, &place.dot));
     TRY(wf_render(decide, run, &place, &spec->merged, &merged));
-    TRY(removals_warn(decide, run, ends,
-                      (struct context_versions){.before = both[0].value, .merged = merged}));
+    TRY(merge_check(decide, run, wf_run_task(run, frame), ends,
+                    (struct context_versions){.before = both[0].value, .merged = merged}));
     TRY(wf_value_add(decide, run, merged, wf_token_context(run, token, frame)));
     wf_token_context_share(run, token, frame);
     return PAWL_OK;

@@ -21,6 +21,7 @@
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/state/listening.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/watch.h"
 #include "workflow/tasks/foreach.h"
 #include "workflow/tasks/gather.h"
 #include "workflow/tasks/specs.h"
@@ -173,10 +174,16 @@ static enum pawl_error taker_find(struct decide *decide, struct run *run, struct
 {
     bool is_taken = false;
     for (*taker_out = first; *taker_out < end; ++*taker_out) {
-        TRY(wf_filter_take(decide, run, token, wf_token_top(token), listening, *taker_out, event,
-                           &is_taken));
+        /* Events differ in their members, and no sender may stop a run that ignores its event. */
+        const struct doubt_watch outer = decide->watch;
+        struct doubts doubts = {NULL, 0};
+        decide->watch = (struct doubt_watch){token, &doubts, .allows_absent = true};
+        const enum pawl_error error = wf_filter_take(decide, run, token, wf_token_top(token),
+                                                     listening, *taker_out, event, &is_taken);
+        decide->watch = outer;
+        TRY(error);
         if (is_taken)
-            break;
+            return wf_doubts_defer(decide, token, doubts);
     }
     return PAWL_OK;
 }

@@ -495,7 +495,8 @@ static enum pawl_error child_incident_note(struct play *play, const struct view 
     memcpy(&row.parent.run, found.key.data, sizeof row.parent.run);
     TRY(codec_decode(&schema_incident_row, found.value, &play->work, &incident, NULL));
     TRY(staged_find(play->scenarios, &play->rows, row.parent.run, &play->work, &definition));
-    if (incident.resolved_us != 0 || definition == NULL || !definition->is_safe)
+    if (incident.resolved_us != 0 || definition == NULL ||
+        (!definition->is_safe && incident.doubt.size == 0))
         return PAWL_OK;
     do {
         TRY(find_run(&rows, row.parent.run, &row));

@@ -235,13 +235,14 @@ static enum pawl_error event_send(struct simulation *simulation)
 static enum pawl_error control(struct simulation *simulation)
 {
     const struct bytes request = simulation->request;
-    struct msg_control message = {.namespace_name = simulation->namespace_name,
-                                  .workflow_id = text_of(request, "workflowId"),
-                                  .act = wf_control_named(text_of(request, "action")),
-                                  .task = text_of(request, "task"),
-                                  .accepts_arguments =
-                                      value_map_is_true(request, BYTES_LITERAL("acceptArguments")),
-                                  .output = part_of(request, "output")};
+    struct msg_control message = {
+        .namespace_name = simulation->namespace_name,
+        .workflow_id = text_of(request, "workflowId"),
+        .act = wf_control_named(text_of(request, "action")),
+        .task = text_of(request, "task"),
+        .accepts_arguments = value_map_is_true(request, BYTES_LITERAL("acceptArguments")),
+        .accepts_doubt = value_map_is_true(request, BYTES_LITERAL("accept")),
+        .output = part_of(request, "output")};
     if (part_of(request, "options").size > 0)
         TRY(repair_options_set(&message, part_of(request, "options"), &simulation->diag));
     return decide(simulation, (struct command){.kind = CMD_CONTROL, .control = message});

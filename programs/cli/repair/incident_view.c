@@ -21,6 +21,8 @@ static const struct phrase conditions[] = {
     {"corrected-code", "after correcting the code"},
     {"earlier-runtime", "with a worker on the earlier runtime"},
     {"intended-change", "if the change is intended"},
+    {"right-value", "if it is right in this run"},
+    {"always-right", "if it is right in all runs"},
     {NULL, NULL},
 };
 
@@ -144,6 +146,15 @@ static bool is_key_implied(struct bytes why, struct bytes repair)
            (has_member(only, "cause", "") || has_member(repair, "when", "happened"));
 }
 
+/* A later incident could be about something that the operator has not seen. */
+static bool is_acceptance(struct bytes repair)
+{
+    const struct bytes request = value_map_part(repair, BYTES_LITERAL("request"));
+
+    return value_map_is_true(request, BYTES_LITERAL("accept")) ||
+           value_map_is_true(request, BYTES_LITERAL("acceptArguments"));
+}
+
 static void flags_print(struct bytes why, struct bytes wait, struct bytes repair)
 {
     struct node_pairs pairs = node_pairs_of(value_map_part(repair, BYTES_LITERAL("request")));
@@ -151,9 +162,8 @@ static void flags_print(struct bytes why, struct bytes wait, struct bytes repair
         const struct repair_option *option = repair_option_named(pair.key);
         if (option == NULL || option->flag == NULL)
             continue;
-        /* A later incident could list changes that the operator has not seen. */
         if (strcmp(option->name, "incident") == 0 && list_of(why, "waits").left == 1 &&
-            !has_member(repair, "when", "intended-change"))
+            !is_acceptance(repair))
             continue;
 
         struct bytes text;

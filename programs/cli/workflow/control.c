@@ -130,6 +130,10 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
             "the cancel is too late for the work that it has committed, but compensates any other");
     if (value_map_is_true(answer, BYTES_LITERAL("dataUnchecked")))
         puts("its data was not checked against that version, because the check is too complex");
+    const struct bytes batch = value_map_string(answer, BYTES_LITERAL("batch"));
+    if (batch.size > 0)
+        printf("the batch %.*s continues the other runs of its version that have stopped there\n",
+               (int)batch.size, (const char *)batch.data);
     if (number_of(answer, "renewedCompensations") > 0)
         printf("%lld pending compensation(s) get the arguments of that version\n",
                (long long)number_of(answer, "renewedCompensations"));

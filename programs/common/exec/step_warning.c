@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "client/worker/assignment.h"
-#include "proto/reasons/argument_notes.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 
@@ -47,15 +46,4 @@ void step_warn(struct pawl_task *task, const char *text)
 {
     assignment_warn(task, text);
     warning_log(task, text);
-}
-
-void step_log_engine_warning(struct pawl_task *task)
-{
-    struct bytes lines = argument_notes_warnings(assignment_argument_notes(task));
-    char text[WARNING_BYTES_MAX];
-
-    for (struct bytes line; warning_line_take(&lines, &line);) {
-        snprintf(text, sizeof text, "%.*s", (int)line.size, (const char *)line.data);
-        warning_log(task, text);
-    }
 }

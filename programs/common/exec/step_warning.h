@@ -7,7 +7,5 @@
 /* Adds the text to the step's report, and logs it unless it was logged recently. Call it on the
  * handler's thread, before the step is reported. The text must have no secret. */
 void step_warn(struct pawl_task *task, const char *text);
-/* Logs the engine's warnings about the step's arguments. The report does not need them. */
-void step_log_engine_warning(struct pawl_task *task);
 
 #endif

@@ -153,31 +153,14 @@ enum pawl_error request_uri(struct call *call, struct request *request, struct b
 static enum pawl_error empty_segment_check(struct call *call, const struct request *request,
                                            enum empty_segment empty)
 {
-    const bool is_delete = strcmp(request->method, "DELETE") == 0;
-    if (empty == EMPTY_SEGMENT_LAST && is_delete)
-        return call_refuse(call, "configuration",
-                           "the value at the end of the path is empty, so DELETE %s would address "
-                           "the whole collection; no request was sent; check the ID, or write that "
-                           "path without an expression",
-                           request_place(call, request));
+    if (empty != EMPTY_SEGMENT_LAST || strcmp(request->method, "DELETE") != 0)
+        return PAWL_OK;
 
-    if (empty == EMPTY_SEGMENT_POSSIBLE && is_delete)
-        call_warn(call,
-                  "the computed path of DELETE %s ends with a slash, as it does if an ID is empty; "
-                  "join the path and the ID in the calling task, which then rejects an empty ID",
-                  request_place(call, request));
-    if (empty == EMPTY_SEGMENT_INNER || empty == EMPTY_SEGMENT_LAST)
-        call_warn(
-            call,
-            "a value in the path of %s %s is empty, which can select another resource; check "
-            "the ID, or if it is optional, choose the whole path with 'if', or " ACCEPTANCE_HINT,
-            request->method, request_place(call, request));
-    if (empty == EMPTY_SEGMENT_NULL && !method_is_read(request->method))
-        call_warn(call,
-                  "a value in the path of %s %s is null, as it is if a field is missing; check the "
-                  "field, or " ACCEPTANCE_HINT,
-                  request->method, request_place(call, request));
-    return PAWL_OK;
+    return call_refuse(call, "configuration",
+                       "the value at the end of the path is empty, so DELETE %s would address the "
+                       "whole collection; no request was sent; check the ID, or write that path "
+                       "without an expression",
+                       request_place(call, request));
 }
 
 void request_note_parameter(struct request *request, struct bytes name, struct bytes value)
@@ -189,13 +172,8 @@ void request_note_parameter(struct request *request, struct bytes name, struct b
         request->omitted_parameter = name;
 }
 
-static bool has_empty_parameter(const char *uri)
-{
-    const char *query = strchr(uri, '?');
-    return query != NULL && (strstr(query, "=&") != NULL || query[strlen(query) - 1] == '=');
-}
-
-/* A literal empty parameter can be a flag, as in POST ?uploads=, so only a DELETE warns of that. */
+/* The engine stops every other request with a missing value, but does not know whether an OpenAPI
+ * operation writes. */
 static void query_check(struct call *call, const struct request *request, enum empty_segment empty)
 {
     const struct bytes name = request->omitted_parameter;
@@ -208,13 +186,11 @@ static void query_check(struct call *call, const struct request *request, enum e
                   "value, or " ACCEPTANCE_HINT,
                   call_quote(call, request->omitted_header), request->method,
                   request_place(call, request));
-    if (name.size > 0 || empty == EMPTY_SEGMENT_QUERY ||
-        (strcmp(request->method, "DELETE") == 0 && has_empty_parameter(request->uri)))
+    if (name.size > 0)
         call_warn(call,
                   "a query parameter of %s %s is null or empty, which can select more than you "
-                  "meant; check %s%s, leave it out of the query, or " ACCEPTANCE_HINT,
-                  request->method, request_place(call, request),
-                  name.size > 0 ? "the value of " : "its value", call_quote(call, name));
+                  "meant; check the value of %s, leave it out of the query, or " ACCEPTANCE_HINT,
+                  request->method, request_place(call, request), call_quote(call, name));
 }
 
 enum pawl_error request_path_check(struct call *call, const struct request *request)

@@ -133,6 +133,9 @@ components:
         acceptArguments:
           type: boolean
           description: With `retry`, keep the recorded arguments where a function's now differ.
+        accept:
+          type: boolean
+          description: With `retry`, continue with the doubtful values that have stopped the runs.
         outputs:
           type: object
           additionalProperties: true

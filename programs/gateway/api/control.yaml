@@ -214,6 +214,15 @@ components:
           description: >-
             Keep the recorded arguments where the incident says that a function now computes others.
             Pass `incident` too, so that this accepts only what you have seen.
+        accept:
+          type: boolean
+          description: >-
+            Continue with the doubtful value that has stopped the run. Pass `incident` here too.
+        always:
+          type: boolean
+          description: >-
+            With `accept`, store the answer for that check and expression in the run's version, and
+            start a batch that continues the other runs that it has stopped.
       example: {reason: the bank is back}
     SkipRequest:
       type: object
@@ -389,6 +398,9 @@ components:
           type: integer
           description: The number of steps with an unknown outcome so far. `why` lists them.
         warning: {$ref: '#/components/schemas/SetWarning'}
+        batch:
+          type: string
+          description: With `always`, the ID of the batch that continues the other runs.
         renewedCompensations:
           type: integer
           description: The number of pending compensations that a migration has changed.

@@ -66,7 +66,7 @@ components:
       type: string
       description: >-
         Such as `fault`, `compensation-exhausted`, `compensation-limit`, `compensation-arguments`,
-        `outcome-unknown`, `run-too-large` or `quarantine`.
+        `doubtful-value`, `outcome-unknown`, `run-too-large` or `quarantine`.
       x-values: {instance-too-large: run-too-large}
     Incident:
       type: object

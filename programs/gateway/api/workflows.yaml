@@ -677,6 +677,22 @@ components:
           description: With `choices`, the other facts of the message.
           items: {type: string}
         runtimeChange: {$ref: '#/components/schemas/RuntimeChange'}
+        doubt: {$ref: '#/components/schemas/Doubt'}
+    Doubt:
+      type: object
+      description: The facts of a `doubtful-value` incident.
+      required: [check, id]
+      properties:
+        check: {type: string, description: 'The check that has failed, such as `missing-value`.'}
+        id: {type: string, description: Equal for incidents that one answer with `always` covers.}
+        expression: {type: string, description: 'The expression, or its first 100 bytes.'}
+        subject: {type: string, description: 'The doubtful part, or the member of `$context`.'}
+        argument: {type: string, description: 'The argument or header that would get the value.'}
+        members:
+          type: array
+          description: Up to 20 members that exist where one is missing.
+          items: {type: string}
+        fix: {type: string, description: The expression as it should probably be written.}
     RuntimeChange:
       type: object
       description: >-
@@ -697,7 +713,8 @@ components:
           description: >-
             `always`, `happened`, `not-happened`, or `corrected` if you have changed the data.
             Only in `choices`: `reported`, `repeatable`, `wrong-data`, `wrong-definition`,
-            `corrected-code`, `earlier-runtime` and `intended-change`.
+            `corrected-code`, `earlier-runtime`, `intended-change`, `right-value` and
+            `always-right`.
         needs:
           type: string
           description: >-

@@ -183,7 +183,8 @@ const char *run_acceptance_name(enum run_acceptance acceptance)
                                         [ACCEPT_MISSING_VALUE] = "missing-value",
                                         [ACCEPT_UNESCAPED_TEXT] = "unescaped-text",
                                         [ACCEPT_STRING_ORDER] = "string-order",
-                                        [ACCEPT_COMMIT_TOO_NARROW] = "commit-too-narrow"};
+                                        [ACCEPT_COMMIT_TOO_NARROW] = "commit-too-narrow",
+                                        [ACCEPT_RACING_EXPORT] = "racing-export"};
     return names[acceptance];
 }
 
@@ -297,10 +298,14 @@ static void run_acceptances_mark(const struct compile *compile, bool *is_used)
             (void)source_accepts(&search, task->source);
     }
 
-    search.wanted = ACCEPT_KEPT_MEMBER;
-    for (uint32_t i = 1; i < compile->task_count; i++)
-        if (compile->tasks[i]->kind->has_branches)
-            (void)acceptance_search_run(&search, compile->tasks[i]);
+    for (uint32_t i = 1; i < compile->task_count; i++) {
+        if (!compile->tasks[i]->kind->has_branches)
+            continue;
+        search.wanted = ACCEPT_KEPT_MEMBER;
+        (void)acceptance_search_run(&search, compile->tasks[i]);
+        search.wanted = ACCEPT_RACING_EXPORT;
+        (void)acceptance_search_run(&search, compile->tasks[i]);
+    }
 
     search.wanted = ACCEPT_STRING_ORDER;
     for (size_t i = 0; i < compile->site_count; i++) {

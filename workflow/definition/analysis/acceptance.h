@@ -13,13 +13,15 @@
  * or matches nothing. Call it after all other checks. Returns PAWL_OK or PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error acceptances_apply(struct compile *compile);
 
-/* The warnings that a run gives. Lint gives the last three as well, where it can tell. */
+/* The doubts and warnings of a run. Lint finds all but the first two as well, where it can tell. */
 enum run_acceptance {
     ACCEPT_KEPT_MEMBER,
     ACCEPT_MISSING_VALUE,
     ACCEPT_UNESCAPED_TEXT,
     ACCEPT_STRING_ORDER,
     ACCEPT_COMMIT_TOO_NARROW,
+    ACCEPT_RACING_EXPORT,
+    RUN_ACCEPTANCES,
 };
 
 const char *run_acceptance_name(enum run_acceptance acceptance);

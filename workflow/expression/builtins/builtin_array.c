@@ -2,7 +2,9 @@
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/number.h"
+#include "workflow/expression/data/numeric_string.h"
 #include "workflow/expression/data/operate.h"
+#include "workflow/expression/data/suspicion.h"
 
 static bool opened_array(struct work *work, struct datum input, const char *verb,
                          struct datum *opened_out)
@@ -40,6 +42,19 @@ static bool add_strings(struct work *work, struct datum container, uint32_t *pla
     return text_take(&text, sum_out);
 }
 
+/* Returns whether there are several strings, and all of them are numeric. */
+static bool has_only_numeric_strings(struct datum container)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < container.size; i++) {
+        const struct datum part = element(container, i);
+        if (part.kind != DATUM_NULL && !is_numeric_string(&part))
+            return false;
+        count += part.kind != DATUM_NULL;
+    }
+    return count > 1;
+}
+
 bool array_add(struct work *work, struct datum input, const struct datum *arguments,
                struct datum *output_out)
 {
@@ -58,6 +73,8 @@ bool array_add(struct work *work, struct datum input, const struct datum *argume
             return false;
         i++;
     }
+    if (sum.kind == DATUM_STRING && has_only_numeric_strings(input))
+        work->failed_check = DOUBT_TEXT_SUM;
     *output_out = sum;
     return true;
 }
@@ -200,6 +217,31 @@ bool array_unique(struct work *work, struct datum input, const struct datum *arg
     return array_unique_by(work, input, &input, output_out);
 }
 
+/* The key of `min_by(f)` is the array of the outputs of `f`. */
+static struct datum key_value(struct datum key)
+{
+    const bool is_wrapped = key.kind == DATUM_ARRAY && !key.is_encoded && key.size == 1;
+
+    return is_wrapped ? key.items->at[0] : key;
+}
+
+/* Returns whether the best key is a numeric string, and another is better as a number. */
+static bool has_better_number(struct datum keys, uint32_t best, bool is_greatest)
+{
+    const struct datum chosen = key_value(keys.items->at[best]);
+    if (!is_numeric_string(&chosen))
+        return false;
+
+    for (uint32_t i = 0; i < keys.size; i++) {
+        const struct datum other = key_value(keys.items->at[i]);
+        int order;
+        if (numeric_strings_compare(&other, &chosen, &order) &&
+            (is_greatest ? order > 0 : order < 0))
+            return true;
+    }
+    return false;
+}
+
 /* The first of the least, or the last of the greatest. */
 static bool extreme(struct work *work, struct datum input, struct datum keys, bool is_greatest,
                     struct datum *output_out)
@@ -214,6 +256,8 @@ static bool extreme(struct work *work, struct datum input, struct datum keys, bo
         if (is_greatest ? order >= 0 : order < 0)
             best = i;
     }
+    if (input.size > 1 && has_better_number(keys, best, is_greatest))
+        work->failed_check = DOUBT_TEXT_ORDER;
     *output_out = input.size > 0 ? input.items->at[best] : datum_null();
     return true;
 }

@@ -15,6 +15,7 @@
 #include "proto/base/limits.h"
 #include "proto/value/value.h"
 
+struct node;
 struct work;
 
 #define DATUM_DEPTH_MAX VALUE_DEPTH_MAX
@@ -50,6 +51,7 @@ struct datum {
         const uint8_t *encoded;
         struct datum_items *items;
         struct datum_entries *entries;
+        const struct node *path; /* of an absent null (suspicion.h) */
     };
 };
 

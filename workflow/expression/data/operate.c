@@ -232,7 +232,7 @@ static bool remainder_of(struct work *work, struct datum a, struct datum b, stru
                      &a, &b);
 }
 
-static bool order_fits(enum operation operation, int order)
+bool order_fits(enum operation operation, int order)
 {
     if (operation == OPERATE_LESS)
         return order < 0;

@@ -6,6 +6,8 @@
 
 bool operate(struct work *work, enum operation operation, struct datum left, struct datum right,
              struct datum *result_out);
+/* Returns the result of `<`, `<=`, `>` or `>=` for operands in that order. */
+bool order_fits(enum operation operation, int order);
 /* a + b, for `add`. */
 bool operate_add(struct work *work, struct datum a, struct datum b, struct datum *sum_out);
 /* The parts of text between separators, as an array. */

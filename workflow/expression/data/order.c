@@ -1,6 +1,7 @@
 /* The order of values, as jq has it, and what rests on it: equality, sorting, sorted keys. */
 #include "workflow/expression/data/number.h"
-#include "workflow/expression/data/work.h"
+#include "workflow/expression/data/numeric_string.h"
+#include "workflow/expression/data/suspicion.h"
 
 /* null, false, true, numbers, strings, binary, arrays, objects. */
 static int rank(struct datum datum)
@@ -52,7 +53,7 @@ bool datum_compare(struct work *work, struct datum a, struct datum b, int *order
         return false;
     if (rank(a) != rank(b)) {
         if (is_numeric_string_with_number(&a, &b))
-            work->numeric_string = NUMERIC_STRING_ORDERED;
+            work->failed_check = DOUBT_MIXED_TYPES;
         *order_out = rank(a) < rank(b) ? -1 : 1;
         return true;
     }
@@ -100,11 +101,11 @@ bool datum_equal(struct work *work, struct datum a, struct datum b, bool *is_equ
         return !*is_equal_out ||
                (work_charge_elements(work, 1) && equal_objects(work, a, b, is_equal_out));
     }
-    const enum numeric_string_use before = work->numeric_string;
+    const uint8_t before = work->failed_check;
     int order;
     if (!datum_compare(work, a, b, &order))
         return false;
-    work->numeric_string = before; /* a test for equality orders nothing */
+    work->failed_check = before; /* a test for equality orders nothing */
     *is_equal_out = order == 0;
     return true;
 }

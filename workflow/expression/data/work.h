@@ -13,7 +13,6 @@
 #include "proto/base/arena.h"
 #include "proto/base/error.h"
 #include "workflow/expression/data/datum.h"
-#include "workflow/expression/data/numeric_string.h"
 
 enum {
     WORK_ELEMENTS_PER_UNIT = 4,
@@ -25,6 +24,7 @@ enum {
 
 struct extents;
 struct regexes;
+struct suspicions;
 struct zone_uses;
 
 struct work {
@@ -33,7 +33,6 @@ struct work {
     uint64_t now_us;
     struct zone_uses *zones;
     enum pawl_error failure;
-    enum numeric_string_use numeric_string;
     const char *limit;      /* which limit was passed, for people */
     const char *limit_unit; /* of limit_max; NULL: the limit has no number */
     size_t limit_max;
@@ -50,6 +49,12 @@ struct work {
     struct extents *extents; /* of large views; NULL: none are remembered (extent.h) */
     struct datum *deferred;  /* receives a result that need not be encoded; NULL: all are */
     struct regexes *regexes; /* patterns in use; NULL: none yet (builtin_regex.c) */
+
+    /* See suspicion.h. */
+    uint32_t checked;              /* the number of the evaluation; 0: it is not checked */
+    uint8_t failed_check;          /* enum doubt_check, of the running builtin or operator */
+    bool has_traced_null;          /* an absent or a marked one has arisen */
+    struct suspicions *suspicions; /* NULL: there are none */
 };
 
 /* Spend; false: PAWL_E_LIMIT. */

@@ -238,7 +238,9 @@ static bool expand(struct compiler *compiler, struct node *node, const struct bu
                                       .call_scope = scope};
         inner = &arguments[i];
     }
+    const struct span call = node->span;
     *node = *macro->body;
+    node->span = call;
     return resolve(compiler, node, inner);
 }
 

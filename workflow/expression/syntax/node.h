@@ -68,16 +68,24 @@ struct function {
     struct node *body;
 };
 
+/* The bytes of the program's text that a term or an operation consists of. */
+struct span {
+    uint16_t begin, end; /* end 0: unknown, as in the prelude */
+};
+_Static_assert(EXPRESSION_BYTES_MAX <= UINT16_MAX, "a span has 16 bits");
+
 struct node {
     uint8_t kind;      /* enum node_kind */
     uint8_t operation; /* enum operation, enum format */
     bool is_plain;
     bool is_optional; /* INDEX, SLICE, ITERATE: an error of theirs is no output */
     bool is_internal; /* NAME: made by the parser, of a function that only the prelude sees */
+    bool joins_text;  /* `+`, `*`, `add`: the author has written an operand as text */
     uint16_t depth;   /* 1 + the deepest child */
     uint16_t hops;    /* bindings between here and the one meant */
     uint32_t count;   /* children */
     uint32_t offset;  /* in the text */
+    struct span span;
     struct node **child;
     struct bytes name; /* of a call, a variable, a label, or of what the node binds */
     union {

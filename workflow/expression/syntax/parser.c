@@ -125,8 +125,15 @@ struct node *node_index(struct parser *parser, struct node *key, struct node *ta
     return node_new(parser, NODE_INDEX, 2, (struct node *[]){key, target});
 }
 
+void node_span_set(const struct parser *parser, struct node *node, uint32_t begin)
+{
+    if (node != NULL && parser->has_spans)
+        node->span = (struct span){(uint16_t)begin, (uint16_t)parser->taken_end};
+}
+
 void parser_advance(struct parser *parser)
 {
+    parser->taken_end = parser->lexer.at;
     parser->token = lexer_next(&parser->lexer);
 }
 
@@ -230,12 +237,50 @@ static const struct binary_operator *binary_operator(const struct parser *parser
     return NULL;
 }
 
+static bool is_call_of(const struct node *node, const char *name)
+{
+    return node->kind == NODE_NAME && bytes_equal(node->name, bytes_string(name));
+}
+
+/* Returns whether the author has made the output a text, or a list with a text. A numeric string
+ * among such operands is not meant as a number. */
+static bool is_text(const struct node *node)
+{
+    static const char *const conversions[] = {"join", "strftime", "tojson", "tostring"};
+    for (size_t i = 0; i < sizeof conversions / sizeof *conversions; i++)
+        if (is_call_of(node, conversions[i]))
+            return true;
+
+    if (node->kind == NODE_CONSTANT)
+        return node->constant.kind == DATUM_STRING;
+    if (node->kind == NODE_IF)
+        return is_text(node->child[1]) && is_text(node->child[2]);
+    if (node->kind == NODE_PIPE || node->kind == NODE_ARRAY ||
+        (is_call_of(node, "map") && node->count == 1))
+        return is_text(node->child[node->count - 1]);
+    for (uint32_t i = 0; node->kind == NODE_COMMA && i < node->count; i++)
+        if (is_text(node->child[i]))
+            return true;
+
+    return node->kind == NODE_TEXT || node->kind == NODE_FORMAT || node->joins_text;
+}
+
+/* The slice of a numeric string is a piece of its text. */
+static bool is_text_operand(const struct node *node)
+{
+    return node->kind == NODE_SLICE || is_text(node);
+}
+
 static struct node *operate(struct parser *parser, uint8_t operation, struct node *left,
                             struct node *right)
 {
     struct node *node = node_new(parser, NODE_OPERATE, 2, (struct node *[]){right, left});
-    if (node != NULL)
-        node->operation = operation;
+    if (node == NULL)
+        return NULL;
+
+    node->operation = operation;
+    node->joins_text = (operation == OPERATE_ADD || operation == OPERATE_MULTIPLY) &&
+                       (is_text_operand(left) || is_text_operand(right));
     return node;
 }
 
@@ -247,6 +292,8 @@ static struct node *assign_with(struct parser *parser, uint8_t operation, struct
     struct node *variable = node_named(parser, NODE_DOLLAR, name, 0, NULL);
     struct node *update =
         operate(parser, operation, node_new(parser, NODE_IDENTITY, 0, NULL), variable);
+    if (update != NULL && value != NULL)
+        update->joins_text = is_text_operand(value);
     struct node *modify = node_internal(parser, "_modify", 2, (struct node *[]){target, update});
     return node_named(parser, NODE_BIND, name, 2, (struct node *[]){value, modify});
 }
@@ -288,7 +335,10 @@ static struct node *parse_operators(struct parser *parser, struct node *left, ui
         const bool is_single = operator->level == LEVEL_ASSIGN || operator->level == LEVEL_COMPARE;
         struct node *right =
             parse_binary(parser, is_right ? operator->level : (uint8_t)(operator->level + 1));
+        const struct span first = left->span;
         left = binary(parser, operator, left, right);
+        if (first.end != 0)
+            node_span_set(parser, left, first.begin);
         const struct binary_operator *next = binary_operator(parser);
         if (left != NULL && is_single && next != NULL && next->level == operator->level)
             return parser_fail(parser, "these operators do not chain; add parentheses");
@@ -460,6 +510,8 @@ struct node *parser_pipe(struct parser *parser)
         node = parser_skip(parser, "def") ? parse_definition(parser) : parse_comma(parser);
         if (!node_list_add(parser, &list, node))
             return NULL;
+        if (list.count > 1 && is_call_of(node, "add"))
+            node->joins_text = is_text(list.at[list.count - 2]);
     } while (parser_skip(parser, "|"));
     parser->depth--;
     return list.count == 1 ? list.at[0] : node_new(parser, NODE_PIPE, list.count, list.at);
@@ -468,7 +520,8 @@ struct node *parser_pipe(struct parser *parser)
 struct node *parser_parse(struct parser *parser, struct bytes text, struct arena *arena,
                           struct pawl_diag *diag)
 {
-    *parser = (struct parser){.lexer = {.text = text}, .arena = arena, .diag = diag};
+    *parser =
+        (struct parser){.lexer = {.text = text}, .arena = arena, .diag = diag, .has_spans = true};
     if (!utf8_is_valid(text))
         return parser_fail(parser, "the expression is not UTF-8");
     parser_advance(parser);

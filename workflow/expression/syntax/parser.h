@@ -17,6 +17,8 @@ struct parser {
     struct arena *arena;
     struct pawl_diag *diag;
     enum pawl_error error;
+    uint32_t taken_end; /* of the token before it */
+    bool has_spans;     /* the text is that of a program, and not of the prelude */
     uint32_t depth;
     uint32_t hidden_count; /* names made up so far */
 };
@@ -47,6 +49,8 @@ struct node *node_named(struct parser *parser, enum node_kind kind, struct bytes
 struct node *node_internal(struct parser *parser, const char *name, uint32_t child_count,
                            struct node *const *child);
 struct node *node_index(struct parser *parser, struct node *key, struct node *target);
+/* Sets the span from `begin` to the last token that was taken. `node` may be NULL. */
+void node_span_set(const struct parser *parser, struct node *node, uint32_t begin);
 
 /* Always NULL. */
 struct node *parser_fail(struct parser *parser, const char *message);

@@ -76,11 +76,15 @@ static bool entry_variable(struct parser *parser, struct node_list *entries)
 
 static bool entry_name(struct parser *parser, struct node_list *entries)
 {
+    const uint32_t begin = parser->token.offset;
     struct node *key = node_text(parser, parser->token.text);
     parser_advance(parser);
     if (parser_skip(parser, ":"))
         return add_entry(parser, entries, key, parse_value(parser));
-    return add_entry(parser, entries, key, node_new(parser, NODE_SAME, 0, NULL));
+
+    struct node *same = node_new(parser, NODE_SAME, 0, NULL);
+    node_span_set(parser, same, begin);
+    return add_entry(parser, entries, key, same);
 }
 
 static bool entry_string(struct parser *parser, struct node_list *entries)

@@ -386,9 +386,11 @@ static struct node *parse_as(struct parser *parser, struct node *source)
 
 struct node *parser_term(struct parser *parser, bool with_as)
 {
+    const uint32_t begin = parser->token.offset;
     bool is_group = parser_is(parser, "(");
     struct node *node = parse_primary(parser);
     while (node != NULL) {
+        node_span_set(parser, node, begin);
         struct node *longer = parse_suffix(parser, node, is_group);
         if (longer == NULL)
             break;

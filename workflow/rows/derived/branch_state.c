@@ -62,6 +62,7 @@ struct kept_error branch_kept_error(const struct token_row *row)
                                .source = ERROR_OF_TASK,
                                .depth = halt->depth,
                                .is_caught = halt->is_caught,
+                               .doubted = (enum doubted)halt->doubted,
                                .is_final = halt->is_final,
                                .is_deliberate = halt->is_deliberate,
                                .step = halt->step,

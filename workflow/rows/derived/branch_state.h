@@ -56,12 +56,20 @@ enum error_source {
     ERROR_OF_TASK,
 };
 
+/* What a doubt has stopped (run/warnings/watch.h). The numbers are stored. */
+enum doubted {
+    DOUBTED_NOTHING = 0, /* or only the next attempt after the error */
+    DOUBTED_MOVE = 1,    /* the parked move; the error only stands for the doubt */
+    DOUBTED_HANDLER = 2, /* the choice of the `catch` for the error */
+};
+
 /* An error that waits for an operator or for the end of a drain. */
 struct kept_error {
     uint32_t value; /* its number; 0: the branch keeps no error */
     enum error_source source;
     uint32_t depth; /* of the frame that has failed */
     bool is_caught; /* a `catch` will handle it after the drain */
+    enum doubted doubted;
 
     /* As in struct fault: */
     bool is_final, is_deliberate;

@@ -2,15 +2,17 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/argument_notes.h"
 #include "proto/value/counted.h"
+#include "workflow/definition/calls/flaws.h"
 #include "workflow/definition/calls/reads.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/arguments/lost_keys.h"
 #include "workflow/run/arguments/rendering.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/warnings/flaws.h"
 #include "workflow/run/warnings/warning.h"
+#include "workflow/run/warnings/watch.h"
 
 enum {
     SCANNED_MEMBERS_MAX = 64
@@ -21,8 +23,7 @@ struct check {
     struct computed_arguments computed;
     enum empty_segment segment; /* as from empty_segment_of */
     bool is_write, is_delete;
-    bool is_operation;     /* of an OpenAPI document, whose method only the connector knows */
-    struct bytes warnings; /* one on each line */
+    bool is_operation; /* of an OpenAPI document, whose method only the connector knows */
 };
 
 static const struct flaw *flaw_find(const struct check *check, enum flaw_site site,
@@ -48,9 +49,9 @@ static enum pawl_error flaw_infer(struct check *check, const struct template *te
         return PAWL_OK;
 
     flaw.expression = template != NULL && template->kind == TEMPLATE_EXPRESSION
-                          ? wf_expression_name(check->decide, template->expression)
+                          ? flaw_expression_name(template->expression, check->decide->arena)
                           : flaw.name;
-    return wf_flaw_add(check->decide, &check->computed.flaws, flaw);
+    return flaw_add(check->decide->arena, &check->computed.flaws.list, flaw);
 }
 
 static struct bytes query_of(struct bytes uri)
@@ -60,7 +61,8 @@ static struct bytes query_of(struct bytes uri)
     return bytes_of(uri.data + size, uri.size - size);
 }
 
-/* A literal empty parameter can be a flag, as in POST ?uploads=, so only a DELETE warns of that. */
+/* An empty parameter can be a flag, as in POST ?uploads=, so only a DELETE doubts one whose origin
+ * is not known. */
 static bool has_empty_parameter(struct bytes query)
 {
     return query.size > 0 &&
@@ -80,10 +82,10 @@ static enum pawl_error uri_scan(struct check *check, struct bytes name)
     TRY(wf_rendering_make(check->decide, template, value, &uri));
     const struct rendering path = {uri_without_query(uri.outline), uri_without_query(uri.text)};
     const struct rendering query = {query_of(uri.outline), query_of(uri.text)};
-    if (check->is_delete && has_empty_parameter(query.text))
-        TRY(flaw_infer(check, template, (struct flaw){FLAW_EMPTY, SITE_URL_QUERY, .name = name}));
     if (template != NULL && template->kind == TEMPLATE_VALUE)
         return PAWL_OK;
+    if (check->is_delete && has_empty_parameter(query.text) && !has_empty_parameter(query.outline))
+        TRY(flaw_infer(check, template, (struct flaw){FLAW_EMPTY, SITE_URL_QUERY, .name = name}));
 
     /* Words are a guess, which is needed only for a template whose parts are not known. */
     const bool needs_guess = template != NULL && !check->computed.flaws.is_observed;
@@ -93,7 +95,8 @@ static enum pawl_error uri_scan(struct check *check, struct bytes name)
         TRY(flaw_infer(check, template, (struct flaw){FLAW_NULL, SITE_URL_QUERY, .name = name}));
 
     check->segment = empty_segment_of(uri);
-    if (check->segment == EMPTY_SEGMENT_INNER || check->segment == EMPTY_SEGMENT_LAST)
+    if (check->segment != EMPTY_SEGMENT_NONE &&
+        (check->segment != EMPTY_SEGMENT_POSSIBLE || check->is_delete))
         TRY(flaw_infer(check, template, (struct flaw){FLAW_EMPTY, SITE_PATH, .name = name}));
     return PAWL_OK;
 }
@@ -106,7 +109,7 @@ static enum pawl_error member_scan(struct check *check, enum flaw_site site,
     const bool is_literal = template != NULL && template->kind == TEMPLATE_VALUE;
     const bool is_observed = template != NULL && check->computed.flaws.is_observed;
     struct rendering rendering;
-    if (is_literal && !(site == SITE_QUERY && check->is_delete))
+    if (is_literal)
         return PAWL_OK;
     TRY(wf_rendering_make(check->decide, template, value, &rendering));
 
@@ -117,7 +120,7 @@ static enum pawl_error member_scan(struct check *check, enum flaw_site site,
             is_observed && site != SITE_QUERY && value_kind_of(value) != VALUE_ARRAY;
         flaw.kind = is_chosen ? 0 : FLAW_EMPTY;
         flaw.is_whole = true;
-    } else if (!is_literal && rendering_has_null_word(rendering)) {
+    } else if (rendering_has_null_word(rendering)) {
         flaw.kind = template != NULL && !is_observed ? FLAW_NULL : FLAW_NULL_WORD;
         flaw.has_other_value = true;
     }
@@ -169,122 +172,50 @@ static bool has_empty_segment(const struct check *check)
     return check->segment == EMPTY_SEGMENT_INNER || check->segment == EMPTY_SEGMENT_LAST;
 }
 
-static bool deserves_warning(const struct check *check, const struct flaw *flaw)
+/* Returns whether the header would be sent without any value that tells requests apart. */
+static bool is_bare_key(const struct check *check, const struct flaw *flaw)
 {
-    const bool is_key = header_is_idempotency_key(flaw->name) ||
-                        bytes_equal(flaw->name, BYTES_LITERAL(BUSINESS_KEY));
-    if (flaw->kind == FLAW_RESERVED)
-        return true;
-    if (flaw->site == SITE_PATH && flaw->kind == FLAW_EMPTY && has_empty_segment(check))
-        return !deletes_collection(check); /* which has an error instead */
-    if (!check->is_write || flaw->kind == FLAW_DEFAULTED)
-        return false;
-    if (flaw->kind == FLAW_NULL_WORD)
-        return is_key;
+    return check->is_write && check->computed.with != NULL && !flaw->has_other_value &&
+           wf_key_value(check->computed.value, flaw).size > 0;
+}
+
+/* The check of the result is DOUBT_NONE if the flaw is harmless, or if the connector rejects it. */
+static struct doubt doubt_of(const struct check *check, const struct flaw *flaw)
+{
+    const bool is_in_path = flaw->site == SITE_PATH && flaw->kind != FLAW_RESERVED;
+    if ((is_in_path && deletes_collection(check)) ||
+        (flaw_is_of_key(flaw) && is_bare_key(check, flaw)))
+        return (struct doubt){.check = DOUBT_NONE};
+    if (is_in_path && flaw->kind == FLAW_EMPTY && has_empty_segment(check))
+        return flaw_doubt(flaw, true); /* even a read would get another resource */
 
     /* An operation may be a read, but no request means a null inside a text. */
-    return !check->is_operation || is_key || (flaw->kind == FLAW_NULL && !flaw->is_whole);
+    const bool is_joined_null = flaw->kind == FLAW_NULL && !flaw->is_whole;
+    return flaw_doubt(flaw, check->is_write &&
+                                (!check->is_operation || flaw_is_of_key(flaw) || is_joined_null));
 }
 
-static struct bytes flaw_describe(struct decide *decide, const struct flaw *flaw)
-{
-    const char *state = flaw->kind == FLAW_EMPTY && !flaw->is_whole ? "empty" : "null";
-    if (flaw->kind == FLAW_RESERVED)
-        return wf_text(decide,
-                       "a value in the %s has a reserved character (%s), so the service reads "
-                       "another value; add '| @uri' in '%.*s'",
-                       flaw->site == SITE_PATH ? "path" : "query",
-                       flaw->site == SITE_PATH ? "/, ?, # or %" : "&, +, # or %",
-                       TEXT_OF(flaw->expression));
-
-    switch ((enum flaw_site)flaw->site) {
-    case SITE_PATH:
-        return wf_text(decide,
-                       "a value in the path is %s, which can select another resource; check '%.*s'",
-                       state, TEXT_OF(flaw->expression));
-    case SITE_URL_QUERY:
-    case SITE_QUERY:
-        return wf_text(decide,
-                       "a query parameter is null or empty, which can select more than you meant; "
-                       "check the value of %.*s, from '%.*s'",
-                       TEXT_OF(flaw->name), TEXT_OF(flaw->expression));
-    case SITE_HEADER:
-    case SITE_PARAMETER:
-        return wf_text(decide,
-                       "a value in %.*s is null or empty, as it is if a field is missing; check "
-                       "'%.*s'",
-                       TEXT_OF(flaw->name), TEXT_OF(flaw->expression));
-    case SITE_TEXT:
-        break;
-    }
-    return wf_text(decide,
-                   "a value that is joined into '%.*s' is null, as it is if a field is missing; "
-                   "check '%.*s'",
-                   TEXT_OF(flaw->name), TEXT_OF(flaw->expression));
-}
-
-static enum pawl_error warning_add(struct check *check, const struct run *run,
-                                   enum run_acceptance acceptance, struct bytes text)
-{
-    return wf_step_warning_add(check->decide, run, check->computed.task, acceptance, text,
-                               &check->warnings);
-}
-
-static enum pawl_error warnings_give(struct check *check, const struct run *run)
+static enum pawl_error doubts_raise(const struct check *check, struct run *run)
 {
     const struct flaw *flaw = check->computed.flaws.list.elements;
 
-    for (size_t i = 0; i < check->computed.flaws.list.count; i++)
-        if (deserves_warning(check, &flaw[i]))
-            TRY(warning_add(check, run,
-                            flaw[i].kind == FLAW_RESERVED ? ACCEPT_UNESCAPED_TEXT
-                                                          : ACCEPT_MISSING_VALUE,
-                            flaw_describe(check->decide, &flaw[i])));
-
-    if (check->segment != EMPTY_SEGMENT_POSSIBLE || !check->is_delete)
-        return PAWL_OK;
-    return warning_add(
-        check, run, ACCEPT_MISSING_VALUE,
-        BYTES_LITERAL("the computed path of a DELETE ends with a slash, as it does if "
-                      "an ID is empty; join the path and the ID in the calling task, "
-                      "which then rejects an empty ID"));
-}
-
-/* A key without a visible flaw may be meant to repeat, so this rejects nothing. */
-static enum pawl_error reused_keys_warn(struct check *check, const struct run *run,
-                                        const struct step_row *step)
-{
-    const struct bytes arguments = check->computed.value;
-    struct node_pairs pairs = node_pairs_of(value_map_part(arguments, BYTES_LITERAL("headers")));
-    struct node_pair pair;
-
-    for (size_t i = 0; i < SCANNED_MEMBERS_MAX && node_pair_next(&pairs, &pair); i++) {
-        bool is_reused;
-        if (!header_is_idempotency_key(pair.key) || value_kind_of(pair.value) == VALUE_NULL)
-            continue;
-
-        TRY(wf_key_reuse_find(check->decide, run, step, arguments, pair.value,
-                              flaw_find(check, SITE_HEADER, pair.key) != NULL, &is_reused));
-        if (is_reused)
-            TRY(warning_add(
-                check, run, ACCEPT_MISSING_VALUE,
-                wf_text(check->decide,
-                        "an earlier item had the same %.*s with other arguments, so the "
-                        "service may have skipped this request; check the values in the key",
-                        TEXT_OF(pair.key))));
+    for (size_t i = 0; i < check->computed.flaws.list.count; i++) {
+        const struct doubt doubt = doubt_of(check, &flaw[i]);
+        if (doubt.check != DOUBT_NONE)
+            TRY(wf_doubt_raise(check->decide, run, check->computed.task, doubt));
     }
     return PAWL_OK;
 }
 
 /* Only the connector knows whether an operation writes, and where it sends a parameter. It may
- * warn of an omitted parameter if that is new in this run. */
+ * warn of one that is null in the data, if that is new in this run. */
 static enum pawl_error omissions_claim(struct check *check, struct run *run, bool *is_due_out)
 {
     const struct flaw *flaw = check->computed.flaws.list.elements;
 
     for (size_t i = 0; check->is_operation && i < check->computed.flaws.list.count; i++) {
         bool is_new = false;
-        if (flaw[i].is_whole)
+        if (flaw[i].is_whole && !flaw[i].is_marked && !flaw[i].is_absent)
             TRY(wf_warning_claim(check->decide, run, check->computed.task, ACCEPT_MISSING_VALUE,
                                  flaw[i].name, &is_new));
         *is_due_out |= is_new;
@@ -292,17 +223,32 @@ static enum pawl_error omissions_claim(struct check *check, struct run *run, boo
     return PAWL_OK;
 }
 
-static enum pawl_error notes_make(struct check *check, const struct run *run, struct step_row *step)
+static void bare_keys_pack(const struct check *check, struct buffer *out)
+{
+    const struct flaw *flaw = check->computed.flaws.list.elements;
+    const size_t begin = out->size;
+    pack_text(out, NOTE_MISSING_KEYS);
+    const struct counted list = counted_array(out);
+
+    for (size_t i = 0; i < check->computed.flaws.list.count; i++)
+        if (is_bare_key(check, &flaw[i])) {
+            pack_string(out, flaw[i].name);
+            pack_string(out, flaw[i].expression);
+        }
+    if (counted_close(list) == 0)
+        out->size = begin;
+}
+
+static enum pawl_error notes_make(struct check *check, struct run *run, struct step_row *step)
 {
     struct decide *decide = check->decide;
     const size_t begin = decide->scratch->size;
     const struct counted notes = counted_map(decide->scratch);
     enum pawl_error error = PAWL_OK;
 
-    pack_optional_string(decide->scratch, NOTE_WARNING, check->warnings);
-    if (check->is_write && check->computed.with != NULL)
-        error = wf_lost_keys_pack(decide, run, step, check->computed.value,
-                                  check->computed.flaws.list, decide->scratch);
+    bare_keys_pack(check, decide->scratch);
+    if (decide->context->level < LEVEL_DOUBTS)
+        error = wf_lost_keys_find(decide, run, check->computed, step, decide->scratch);
 
     if (error == PAWL_OK && counted_close(notes) > 0)
         return wf_scratch_take(decide, begin, &step->argument_notes);
@@ -320,14 +266,12 @@ enum pawl_error wf_arguments_check(struct decide *decide, struct run *run,
         return PAWL_OK;
 
     TRY(result_scan(&check, step->type));
-    TRY(warnings_give(&check, run));
-    if (check.is_write && step_is_request(step->type) && computed.with != NULL)
-        TRY(reused_keys_warn(&check, run, step));
+    TRY(doubts_raise(&check, run));
     TRY(omissions_claim(&check, run, &may_connector_warn));
     if (step_is_request(step->type) && !may_connector_warn)
         step->empty_segment =
             deletes_collection(&check) ? EMPTY_SEGMENT_LAST : EMPTY_SEGMENT_ACCEPTED;
-    return notes_make(&check, run, step);
+    return check.is_write && computed.with != NULL ? notes_make(&check, run, step) : PAWL_OK;
 }
 
 enum pawl_error wf_arguments_lack_value(struct decide *decide, const struct run *run,
@@ -345,7 +289,7 @@ enum pawl_error wf_arguments_lack_value(struct decide *decide, const struct run 
     *is_lacking_out =
         deletes_collection(&check) || (!is_accepted && check.segment != EMPTY_SEGMENT_NONE);
     for (size_t i = 0; i < check.computed.flaws.list.count; i++)
-        *is_lacking_out |= deserves_warning(&check, &flaw[i]) &&
-                           (!is_accepted || header_is_idempotency_key(flaw[i].name));
+        *is_lacking_out |= (check.is_write && flaw_is_of_key(&flaw[i])) ||
+                           (!is_accepted && doubt_of(&check, &flaw[i]).check != DOUBT_NONE);
     return PAWL_OK;
 }

@@ -1,16 +1,13 @@
 /* Checks the values in a connector's arguments, when its step is scheduled.
  *
- * The flaws that were observed while they were rendered (warnings/flaws.h), and those that only the
- * result shows, have one of these consequences:
+ * A flaw that was observed while they were rendered (definition/calls/flaws.h), or that only the
+ * result shows, is usually a doubt. Two flaws can never be meant, so nobody can accept them:
  *
- *     an idempotency key without an identity      the connector rejects the step (lost_keys.h)
- *     a DELETE whose last segment is empty        likewise
- *     one key for two items that differ           a warning
- *     a reserved character, or an empty segment   a warning
- *     any other missing value in a write          a warning
+ *     an idempotency key whose parts are all missing
+ *     a DELETE whose last segment is empty
  *
- * The engine itself rejects nothing. The failure is then an ordinary report, which a replay finds
- * in the history, and after which an operator can set the arguments and retry. */
+ * The connector rejects those steps. The failure is then an ordinary report, which a replay finds in
+ * the history, and after which an operator can set the arguments and retry. */
 #ifndef PAWL_WORKFLOW_RUN_ARGUMENTS_ARGUMENT_CHECK_H
 #define PAWL_WORKFLOW_RUN_ARGUMENTS_ARGUMENT_CHECK_H
 
@@ -23,7 +20,8 @@ struct computed_arguments {
     struct flaws flaws;
 };
 
-/* Warns, and sets `empty_segment` and `argument_notes`. `step` is as for wf_lost_keys_pack. */
+/* Raises the doubts (warnings/watch.h), and sets `empty_segment` and `argument_notes`. `step` needs
+ * its type and what its own idempotency key is made of. */
 MUST_USE enum pawl_error wf_arguments_check(struct decide *decide, struct run *run,
                                             struct computed_arguments computed,
                                             struct step_row *step);

@@ -2,32 +2,19 @@
 
 #include "proto/reasons/argument_notes.h"
 #include "proto/value/counted.h"
+#include "workflow/definition/calls/reads.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/arguments/rendering.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/warnings/warning.h"
 
 static bool is_business_key(const struct flaw *flaw)
 {
     return bytes_equal(flaw->name, BYTES_LITERAL(BUSINESS_KEY));
-}
-
-static struct bytes key_value(struct bytes arguments, const struct flaw *flaw)
-{
-    const struct bytes members =
-        value_map_part(arguments, flaw->site == SITE_HEADER ? BYTES_LITERAL("headers")
-                                                            : BYTES_LITERAL("parameters"));
-
-    return value_map_part(is_business_key(flaw) ? arguments : members, flaw->name);
-}
-
-/* A connector omits a header that is null, and sends pawl's own key if the service takes one. */
-static bool can_be_key(struct bytes arguments, const struct flaw *flaw)
-{
-    if (flaw->site != SITE_HEADER && flaw->site != SITE_PARAMETER)
-        return false;
-    return is_business_key(flaw) || value_kind_of(key_value(arguments, flaw)) != VALUE_NULL;
 }
 
 /* Returns the scheme and the host of `call: http`. The type of any other step names its service. */
@@ -52,7 +39,7 @@ static struct bytes row_key(struct decide *decide, const struct run *run, enum c
                             const struct step_row *step, struct bytes arguments,
                             const struct flaw *flaw)
 {
-    const struct bytes text = key_value(arguments, flaw);
+    const struct bytes text = wf_key_value(arguments, flaw);
 
     /* A SQL compensation must repeat the business key of its step. */
     uint64_t sum[2] = {is_business_key(flaw) && step->is_undo, scope};
@@ -163,20 +150,18 @@ static enum pawl_error sharing_find(struct decide *decide, const struct run *run
                          is_shared_out);
 }
 
-/* Lists the flaws that have another value and are shared, or those that have none. */
-static enum pawl_error list_pack(struct decide *decide, const struct run *run,
-                                 const struct step_row *step, struct bytes arguments,
-                                 struct list flaws, bool has_other_value, struct buffer *out)
+static enum pawl_error shared_pack(struct decide *decide, const struct run *run,
+                                   const struct step_row *step, struct bytes arguments,
+                                   struct list flaws, struct buffer *out)
 {
     const struct flaw *flaw = flaws.elements;
     const size_t begin = out->size;
-    pack_text(out, has_other_value ? NOTE_SHARED_KEYS : NOTE_MISSING_KEYS);
+    pack_text(out, NOTE_SHARED_KEYS);
     const struct counted list = counted_array(out);
 
     for (size_t i = 0; i < flaws.count; i++) {
-        bool is_lost =
-            can_be_key(arguments, &flaw[i]) && flaw[i].has_other_value == has_other_value;
-        if (is_lost && has_other_value)
+        bool is_lost = flaw[i].has_other_value && wf_key_value(arguments, &flaw[i]).size > 0;
+        if (is_lost)
             TRY(sharing_find(decide, run, step, arguments, &flaw[i], &is_lost));
         if (!is_lost)
             continue;
@@ -189,15 +174,8 @@ static enum pawl_error list_pack(struct decide *decide, const struct run *run,
     return PAWL_OK;
 }
 
-enum pawl_error wf_lost_keys_pack(struct decide *decide, const struct run *run,
-                                  const struct step_row *step, struct bytes arguments,
-                                  struct list flaws, struct buffer *out)
-{
-    TRY(list_pack(decide, run, step, arguments, flaws, false, out));
-    return list_pack(decide, run, step, arguments, flaws, true, out);
-}
-
-enum pawl_error wf_key_reuse_find(struct decide *decide, const struct run *run,
+/* If both items have a missing value, the header is in NOTE_SHARED_KEYS instead. */
+static enum pawl_error reuse_find(struct decide *decide, const struct run *run,
                                   const struct step_row *step, struct bytes arguments,
                                   struct bytes text, bool has_missing_value, bool *is_reused_out)
 {
@@ -229,4 +207,37 @@ enum pawl_error wf_key_reuse_find(struct decide *decide, const struct run *run,
                      le64_get(first.data + ARGUMENTS_AT) != le64_get(own + ARGUMENTS_AT) &&
                      !(first.data[MISSING_AT] && has_missing_value);
     return PAWL_OK;
+}
+
+static bool has_flaw(struct list flaws, struct bytes header)
+{
+    const struct flaw *flaw = flaws.elements;
+
+    for (size_t i = 0; i < flaws.count; i++)
+        if (flaw[i].site == SITE_HEADER && bytes_equal(flaw[i].name, header))
+            return true;
+    return false;
+}
+
+enum pawl_error wf_lost_keys_find(struct decide *decide, struct run *run,
+                                  struct computed_arguments computed, const struct step_row *step,
+                                  struct buffer *out)
+{
+    struct node_pairs pairs =
+        node_pairs_of(value_map_part(computed.value, BYTES_LITERAL("headers")));
+
+    for (struct node_pair pair; step_is_request(step->type) && node_pair_next(&pairs, &pair);) {
+        bool is_reused = false;
+        if (header_is_idempotency_key(pair.key) && value_kind_of(pair.value) != VALUE_NULL)
+            TRY(reuse_find(decide, run, step, computed.value, pair.value,
+                           has_flaw(computed.flaws.list, pair.key), &is_reused));
+        if (is_reused)
+            TRY(wf_warn(
+                decide, run, computed.task, ACCEPT_MISSING_VALUE,
+                wf_text(decide,
+                        "an earlier item had the same %.*s with other arguments, so the "
+                        "service may have skipped this request; check the values in the key",
+                        TEXT_OF(pair.key))));
+    }
+    return shared_pack(decide, run, step, computed.value, computed.flaws.list, out);
 }

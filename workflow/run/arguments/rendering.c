@@ -1,5 +1,6 @@
 #include "workflow/run/arguments/rendering.h"
 
+#include "proto/reasons/argument_notes.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/expression/outline.h"
 #include "workflow/run/decision/decision.h"
@@ -88,6 +89,22 @@ bool rendering_has_null_segment(struct rendering rendering)
     return has_null(rendering.text, true) && !has_null(rendering.outline, true);
 }
 
+/* A connector omits a header that is null, and sends pawl's own key if the service takes one. */
+struct bytes wf_key_value(struct bytes arguments, const struct flaw *flaw)
+{
+    const struct bytes none = {NULL, 0};
+    if (flaw->site != SITE_HEADER && flaw->site != SITE_PARAMETER)
+        return none;
+    if (bytes_equal(flaw->name, BYTES_LITERAL(BUSINESS_KEY)))
+        return value_map_part(arguments, flaw->name);
+
+    const struct bytes members =
+        value_map_part(arguments, flaw->site == SITE_HEADER ? BYTES_LITERAL("headers")
+                                                            : BYTES_LITERAL("parameters"));
+    const struct bytes value = value_map_part(members, flaw->name);
+    return value_kind_of(value) != VALUE_NULL ? value : none;
+}
+
 /* ---- the segments of a path ---- */
 
 struct bytes uri_without_query(struct bytes uri)
@@ -160,7 +177,7 @@ enum empty_segment empty_segment_of(struct rendering uri)
     const enum empty_segment found = segments_compare(outline, path);
 
     if (found == EMPTY_SEGMENT_LAST && ends_with_item(path))
-        return EMPTY_SEGMENT_INNER; /* which is sent, with a warning */
+        return EMPTY_SEGMENT_INNER; /* which an operator can accept */
     if (found == EMPTY_SEGMENT_NONE && ends_with(path, '/') && !ends_with(outline, '/'))
         return EMPTY_SEGMENT_POSSIBLE;
     return found;

@@ -17,6 +17,9 @@ MUST_USE enum pawl_error wf_rendering_make(struct decide *decide, const struct t
 bool rendering_has_null_word(struct rendering rendering);
 bool rendering_has_null_segment(struct rendering rendering);
 
+/* Returns the header that the flaw is in, or no bytes if it is in nothing that can be a key. */
+struct bytes wf_key_value(struct bytes arguments, const struct flaw *flaw);
+
 struct bytes uri_without_query(struct bytes uri);
 /* Returns EMPTY_SEGMENT_NONE, _INNER, _LAST or _POSSIBLE. */
 enum empty_segment empty_segment_of(struct rendering uri);

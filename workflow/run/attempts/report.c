@@ -36,7 +36,6 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
-#include "workflow/run/warnings/warning.h"
 
 static const struct msg_report *report_of(const struct decide *decide)
 {
@@ -153,13 +152,10 @@ static enum pawl_error step_end(struct decide *decide, struct run *run, struct t
     return PAWL_OK;
 }
 
-/* Sets the worker's warnings, and the engine's own about the step's arguments. */
-static enum pawl_error warnings_set(struct decide *decide, struct run *run,
-                                    const struct step_row *step, struct journal_event *event)
+static struct bytes warning_of(const struct decide *decide)
 {
-    if (decide->command->kind == CMD_STEP_REPORT)
-        event->warning = report_of(decide)->warning;
-    return wf_step_warnings_claim(decide, run, step, &event->warning);
+    return decide->command->kind == CMD_STEP_REPORT ? report_of(decide)->warning
+                                                    : bytes_of(NULL, 0);
 }
 
 static struct journal_event event_of(const struct decide *decide, const struct step_row *step,
@@ -215,7 +211,7 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
         output = value_null;
     struct journal_event event = event_of(decide, step, EV_STEP_COMPLETED);
     event.value = output;
-    TRY(warnings_set(decide, run, step, &event));
+    event.warning = warning_of(decide);
     if (report_of(decide)->is_keyless)
         TRY(wf_keyless_remember(decide, run, token, step));
     TRY(step_end(decide, run, token, step, STEP_COMPLETED));
@@ -292,7 +288,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
     fault_take(decide, &report_of(decide)->fault);
     TRY(wf_error_headers_mask(decide, run, step, &decide->fault.problem));
     struct journal_event event = event_of(decide, step, EV_STEP_FAILED);
-    TRY(warnings_set(decide, run, step, &event));
+    event.warning = warning_of(decide);
     struct failed_attempt attempt = {.is_retryable = false};
     if (step->is_child) /* its error passes on that one of its steps is unrepeatable */
         decide->fault.problem.effect =
@@ -410,7 +406,7 @@ enum pawl_error wf_step_detach(struct decide *decide, struct run *run, struct to
                                   .attempt = step->attempt,
                                   .fence = step->fence,
                                   .session = step->session};
-    TRY(warnings_set(decide, run, step, &event));
+    event.warning = warning_of(decide);
     TRY(wf_step_withdraw(decide, run, token, step));
     wf_step_become(step, STEP_DETACHED);
     TRY(wf_journal(decide, run, &event));

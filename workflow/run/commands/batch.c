@@ -17,6 +17,7 @@
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
+#include "workflow/run/eval/run.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/time/time.h"
@@ -296,17 +297,17 @@ static enum pawl_error event_make(struct decide *decide, struct id128 id, struct
 }
 
 /* There is room for one more. */
-static enum pawl_error room_make(struct decide *decide, struct bytes namespace_name)
+static enum pawl_error room_make(struct decide *decide, const struct msg_batch *asked)
 {
     const struct view *view = decide->changes.view;
-    const struct bytes begin = key_name(decide->arena, namespace_name, bytes_of("", 0));
+    const struct bytes begin = key_name(decide->arena, asked->namespace_name, bytes_of("", 0));
     const struct bytes end = key_end(decide->arena, begin);
     struct row *rows = arena_array(decide->arena, KEPT_MAX, sizeof *rows);
     size_t count;
     if (rows == NULL || begin.data == NULL || end.data == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_BATCH, begin, end, KEPT_MAX, rows, &count));
-    for (size_t i = 0; i < count && decide->command->batch.control.act == CONTROL_SETTLE; i++)
+    for (size_t i = 0; i < count && asked->control.act == CONTROL_SETTLE; i++)
         TRY(settling_check(decide, &rows[i]));
     if (count < KEPT_MAX)
         return PAWL_OK;
@@ -352,6 +353,46 @@ static enum pawl_error archiving_note(struct decide *decide, struct batch_row *r
     return PAWL_OK;
 }
 
+static enum pawl_error batch_store(struct decide *decide, struct batch *batch)
+{
+    const struct msg_batch *asked = &batch->row.asked;
+    TRY(room_make(decide, asked));
+    TRY(archiving_note(decide, &batch->row));
+    batch->key = key_name(decide->arena, asked->namespace_name, id128_bytes(&batch->id));
+    batch->progress = (struct batch_progress){.state = BATCH_IS_ON,
+                                              .next = run_id_bound(batch->row.begun_us, 0xff),
+                                              .due_us = batch->row.begun_us};
+    TRY(changes_put_row(&decide->changes, TABLE_BATCH, batch->key, &schema_batch_row, &batch->row,
+                        true));
+    TRY(wf_batch_put(decide, batch));
+    return wf_audit_with_reason(decide, asked->namespace_name, "batch-begun",
+                                batch_describe(decide, &batch->row), asked->control.reason);
+}
+
+enum pawl_error wf_batch_release(struct decide *decide, struct run *run, struct bytes cause)
+{
+    enum { RATE = 1000 };
+    const struct msg_control *control = &decide->command->control;
+    const struct msg_batch asked = {
+        .namespace_name = run->row.namespace_name,
+        .act = BATCH_BEGIN_VERSIONED,
+        .query = wf_text(decide, "@cause = \"%.*s\" and version = \"%.*s\"", TEXT_OF(cause),
+                         (int)run->row.version.size, (const char *)run->row.version.data),
+        .rate = RATE,
+        .rate_s = 1,
+        .control = {.namespace_name = run->row.namespace_name,
+                    .act = CONTROL_RETRY,
+                    .by = wf_asker(decide, control->by),
+                    .reason = control->reason,
+                    .accepts_doubt = true,
+                    .cause = cause}};
+    struct batch batch = {.id = wf_id_make(decide),
+                          .row = {.asked = asked, .begun_us = decide->context->now_us}};
+
+    run->release = batch.id;
+    return asked.query.data != NULL ? batch_store(decide, &batch) : PAWL_E_NO_MEMORY;
+}
+
 static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace_name)
 {
     struct batch batch = {
@@ -374,17 +415,7 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
         decide->decision->answer = codec_encode_in(decide->arena, &schema_batch_row, &batch.row);
         return decide->decision->answer.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
     }
-    TRY(room_make(decide, namespace_name));
-    TRY(archiving_note(decide, &batch.row));
-    batch.key = key_name(decide->arena, namespace_name, id128_bytes(&batch.id));
-    batch.progress = (struct batch_progress){.state = BATCH_IS_ON,
-                                             .next = run_id_bound(batch.row.begun_us, 0xff),
-                                             .due_us = batch.row.begun_us};
-    TRY(changes_put_row(&decide->changes, TABLE_BATCH, batch.key, &schema_batch_row, &batch.row,
-                        true));
-    TRY(wf_batch_put(decide, &batch));
-    TRY(wf_audit_with_reason(decide, namespace_name, "batch-begun",
-                             batch_describe(decide, &batch.row), asked->control.reason));
+    TRY(batch_store(decide, &batch));
     return answer_make(decide, &batch);
 }
 

@@ -17,6 +17,9 @@ MUST_USE enum pawl_error wf_batch_get(struct changes *changes, struct bytes name
                                       struct id128 id, struct batch *batch_out);
 /* How far it has come; as its state says, it has ended. */
 MUST_USE enum pawl_error wf_batch_put(struct decide *decide, struct batch *batch);
+/* A run_releaser. The batch takes one run in each decision, however many there are. */
+MUST_USE enum pawl_error wf_batch_release(struct decide *decide, struct run *run,
+                                          struct bytes cause);
 /* For answers, the pairs of a map that the caller begins. */
 void wf_batch_pack(struct buffer *out, const struct batch *batch);
 

@@ -16,6 +16,7 @@
 #include "workflow/run/events/schedule_rows.h"
 #include "workflow/run/records/required_defaults.h"
 #include "workflow/run/throttle/declared.h"
+#include "workflow/run/warnings/answers.h"
 
 /* Leaves version_out empty if the definition has no schedule. */
 static enum pawl_error scheduled_version(struct decide *decide, struct bytes *version_out)
@@ -202,6 +203,7 @@ static enum pawl_error version_change(struct decide *decide, struct bytes key,
     if (operation == UNDEPLOY_DELETE) {
         TRY(unused_check(decide));
         TRY(latest_replace(decide, latest_out));
+        TRY(wf_answers_delete(decide, key));
         return changes_delete(&decide->changes, TABLE_DEFINITION, key);
     }
 

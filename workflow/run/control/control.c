@@ -83,6 +83,10 @@ static enum pawl_error control_check(struct decide *decide)
         return diag_fail(diag, PAWL_E_INVALID, "missing target version");
     if (control->renews_compensations && control->act != CONTROL_MIGRATE)
         return diag_fail(diag, PAWL_E_INVALID, "only a migration can renew compensations");
+    if (control->accepts_always && !control->accepts_doubt)
+        return diag_fail(diag, PAWL_E_INVALID, "the option 'always' needs 'accept'");
+    if (control->accepts_doubt && control->accepts_arguments)
+        return diag_fail(diag, PAWL_E_INVALID, "a retry accepts a value or arguments, not both");
     if (control->keeps_approved && control->changes_approved)
         return diag_fail(diag, PAWL_E_INVALID, "approved values can be kept or changed, not both");
     if (control->visit.size > 0 && control_needs_descendants(control))
@@ -224,6 +228,8 @@ static void counts_pack(struct buffer *out, const struct decide *decide, const s
     pack_optional_unsigned(out, "discardedCompensations", run->discarded_compensation_count);
     if (decide->descendants != NULL)
         pack_optional_unsigned(out, "unsettledChildCount", decide->descendants->unsettled_count);
+    if (!id128_is_none(run->release) && !decide->command->control.is_dry_run)
+        pack_pair_id(out, "batch", run->release);
     pack_optional_unsigned(out, "renewedCompensations", run->renewed_count);
     pack_optional_unsigned(out, "outdatedCompensations", run->outdated_count);
 }
@@ -416,6 +422,9 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     pack_optional_flag(out, "changeApproved", control->changes_approved);
     pack_optional_flag(out, "newKey", control->renews_key);
     pack_optional_flag(out, "acceptArguments", control->accepts_arguments);
+    pack_optional_flag(out, "accept", control->accepts_doubt);
+    pack_optional_flag(out, "always", control->accepts_always);
+    pack_optional_string(out, "cause", control->cause);
     pack_optional_flag(out, "sparesUnknown", wf_retry_spares_unknown(decide, run));
     pack_optional_flag(out, "repeat", control->repeats);
 

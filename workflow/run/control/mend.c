@@ -1,5 +1,7 @@
 /* Helping a run on that waits: for a person, for its next attempt, or for a step that nobody will
  * do. */
+#include <inttypes.h>
+
 #include "proto/reasons/reasons.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/new_key.h"
@@ -26,6 +28,7 @@
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/answers.h"
 
 static const struct task *task_at(const struct run *run, const struct token_row *row,
                                   const struct task_frame *top)
@@ -368,6 +371,70 @@ static enum pawl_error accepted_retry(struct decide *decide, struct run *run)
                      "changed; look at the run's current incident");
 }
 
+/* Finds the doubt at which the token has stopped, if the command means it. */
+static enum pawl_error doubt_find(struct decide *decide, const struct run *run,
+                                  const struct token *token, struct doubt *doubt_out,
+                                  struct bytes *cause_out)
+{
+    const struct bytes wanted = decide->command->control.cause;
+    struct incident_row incident;
+    doubt_out->check = DOUBT_NONE;
+    if (token->row.incident == 0 || !is_meant(decide, run, token))
+        return PAWL_OK;
+
+    TRY(changes_get_row(&decide->changes, TABLE_INCIDENT,
+                        key_run_number(decide->arena, run->id, token->row.incident),
+                        &schema_incident_row, &incident));
+    *cause_out = wf_text(decide, "%016" PRIx64, incident_cause(run->row.definition, &incident));
+    if (wanted.size == 0 || bytes_equal(wanted, *cause_out))
+        *doubt_out = doubt_unpack(incident.doubt);
+    return cause_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error doubt_accept(struct decide *decide, struct run *run, struct token *token,
+                                    const struct doubt *doubt)
+{
+    TRY(wf_answer_store(decide, run, token, doubt));
+    TRY(wf_incident_resolve(decide, run, token));
+    token->resolved_doubt = 0;
+    if (branch_kept_error(&token->row).doubted == DOUBTED_HANDLER)
+        return wf_fault_resume(decide, run, token);
+
+    TRY(wf_token_retry(decide, run, token));
+    token->is_repeating = false; /* whatever follows from the value is progress */
+    return PAWL_OK;
+}
+
+/* Continues only the incidents about doubts, because the operator has judged no other. */
+static enum pawl_error doubts_accept(struct decide *decide, struct run *run)
+{
+    const struct msg_control *control = &decide->command->control;
+    const uint32_t incident_last = run->row.incident_last;
+    struct bytes first = {NULL, 0};
+
+    for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
+         token = token->next) {
+        struct doubt doubt;
+        struct bytes cause;
+        TRY(doubt_find(decide, run, token, &doubt, &cause));
+        if (doubt.check == DOUBT_NONE || token->row.incident > incident_last)
+            continue;
+        if (control->accepts_always && first.size > 0 && !bytes_equal(first, cause))
+            return wf_reject(decide, PAWL_E_CONFLICT, REASON(TASK_AMBIGUOUS),
+                             "the run has stopped at several doubtful values; nothing was "
+                             "changed; specify the incident that is always right");
+        first = cause;
+        TRY(doubt_accept(decide, run, token, &doubt));
+    }
+
+    if (first.size == 0)
+        return refuse_nothing(decide, REASON(NO_DOUBTFUL_VALUE),
+                              "no open incident there is about a doubtful value; nothing was "
+                              "changed");
+    const bool releases = control->accepts_always && decide->release_runs != NULL;
+    return releases ? decide->release_runs(decide, run, first) : PAWL_OK;
+}
+
 enum pawl_error wf_retry(struct decide *decide, struct run *run)
 {
     size_t count = 0;
@@ -375,6 +442,8 @@ enum pawl_error wf_retry(struct decide *decide, struct run *run)
     TRY(repetition_check(decide, run));
     if (decide->command->control.renews_key)
         TRY(key_renew(decide, run));
+    if (decide->command->control.accepts_doubt)
+        return doubts_accept(decide, run);
     if (decide->command->control.accepts_arguments)
         return accepted_retry(decide, run);
     if (run->is_reopened)

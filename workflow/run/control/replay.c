@@ -128,6 +128,15 @@ static struct bytes retried_by(const struct lived *lived)
     return bytes_of(NULL, 0);
 }
 
+/* A doubt about a `catch` has postponed the choice, and its event says what was possible. */
+static bool was_final(const struct lived *lived)
+{
+    for (const struct journal_event *event = lived->event + 1; event < lived->record_end; event++)
+        if (event->kind == EV_INCIDENT_RAISED && event->is_retryable)
+            return false;
+    return retried_by(lived).size == 0;
+}
+
 /* What a child had done could be undone, and the run kept how. */
 static bool was_captured(const struct lived *lived)
 {
@@ -159,7 +168,7 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
                                           .message = problem.message,
                                           .data = problem.data,
                                           .effect = (uint8_t)step_effect_parse(problem.effect),
-                                          .is_final = retried_by(lived).size == 0};
+                                          .is_final = was_final(lived)};
     } else {
         report.output = event->value;
     }
@@ -403,10 +412,13 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
         (uint8_t)step_effect_parse(value_map_string(event->value, BYTES_LITERAL("effect")));
     control.renews_key = value_map_is_true(event->value, BYTES_LITERAL("newKey"));
     control.accepts_arguments = value_map_is_true(event->value, BYTES_LITERAL("acceptArguments"));
+    /* The records show which later doubts have stopped the run, so `always` is not repeated. */
+    control.accepts_doubt = value_map_is_true(event->value, BYTES_LITERAL("accept"));
+    control.cause = value_map_string(event->value, BYTES_LITERAL("cause"));
     if (value_map_get(event->value, BYTES_LITERAL("incident"), &named) &&
         value_integer(named, &incident))
         control.incident = (uint32_t)incident;
-    else if (control.task.size == 0 && !replay->run->definition->is_code)
+    else if (control.task.size == 0 && !replay->run->definition->is_code && !control.accepts_doubt)
         control.task = task_helped(replay, lived, control.act);
     for (const struct journal_event *next = event + 1; next < lived->record_end; next++)
         if (next->kind == EV_STEP_SKIPPED)
@@ -501,7 +513,7 @@ static enum pawl_error record_begin(struct replay *replay, const struct journal_
     replay->decide->begun_us = record->time_us - record->computed_us;
     replay->decide->arena_begin = replay->decide->arena->used;
     replay->decide->fault = (struct fault){.step = 0};
-    run->is_reopened = false;
+    run->is_reopened = run->has_resolved_doubt = false;
     run->stopped_by = bytes_of(NULL, 0);
     run->row.tokens = run->failed;
     if (run_status_is_open(run->row.status))

@@ -4,19 +4,23 @@
  * 1. A function that meets a fault of the workflow writes it to decide->fault and returns
  * PAWL_E_EXPRESSION; wf_advance raises it. Any other error ends the decision: NOT_LOADED and
  * NO_MEMORY leave it without a trace, the rest become a rejection.
- * 2. Everything points into the command's arena.
+ * 2. A doubt takes the same way as decide->doubt and PAWL_E_DOUBT, but nothing catches it.
+ * 3. Everything points into the command's arena.
  */
 #ifndef PAWL_WORKFLOW_RUN_DECIDE_H
 #define PAWL_WORKFLOW_RUN_DECIDE_H
 
 #include "proto/base/limits.h"
 #include "proto/base/zones.h"
+#include "proto/reasons/doubts.h"
 #include "workflow/definition/read/problem.h"
-#include "workflow/expression/data/numeric_string.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/rows/state.h"
 #include "workflow/run/decision/command.h"
+
+/* It never leaves a decision, and no command has another use for this code. */
+#define PAWL_E_DOUBT PAWL_E_NOT_READY
 
 struct fault {
     struct problem problem;
@@ -24,6 +28,7 @@ struct fault {
     struct reason reason; /* for a request that is rejected because of the fault */
     bool is_final;
     bool is_deliberate; /* the author or an operator wants it to fail the run if it is uncaught */
+    bool is_doubt;      /* an operator has given up at a doubt, which no `catch` may see */
     uint64_t retry_after_us;
     uint32_t step;           /* whose failure it is; 0: none */
     uint32_t completed_task; /* it did its work, and only its result has failed; 0: none did */
@@ -43,6 +48,17 @@ struct heavy {
 struct decide;
 struct run;
 struct counterparts;
+struct token;
+
+/* Whose doubts count at the moment (warnings/watch.h). */
+struct doubt_watch {
+    const struct token *token; /* NULL: nobody's */
+    struct doubts *kept;       /* receives them for later; NULL: the first one stops the token */
+    bool allows_absent;        /* a comparison may have an absent operand */
+};
+
+/* Starts the batch that accepts a cause in the other runs of the run's version. */
+typedef enum pawl_error (*run_releaser)(struct decide *decide, struct run *run, struct bytes cause);
 
 /* Rejects a migrated run that lacks data. workflow/shape implements it, above this module. */
 typedef enum pawl_error (*data_checker)(struct decide *decide, struct run *run,
@@ -73,13 +89,15 @@ struct decide {
     const struct descendants *descendants; /* of the run that it deletes; NULL: there are none */
     struct succession *successions;        /* runs to start after the command; NULL: none */
     struct fault fault;
-    struct zone_uses zones;                 /* by the expressions of the decision */
-    enum numeric_string_use numeric_string; /* by the newest of them */
-    struct bytes finished_by;               /* the credential that finishes a step by its key */
-    data_checker check_data;                /* set for the commands that can migrate */
-    bool is_step_ruled_out;  /* the reported failure has ended the last attempt in doubt */
-    bool is_turn_rejected;   /* the report is decided again, without its turn */
-    struct bytes turn_error; /* why that turn is invalid; empty: it is only stale */
+    struct zone_uses zones; /* by the expressions of the decision */
+    struct doubt_watch watch;
+    const struct doubt *doubt; /* for which PAWL_E_DOUBT was returned */
+    run_releaser release_runs; /* NULL: the command is only a probe */
+    struct bytes finished_by;  /* the credential that finishes a step by its key */
+    data_checker check_data;   /* set for the commands that can migrate */
+    bool is_step_ruled_out;    /* the reported failure has ended the last attempt in doubt */
+    bool is_turn_rejected;     /* the report is decided again, without its turn */
+    struct bytes turn_error;   /* why that turn is invalid; empty: it is only stale */
 };
 
 /* Blames the run for a defect from here on. */

@@ -1,6 +1,7 @@
 #include "workflow/run/eval/computation.h"
 
 #include "proto/base/limits.h"
+#include "proto/reasons/doubts.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/expression/expression.h"
 #include "workflow/rows/planted.h"
@@ -64,15 +65,18 @@ static enum pawl_error expression_run(struct computation *computation,
     TRY(expression_compile(operands[OPERAND_PROGRAM], &names, means->arena, &expression, diag));
     if (computation->strictness != STRICT_NONE)
         TRY(expression_make_strict(expression, computation->strictness, means->arena, &expression));
+    struct doubts doubts = {NULL, 0};
     const struct expression_context context = {.input = operands[OPERAND_INPUT],
                                                .variables = variables,
                                                .now_us = computation->now_us,
                                                .zones = &computation->zones,
-                                               .numeric_string = &computation->numeric_string,
+                                               .doubts = &doubts,
                                                .fuel = means->fuel,
                                                .arena = means->arena,
                                                .arena_bytes_max = HEAVY_ARENA_MAX};
-    return expression_evaluate(expression, &context, value_out, NULL, diag);
+    const enum pawl_error error = expression_evaluate(expression, &context, value_out, NULL, diag);
+    TRY(doubts_pack(doubts, means->arena, &computation->doubts));
+    return error;
 }
 
 static enum pawl_error source_run(struct computation *computation)
@@ -136,6 +140,8 @@ void computations_run(struct computations *computations)
         last->error = copy(&computations->arena, result, &last->result);
     else if (last->kind == COMPUTE_SCHEMA) /* describes the mismatch */
         last->result = arena_copy(&computations->arena, result);
+    if (copy(&computations->arena, last->doubts, &last->doubts) != PAWL_OK)
+        last->error = PAWL_E_NO_MEMORY;
     arena_done(&work);
 }
 

@@ -58,7 +58,7 @@ struct computation {
     /* Its own. Beside an error: what the text was to a release that checked less, or NULL. */
     struct definition *definition;
     uint64_t fuel_spent;
-    enum numeric_string_use numeric_string;
+    struct bytes doubts; /* of an expression, as from doubts_pack */
 };
 
 /* Those of one command, in its order. Zeroed: none. */

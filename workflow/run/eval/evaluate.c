@@ -2,6 +2,7 @@
 
 #include "proto/text/json.h"
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/calls/flaws.h"
 #include "workflow/definition/calls/reads.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/problem.h"
@@ -12,8 +13,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/value_cache.h"
-#include "workflow/run/warnings/flaws.h"
-#include "workflow/run/warnings/warning.h"
+#include "workflow/run/warnings/watch.h"
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
@@ -345,7 +345,8 @@ static enum pawl_error series_get(struct decide *decide, struct run *run, const 
                                                .fuel = &fuel,
                                                .arena = decide->arena,
                                                .zones = &decide->zones,
-                                               .numeric_string = &decide->numeric_string};
+                                               .doubts = asked->doubts,
+                                               .has_traced_null = asked->has_traced_null};
     if (wf_heavy_is_next(decide))
         return PAWL_E_LIMIT;
     const enum pawl_error error = expression_series_evaluate(run->series, asked->expression,
@@ -354,21 +355,12 @@ static enum pawl_error series_get(struct decide *decide, struct run *run, const 
     return error;
 }
 
-/* Warns of a numeric string that the newest evaluation has taken for a number. */
-static enum pawl_error numeric_string_warn(struct decide *decide, struct run *run,
-                                           const struct place *place,
-                                           const struct expression *expression)
+static enum pawl_error doubts_raise(struct decide *decide, struct run *run,
+                                    const struct place *place, struct doubts doubts)
 {
-    if (place->frame == NULL) /* not an expression of a task */
-        return PAWL_OK;
-
-    const struct bytes text = wf_expression_name(decide, expression);
-    const struct bytes message = wf_text(
-        decide, "'%.*s' %s; convert the string with tonumber", TEXT_OF(text),
-        decide->numeric_string == NUMERIC_STRING_ORDERED
-            ? "orders a numeric string against a number, and every string is greater"
-            : "multiplies a numeric string, which repeats its text");
-    return wf_warn(decide, run, wf_run_task(run, place->frame), ACCEPT_STRING_ORDER, message);
+    for (size_t i = 0; i < doubts.count; i++)
+        TRY(wf_doubt_raise(decide, run, wf_run_task(run, place->frame), doubts.at[i]));
+    return PAWL_OK;
 }
 
 /* `spent` is the fuel of the evaluation. This work is bounded by it, and is not counted, so that
@@ -377,8 +369,8 @@ static enum pawl_error joins_observe(struct decide *decide, struct run *run,
                                      const struct place *place, const struct bytes *variables,
                                      struct evaluated evaluated, uint64_t spent)
 {
-    enum { FUEL_MIN = 256 };
-    uint64_t fuel = FUEL_MIN + (spent < EXPRESSION_FUEL / 3 ? 3 * spent : EXPRESSION_FUEL);
+    enum { FUEL_MIN = 4096 };
+    uint64_t fuel = FUEL_MIN + (spent < EXPRESSION_FUEL / 4 ? 4 * spent : EXPRESSION_FUEL);
     const struct expression_context context = {.variables = variables,
                                                .now_us = decide->begun_us,
                                                .fuel = &fuel,
@@ -398,12 +390,17 @@ static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run
     struct bytes variables[EXPRESSION_SLOTS_MAX]; /* only those that it names */
     bool is_large = has_large_dot(place);
     TRY(variables_get(decide, run, place, expression, variables, &is_large));
-    struct evaluation asked = {
-        .expression = expression, .input = place->dot, .variables = variables};
+    const bool is_watched = place->token == decide->watch.token && place->frame != NULL;
+    struct doubts doubts = {NULL, 0};
+    bool has_traced_null = false;
+    struct evaluation asked = {.expression = expression,
+                               .input = place->dot,
+                               .variables = variables,
+                               .doubts = is_watched ? &doubts : NULL,
+                               .has_traced_null = &has_traced_null};
     struct pawl_diag diag;
     const uint64_t fuel_before = decide->fuel_spent;
     value_out->deferred = NULL;
-    decide->numeric_string = NUMERIC_STRING_UNUSED;
     enum pawl_error error =
         is_large ? series_get(decide, run, place, &asked, value_out, &diag)
                  : wf_light_get(decide, &asked, fuel_left(decide), &value_out->bytes, &diag);
@@ -412,17 +409,18 @@ static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run
             TRY(wf_value_get(decide, run, place->dot_number, &asked.input));
         error = heavy_get(decide, run, asked, &value_out->bytes, &diag);
     }
+    if (doubts.count > 0) /* first, because an error can follow from a doubtful decision */
+        TRY(doubts_raise(decide, run, place, doubts));
     if (error == PAWL_E_EXPRESSION)
         return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
     TRY(error);
-
-    if (decide->numeric_string != NUMERIC_STRING_UNUSED)
-        TRY(numeric_string_warn(decide, run, place, expression));
     if (place->joins == NULL)
         return PAWL_OK;
 
-    const struct evaluated evaluated = {
-        .expression = expression, .series = is_large ? run->series : NULL, .result = *value_out};
+    const struct evaluated evaluated = {.expression = expression,
+                                        .series = is_large ? run->series : NULL,
+                                        .result = *value_out,
+                                        .has_traced_null = has_traced_null};
     return joins_observe(decide, run, place, variables, evaluated,
                          decide->fuel_spent - fuel_before);
 }
@@ -644,12 +642,12 @@ enum pawl_error wf_arguments_render(struct decide *decide, struct run *run,
         return wf_render(decide, run, place, with, arguments_out);
 
     struct place observed = *place;
-    observed.joins = wf_flaw_search_new(decide, type, flaws_out);
+    observed.joins = flaw_search_new(decide->arena, type, &flaws_out->list);
     if (observed.joins == NULL)
         return PAWL_E_NO_MEMORY;
 
     TRY(wf_render(decide, run, &observed, with, arguments_out));
-    return wf_flaw_search_error(observed.joins);
+    return flaw_search_error(observed.joins);
 }
 
 /* Builds a map around its large parts without copying them. */

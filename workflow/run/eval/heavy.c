@@ -135,7 +135,6 @@ static enum pawl_error result_take(struct decide *decide, struct bytes *value_ou
     heavy->next = wf_heavy_first(computed->next);
     heavy->count++;
     zone_uses_add(&decide->zones, &computed->zones);
-    decide->numeric_string = computed->numeric_string;
     heavy->bytes += computed->error == PAWL_OK ? (uint32_t)computed->result.size : 0;
     heavy->fuel_spent += (uint32_t)computed->fuel_spent;
     if (computed->error == PAWL_E_NO_MEMORY)
@@ -165,6 +164,11 @@ enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *eva
     }
     heavy->bytes = (uint32_t)bytes;
     TRY(operands_note(decide, wanted));
+    if (evaluation->doubts != NULL && heavy->next->error != PAWL_E_NO_MEMORY) {
+        struct bytes doubts = arena_copy(decide->arena, heavy->next->doubts);
+        TRY(doubts.size == heavy->next->doubts.size ? PAWL_OK : PAWL_E_NO_MEMORY);
+        TRY(doubts_unpack(doubts, decide->arena, evaluation->doubts));
+    }
     return result_take(decide, value_out, diag);
 }
 

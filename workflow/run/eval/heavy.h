@@ -15,6 +15,8 @@ struct evaluation {
     const struct expression *expression; /* NULL: the input is held against the schema */
     struct bytes schema, input;
     const struct bytes *variables; /* by slot */
+    struct doubts *doubts;         /* these two are as in struct expression_context */
+    bool *has_traced_null;
 };
 
 /* The first of them that is an evaluation; NULL: none is. */
@@ -48,7 +50,8 @@ MUST_USE static inline enum pawl_error wf_light_get(struct decide *decide,
                                                .fuel = &fuel,
                                                .arena = decide->arena,
                                                .zones = &decide->zones,
-                                               .numeric_string = &decide->numeric_string};
+                                               .doubts = evaluation->doubts,
+                                               .has_traced_null = evaluation->has_traced_null};
     if (wf_heavy_is_next(decide))
         return PAWL_E_LIMIT;
     const enum pawl_error error =

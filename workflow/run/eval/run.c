@@ -375,7 +375,11 @@ static enum pawl_error incident_put(struct decide *decide, struct run *run, stru
     struct journal_event event = {.kind = EV_INCIDENT_RAISED,
                                   .task = incident->pointer,
                                   .step = incident->step,
+                                  .value = incident->doubt,
                                   .detail = incident->detail};
+    /* A replay cannot tell from the next events whether the error of a stopped `catch` is final. */
+    event.is_retryable =
+        branch_kept_error(&token->row).doubted == DOUBTED_HANDLER && !decide->fault.is_final;
     run->stopped_by = incident->detail;
     TRY(wf_journal_at(decide, run, token, &event));
     incident->original_task = run->events[run->event_count - 1].original_task;
@@ -403,6 +407,8 @@ enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, stru
     if (incident.is_listed)
         TRY(changes_delete(&decide->changes, TABLE_STOPPED,
                            listed_key(decide, run, number, &incident)));
+    token->resolved_doubt = doubt_unpack(incident.doubt).id;
+    run->has_resolved_doubt |= incident.doubt.size > 0;
     incident.resolved_us = decide->context->now_us;
     const struct journal_event event = {.kind = EV_INCIDENT_RESOLVED,
                                         .task = incident.pointer,
@@ -442,19 +448,43 @@ static void error_note(const struct decide *decide, struct incident_row *inciden
     incident->error_status = (uint32_t)problem->status;
 }
 
+static enum pawl_error incident_open(struct decide *decide, struct run *run, struct token *token,
+                                     struct incident_row incident)
+{
+    incident.raised_us = decide->context->now_us;
+    incident.step = token->row.step;
+    incident.is_listed = true;
+    error_note(decide, &incident);
+    TRY(incident_put(decide, run, token, &incident));
+
+    struct journal_event event = {
+        .kind = EV_WORKFLOW_PAUSED, .task = incident.pointer, .detail = incident.detail};
+    return wf_journal_at(decide, run, token, &event);
+}
+
 enum pawl_error wf_incident_raise(struct decide *decide, struct run *run, struct token *token,
                                   const char *kind, struct bytes pointer, struct bytes detail)
 {
-    struct incident_row incident = {.kind = bytes_string(kind),
-                                    .pointer = pointer,
-                                    .detail = detail,
-                                    .raised_us = decide->context->now_us,
-                                    .step = token->row.step,
-                                    .is_listed = true};
-    error_note(decide, &incident);
-    TRY(incident_put(decide, run, token, &incident));
-    struct journal_event event = {.kind = EV_WORKFLOW_PAUSED, .task = pointer, .detail = detail};
-    return wf_journal_at(decide, run, token, &event);
+    return incident_open(
+        decide, run, token,
+        (struct incident_row){.kind = bytes_string(kind), .pointer = pointer, .detail = detail});
+}
+
+enum pawl_error wf_incident_raise_doubt(struct decide *decide, struct run *run, struct token *token,
+                                        struct bytes pointer, struct bytes detail)
+{
+    const struct bytes stopped_by = run->stopped_by;
+    const size_t begin = decide->scratch->size;
+    struct incident_row incident = {
+        .kind = BYTES_LITERAL(DOUBT_INCIDENT_KIND), .pointer = pointer, .detail = detail};
+    doubt_pack(decide->doubt, decide->scratch);
+    TRY(wf_scratch_take(decide, begin, &incident.doubt));
+    TRY(incident_open(decide, run, token, incident));
+
+    /* A retry is rejected if it sets `stopped_by`, but one that meets another doubt is progress. */
+    if (token->resolved_doubt != decide->doubt->id)
+        run->stopped_by = stopped_by;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_run_pause(struct decide *decide, struct run *run, struct token *token,

@@ -57,6 +57,7 @@ struct run {
     struct bytes mapping;   /* its tasks under another version, as a value; empty: nobody asks */
     struct bytes collected; /* likewise, the results of its batch loops */
     struct consequence *consequences; /* of a migration (repair/consequences.h) */
+    struct id128 release;             /* the batch that `always` has started; may be none */
     struct bytes outdated_steps;      /* in the dry run of a `set`, as a value; may be empty */
     struct unknowns *unknowns;        /* storage/unknown.h; NULL: not loaded */
     struct reliving *reliving;        /* NULL: what happens to it happens now */
@@ -68,11 +69,12 @@ struct run {
     uint32_t renewed_count, outdated_count; /* pending compensations, after a migration */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;
-    bool is_unchecked;     /* its data was too complex for the check of this migration */
-    bool is_reopened;      /* it had failed before this decision */
-    bool is_in_batch;      /* the command is one of many */
-    bool is_terminated;    /* now: nothing is to be undone */
-    bool has_resolved;     /* an incident, in this decision */
+    bool is_unchecked;  /* its data was too complex for the check of this migration */
+    bool is_reopened;   /* it had failed before this decision */
+    bool is_in_batch;   /* the command is one of many */
+    bool is_terminated; /* now: nothing is to be undone */
+    bool has_resolved;  /* an incident, in this decision */
+    bool has_resolved_doubt;
     bool has_lost_tokens;  /* this decision has ended some beside another one */
     bool has_opened_lanes; /* this decision has started concurrent items */
     bool has_discarded;    /* as in the journal record that is written next */
@@ -133,6 +135,10 @@ MUST_USE enum pawl_error wf_run_pause(struct decide *decide, struct run *run, st
 MUST_USE enum pawl_error wf_incident_raise(struct decide *decide, struct run *run,
                                            struct token *token, const char *kind,
                                            struct bytes pointer, struct bytes detail);
+/* The same for decide->doubt, with `detail` from wf_doubt_describe. */
+MUST_USE enum pawl_error wf_incident_raise_doubt(struct decide *decide, struct run *run,
+                                                 struct token *token, struct bytes pointer,
+                                                 struct bytes detail);
 /* What stopped the token, if anything did, does no more. */
 MUST_USE enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run,
                                              struct token *token);

@@ -1,6 +1,7 @@
 #include "workflow/run/eval/undo.h"
 
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -207,6 +208,20 @@ bool wf_undo_reads_output(const struct compensation_spec *spec)
     return spec->with != NULL && (spec->with->slots & slots) != 0;
 }
 
+/* The previous release has only the first fields of a flaw. */
+static void flaws_reduce(struct list flaws)
+{
+    struct flaw *flaw = flaws.elements;
+    for (size_t i = 0; i < flaws.count; i++)
+        flaw[i] = (struct flaw){.kind = flaw[i].kind,
+                                .site = flaw[i].site,
+                                .is_whole = flaw[i].is_whole,
+                                .has_other_value = flaw[i].has_other_value,
+                                .name = flaw[i].name,
+                                .expression = flaw[i].expression};
+}
+
+/* The doubts wait in the row, because most compensations are never sent. */
 static enum pawl_error arguments_render(struct decide *decide, struct run *run,
                                         const struct token *token, struct bytes output,
                                         struct undo_row *undo)
@@ -220,8 +235,16 @@ static enum pawl_error arguments_render(struct decide *decide, struct run *run,
     place.output = output;
     if (spec->with == NULL)
         return PAWL_OK;
-    return wf_arguments_render(decide, run, &place, spec->type, spec->with, &undo->arguments,
-                               &undo->flaws);
+
+    const struct doubt_watch outer = decide->watch;
+    struct doubts doubts = {NULL, 0};
+    decide->watch = (struct doubt_watch){.token = token, .kept = &doubts};
+    const enum pawl_error error = wf_arguments_render(decide, run, &place, spec->type, spec->with,
+                                                      &undo->arguments, &undo->flaws);
+    decide->watch = outer;
+    if (decide->context->level < LEVEL_DOUBTS)
+        flaws_reduce(undo->flaws.list);
+    return error == PAWL_OK ? doubts_pack(doubts, decide->arena, &undo->doubts) : error;
 }
 
 enum pawl_error wf_undo_compute(struct decide *decide, struct run *run, const struct token *token,

@@ -26,9 +26,12 @@
 #include "workflow/run/recovery/abandoned.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/freeze.h"
+#include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/answers.h"
+#include "workflow/run/warnings/watch.h"
 
 /* What begins a task costs at least this much fuel, so that a loop of empty tasks ends too. */
 enum { TASK_FUEL = 200 };
@@ -192,6 +195,9 @@ enum pawl_error wf_task_answer(struct decide *decide, struct run *run, struct to
     token->move.is_settled = true; /* nothing was done that could be undone */
     TRY(wf_journal_task(decide, run, token, EV_TASK_COMPLETED, task, bytes_of(NULL, 0)));
     TRY(wf_value_get(decide, run, raw, &place.dot));
+
+    /* The task is not run, so nothing is decided with its input. */
+    decide->watch.token = NULL;
     return input_make(decide, run, task, &place, wf_token_top(token));
 }
 
@@ -255,8 +261,10 @@ static enum pawl_error undo_note(struct decide *decide, struct run *run, struct 
                                  struct bytes output)
 {
     const struct task *task = wf_run_task(run, wf_token_top(token));
-    if (!task->compensation->on_completed || token->move.is_settled)
+    if (!task->compensation->on_completed)
         return PAWL_OK;
+    if (token->move.is_settled)
+        return wf_capture_revise(decide, run, token, output);
     TRY(wf_undo_capture(decide, run, token, output));
     return wf_capture_confirm(decide, run, token);
 }
@@ -277,18 +285,39 @@ static enum pawl_error output_fail(struct decide *decide, struct run *run, struc
     return PAWL_E_EXPRESSION;
 }
 
-enum pawl_error wf_leave_retry(struct decide *decide, struct run *run, struct token *token)
+/* Finds the output from which a compensation gets its arguments, while the task is not left. */
+static enum pawl_error output_foresee(struct decide *decide, struct run *run, struct token *token,
+                                      uint32_t raw, struct bytes *output_out)
 {
     const struct task *task = wf_run_task(run, wf_token_top(token));
-    const uint32_t raw = token->row.value;
-    struct bytes output;
     uint32_t number;
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
     const enum pawl_error error = output_make(decide, run, token, task, raw, &number);
     if (error != PAWL_E_EXPRESSION) /* that one is raised when the task is left */
         TRY(error);
-    TRY(wf_value_get(decide, run, error == PAWL_OK ? number : raw, &output));
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    return wf_value_get(decide, run, error == PAWL_OK ? number : raw, output_out);
+}
+
+/* The task is done, so a cancel during the incident must find its compensation. */
+static enum pawl_error output_doubt(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct compensation_spec *spec = wf_run_task(run, wf_token_top(token))->compensation;
+    struct bytes output;
+    if (spec == NULL || !spec->on_completed || token->move.is_settled)
+        return PAWL_E_DOUBT;
+
+    decide->watch.token = NULL;
+    TRY(output_foresee(decide, run, token, token->move.value, &output));
+    TRY(wf_capture_provisionally(decide, run, token, output));
+    token->move.is_settled = true;
+    return PAWL_E_DOUBT;
+}
+
+enum pawl_error wf_leave_retry(struct decide *decide, struct run *run, struct token *token)
+{
+    struct bytes output;
+    TRY(output_foresee(decide, run, token, token->row.value, &output));
     return wf_capture_retry(decide, run, token, output);
 }
 
@@ -315,6 +344,8 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     const enum pawl_error error = output_make(decide, run, token, task, move.value, &number);
     if (error == PAWL_E_EXPRESSION)
         return output_fail(decide, run, token);
+    if (error == PAWL_E_DOUBT)
+        return output_doubt(decide, run, token);
     TRY(error);
     if (task->compensation != NULL || task->output_schema.size > 0 || task->export_as != NULL ||
         (run->series == NULL && !wf_value_is_lazy(run, number)))
@@ -456,6 +487,47 @@ static enum pawl_error move_fail(struct decide *decide, struct run *run, struct 
     return wf_fault_raise(decide, run, token);
 }
 
+/* No incident can stop a token before the workflow has its frame, so those doubts wait. */
+static enum pawl_error workflow_enter(struct decide *decide, struct run *run, struct token *token)
+{
+    struct doubts doubts = {NULL, 0};
+    decide->watch.kept = &doubts;
+    const enum pawl_error error = task_enter(decide, run, token);
+    decide->watch.kept = NULL;
+    return error == PAWL_OK ? wf_doubts_defer(decide, token, doubts) : error;
+}
+
+static enum pawl_error move_watch(struct decide *decide, struct run *run, struct token *token)
+{
+    if (token->row.doubts.size > 0) {
+        TRY(wf_doubts_raise_kept(decide, run, token, token->row.doubts));
+        token->row.doubts.size = 0;
+    }
+
+    decide->watch.token = token;
+    const enum pawl_error error = token->frame_count == 0 ? workflow_enter(decide, run, token)
+                                                          : move_make(decide, run, token);
+    decide->watch.token = NULL;
+    return error;
+}
+
+/* A frozen token meets its doubt again if it outlasts the drain. */
+static enum pawl_error move_doubt(struct decide *decide, struct run *run, struct token *token)
+{
+    return branch_is_in_drain(&token->row) ? wf_failure_park(decide, run, token)
+                                           : wf_halt_with_doubt(decide, run, token, DOUBTED_MOVE);
+}
+
+/* An answer lasts until the move is made, which a pause or another incident can postpone. */
+static void answers_expire(struct token *token)
+{
+    const bool is_postponed =
+        token->move.kind == MOVE_NONE &&
+        (branch_place(&token->row) == BRANCH_PARKED || branch_place(&token->row) == BRANCH_STOPPED);
+    if (!is_postponed)
+        wf_answers_forget(token);
+}
+
 static enum pawl_error token_advance(struct decide *decide, struct run *run, struct token *token)
 {
     while (token->move.kind != MOVE_NONE) {
@@ -464,11 +536,15 @@ static enum pawl_error token_advance(struct decide *decide, struct run *run, str
             break;
         }
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-        enum pawl_error error = move_make(decide, run, token);
+        enum pawl_error error = move_watch(decide, run, token);
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL; /* for what may catch it */
         if (error == PAWL_E_EXPRESSION)
             error = move_fail(decide, run, token);
+        else if (error == PAWL_E_DOUBT)
+            error = move_doubt(decide, run, token);
         TRY(error);
+        if ((token->row.accepted.size | token->resolved_doubt) != 0)
+            answers_expire(token);
         token->is_repeating = false;
     }
     return PAWL_OK;

@@ -24,7 +24,9 @@
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/warnings/answers.h"
 #include "workflow/run/warnings/narrow_commit.h"
+#include "workflow/run/warnings/watch.h"
 
 /* A replay learns only afterwards that a resumed step got a new child. Returns whether the record
  * shows that, and also the compensation of the child that the step still names. */
@@ -169,6 +171,20 @@ static enum pawl_error arguments_give(struct decide *decide, struct run *run,
     return wf_step_give(decide, run, undo->arguments, step);
 }
 
+/* Only the first attempt is watched, because the later ones have the same arguments. */
+static enum pawl_error arguments_watch(struct decide *decide, struct run *run,
+                                       const struct token *token, const struct undo_row *undo,
+                                       struct step_row *step)
+{
+    const struct doubt_watch outer = decide->watch;
+    TRY(wf_doubts_raise_kept(decide, run, token, undo->doubts));
+
+    decide->watch = (struct doubt_watch){.token = token};
+    const enum pawl_error error = arguments_give(decide, run, undo, step);
+    decide->watch = outer;
+    return error;
+}
+
 static enum pawl_error undo_schedule(struct decide *decide, struct run *run, struct token *token,
                                      const struct pending_undo *pending)
 {
@@ -184,7 +200,6 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
         return wf_capture_demand(decide, run, token, &undo);
     TRY(wf_undo_key_renew(decide, run, token, pending));
     TRY(wf_reversal_warn(decide, run, pending));
-    run->undos[pending - run->undos].was_started = true;
     struct step_row step = {.task = undo.task,
                             .pointer = undo.pointer,
                             .visit = undo.visit,
@@ -196,7 +211,12 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
                             .outcome = pending->is_in_doubt ? OUTCOME_UNKNOWN : OUTCOME_UNRECORDED,
                             .attempt = 1,
                             .name = undo.name};
-    TRY(arguments_give(decide, run, &undo, &step));
+    const enum pawl_error error = arguments_watch(decide, run, token, &undo, &step);
+    if (error != PAWL_OK)
+        return error == PAWL_E_DOUBT ? wf_capture_doubt(decide, run, token, &undo) : error;
+
+    wf_answers_forget(token);
+    run->undos[pending - run->undos].was_started = true;
     token->row.undoing.retries = 0;
     token->row.undoing.began_us = decide->context->now_us;
     token->row.step = ++run->row.step_last;

@@ -117,7 +117,7 @@ static enum pawl_error fault_offer(struct decide *decide, struct run *run, struc
     const struct task_kind *kind = wf_run_task(run, wf_token_top(token))->kind;
     const struct fault offered = decide->fault;
     *is_caught_out = false;
-    if (kind->catch == NULL)
+    if (kind->catch == NULL || (offered.is_doubt && kind->would_catch != NULL))
         return PAWL_OK;
     const enum pawl_error error = kind->catch(decide, run, token, is_caught_out);
     if (error != PAWL_E_EXPRESSION)
@@ -189,6 +189,8 @@ static enum pawl_error fault_keep(struct decide *decide, struct run *run, struct
                                   const struct fault_plan *plan)
 {
     TRY(functions_complete(decide, run, token, plan->scope));
+    if (plan->course == FAULT_DOUBTED)
+        return wf_halt_with_doubt(decide, run, token, DOUBTED_HANDLER);
     if (plan->course == FAULT_STOPS)
         return wf_halt_with_incident(decide, run, token, plan->reason);
     const bool is_caught = plan->course == FAULT_DRAINS && plan->verdict == CATCH_HANDLES;

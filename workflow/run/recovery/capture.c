@@ -9,6 +9,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/warnings/watch.h"
 
 #define INCIDENT_LIMIT     "compensation-limit"
 #define INCIDENT_ARGUMENTS "compensation-arguments"
@@ -179,6 +180,40 @@ enum pawl_error wf_capture_confirm(struct decide *decide, struct run *run, struc
     return incident_raise(decide, run, token, INCIDENT_ARGUMENTS, task->pointer, detail);
 }
 
+enum pawl_error wf_capture_provisionally(struct decide *decide, struct run *run,
+                                         struct token *token, struct bytes output)
+{
+    TRY(wf_undo_capture(decide, run, token, output));
+    const uint32_t number = wf_undo_of_call(run, token);
+    struct undo_row undo;
+    if (number == 0)
+        return PAWL_OK;
+
+    struct doubts doubts = {NULL, 0};
+    TRY(wf_undo_get(decide, run, number, &undo));
+    TRY(doubts_unpack(undo.doubts, decide->arena, &doubts));
+    if (wf_undo_reads_output(wf_run_task(run, wf_token_top(token))->compensation))
+        TRY(doubts_add(&doubts, decide->doubt, decide->arena));
+    TRY(doubts_pack(doubts, decide->arena, &undo.doubts));
+    undo.is_provisional = true;
+    return wf_undo_put(decide, run, number, &undo);
+}
+
+enum pawl_error wf_capture_revise(struct decide *decide, struct run *run, struct token *token,
+                                  struct bytes output)
+{
+    const uint32_t number = wf_undo_of_call(run, token);
+    struct undo_row undo = {.is_provisional = false};
+    if (number != 0)
+        TRY(wf_undo_get(decide, run, number, &undo));
+    if (!undo.is_provisional)
+        return PAWL_OK;
+
+    TRY(wf_undo_compute(decide, run, token, output, &undo));
+    TRY(wf_undo_put(decide, run, number, &undo));
+    return wf_capture_confirm(decide, run, token);
+}
+
 static void result_resume(struct token *token)
 {
     assert(token_row_lacks_arguments(&token->row));
@@ -251,6 +286,21 @@ static struct bytes work_name(const struct run *run, const struct task *task, st
     while (begin > 0 && pointer.data[begin - 1] != '/')
         begin--;
     return begin > 0 ? bytes_of(pointer.data + begin, pointer.size - begin) : task->name;
+}
+
+enum pawl_error wf_capture_doubt(struct decide *decide, struct run *run, struct token *token,
+                                 const struct undo_row *undo)
+{
+    const struct task *task = wf_undo_task(run, token->row.undoing.undo);
+    const struct bytes name = work_name(run, task, undo->pointer);
+    struct bytes parts[2] = {BYTES_LITERAL("the compensation of ")}, detail;
+    TRY(wf_doubt_describe(decide, name, &parts[1]));
+    TRY(wf_text_join(decide, parts, 2, &detail));
+
+    token->row.step = 0;
+    TRY(wf_timeouts_stop(decide, run, token));
+    wf_token_wait(token, BRANCH_STOPPED);
+    return wf_incident_raise_doubt(decide, run, token, undo->pointer, detail);
 }
 
 enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct token *token,

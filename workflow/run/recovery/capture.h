@@ -18,6 +18,12 @@ MUST_USE enum pawl_error wf_capture_prepare(struct decide *decide, struct run *r
  * arguments. */
 MUST_USE enum pawl_error wf_capture_confirm(struct decide *decide, struct run *run,
                                             struct token *token);
+/* Stores the compensation of a task that has stopped at decide->doubt about its output. */
+MUST_USE enum pawl_error wf_capture_provisionally(struct decide *decide, struct run *run,
+                                                  struct token *token, struct bytes output);
+/* Computes the arguments of such a compensation again, and confirms it. Others stay as they are. */
+MUST_USE enum pawl_error wf_capture_revise(struct decide *decide, struct run *run,
+                                           struct token *token, struct bytes output);
 /* Computes the missing arguments again, unless an operator has set them. The token then continues
  * with its result, or stops again. */
 MUST_USE enum pawl_error wf_capture_retry(struct decide *decide, struct run *run,
@@ -28,6 +34,9 @@ MUST_USE enum pawl_error wf_capture_skip(struct decide *decide, struct run *run,
 /* Stops a compensating token at a compensation that has no arguments. */
 MUST_USE enum pawl_error wf_capture_demand(struct decide *decide, struct run *run,
                                            struct token *token, const struct undo_row *undo);
+/* Stops a compensating token at decide->doubt about the arguments of a compensation. */
+MUST_USE enum pawl_error wf_capture_doubt(struct decide *decide, struct run *run,
+                                          struct token *token, const struct undo_row *undo);
 /* Stops a compensating token at the compensation of a step whose outcome is unknown. */
 MUST_USE enum pawl_error wf_capture_ask(struct decide *decide, struct run *run, struct token *token,
                                         const struct undo_row *undo);

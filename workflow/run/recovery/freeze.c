@@ -81,8 +81,12 @@ enum pawl_error wf_drain_start(struct decide *decide, struct run *run, struct to
     for (struct token *other = run->tokens; other != NULL; other = other->next) {
         if (!wf_is_in_scope(other, token, scope))
             continue;
-        if (wf_token_state(other).tag == BRANCH_FAILED)
+        if (wf_token_state(other).tag == BRANCH_FAILED) {
             TRY(wf_incident_resolve(decide, run, other));
+            /* If it outlasts the drain, it makes its move, and meets the doubt again. */
+            if (branch_kept_error(&other->row).doubted == DOUBTED_MOVE)
+                wf_token_unhalt(other);
+        }
         /* No branch continues after a cancel, so its drain has no leader. */
         wf_token_freeze(other, scope, other == token && !run->row.is_cancelling);
     }

@@ -15,6 +15,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/warnings/watch.h"
 
 static bool has_retry_policy(const struct run *run, const struct token *token)
 {
@@ -68,6 +69,8 @@ static enum pawl_error fault_store(struct decide *decide, struct run *run, struc
         TRY(wf_incident_resolve(decide, run, token));
     TRY(wf_failure_park(decide, run, token));
 
+    if (fault->is_doubt)
+        error->doubted = DOUBTED_MOVE;
     error->is_final = fault->is_final;
     error->is_deliberate = fault->is_deliberate;
     error->step = fault->step;
@@ -128,6 +131,46 @@ enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run, st
     return answer_recall(decide, run, token);
 }
 
+/* A step keeps the duration of its own timeout. The clean-up of a function keeps its deadline. */
+static enum pawl_error timeouts_stop(struct decide *decide, struct run *run, struct token *token)
+{
+    const bool is_at_step = branch_parked_move(&token->row) != MOVE_ENTER &&
+                            wf_run_task(run, wf_token_top(token))->first == 0;
+    if (is_at_step)
+        TRY(wf_halt_timeout_stop(decide, run, token));
+    if (run_is_cleaning_up(&run->row))
+        return PAWL_OK;
+
+    token->frame_count -= is_at_step;
+    const enum pawl_error error = wf_timeouts_stop(decide, run, token);
+    token->frame_count += is_at_step;
+    return error;
+}
+
+enum pawl_error wf_halt_with_doubt(struct decide *decide, struct run *run, struct token *token,
+                                   enum doubted doubted)
+{
+    /* A deferred doubt stops the token before the task has a frame. */
+    const struct task *task = token->row.doubts.size > 0 && token->move.kind == MOVE_ENTER
+                                  ? run->definition->tasks[token->move.task]
+                                  : wf_run_task(run, wf_token_top(token));
+    struct bytes detail;
+    TRY(wf_doubt_describe(decide, task->name, &detail));
+    if (doubted == DOUBTED_MOVE) { /* for a give-up */
+        decide->fault = (struct fault){.problem = problem_of(PROBLEM_EXPRESSION)};
+        decide->fault.problem.detail = detail;
+        TRY(wf_fault_pack(decide, task->pointer));
+    }
+
+    struct kept_error error = {
+        .source = ERROR_OF_TASK, .depth = token->frame_count - 1, .doubted = doubted};
+    TRY(fault_store(decide, run, token, &error));
+    wf_token_fail(token, &error);
+    TRY(timeouts_stop(decide, run, token));
+    TRY(wf_incident_raise_doubt(decide, run, token, task->pointer, detail));
+    return answer_recall(decide, run, token);
+}
+
 enum pawl_error wf_halt_between_attempts(struct decide *decide, struct run *run,
                                          struct token *token)
 {
@@ -166,6 +209,7 @@ enum pawl_error wf_halt_fault_get(struct decide *decide, struct run *run, const 
     struct fault *fault = &decide->fault;
     *fault = (struct fault){.is_final = error.is_final,
                             .is_deliberate = error.is_deliberate,
+                            .is_doubt = error.doubted == DOUBTED_MOVE,
                             .step = error.step,
                             .retry_after_us = (uint64_t)error.retry_after_ms * 1000};
     TRY(wf_value_get(decide, run, error.value, &fault->value));

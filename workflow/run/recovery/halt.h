@@ -17,6 +17,11 @@ MUST_USE enum pawl_error wf_halt_with_fault(struct decide *decide, struct run *r
  * continue. */
 MUST_USE enum pawl_error wf_halt_with_incident(struct decide *decide, struct run *run,
                                                struct token *token, struct bytes reason);
+/* Opens an incident about decide->doubt, and stops all timeouts around the token, because a `catch`
+ * would see those. Unless a move is doubted, the token keeps decide->fault, which is packed. After
+ * DOUBTED_NOTHING, an acceptance repeats the failed step. */
+MUST_USE enum pawl_error wf_halt_with_doubt(struct decide *decide, struct run *run,
+                                            struct token *token, enum doubted doubted);
 MUST_USE enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run *run,
                                               struct token *token);
 /* The token is at a `try` between two attempts. If the next one would repeat an unrepeatable step,

@@ -23,7 +23,7 @@ static enum pawl_error frames_ask(struct decide *decide, struct run *run, struct
 {
     for (; token->frame_count > 1; token->frame_count--) {
         const struct task *task = wf_run_task(run, wf_token_top(token));
-        if (task->kind->would_catch == NULL)
+        if (task->kind->would_catch == NULL || decide->fault.is_doubt)
             continue;
         decide->fault.is_final |= has_unrepeatable_step(decide, run, token);
         const struct fault offered = decide->fault;
@@ -66,6 +66,34 @@ static bool has_incident(const struct run *run, const struct token *token, uint3
     return false;
 }
 
+/* Returns whether a `catch` may evaluate something, and the token could stop for that. */
+static bool may_doubt(const struct run *run, const struct token *token, uint32_t depth)
+{
+    const enum branch_tag tag = wf_token_state(token).tag;
+    const bool can_stop =
+        tag == BRANCH_MOVING || tag == BRANCH_PARKED ||
+        (tag == BRANCH_CALLING && step_state_of(&token->row.awaited) == STEP_SHELVED);
+
+    for (uint32_t i = 1; can_stop && depth + 1 == token->frame_count && i < depth; i++) {
+        const struct catch_spec *spec = wf_run_task(run, &token->frames[i])->catch_spec;
+        if (spec != NULL &&
+            (spec->when != NULL || spec->except_when != NULL || spec->retry != NULL))
+            return true;
+    }
+    return false;
+}
+
+/* Errors differ in their members, so a condition may compare one that is absent. */
+static enum pawl_error handler_watch(struct decide *decide, struct run *run, struct token *token,
+                                     bool is_watched, uint32_t frames, struct fault_plan *plan)
+{
+    const struct doubt_watch outer = decide->watch;
+    decide->watch = (struct doubt_watch){.token = is_watched ? token : NULL, .allows_absent = true};
+    const enum pawl_error error = handler_find(decide, run, token, frames, plan);
+    decide->watch = outer;
+    return error;
+}
+
 enum pawl_error wf_fault_plan(struct decide *decide, struct run *run, struct token *token,
                               enum error_source kind, uint32_t depth, struct fault_plan *plan_out)
 {
@@ -79,10 +107,21 @@ enum pawl_error wf_fault_plan(struct decide *decide, struct run *run, struct tok
         plan_out->scope = branch_drain_scope(&token->row);
         return PAWL_OK;
     }
-    if (!may_stop && !wf_drain_is_needed(decide, run, token, 1, expired))
+    const bool needs_plan = may_stop || wf_drain_is_needed(decide, run, token, 1, expired);
+    const bool is_watched = kind == ERROR_OF_TASK && may_doubt(run, token, depth);
+    if (!needs_plan && !is_watched)
         return PAWL_OK;
+
+    struct fault_plan found = *plan_out;
     TRY(wf_fault_pack(decide, wf_run_task(run, &token->frames[depth])->pointer));
-    TRY(handler_find(decide, run, token, depth + (kind == ERROR_OF_ATTEMPT), plan_out));
+    const enum pawl_error error =
+        handler_watch(decide, run, token, is_watched, depth + (kind == ERROR_OF_ATTEMPT), &found);
+    if (error == PAWL_E_DOUBT)
+        plan_out->course = FAULT_DOUBTED;
+    if (error != PAWL_OK || !needs_plan)
+        return error == PAWL_E_DOUBT ? PAWL_OK : error;
+
+    *plan_out = found;
     const bool stops = may_stop && plan_out->verdict == CATCH_PASSES;
     const bool repeats = kind == ERROR_OF_ATTEMPT || plan_out->verdict == CATCH_RETRIES;
     if ((stops || repeats) && expired != 0 && has_incident(run, token, expired))

@@ -9,6 +9,7 @@ enum fault_course {
     FAULT_DRAINS,    /* it unwinds after a drain */
     FAULT_WAITS,     /* its token is frozen */
     FAULT_STOPS,     /* it becomes an incident */
+    FAULT_DOUBTED,   /* a condition of a `catch` has raised decide->doubt */
     FAULT_POSTPONED, /* it is a timeout that would fail or retry a task with an incident */
 };
 

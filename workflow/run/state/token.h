@@ -36,6 +36,7 @@ struct token {
     bool may_have_run;           /* its step, which may run at most once: its run had failed */
     bool is_thawed;              /* its drain has just finished, and it has not continued yet */
     bool is_repeating;           /* its next move is the one that had failed with an incident */
+    uint64_t resolved_doubt;     /* the ID of one that was retried, until its next move; 0: none */
     const struct abandoned *abandoned; /* branches that it is ending (recovery/abandoned.h) */
     struct token *next;                /* of the run */
 };
@@ -70,6 +71,7 @@ static inline enum pawl_error wf_token_open(const struct token_row *row, struct 
     token->over = NULL;
     token->abandoned = NULL;
     token->ended_task = 0;
+    token->resolved_doubt = 0;
     token->may_have_run = token->is_thawed = token->is_repeating = false;
     return PAWL_OK;
 }

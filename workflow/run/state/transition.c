@@ -222,6 +222,7 @@ void wf_token_reset(struct token *token)
 {
     token->row.state = 0;
     token->row.halt = (struct halt){.kind = HALT_NONE};
+    token->row.doubts = token->row.accepted = bytes_of(NULL, 0);
     token->is_thawed = false;
     replaced_forget(&token->row);
     assert(is_in(token, allowed[RESET].to));
@@ -262,6 +263,7 @@ static struct halt halt_of(enum halt_kind kind, const struct kept_error *error)
     return (struct halt){.kind = (uint8_t)kind,
                          .depth = (uint8_t)error->depth,
                          .is_caught = error->is_caught,
+                         .doubted = (uint8_t)error->doubted,
                          .is_final = error->is_final,
                          .is_deliberate = error->is_deliberate,
                          .error = error->value,
@@ -278,6 +280,8 @@ void wf_token_give_up(struct token *token)
 {
     assert(is_in(token, FAILED));
     token->row.halt.is_deliberate = true;
+    if (token->row.halt.doubted == DOUBTED_HANDLER) /* nobody has accepted its choice */
+        token->row.halt.doubted = DOUBTED_MOVE;
 }
 
 void wf_token_defer_error(struct token *token, const struct kept_error *error)

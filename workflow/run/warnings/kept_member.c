@@ -2,7 +2,7 @@
 
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/warnings/warning.h"
+#include "workflow/run/warnings/watch.h"
 
 /* A search reads a whole map, so this bounds the work for one branch. */
 enum { SEARCHES_MAX = 32 };
@@ -23,7 +23,8 @@ static bool is_map(struct bytes value)
     return value.size > 0 && value_kind_of(value) == VALUE_MAP;
 }
 
-static bool has_kept_member(struct context_versions at, size_t *searches_left)
+static bool has_kept_member(struct context_versions at, size_t *searches_left,
+                            struct bytes *name_out)
 {
     if (!is_map(at.before) || !is_map(at.left) || !is_map(at.merged))
         return false;
@@ -38,25 +39,26 @@ static bool has_kept_member(struct context_versions at, size_t *searches_left)
         --*searches_left;
         const struct context_versions member = {old.value, value_map_part(at.left, old.key),
                                                 value_map_part(at.merged, old.key)};
+        *name_out = old.key;
 
         /* If another branch has changed the member, the new value is meant to stay. */
         if (member.left.size == 0 ? bytes_equal(member.merged, member.before)
-                                  : has_kept_member(member, searches_left))
+                                  : has_kept_member(member, searches_left, name_out))
             return true;
     }
     return false;
 }
 
-enum pawl_error wf_kept_member_warn(struct decide *decide, struct run *run,
-                                    const struct task *branch, struct context_versions context)
+enum pawl_error wf_kept_member_check(struct decide *decide, struct run *run,
+                                     const struct task *branch, struct context_versions context)
 {
     size_t searches_left = SEARCHES_MAX;
-    if (!edits_context(run->definition, branch) || !has_kept_member(context, &searches_left))
+    struct bytes name;
+    if (!edits_context(run->definition, branch) || !has_kept_member(context, &searches_left, &name))
         return PAWL_OK;
 
-    return wf_warn(decide, run, run->definition->tasks[branch->owner], ACCEPT_KEPT_MEMBER,
-                   wf_text(decide,
-                           "the branch '%.*s' has removed a member of $context, but the merge of "
-                           "the branches keeps its old value; remove it after the fork",
-                           TEXT_OF(branch->name)));
+    const struct doubt doubt = {.check = DOUBT_KEPT_MEMBER,
+                                .expression = BYTES_LITERAL("$context"),
+                                .subject = wf_text(decide, "%.*s", TEXT_OF(name))};
+    return wf_doubt_raise(decide, run, run->definition->tasks[branch->owner], doubt);
 }

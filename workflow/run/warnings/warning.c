@@ -1,14 +1,12 @@
 #include "workflow/run/warnings/warning.h"
 
-#include "proto/reasons/argument_notes.h"
-#include "workflow/definition/clauses/uri.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 
 /* Every decision writes the header, so a run stops warning after WARNINGS_MAX different ones. One
  * more sum records that it has announced that. */
-enum { SUM_BYTES = 4, WARNINGS_MAX = 128, NAME_BYTES = 100 };
+enum { SUM_BYTES = 4, WARNINGS_MAX = 128 };
 
 struct run_warning {
     struct run_warning *next;
@@ -16,25 +14,6 @@ struct run_warning {
     struct bytes line;
     size_t event_count; /* of the run, when it was given */
 };
-
-struct bytes wf_expression_name(struct decide *decide, const struct expression *expression)
-{
-    struct bytes text = expression_text(expression);
-    char name[NAME_BYTES + 1];
-    size_t size = 0;
-
-    for (size_t i = 0; i < text.size && size < sizeof name; i++)
-        if (text.data[i] > ' ')
-            name[size++] = (char)text.data[i];
-        else if (size > 0 && name[size - 1] != ' ')
-            name[size++] = ' ';
-    text = utf8_cut(bytes_of(name, size), NAME_BYTES);
-    text.size -= text.size > 0 && text.data[text.size - 1] == ' ';
-
-    const struct bytes member = uri_member_name(text);
-    return member.size > 0 ? wf_text(decide, "{%.*s}", TEXT_OF(member))
-                           : arena_copy(decide->arena, text);
-}
 
 static enum pawl_error warning_queue(struct decide *decide, struct run *run,
                                      const struct task *task, struct bytes line)
@@ -110,6 +89,14 @@ enum pawl_error wf_warn(struct decide *decide, struct run *run, const struct tas
                   : PAWL_OK;
 }
 
+enum pawl_error wf_warn_of(struct decide *decide, struct run *run, const struct task *task,
+                           struct bytes text)
+{
+    bool is_new;
+    TRY(text_claim(decide, run, task->pointer, text, &is_new));
+    return is_new ? warning_queue(decide, run, task, text) : PAWL_OK;
+}
+
 enum pawl_error wf_function_warn(struct decide *decide, struct run *run, const struct task *task,
                                  enum run_acceptance acceptance, struct bytes text)
 {
@@ -177,31 +164,5 @@ enum pawl_error wf_warnings_record(struct decide *decide, struct run *run)
         TRY(line_add(decide, &event->warning, line));
     }
     run->warnings = NULL;
-    return PAWL_OK;
-}
-
-enum pawl_error wf_step_warning_add(struct decide *decide, const struct run *run,
-                                    const struct task *task, enum run_acceptance acceptance,
-                                    struct bytes text, struct bytes *lines)
-{
-    task = task_extended(task);
-    if (text.data == NULL)
-        return PAWL_E_NO_MEMORY;
-    if (task_accepts(run->definition, task, acceptance))
-        return PAWL_OK;
-    return line_add(decide, lines, line_of(decide, task, acceptance, text));
-}
-
-enum pawl_error wf_step_warnings_claim(struct decide *decide, struct run *run,
-                                       const struct step_row *step, struct bytes *lines)
-{
-    struct bytes noted = argument_notes_warnings(step->argument_notes);
-
-    for (struct bytes line; warning_line_take(&noted, &line);) {
-        bool is_new;
-        TRY(text_claim(decide, run, step->pointer, line, &is_new));
-        if (is_new)
-            TRY(line_add(decide, lines, line));
-    }
     return PAWL_OK;
 }

@@ -21,9 +21,10 @@ export interface Repairs {
   onSettle: (step: SettleProps) => void;
 }
 
-function operationLabel(operation: Operation, { newKey, acceptArguments }: ControlBody): string {
-  if (newKey) return 'Use a new key';
-  return acceptArguments ? 'Accept the recorded arguments' : OPERATIONS[operation].label;
+function operationLabel(operation: Operation, body: ControlBody): string {
+  if (body.newKey) return 'Use a new key';
+  if (body.accept) return body.always ? 'Always accept the value' : 'Accept the value';
+  return body.acceptArguments ? 'Accept the recorded arguments' : OPERATIONS[operation].label;
 }
 
 /** Returns the repairs that can work, in the order in which the node recommends them. */

@@ -14,6 +14,8 @@ const CONDITIONS: Partial<Record<string, string>> = {
   'corrected-code': 'After correcting the code',
   'earlier-runtime': 'With a worker on the earlier runtime',
   'intended-change': 'If the change is intended',
+  'right-value': 'If it is right in this run',
+  'always-right': 'If it is right in all runs',
 };
 
 /** The page of a workflow has a dialog for each of these operations. */

@@ -54,7 +54,7 @@ export interface SandboxRun<Output> {
   state<State = unknown>(): Promise<State | undefined>;
   cancel(): Promise<void>;
   /** Retries the step or the turn of an incident. */
-  retry(options?: { acceptArguments?: boolean }): Promise<void>;
+  retry(options?: { acceptArguments?: boolean; accept?: boolean }): Promise<void>;
   /** Gives the step of an incident this result. */
   skip(output?: unknown): Promise<void>;
   /**
@@ -170,7 +170,8 @@ export class Sandbox {
         (await this.#reply(id, await send(typeOf(update), data, true))) as never,
       state: () => this.#state(id) as Promise<never>,
       cancel: () => control('cancel'),
-      retry: (options) => control('retry', { acceptArguments: options?.acceptArguments }),
+      retry: (options) =>
+        control('retry', { acceptArguments: options?.acceptArguments, accept: options?.accept }),
       skip: (output) => control('skip', { output }),
       result: () => this.#result(id) as Promise<Output>,
     };

@@ -248,6 +248,7 @@ export default function ControlDialog({
     version: isMigrate ? (form.version ?? versions[0]) : undefined,
     // A later incident could list changes that the operator has not seen.
     ...(preset?.acceptArguments && { acceptArguments: true, incident: preset.incident }),
+    ...(preset?.accept && { accept: true, always: preset.always, incident: preset.incident }),
   };
 
   let missing: string | undefined;

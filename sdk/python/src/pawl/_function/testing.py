@@ -412,10 +412,10 @@ class SandboxWorkflow[Output]:
     def cancel(self) -> None:
         self._sandbox._do("control", workflowId=self.id, action="cancel")
 
-    def retry(self, *, accept_arguments: bool | None = None) -> None:
+    def retry(self, *, accept_arguments: bool | None = None, accept: bool | None = None) -> None:
         """Resolve an incident as `pawl wf retry` does."""
         self._sandbox._do("control", workflowId=self.id, action="retry",
-                          **given(acceptArguments=accept_arguments))
+                          **given(acceptArguments=accept_arguments, accept=accept))
 
     def skip(self, output: Any = None) -> None:
         """Resolve an incident as `pawl wf skip` does."""

@@ -55,6 +55,16 @@ public final class ControlOptions extends Options<ControlOptions> {
     return member("acceptArguments", value);
   }
 
+  /** Makes retry continue with the doubtful value that has stopped the run. */
+  public ControlOptions accept(boolean value) {
+    return member("accept", value);
+  }
+
+  /** Extends {@link #accept} to all runs of the version. */
+  public ControlOptions always(boolean value) {
+    return member("always", value);
+  }
+
   /** Makes retry give a corrected step a new idempotency key. */
   public ControlOptions newKey(boolean value) {
     return member("newKey", value);

@@ -1,0 +1,170 @@
+#include "proto/reasons/doubts.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "proto/value/counted.h"
+
+enum { ID_DIGITS = 16 };
+
+static const struct doubt_rule rules[DOUBT_CHECK_COUNT] = {
+#define DOUBT_CHECK(id, name, answer, acceptance, problem, remedy)                                 \
+    [DOUBT_##id] = {name, DOUBT_ANSWER_##answer, acceptance, problem, remedy},
+#include "proto/reasons/doubts.def"
+#undef DOUBT_CHECK
+};
+
+const struct doubt_rule *doubt_rule(enum doubt_check check)
+{
+    assert(check > DOUBT_NONE && check < DOUBT_CHECK_COUNT);
+
+    return &rules[check];
+}
+
+enum pawl_error doubts_add(struct doubts *doubts, const struct doubt *doubt, struct arena *arena)
+{
+    for (size_t i = 0; i < doubts->count; i++)
+        if (doubts->at[i].check == doubt->check && doubts->at[i].id == doubt->id &&
+            bytes_equal(doubts->at[i].expression, doubt->expression))
+            return PAWL_OK;
+
+    struct doubt *all = arena_array(arena, doubts->count + 1, sizeof *all);
+    if (all == NULL)
+        return PAWL_E_NO_MEMORY;
+    for (size_t i = 0; i < doubts->count; i++)
+        all[i] = doubts->at[i];
+    all[doubts->count] = *doubt;
+    *doubts = (struct doubts){all, doubts->count + 1};
+    return PAWL_OK;
+}
+
+/* ---- messages ---- */
+
+static void text_append(struct buffer *out, const char *text)
+{
+    buffer_append(out, text, strlen(text));
+}
+
+/* Appends nothing if `text` is empty. */
+static void quote_append(struct buffer *out, const char *before, struct bytes text)
+{
+    if (text.size == 0)
+        return;
+
+    text_append(out, before);
+    text_append(out, "'");
+    buffer_append(out, text.data, text.size);
+    text_append(out, "'");
+}
+
+static void members_append(struct buffer *out, struct bytes members)
+{
+    struct value_cursor cursor = value_cursor_of(members);
+    struct value_head list, name;
+    if (members.size == 0 || value_next(&cursor, &list) != PAWL_OK)
+        return;
+
+    for (uint32_t i = 0; i < list.count && value_next(&cursor, &name) == PAWL_OK; i++)
+        quote_append(out, i == 0 ? "; the members that exist are " : ", ", name.bytes);
+}
+
+void doubt_describe(const struct doubt *doubt, struct buffer *out)
+{
+    const struct doubt_rule *rule = doubt_rule(doubt->check);
+    const bool has_subject =
+        doubt->subject.size > 0 && !bytes_equal(doubt->subject, doubt->expression);
+
+    text_append(out, rule->problem);
+    if (has_subject)
+        quote_append(out, ": ", doubt->subject);
+    quote_append(out, has_subject ? " in " : ": ", doubt->expression);
+    if (!bytes_equal(doubt->argument, doubt->expression))
+        quote_append(out, ", for ", doubt->argument);
+    members_append(out, doubt->members);
+
+    text_append(out, "; ");
+    text_append(out, rule->remedy);
+    quote_append(out, ", as in ", doubt->fix);
+}
+
+/* ---- the stored form ---- */
+
+void doubt_pack(const struct doubt *doubt, struct buffer *out)
+{
+    char id[ID_DIGITS + 1];
+    snprintf(id, sizeof id, "%016" PRIx64, doubt->id);
+
+    const struct counted map = counted_map(out);
+    pack_pair_string(out, "check", bytes_string(doubt_rule(doubt->check)->name));
+    pack_pair_string(out, "id", bytes_string(id));
+    pack_optional_string(out, "expression", doubt->expression);
+    pack_optional_string(out, "subject", doubt->subject);
+    pack_optional_string(out, "argument", doubt->argument);
+    pack_optional_value(out, "members", doubt->members);
+    pack_optional_string(out, "fix", doubt->fix);
+    counted_close(map);
+}
+
+static enum doubt_check check_named(struct bytes name)
+{
+    for (enum doubt_check check = DOUBT_NONE + 1; check < DOUBT_CHECK_COUNT; check++)
+        if (bytes_equal(name, bytes_string(rules[check].name)))
+            return check;
+    return DOUBT_NONE;
+}
+
+static uint64_t id_parse(struct bytes text)
+{
+    char digits[ID_DIGITS + 1] = "";
+    if (text.size == ID_DIGITS)
+        memcpy(digits, text.data, text.size);
+    return strtoull(digits, NULL, 16);
+}
+
+struct doubt doubt_unpack(struct bytes value)
+{
+    if (value.size == 0)
+        return (struct doubt){.check = DOUBT_NONE};
+
+    return (struct doubt){.check = check_named(value_map_string(value, BYTES_LITERAL("check"))),
+                          .id = id_parse(value_map_string(value, BYTES_LITERAL("id"))),
+                          .expression = value_map_string(value, BYTES_LITERAL("expression")),
+                          .subject = value_map_string(value, BYTES_LITERAL("subject")),
+                          .argument = value_map_string(value, BYTES_LITERAL("argument")),
+                          .members = value_map_part(value, BYTES_LITERAL("members")),
+                          .fix = value_map_string(value, BYTES_LITERAL("fix"))};
+}
+
+enum pawl_error doubts_pack(struct doubts doubts, struct arena *arena, struct bytes *value_out)
+{
+    *value_out = bytes_of(NULL, 0);
+    if (doubts.count == 0)
+        return PAWL_OK;
+
+    struct buffer list = {0};
+    pack_array(&list, (uint32_t)doubts.count);
+    for (size_t i = 0; i < doubts.count; i++)
+        doubt_pack(&doubts.at[i], &list);
+    if (!list.is_failed)
+        *value_out = arena_copy(arena, buffer_bytes(&list));
+    buffer_done(&list);
+    return value_out->size > 0 ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error doubts_unpack(struct bytes value, struct arena *arena, struct doubts *doubts)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head list = {.count = 0};
+    if (value.size > 0)
+        TRY(value_next(&cursor, &list));
+
+    for (uint32_t i = 0; i < list.count; i++) {
+        struct bytes element;
+        TRY(value_take(&cursor, &element));
+        const struct doubt doubt = doubt_unpack(element);
+        TRY(doubt.check != DOUBT_NONE ? doubts_add(doubts, &doubt, arena) : PAWL_E_CORRUPT);
+    }
+    return PAWL_OK;
+}

@@ -1,0 +1,74 @@
+/* A doubtful value is computed as usual, but is probably not what its author meant. Whoever would
+ * send it, or decide with it, stops instead. A run then has an incident of DOUBT_INCIDENT_KIND.
+ *
+ * To add a check:
+ * 1. Add its row to doubts.def, and to the table in docs/reference/repairs.md. Messages, `why` and
+ *    the rules for `retry --accept` follow from the row. Only the facts that it has are shown.
+ * 2. Where the check fails, fill a struct doubt. The engine passes it to wf_doubt_raise
+ *    (workflow/run/warnings/watch.h).
+ *
+ * To apply the checks of expressions outside a run, see `doubts` in struct expression_context
+ * (workflow/expression/expression.h) and flaws_check_result (workflow/definition/calls/flaws.h). */
+#ifndef PAWL_PROTO_REASONS_DOUBTS_H
+#define PAWL_PROTO_REASONS_DOUBTS_H
+
+#include "proto/base/arena.h"
+#include "proto/value/value.h"
+
+#define DOUBT_INCIDENT_KIND "doubtful-value"
+
+enum doubt_check {
+    DOUBT_NONE,
+#define DOUBT_CHECK(id, ...) DOUBT_##id,
+#include "proto/reasons/doubts.def"
+#undef DOUBT_CHECK
+    DOUBT_CHECK_COUNT,
+};
+
+enum doubt_answer { DOUBT_ANSWER_NEVER, DOUBT_ANSWER_ONCE, DOUBT_ANSWER_ALWAYS };
+
+/* A row of doubts.def. */
+struct doubt_rule {
+    const char *name;
+    enum doubt_answer answer;
+    const char *acceptance, *problem, *remedy;
+};
+
+const struct doubt_rule *doubt_rule(enum doubt_check check);
+
+/* Every text may be empty. Only `expression` never contains data. */
+struct doubt {
+    enum doubt_check check;
+    uint64_t id;             /* of the check and the expression at one task; 0 outside a run */
+    struct bytes expression; /* short, and on one line */
+    struct bytes subject;    /* the part of it that is doubtful */
+    struct bytes argument;   /* that would get the value, such as a header */
+    struct bytes members;    /* an array: the names that exist in place of a missing one */
+    struct bytes fix;        /* the expression as it should probably be written */
+};
+
+/* In the order in which they were found. Zeroed: none. */
+struct doubts {
+    struct doubt *at;
+    size_t count;
+};
+
+/* Appends a doubt, unless the list has that check and expression. */
+MUST_USE enum pawl_error doubts_add(struct doubts *doubts, const struct doubt *doubt,
+                                    struct arena *arena);
+
+/* Appends "PROBLEM: FACTS; REMEDY". */
+void doubt_describe(const struct doubt *doubt, struct buffer *out);
+
+/* The map is stored, and is the `doubt` of the HTTP API. */
+void doubt_pack(const struct doubt *doubt, struct buffer *out);
+/* The result points into `value`. Its check is DOUBT_NONE if `value` is empty. */
+struct doubt doubt_unpack(struct bytes value);
+/* The same for a list, whose stored form has no bytes if it is empty. */
+MUST_USE enum pawl_error doubts_pack(struct doubts doubts, struct arena *arena,
+                                     struct bytes *value_out);
+/* Appends to `doubts`. */
+MUST_USE enum pawl_error doubts_unpack(struct bytes value, struct arena *arena,
+                                       struct doubts *doubts);
+
+#endif

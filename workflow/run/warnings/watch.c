@@ -1,0 +1,129 @@
+#include "workflow/run/warnings/watch.h"
+
+#include "proto/messages/peer_messages.h"
+#include "workflow/definition/read/blocks.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/sum.h"
+#include "workflow/run/warnings/answers.h"
+#include "workflow/run/warnings/warning.h"
+
+static bool author_accepts(const struct run *run, const struct task *task, enum doubt_check check)
+{
+    const struct bytes name = bytes_string(doubt_rule(check)->acceptance);
+
+    for (enum run_acceptance each = 0; each < RUN_ACCEPTANCES; each++)
+        if (bytes_equal(name, bytes_string(run_acceptance_name(each))))
+            return task_accepts(run->definition, task, each);
+    return false;
+}
+
+/* The designer refers only to fields that exist, so a missing value is an optional one. Its earlier
+ * releases wrote no marks. */
+static bool is_optional_field(const struct run *run, enum doubt_check check)
+{
+    return (check == DOUBT_MISSING_VALUE || check == DOUBT_MISSING_OPERAND) &&
+           definition_is_designed(run->definition);
+}
+
+/* The operations of a function share one task, and their names can be data. Their types tell them
+ * apart instead. */
+static uint64_t id_of(const struct run *run, const struct task *task, const struct doubt *doubt)
+{
+    uint64_t sum = wf_sum(0, run->definition->tasks[task->index]->pointer);
+    sum = wf_sum(sum, task->call_type);
+    sum = wf_sum(sum, bytes_string(doubt_rule(doubt->check)->name));
+    return wf_sum(sum, doubt->expression) | 1; /* never 0 */
+}
+
+static bool was_raised(const struct journal_record *record, uint64_t id)
+{
+    const struct journal_event *events = record->events.elements;
+
+    for (size_t i = 0; i < record->events.count; i++)
+        if (events[i].kind == EV_INCIDENT_RAISED && doubt_unpack(events[i].value).id == id)
+            return true;
+    return false;
+}
+
+static enum pawl_error judge(struct decide *decide, const struct run *run,
+                             const struct token *token, const struct doubt *doubt)
+{
+    bool passes = wf_token_has_accepted(token, doubt->id);
+    if (!passes && run->reliving != NULL)
+        passes = !was_raised(run->reliving->record, doubt->id);
+    else if (!passes)
+        TRY(wf_version_has_accepted(decide, run, doubt->id, &passes));
+    if (passes)
+        return PAWL_OK;
+
+    struct doubt *stopping = ARENA_NEW(decide->arena, struct doubt);
+    if (stopping == NULL)
+        return PAWL_E_NO_MEMORY;
+    *stopping = *doubt;
+    decide->doubt = stopping;
+    return PAWL_E_DOUBT;
+}
+
+/* A warning must not quote the run's data. */
+static enum pawl_error warning_give(struct decide *decide, struct run *run, const struct task *task,
+                                    const struct doubt *doubt)
+{
+    const size_t begin = decide->scratch->size;
+    struct bytes text;
+    doubt_describe(&(struct doubt){.check = doubt->check, .expression = doubt->expression},
+                   decide->scratch);
+    TRY(wf_scratch_take(decide, begin, &text));
+    return wf_warn_of(decide, run, task, text);
+}
+
+enum pawl_error wf_doubt_raise(struct decide *decide, struct run *run, const struct task *task,
+                               struct doubt doubt)
+{
+    const struct doubt_watch *watch = &decide->watch;
+    task = task_extended(task);
+    if (watch->token == NULL || (watch->allows_absent && doubt.check == DOUBT_MISSING_OPERAND) ||
+        author_accepts(run, task, doubt.check))
+        return PAWL_OK;
+    if (decide->context->level < LEVEL_DOUBTS)
+        return warning_give(decide, run, task, &doubt);
+    if (is_optional_field(run, doubt.check))
+        return PAWL_OK;
+
+    doubt.id = id_of(run, task, &doubt);
+    return watch->kept != NULL ? doubts_add(watch->kept, &doubt, decide->arena)
+                               : judge(decide, run, watch->token, &doubt);
+}
+
+enum pawl_error wf_doubts_raise_kept(struct decide *decide, const struct run *run,
+                                     const struct token *token, struct bytes kept)
+{
+    struct doubts doubts = {NULL, 0};
+    TRY(doubts_unpack(kept, decide->arena, &doubts));
+
+    for (size_t i = 0; i < doubts.count; i++)
+        TRY(judge(decide, run, token, &doubts.at[i]));
+    return PAWL_OK;
+}
+
+enum pawl_error wf_doubts_defer(struct decide *decide, struct token *token, struct doubts doubts)
+{
+    if (doubts.count == 0)
+        return PAWL_OK;
+
+    TRY(doubts_unpack(token->row.doubts, decide->arena, &doubts));
+    return doubts_pack(doubts, decide->arena, &token->row.doubts);
+}
+
+enum pawl_error wf_doubt_describe(struct decide *decide, struct bytes task,
+                                  struct bytes *detail_out)
+{
+    static const char stopped[] = "' has stopped, because ";
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+
+    buffer_append(out, "'", 1);
+    buffer_append(out, task.data, task.size);
+    buffer_append(out, stopped, strlen(stopped));
+    doubt_describe(decide->doubt, out);
+    return wf_scratch_take(decide, begin, detail_out);
+}
