@@ -33,7 +33,7 @@ static void last_line_read(const struct part *part, char line_out[LINE_BYTES])
         continue;
     if (log != NULL)
         fclose(log);
-    line_out[strcspn(line_out, "\n")] = '\0';
+    *strchrnul(line_out, '\n') = '\0';
 }
 
 /* Copies a string member of a line of JSON. Leaves `out` unchanged if there is none. */

@@ -26,6 +26,7 @@ static const uint8_t *base_of(const struct schema *schema, const struct list *ba
 static uint8_t *pair_begin(struct buffer *out)
 {
     if (out->capacity - out->size >= PAIR_BYTES_MAX)
+        /* A buffer with room has data. NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm) */
         return out->data + out->size;
     return buffer_extend(out, PAIR_BYTES_MAX);
 }

@@ -48,6 +48,7 @@ static void natural_multiply(struct natural *number, uint32_t factor)
  * compiles to a multiplication, which is several times faster than a 64-bit division. */
 static bool natural_divide(struct natural *number)
 {
+    assert(number->count > 0);
     uint64_t rest = 0;
     for (int i = number->count - 1; i >= 0; i--) {
         rest = rest << LIMB_BITS | number->limbs[i];
@@ -61,6 +62,7 @@ static bool natural_divide(struct natural *number)
 
 static uint64_t natural_limb(const struct natural *number, int index)
 {
+    /* `count` is at most LIMBS_MAX. NOLINTNEXTLINE(clang-analyzer-security.ArrayBound) */
     return index < number->count ? number->limbs[index] : 0;
 }
 

@@ -109,7 +109,8 @@ static void page_compare(struct page *page, const char *path)
         fputs(page->text, file);
         assert_int_equal(fseek(file, 0, SEEK_SET), 0);
     }
-    committed[fread(committed, 1, sizeof committed - 1, file)] = '\0';
+    memset(committed, 0, sizeof committed);
+    assert_true(fread(committed, 1, sizeof committed, file) < sizeof committed);
     assert_int_equal(fclose(file), 0);
     if (strcmp(committed, page->text) != 0)
         fail_msg("%s is out of date; run scripts/generate", path);

@@ -1,5 +1,6 @@
 /* Runs windows against a model of a partition and of pawl, from seeds. The model loses and reorders
  * requests, answers and commits; consumers crash, and continue after their partition is revoked. */
+#include <assert.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -108,7 +109,7 @@ static void record_apply(size_t index)
 
 static void message_add(struct message message)
 {
-    EXPECT(world.message_count < MESSAGES_MAX);
+    assert(world.message_count < MESSAGES_MAX);
     world.messages[world.message_count++] = message;
 }
 

@@ -124,7 +124,8 @@ static const struct shape *intern(struct shapes *shapes, const struct shape *dra
     const struct shape **positions = shapes_alloc(shapes, draft->position_count, sizeof *positions);
     if (shapes->is_exhausted)
         return &shape_any;
-    *shape = *draft;
+    /* After an assignment, the analyzer takes the draft's arrays for part of the result. */
+    memcpy(shape, draft, sizeof *shape);
     shape->id = shapes->count++;
     shape->fields = fields;
     shape->positions = positions;

@@ -1,5 +1,7 @@
 #include "node/replica/admin/demand.h"
 
+#include <assert.h>
+
 #include "node/replica/base/partition.h"
 #include "node/replica/consensus/role.h"
 #include "node/replica/io/jobs.h"
@@ -25,6 +27,7 @@ static enum pawl_error count_add(struct demand *demand, struct bytes name, enum 
                                  uint64_t amount)
 {
     const size_t at = type_search(demand, name);
+    assert(at == demand->count || demand->types != NULL);
     if (at == demand->count || !bytes_equal(demand->types[at].name, name)) {
         const struct type_demand type = {.name = arena_copy(&demand->arena, name)};
         if (type.name.data == NULL ||

@@ -1,5 +1,6 @@
 #include "programs/cli/process/child.h"
 
+#include <assert.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -49,6 +50,7 @@ static void *relay_run(void *self)
     struct log log = {.part = relay->name};
     size_t size = 0;
     for (ssize_t count = 1; count > 0;) {
+        assert(size < RELAY_BYTES);
         count = read(relay->fd, relay->text + size, RELAY_BYTES - size);
         size += count > 0 ? (size_t)count : 0;
         if (size > 0 &&

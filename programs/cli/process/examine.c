@@ -35,8 +35,7 @@ static bool name_take(struct walk *walk)
     if (size == 2 && name[0] == '.' && name[1] == '.') {
         name_drop(walk);
     } else if (size > 1 || (size == 1 && name[0] != '.')) {
-        walk->done[used] = '/';
-        *(char *)mempcpy(walk->done + used + 1, name, size) = '\0';
+        snprintf(walk->done + used, PATH_MAX - used, "/%.*s", (int)size, name);
     }
     memmove(walk->rest, name + size, strlen(name + size) + 1);
     return true;

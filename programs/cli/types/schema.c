@@ -1,5 +1,6 @@
 #include "programs/cli/types/schema.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <stdlib.h>
 
@@ -103,6 +104,7 @@ static struct bytes reference_follow(struct reader *reader, struct bytes schema,
     struct bytes target = reader->source.schema;
     if (pointer.size == 0 || !model_allocated(reader->model, text != NULL))
         return bytes_of(NULL, 0);
+    assert(text != NULL);
     *key_out = schema_anchor_of(pointer);
     if (key_out->size > 0)
         return schema_anchor_find(target, *key_out, &(size_t){0});

@@ -188,12 +188,13 @@ enum exit_code types_run(const struct arguments *arguments)
     if (language == NULL)
         return learn_run(arguments);
     struct model model = {.error = PAWL_OK};
+    const size_t count = arguments->word_count;
     struct definition **definitions =
-        (struct definition **)calloc(arguments->word_count, sizeof(struct definition *));
+        (struct definition **)calloc(count, sizeof(struct definition *));
     if (definitions == NULL)
         return error_print(arguments, PAWL_E_NO_MEMORY, NULL, NULL);
     enum exit_code code = EXIT_OK;
-    for (size_t i = 0; i < arguments->word_count; i++) {
+    for (size_t i = 0; i < count; i++) {
         definitions[i] = definition_of(arguments, arguments->words[i]);
         if (definitions[i] != NULL)
             model_add(&model, path_name(arguments->words[i]), definitions[i]);
@@ -202,7 +203,7 @@ enum exit_code types_run(const struct arguments *arguments)
     }
     if (code == EXIT_OK)
         code = model_write(arguments, language, &model, definition_name(definitions[0]));
-    for (size_t i = 0; i < arguments->word_count; i++)
+    for (size_t i = 0; i < count; i++)
         definition_free(definitions[i]);
     free((void *)definitions);
     arena_done(&model.arena);

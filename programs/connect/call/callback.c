@@ -15,7 +15,7 @@ enum pawl_error callback_base_check(const char *base, struct pawl_diag *diag)
                        : strncmp(base, "http://", 7) == 0 ? base + 7
                                                           : "";
     const char *end = host;
-    while (isgraph((unsigned char)*end) && *end != '?' && *end != '#')
+    while (*end != '\0' && isgraph((unsigned char)*end) && *end != '?' && *end != '#')
         end++;
     if (*host != '\0' && *host != '/' && *end == '\0')
         return PAWL_OK;

@@ -1,5 +1,7 @@
 #include "programs/connect/table/header.h"
 
+#include <assert.h>
+
 /* A title has a text in each row, or a label with its value. */
 enum { TITLE_CELLS_MAX = 2, TITLE_ROWS_MAX = 10, HEADING_ROWS_MAX = 3 };
 
@@ -69,6 +71,7 @@ static size_t count_below(const struct sample *sample, size_t at, size_t column,
 static size_t headed_number_count(const struct sample *sample, size_t at)
 {
     size_t count = 0;
+    assert(at <= SAMPLE_ROWS && sample->count <= SAMPLE_ROWS);
     if (at + 2 >= sample->count || count_in_row(sample, at, CELL_NUMBER) > 0)
         return 0;
 

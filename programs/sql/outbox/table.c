@@ -154,7 +154,7 @@ static bool query_run(struct table *table, struct statement *statement, bool beg
     if (has_succeeded && statement->rows.size > 0 && rows.data == NULL)
         has_succeeded = failure_no_memory(&table->failure);
     buffer_done(&statement->rows);
-    if (has_succeeded)
+    if (has_succeeded && rows.data != NULL)
         *rows_out = value_cursor_of(rows);
     return has_succeeded;
 }

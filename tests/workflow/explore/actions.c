@@ -311,7 +311,9 @@ static bool quarantine(struct state *state, uint8_t run)
     const struct defect defect = {state->books.runs[run].id, state->now_us, "test"};
     state->books.is_forced = true;
     state->stage->defect = &defect;
-    return state_decide(state, (struct command){.kind = CMD_DISPATCH});
+    const bool is_accepted = state_decide(state, (struct command){.kind = CMD_DISPATCH});
+    state->stage->defect = NULL;
+    return is_accepted;
 }
 
 static bool timer_fire(struct state *state, const struct action *action)

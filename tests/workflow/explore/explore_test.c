@@ -7,6 +7,7 @@
  * A pattern is the name of a shape, with the extended wildcards of a shell. The options apply to
  * the patterns after them: --only limits the disturbances, and --every takes each Nth shape that
  * matches. With a mutant, the test succeeds if it finds a violation. */
+#include <assert.h>
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -85,6 +86,7 @@ static void kinds_print(const struct shape *shape)
         const struct bytes key = rows_at(&state->rows, TABLE_DEFINITION, i)->key;
         struct run_row row = {.namespace_name = NAMESPACE};
         row.definition = bytes_string((const char *)key.data + row.namespace_name.size + 1);
+        assert(row.definition.data != NULL);
         const uint8_t *version = row.definition.data + row.definition.size + 1;
         row.version = bytes_of(version, (size_t)(key.data + key.size - version));
 

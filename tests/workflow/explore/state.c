@@ -315,7 +315,6 @@ bool state_decide(struct state *state, struct command command)
     const enum pawl_error error =
         wf_decide_whole(stage->engine, &view, &command, &context, &stage->decision);
     assert(error == PAWL_OK);
-    stage->defect = NULL;
 
     if (stage->decision.write_count > 0) {
         rows_done(&stage->borrowed);

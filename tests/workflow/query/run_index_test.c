@@ -1,4 +1,5 @@
 /* The run index: it finds what a scan of all runs finds, and its cost ignores unrelated runs. */
+#include <assert.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -559,7 +560,7 @@ struct costs {
 
 static void cost_add(struct costs *costs, const char *what, const struct meter *meter)
 {
-    assert_true(costs->count < COUNT_OF(costs->of));
+    assert(costs->count < COUNT_OF(costs->of));
     costs->of[costs->count].what = what;
     costs->of[costs->count++].row_count = meter->row_count;
 }

@@ -1,4 +1,5 @@
 /* The stored list of unknown outcomes: each change affects its own entries and keeps the rest. */
+#include <assert.h>
 #include <stdio.h>
 
 #include "tests/workflow/recovery/steps.h"
@@ -67,6 +68,7 @@ static const char *stored(void)
 /* Lists a, b and c. The call "one" covers the step at `position`, and "two" the others. */
 static void three_add(int position, bool are_interrupted)
 {
+    assert(position >= 0 && position < 3);
     list_start();
     for (int i = 0; i < 3; i++)
         step_add(keys[i], i == position ? "one" : "two", are_interrupted);

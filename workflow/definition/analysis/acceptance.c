@@ -334,7 +334,7 @@ enum pawl_error acceptances_apply(struct compile *compile)
         const struct bytes acceptance = finding.error == PAWL_OK
                                             ? acceptance_find(compile, &owners, &finding)
                                             : bytes_of(NULL, 0);
-        if (is_explanation(acceptance))
+        if (acceptance.data != NULL && is_explanation(acceptance))
             is_used[acceptance.data - compile->document.data] = true;
         else
             findings->finding[kept++] = finding;

@@ -15,6 +15,8 @@
  */
 #include "workflow/definition/analysis/unread.h"
 
+#include <assert.h>
+
 /* Follows one value along every path that it can take unchanged. */
 struct search {
     const struct compile *compile;
@@ -76,6 +78,7 @@ static bool is_way_read(struct search *search, const struct task *task, const st
 static bool is_output_read(struct search *search, const struct task *task)
 {
     struct way_on way;
+    assert(task->index < DEFINITION_TASKS_MAX);
     if (search->was_output[task->index])
         return false;
     search->was_output[task->index] = true;

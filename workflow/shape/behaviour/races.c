@@ -188,6 +188,7 @@ enum pawl_error races_check(const struct review *review, const struct task *fork
     }
     if (found == NULL)
         return PAWL_OK;
+    assert(found->task != NULL);
 
     char path[ACCESS_PATH_BYTES] = "$context";
     for (uint32_t i = 0; i < found->path.count; i++)
