@@ -16,13 +16,14 @@
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/storage/value_cache.h"
+#include "workflow/shape/deploy/admission.h"
 #include "workflow/shape/migration/run_check.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
 
 struct engine *engine_new(void)
 {
-    return engine_of_kinds(task_kinds);
+    return engine_of_kinds(task_kinds, admission_check);
 }
 
 struct id128 command_subject(const struct command *command)

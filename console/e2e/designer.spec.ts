@@ -134,8 +134,7 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
     await field(large, 'When').fill('$workflow.input.total > 1000');
     await page.keyboard.press('Control+Enter');
     await drag(page, palette(page, 'Compensate'), slot(page, 'in the catch of order'));
-    await expect(problems(page).getByRole('status')).toHaveText('1 warning');
-    await expect(problems(page)).toContainText("published event can complete 'review'");
+    await expect(problems(page).getByRole('status')).toHaveText('No problems');
   });
 
   await test.step('test', async () => {

@@ -4,7 +4,7 @@ import type { Cluster } from './support/cluster';
 import { button, submit, task, workflowUrl } from './support/pages';
 
 const API = '/v1/namespaces/marks';
-const LISTEN = '{listen: {to: {one: {with: {type: never}}}}}';
+const LISTEN = '{listen: {to: {one: {with: {type: never}, correlate: {}}}}}';
 
 const sourceOf = (name: string, tasks: string, version = '1.0.0') =>
   `document: {dsl: 1.0.3, namespace: marks, name: ${name}, version: ${version}, metadata: {pawl: {defaults: safe}}}\ndo: [${tasks}]`;

@@ -29,7 +29,9 @@ const path = (page: Page) => result(page).getByRole('definition').first();
 
 async function openReleased(page: Page, name: string): Promise<string> {
   const file = join(ROOT, `console/test/fixtures/released/${name}.yaml`);
-  const text = readFileSync(file, 'utf8').replace('namespace: patterns', 'namespace: company');
+  const text = readFileSync(file, 'utf8')
+    .replace('namespace: patterns', 'namespace: company')
+    .replace('      call: http\n', '$&      metadata: { pawl: { atMostOnce: false } }\n');
   await openPlainTasks(page, 'company', text);
   await button(page, 'Hide the YAML').click();
   return text;

@@ -13,7 +13,7 @@ esac || {
 mkdir -p "$reports"
 
 # Lint selects the files, also in subfolders, and prints "FILE: NAME@VERSION ..." for each.
-pawl def lint --pedantic "$folder" >"$reports/definitions.txt"
+pawl def lint --strict "$folder" >"$reports/definitions.txt"
 pawl def test --junit "$reports/scenarios.xml" "$folder"
 [ "$stage" != check ] || exit 0
 
@@ -34,4 +34,4 @@ while IFS= read -r line; do
 done <"$reports/definitions.txt"
 [ "$stage" != plan ] || exit 0
 
-pawl def deploy --pedantic -n "$namespace" "$folder"
+pawl def deploy --strict -n "$namespace" "$folder"

@@ -55,6 +55,7 @@ do:
                 /var/lib/pawl/identity.json; do
                 if cat $file >/dev/null; then printf $file; fi
             done
+      metadata: {pawl: {atMostOnce: false}}
 """
 PARTS = {'node', 'gateway', 'stats', 'sso', 'traces', 'hooks', 'backup', 'connect/shop',
          'sql/shop', 'scripts/shop'}

@@ -119,7 +119,7 @@ def check_shapes_affect_no_run(test):
     """The definition deploys despite its warning, and runs as it is written."""
     path = pathlib.Path(test.path('typo.yaml'))
     path.write_text(definition("- a: {set: {total: 1}}\n- b: {set: {read: '${ .totl }'}}"))
-    assert test.pawl('def', 'lint', '--pedantic', str(path)).code == 1
+    assert test.pawl('def', 'lint', '--strict', str(path)).code == 1
     test.pawl_ok('def', 'deploy', str(path))
     assert test.pawl_ok('wf', 'start', 'sample', '--wait', namespace='shop').json == {'read': None}
 

@@ -98,9 +98,9 @@ def test_it_finds_every_name_that_pawl_prints() -> None:
 
 def test_it_takes_any_text() -> None:
     message = "error[PAWL_EXISTS]: the workflow 'o1' exists"
-    hits = search(['qqqqq', '', '*', 'title:^~', 'constructor', '--pedantic', 'for',
+    hits = search(['qqqqq', '', '*', 'title:^~', 'constructor', '--strict', 'for',
                    'backups: resto', message])
     assert hits['qqqqq'] == hits[''] == hits['*'] == []
-    assert hits['for'] and hits['--pedantic']
+    assert hits['for'] and hits['--strict']
     assert any(hit.startswith('operating/recovery.html') for hit in hits['backups: resto'])
     assert 'reference/errors.html' in hits[message]

@@ -114,4 +114,4 @@ def test_init_replaces_no_file(test):
     assert 'README.pawl.md' in created and '.gitignore.pawl' in created
     assert {(project / name).read_text() for name in ('README.md', '.gitignore')} == {'mine'}
     assert 'pawl dev' in (project / 'README.pawl.md').read_text()
-    test.pawl_ok('def', 'lint', '--pedantic', project / 'workflows/order.yaml')
+    test.pawl_ok('def', 'lint', '--strict', project / 'workflows/order.yaml')

@@ -251,7 +251,7 @@ list(FILTER example_definitions EXCLUDE REGEX "/(hooks|pawl)\\.yaml$")
 set(example_scenarios ${example_definitions})
 list(FILTER example_definitions EXCLUDE REGEX "\\.test\\.yaml$")
 list(FILTER example_scenarios INCLUDE REGEX "\\.test\\.yaml$")
-add_test(NAME workflow_examples_lint COMMAND pawl_command def lint --pedantic ${example_definitions}
+add_test(NAME workflow_examples_lint COMMAND pawl_command def lint --strict ${example_definitions}
   ${PROJECT_SOURCE_DIR}/examples/integration/site)
 add_test(NAME workflow_examples_test COMMAND pawl_command def test ${example_scenarios})
 

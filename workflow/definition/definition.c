@@ -116,6 +116,14 @@ enum pawl_error definition_read(struct bytes source, const struct task_kind *con
     return text_read(source, &reading, definition_out);
 }
 
+static bool has_compile_error(const struct findings *findings)
+{
+    for (size_t i = 0; i < findings->count; i++)
+        if (findings->finding[i].error != PAWL_OK && !findings->finding[i].is_blocking)
+            return true;
+    return false;
+}
+
 enum pawl_error definition_lint(struct definition_text text, const struct task_kind *const kinds[],
                                 struct arena *arena, struct findings *findings_out,
                                 struct definition **definition_out)
@@ -134,7 +142,7 @@ enum pawl_error definition_lint(struct definition_text text, const struct task_k
         finding_put(&findings, error, &diag);
     findings_sort(&findings);
     const bool is_failed = error == PAWL_E_NO_MEMORY || findings.is_failed;
-    if (is_failed || findings.error_count > 0) {
+    if (is_failed || has_compile_error(&findings)) {
         definition_free(definition);
         definition = NULL;
     }

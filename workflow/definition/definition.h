@@ -40,7 +40,8 @@ struct definition_text {
 };
 /* Everything that is wrong with a text, and what is allowed and probably not meant, in the order of
  * the places; findings_out lives in arena, and names what else is wanted from elsewhere. What is no
- * YAML is told alone. definition_out: NULL if something is wrong. PAWL_OK whatever is found;
+ * YAML is told alone. definition_out: NULL if the text does not compile. A blocking finding is an
+ * error too, but leaves the definition, which may be a stored version. PAWL_OK whatever is found;
  * PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error definition_lint(struct definition_text text,
                                          const struct task_kind *const kinds[], struct arena *arena,

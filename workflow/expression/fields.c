@@ -66,3 +66,104 @@ enum field_origin expression_field_origin(struct bytes text, const char *field, 
     arena_done(&arena);
     return search.origin;
 }
+
+/* ---- inert outputs ---- */
+
+static bool is_inert(const struct node *node, bool is_input_inert);
+
+static bool are_inert(const struct node *node, uint32_t first, bool is_input_inert)
+{
+    for (uint32_t i = first; i < node->count; i++)
+        if (!is_inert(node->child[i], is_input_inert))
+            return false;
+    return true;
+}
+
+static bool is_call_among(const struct node *node, const char *const *names)
+{
+    while (*names != NULL && !is_call(node, *names))
+        names++;
+    return *names != NULL;
+}
+
+static bool is_variable(const struct node *node, const char *name)
+{
+    return node->kind == NODE_DOLLAR && bytes_equal(node->name, bytes_string(name));
+}
+
+static bool is_number(const struct node *node)
+{
+    return node->kind == NODE_CONSTANT &&
+           (node->constant.kind == DATUM_INTEGER || node->constant.kind == DATUM_FLOAT);
+}
+
+static bool call_is_inert(const struct node *call, bool is_input_inert)
+{
+    static const char *const generators[] = {"ceil",  "floor", "length", "not",      "now",
+                                             "range", "round", "todate", "tonumber", NULL};
+    static const char *const converters[] = {"add",  "ascii_downcase", "ascii_upcase",
+                                             "join", "tostring",       NULL};
+    if (is_call(call, "map"))
+        return are_inert(call, 0, is_input_inert);
+    return is_call_among(call, generators) ||
+           (is_call_among(call, converters) && is_input_inert && are_inert(call, 0, true));
+}
+
+static bool operation_is_inert(const struct node *node, bool is_input_inert)
+{
+    if (node->operation >= OPERATE_REMAINDER)
+        return true;
+
+    /* A number can only be combined with a number, except that `*` repeats a string. */
+    const bool has_number = is_number(node->child[0]) || is_number(node->child[1]);
+    return (has_number && node->operation != OPERATE_MULTIPLY) ||
+           are_inert(node, 0, is_input_inert);
+}
+
+/* The parser limits the depth. */
+static bool is_inert(const struct node *node, bool is_input_inert)
+{
+    switch (node->kind) {
+    case NODE_CONSTANT:
+    case NODE_NEGATE:
+    case NODE_AND:
+    case NODE_OR:
+        return true;
+    case NODE_IDENTITY:
+    case NODE_ITERATE:
+    case NODE_FORMAT:
+        return is_input_inert;
+    case NODE_ALTERNATIVE:
+    case NODE_ARRAY:
+    case NODE_COMMA:
+    case NODE_OBJECT:
+    case NODE_TEXT:
+        return are_inert(node, 0, is_input_inert);
+    case NODE_IF:
+        return are_inert(node, 1, is_input_inert);
+    case NODE_INDEX: /* whatever the key is, it selects a part of the target */
+        return is_inert(node->child[1], is_input_inert) ||
+               (is_variable(node->child[1], "workflow") && is_text(node->child[0], "id"));
+    case NODE_PIPE:
+        for (uint32_t i = 0; i < node->count; i++)
+            is_input_inert = is_inert(node->child[i], is_input_inert);
+        return is_input_inert;
+    case NODE_OPERATE:
+        return operation_is_inert(node, is_input_inert);
+    case NODE_NAME:
+        return call_is_inert(node, is_input_inert);
+    default:
+        return is_variable(node, "secrets");
+    }
+}
+
+bool expression_is_inert(struct bytes text)
+{
+    struct arena arena = {};
+    struct parser parser = {};
+    struct pawl_diag diag = {};
+    const struct node *root = parser_parse(&parser, text, &arena, &diag);
+    const bool result = root != NULL && is_inert(root, false);
+    arena_done(&arena);
+    return result;
+}

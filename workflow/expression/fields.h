@@ -1,4 +1,4 @@
-/* Finds out, without evaluating an expression, what it writes to a field of any object. */
+/* Finds out, without evaluating an expression, where the parts of its outputs come from. */
 #ifndef PAWL_WORKFLOW_EXPRESSION_FIELDS_H
 #define PAWL_WORKFLOW_EXPRESSION_FIELDS_H
 
@@ -14,5 +14,9 @@ enum field_origin {
 /* Looks at object constructions and assignments, except inside the value of the field `ignored`. */
 enum field_origin expression_field_origin(struct bytes text, const char *field,
                                           const char *ignored);
+
+/* Returns whether every output consists only of numbers, booleans and text that the author or the
+ * operator has written, so that no data can become syntax. */
+bool expression_is_inert(struct bytes text);
 
 #endif

@@ -1,3 +1,3 @@
 pawl_room(shape
-  FOLDERS . behaviour behaviour/support lint migration
+  FOLDERS . behaviour behaviour/support lint migration deploy
   ROOMS tasks run definition schema expression proto)

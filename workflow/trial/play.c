@@ -350,6 +350,7 @@ static enum pawl_error begin(struct play *play)
     play->is_published = arena_array(play->arena, play->scenario->event_count + 1, sizeof(bool));
     if (play->engine == NULL || play->dispatch == NULL || play->is_published == NULL)
         return PAWL_E_NO_MEMORY;
+    engine_skip_lint(play->engine); /* the caller has linted once for all scenarios */
     engine_know_zones(play->engine, play->scenarios->zones);
     for (size_t i = 0; i < play->scenario->event_count; i++)
         if (play->scenario->events[i].is_before_start)

@@ -146,7 +146,14 @@ const builtIn = (namespace: string, stepTypes: readonly string[]): TemplateGroup
     resourceTemplate('sql', stepTypes),
     template('Call', 'call', 'step', 'Dispatch a step to a worker', { call: 'step.type' }),
     template('Listen', 'listen', 'event', 'Wait for an event or a signal', {
-      listen: { to: { one: { with: { type: 'event.type' } } } },
+      listen: {
+        to: {
+          one: {
+            with: { type: 'event.type' },
+            correlate: { key: { from: '.data.workflowId', expect: '${ $workflow.workflowId }' } },
+          },
+        },
+      },
       timeout: { after: 'P1D' },
     }),
   ],

@@ -60,7 +60,7 @@ export const verdictsOf = (trials: Trial[]) => run<Verdict>(['def', 'test'], tri
 
 export const findingsOf = (definitions: unknown[]) =>
   run<Finding>(
-    ['def', 'lint', '--pedantic'],
+    ['def', 'lint', '--strict'],
     definitions.map((definition) => ({ definition, scenarios: {} })),
   );
 

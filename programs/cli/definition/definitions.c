@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "client/lib/answer.h"
 #include "programs/cli/definition/commands.h"
 #include "programs/cli/definition/files.h"
 #include "programs/cli/definition/functions.h"
@@ -15,7 +16,7 @@
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
 #include "workflow/definition/read/node.h"
-#include "workflow/tasks/kinds.h"
+#include "workflow/shape/deploy/admission.h"
 
 /* Prints what only the cluster knows. Lint has shown or accepted the warnings with a position. */
 static void warnings_print(const char *path, struct bytes answer)
@@ -59,13 +60,12 @@ static void deployed_print(struct session *session, const char *path)
 static enum exit_code refused(struct session *session, const char *path, struct bytes source,
                               enum pawl_error error)
 {
-    struct definition *definition;
     struct pawl_diag here = {0};
     const char *hint = NULL;
-    if (error == PAWL_E_INVALID || error == PAWL_E_UNSUPPORTED) {
-        if (definition_read(source, task_kinds, &definition, &here) == PAWL_OK)
-            definition_free(definition);
-        else
+    if ((error == PAWL_E_INVALID || error == PAWL_E_UNSUPPORTED) &&
+        !reason_is(answer_reason(session->answer), REASON_SAFE_DEFAULTS_REQUIRED)) {
+        struct bytes finding;
+        if (admission_check(source, &finding, &here) != PAWL_OK)
             hint = "pawl def lint lists all errors in the file";
         session->diag.line = here.line;
         session->diag.column = here.column;
@@ -101,15 +101,16 @@ static enum exit_code document_prepare(struct session *session, const char *path
                                        const struct document *document, struct buffer *source)
 {
     const struct findings *findings = &document->findings;
-    const bool is_pedantic = session->arguments->values[OPTION_PEDANTIC] != NULL;
-    if (document->definition == NULL) {
-        /* The cluster reports other errors itself, and accepts a version that it already has. */
-        if (!is_pedantic && !document->is_completed && findings->wanted_count == 0 &&
-            !findings->has_lint_only_error)
-            return EXIT_OK;
+    const bool is_strict = session->arguments->values[OPTION_STRICT] != NULL;
+    const bool cannot_be_sent =
+        document->definition == NULL && (document->is_completed || findings->wanted_count > 0);
+    if (cannot_be_sent || (is_strict && findings->error_count > 0)) {
         findings_print(path, findings);
         return EXIT_FAILED;
     }
+    /* The cluster reports the errors itself, and accepts a version that it already has. */
+    if (document->definition == NULL)
+        return EXIT_OK;
 
     enum pawl_error error = document_write(document, source);
     if (error == PAWL_OK)
@@ -117,9 +118,10 @@ static enum exit_code document_prepare(struct session *session, const char *path
     if (error != PAWL_OK)
         return file_fail(session, path, error, NO_REASON);
 
-    findings_show(is_pedantic ? stderr : warning_stream(session->arguments), path_name(path),
-                  findings);
-    if (!is_pedantic || findings_reject(findings, &session->diag) == PAWL_OK)
+    if (findings->error_count == 0)
+        findings_show(is_strict ? stderr : warning_stream(session->arguments), path_name(path),
+                      findings);
+    if (!is_strict || findings_reject(findings, &session->diag) == PAWL_OK)
         return EXIT_OK;
     return file_fail(session, path, PAWL_E_INVALID,
                      REASON_WITH(findings->arena, DEFINITION_HAS_FINDINGS,

@@ -100,7 +100,7 @@ enum pawl_error findings_reject(const struct findings *findings, struct pawl_dia
     if (findings->count == 0)
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_INVALID,
-                     "the pedantic deployment rejected the file for %zu warning%s; "
+                     "the strict deployment rejected the file for %zu warning%s; "
                      "fix each one, or accept it with \"metadata: { lint: { accept: { NAME: why } "
                      "} }\"",
                      findings->count, findings->count == 1 ? "" : "s");
@@ -111,18 +111,15 @@ struct definition *definition_of(const struct arguments *arguments, const char *
     struct arena arena = {.limit = 0};
     struct document document;
     file_lint(arguments, path, NULL, &arena, &document);
-    findings_print(path, &document.findings);
+    if (document.definition == NULL)
+        findings_print(path, &document.findings);
     arena_done(&arena);
     return document.definition;
 }
 
 static bool fails(const struct arguments *arguments, const struct findings *findings)
 {
-    for (size_t i = 0; i < findings->count; i++)
-        if (arguments->values[OPTION_PEDANTIC] ||
-            (arguments->values[OPTION_STRICT] && !findings->finding[i].is_pedantic))
-            return true;
-    return findings->error_count > 0;
+    return (arguments->values[OPTION_STRICT] ? findings->count : findings->error_count) > 0;
 }
 
 /* Scripts read "FILE: NAME@VERSION" from this line. */
@@ -137,8 +134,7 @@ static void result_print(const struct arguments *arguments, const char *path,
     if (!fails(arguments, &document->findings))
         puts("is well formed");
     else
-        printf("has warnings, so it fails --%s\n",
-               arguments->values[OPTION_PEDANTIC] ? "pedantic" : "strict");
+        puts("has warnings, so it fails --strict");
 }
 
 static enum exit_code files_lint(const struct arguments *arguments)
@@ -161,7 +157,7 @@ static enum exit_code files_lint(const struct arguments *arguments)
                 finding_print(path, &findings.finding[k]);
         if (!is_json)
             lint_links_print(&findings);
-        if (document.definition != NULL && !is_json)
+        if (findings.error_count == 0 && !is_json)
             result_print(arguments, path, &document);
         if (fails(arguments, &findings))
             code = EXIT_FAILED;

@@ -18,7 +18,7 @@ void findings_print(const char *path, const struct findings *findings);
 void finding_print(const char *path, const struct finding *finding);
 /* Prints the errors and the warnings. */
 void findings_show(FILE *out, const char *path, const struct findings *findings);
-/* For a pedantic deployment: returns PAWL_E_INVALID if a valid definition has a warning. */
+/* For a strict deployment: returns PAWL_E_INVALID if a valid definition has a warning. */
 MUST_USE enum pawl_error findings_reject(const struct findings *findings, struct pawl_diag *diag);
 
 #endif

@@ -133,7 +133,6 @@ enum pawl_error lint_children_check(struct lint_children *files, struct bytes so
         if (finding == NULL)
             return PAWL_E_NO_MEMORY;
         finding->diag = warning.diag;
-        finding->is_pedantic = true;
         finding->code = run_acceptance_name(ACCEPT_COMMIT_TOO_NARROW);
         position_find(source, document, call, &finding->diag);
         findings_sort(findings);

@@ -131,6 +131,10 @@ static bool definition_open(struct trial *trial, struct bytes named, struct repo
     if (error == PAWL_OK)
         error = source_read(trial->arguments, bytes_of(source->data, source->size - 1),
                             &trial->arena, &document);
+    if (document.findings.error_count > 0) { /* also one that only prevents a deployment */
+        definition_free(document.definition);
+        document.definition = NULL;
+    }
     if (error == PAWL_OK && document.definition != NULL)
         error = document_write(&document, source);
     if (error != PAWL_OK)

@@ -238,7 +238,7 @@ static void definitions_report(const struct machine *machine)
             member_of(pair.value, "pedantic").size > 0)
             log_print("warn",
                       "pawl serve does not deploy the 'definitions' of namespace %.*s; deploy new "
-                      "or changed ones with pawl def deploy --pedantic",
+                      "or changed ones with pawl def deploy --strict",
                       TEXT_OF(pair.key));
     }
 }

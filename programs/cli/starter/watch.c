@@ -33,7 +33,7 @@ struct watch *watch_new(const struct arguments *arguments, const char *connectio
 struct root {
     struct project *project;
     const char *namespace_name;
-    bool is_pedantic;
+    bool is_strict;
 };
 
 /* An editor may truncate a file before it writes, so a change must last for one interval. */
@@ -51,9 +51,9 @@ static void file_notice(void *user, const char *path)
     if (file == NULL)
         return;
     file->missed_scans = 0;
-    if (file->state == WATCHED_INVALID && file->is_pedantic != root->is_pedantic)
+    if (file->state == WATCHED_INVALID && file->is_strict != root->is_strict)
         file->state = WATCHED_SAVED;
-    file->is_pedantic = root->is_pedantic;
+    file->is_strict = root->is_strict;
     if (file_has_changed(path, &file->version) && project->has_started)
         file->state = WATCHED_CHANGING;
     else if (file->state == WATCHED_CHANGING)
@@ -78,11 +78,11 @@ static void scan(struct watch *watch)
 {
     struct project *project = &watch->project;
     for (size_t at = 0; at < watch->roots.size;) {
-        const bool is_pedantic = watch->roots.data[at++];
+        const bool is_strict = watch->roots.data[at++];
         char *namespace_name = (char *)watch->roots.data + at;
         char *path = namespace_name + strlen(namespace_name) + 1;
         files_visit(path, FILES_DEFINITIONS, file_notice,
-                    &(struct root){project, namespace_name, is_pedantic});
+                    &(struct root){project, namespace_name, is_strict});
         at += strlen(namespace_name) + strlen(path) + 2;
     }
     missing_remove(project);
@@ -123,12 +123,12 @@ enum pawl_error watch_set(struct watch *watch, struct config *config, struct paw
     buffer_reset(&watch->roots);
     struct node_pairs namespaces = node_pairs_of(config_get(config, "namespaces"));
     for (struct node_pair pair; node_pair_next(&namespaces, &pair);) {
-        const uint8_t is_pedantic = value_map_is_true(pair.value, BYTES_LITERAL("pedantic"));
+        const uint8_t is_strict = value_map_is_true(pair.value, BYTES_LITERAL("pedantic"));
         struct node_elements paths = node_elements_of(member_of(pair.value, "definitions"));
         for (struct bytes node; node_element_next(&paths, &node);) {
             char *path = config_path(config, node);
             terminal_shorten_paths(path);
-            buffer_append(&watch->roots, &is_pedantic, 1);
+            buffer_append(&watch->roots, &is_strict, 1);
             buffer_append(&watch->roots, pair.key.data, pair.key.size);
             buffer_append(&watch->roots, "", 1);
             buffer_append(&watch->roots, path, strlen(path) + 1);

@@ -88,12 +88,12 @@ static enum pawl_error document_accept(struct project *project, struct watched_f
                                        const struct document *document, struct pawl_diag *diag)
 {
     findings_show(stderr, file->path, &document->findings);
-    if (document->definition == NULL)
+    if (document->findings.error_count > 0)
         return PAWL_E_INVALID;
     const struct bytes actual = definition_namespace(document->definition);
     if (!bytes_equal(actual, bytes_string(file->namespace_name)))
         return namespace_reject(file, actual, diag);
-    if (file->is_pedantic)
+    if (file->is_strict)
         TRY(findings_reject(&document->findings, diag));
     const bool is_renamed = text_update(file->name, definition_name(document->definition));
     if (text_update(file->written_version, definition_version(document->definition)) || is_renamed)

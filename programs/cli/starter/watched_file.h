@@ -21,7 +21,7 @@ struct watched_file {
     enum watched_state state;
     struct file_version version;
     uint32_t missed_scans;
-    bool is_pedantic; /* a warning prevents its deployment */
+    bool is_strict; /* a warning prevents its deployment */
     char namespace_name[NAME_BYTES_MAX + 1];
     /* These two are of the last valid save, and empty before it. */
     char name[NAME_BYTES_MAX + 1], written_version[NAME_BYTES_MAX + 1];

@@ -194,7 +194,8 @@ static enum pawl_error subject_edit(const struct arguments *arguments, struct su
     TRY(source_read(arguments, text_unmarked(buffer_bytes(&subject->text)), arena, &document));
     definition_free(document.definition);
     for (size_t i = 0; i < document.findings.count; i++)
-        if (document.findings.finding[i].error != PAWL_OK)
+        if (document.findings.finding[i].error != PAWL_OK &&
+            !document.findings.finding[i].is_blocking)
             return diag_fail(diag, PAWL_E_INVALID, "%s", document.findings.finding[i].diag.text);
     return PAWL_OK;
 }

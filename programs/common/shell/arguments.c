@@ -112,6 +112,9 @@ static size_t mark_bytes(const char *text)
 static enum pawl_error option_unknown(const char *text, const struct command *command,
                                       struct pawl_diag *diag)
 {
+    if (strcmp(text, "--pedantic") == 0)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "--pedantic was removed; use --strict, which now fails at every warning");
     if (command != NULL && command->takes_rest && text[1] != '-')
         return diag_fail(diag, PAWL_E_INVALID,
                          "unknown option \"%s\"; put -- before the program and its arguments",

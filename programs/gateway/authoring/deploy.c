@@ -117,11 +117,44 @@ static void pack_linted(struct buffer *out, struct bytes list, bool needs_positi
     }
 }
 
+/* Fails the request with request->diag, and the result of lintDefinition. */
+static void reject_linted(struct request *request, struct reason reason, struct bytes findings)
+{
+    struct buffer members = {0};
+    pack_map(&members, 1);
+    pack_linted(&members, findings, true);
+
+    const struct problem problem = {.error = PAWL_E_INVALID,
+                                    .reason = reason,
+                                    .detail = request->diag.text,
+                                    .members = members.is_failed ? bytes_of(NULL, 0)
+                                                                 : buffer_bytes(&members)};
+    request_fail_with(request, &problem);
+    buffer_done(&members);
+}
+
+/* The definition compiles, so another lint would repeat the whole analysis in this process. */
+static void reject_blocked(struct request *request, const struct pawl_answer *answer)
+{
+    const struct bytes values = answer_reason(answer).values, *findings = request->state;
+    int64_t line = 0, column = 0;
+    (void)value_integer(value_map_part(values, BYTES_LITERAL("line")), &line);
+    (void)value_integer(value_map_part(values, BYTES_LITERAL("column")), &column);
+
+    (void)diag_fail(&request->diag, PAWL_E_INVALID, "line %d, column %d: %s", (int)line,
+                    (int)column, pawl_answer_detail(answer));
+    reject_linted(request, REASON(DEFINITION_REJECTED), *findings);
+}
+
 static void on_deployed(struct request *request, struct pawl_answer *answer)
 {
     const enum pawl_error error = pawl_answer_error(answer);
     const bool is_of_text =
         error == PAWL_E_INVALID || error == PAWL_E_UNSUPPORTED || error == PAWL_E_LIMIT;
+    if (value_map_part(answer_reason(answer).values, BYTES_LITERAL("finding")).size > 0) {
+        reject_blocked(request, answer);
+        return;
+    }
     if (is_of_text && !reason_is(answer_reason(answer), REASON_SAFE_DEFAULTS_REQUIRED)) {
         reject(request, error, pawl_answer_detail(answer));
         return;
@@ -149,7 +182,7 @@ static void deploy(struct request *request, struct bytes findings)
     REQUEST_CALL(request, on_deployed, pawl_deploy, (const char *)request->raw_body.data);
 }
 
-/* An ordinary deployment does not depend on lint, but must not look as if it had no findings. */
+/* The cluster lints for itself, but the answer must not look as if there were no findings. */
 static void deploy_unlinted(struct request *request, const struct problem *problem)
 {
     struct job job = {0};
@@ -165,36 +198,29 @@ static void deploy_unlinted(struct request *request, const struct problem *probl
     job_done(&job);
 }
 
-static void reject_pedantic(struct request *request, struct bytes findings)
+static void reject_strictly(struct request *request, struct bytes findings)
 {
     const uint32_t count = node_elements_of(findings).left;
-    struct buffer members = {0};
-    pack_map(&members, 1);
-    pack_linted(&members, findings, true);
-
-    const struct problem problem = {
-        .error = diag_fail(&request->diag, PAWL_E_INVALID,
-                           "the definition has %u finding%s, so the pedantic deployment changed "
-                           "nothing; fix each one, or accept a warning under metadata.lint.accept",
-                           count, count == 1 ? "" : "s"),
-        .reason =
-            REASON_WITH(&request->arena, DEFINITION_HAS_FINDINGS, named_number("count", count)),
-        .detail = request->diag.text,
-        .members = members.is_failed ? bytes_of(NULL, 0) : buffer_bytes(&members)};
-    request_fail_with(request, &problem);
-    buffer_done(&members);
+    (void)diag_fail(&request->diag, PAWL_E_INVALID,
+                    "the definition has %u finding%s, so the strict deployment changed "
+                    "nothing; fix each one, or accept a warning under metadata.lint.accept",
+                    count, count == 1 ? "" : "s");
+    reject_linted(
+        request,
+        REASON_WITH(&request->arena, DEFINITION_HAS_FINDINGS, named_number("count", count)),
+        findings);
 }
 
 static void on_linted(struct request *request, const struct problem *problem, struct bytes result)
 {
-    const bool is_pedantic = request_flag(request, "pedantic");
+    const bool is_strict = request_flag(request, "pedantic");
     const struct bytes findings = value_map_part(result, BYTES_LITERAL("findings"));
-    if (problem != NULL && is_pedantic)
+    if (problem != NULL && is_strict)
         request_fail_with(request, problem);
     else if (problem != NULL)
         deploy_unlinted(request, problem);
-    else if (is_pedantic && node_elements_of(findings).left > 0)
-        reject_pedantic(request, findings);
+    else if (is_strict && node_elements_of(findings).left > 0)
+        reject_strictly(request, findings);
     else
         deploy(request, findings);
 }

@@ -36,7 +36,8 @@ enum pawl_error job_require_no_errors(struct job *job, const char *member,
     return PAWL_OK;
 }
 
-enum pawl_error job_compile(struct job *job, const char *member, struct bytes source)
+enum pawl_error job_compile(struct job *job, const char *member, struct bytes source,
+                            bool must_deploy)
 {
     struct findings findings;
     struct definition *definition = NULL;
@@ -44,11 +45,12 @@ enum pawl_error job_compile(struct job *job, const char *member, struct bytes so
         return diag_fail(&job->diag, PAWL_E_LIMIT, "a test can have at most %d child definitions",
                          JOB_DEFINITIONS_MAX - 1);
     TRY(authoring_lint(source, bytes_of(NULL, 0), &job->arena, &findings, &definition));
-    TRY(job_require_no_errors(job, member, &findings));
-    if (definition == NULL)
+    if (definition == NULL) {
+        TRY(job_require_no_errors(job, member, &findings));
         return PAWL_E_NO_MEMORY;
+    }
     job->definitions[job->definition_count++] = (struct staged){source, definition};
-    return PAWL_OK;
+    return must_deploy ? job_require_no_errors(job, member, &findings) : PAWL_OK;
 }
 
 void job_pack_finding(struct job *job, const struct finding *finding)

@@ -19,8 +19,10 @@ struct job {
 void job_done(struct job *job);
 
 /* Compiles `source` and appends it to job->definitions. Fails with the first error in the text,
- * prefixed with `member`, its name in the request. */
-MUST_USE enum pawl_error job_compile(struct job *job, const char *member, struct bytes source);
+ * prefixed with `member`, its name in the request. Without `must_deploy`, the text can be a stored
+ * version that lint now rejects. */
+MUST_USE enum pawl_error job_compile(struct job *job, const char *member, struct bytes source,
+                                     bool must_deploy);
 
 /* Fails with the first error of `findings`, if there is one. */
 MUST_USE enum pawl_error job_require_no_errors(struct job *job, const char *member,

@@ -24,7 +24,7 @@ enum pawl_error job_lint(struct job *job)
                        &definition));
     pack_map(&job->response, 2);
     pack_text(&job->response, "valid");
-    pack_bool(&job->response, definition != NULL);
+    pack_bool(&job->response, findings.error_count == 0);
     pack_text(&job->response, "findings");
     job_pack_findings(job, findings.finding, findings.count);
     definition_free(definition);
@@ -69,8 +69,8 @@ static void blockers_pack(struct bytes refusals, struct buffer *out)
 enum pawl_error job_diff(struct job *job)
 {
     struct buffer difference = {0};
-    TRY(job_compile(job, "from", body_text(job, "from")));
-    TRY(job_compile(job, "to", body_text(job, "to")));
+    TRY(job_compile(job, "from", body_text(job, "from"), false));
+    TRY(job_compile(job, "to", body_text(job, "to"), false));
     enum pawl_error error = versions_compare(
         job->definitions[0].definition, job->definitions[1].definition, &job->arena, &difference);
     if (difference.is_failed)
@@ -93,7 +93,7 @@ enum pawl_error job_diff(struct job *job)
 enum pawl_error job_graph(struct job *job)
 {
     struct buffer chart = {0};
-    TRY(job_compile(job, "source", body_text(job, "source")));
+    TRY(job_compile(job, "source", body_text(job, "source"), false));
     chart_write(job->definitions[0].definition, &chart);
     pack_map(&job->response, 1);
     pack_pair_string(&job->response, "mermaid", buffer_bytes(&chart));

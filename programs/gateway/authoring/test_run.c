@@ -130,9 +130,9 @@ static enum pawl_error definitions_compile(struct job *job)
     struct node_elements children =
         node_elements_of(value_map_part(job->body, BYTES_LITERAL("children")));
     struct bytes child, source;
-    TRY(job_compile(job, "source", value_map_string(job->body, BYTES_LITERAL("source"))));
+    TRY(job_compile(job, "source", value_map_string(job->body, BYTES_LITERAL("source")), true));
     while (node_element_next(&children, &child) && value_string(child, &source))
-        TRY(job_compile(job, "children", source));
+        TRY(job_compile(job, "children", source, true));
     return PAWL_OK;
 }
 

@@ -13,7 +13,8 @@ COMPENSATE = {'do': [{'back': {'call': 'pawl.compensate'}},
 
 
 def address(path):
-    return f'${{ $workflow.input | "\\(.service){path}?id=\\(.id)&fault=\\(.fault)" }}'
+    query = 'id=\\(.id | @uri)&fault=\\(.fault | @uri)'
+    return f'${{ $workflow.input | "\\(.service){path}?{query}" }}'
 
 
 def request(method, path='/work', **more):
@@ -92,12 +93,19 @@ WRITES = {
     'unexpected': sql_task(BOOK, {'sql': 'delete from stock where id = 9', 'expect': {'rows': 1}}),
 }
 
+
+def repeatable(task):
+    """Only a write that states this is repeated in the same way by every release."""
+    return with_options(task, atMostOnce=False)
+
+
 # Each row has a step's name, its task, its policies and its faults.
 TABLE = (
-    *((method, request(method), POLICIES, FAULTS)
+    *((method, repeatable(request(method)), POLICIES, FAULTS)
       for method in ('get', 'post', 'put', 'patch', 'delete')),
-    ('script', PROGRAM, POLICIES, ('0', '3', '65', '75')),
-    ('openapi', note({'body': 'hello'}), ('plain', 'retry', 'once-select'), ('ok', '400', '503')),
+    ('script', repeatable(PROGRAM), POLICIES, ('0', '3', '65', '75')),
+    ('openapi', repeatable(note({'body': 'hello'})), ('plain', 'retry', 'once-select'),
+     ('ok', '400', '503')),
     ('openapi-text', note('hello'), ('plain',), ('ok',)),
     *((f'sql-{name}', task, ('plain',), ('ok',)) for name, task in SEARCHES.items()),
     *((f'sql-{name}', task, ('plain', 'retry', 'catch', 'safe', 'safe-saga'), ('ok',))

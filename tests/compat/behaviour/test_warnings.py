@@ -38,7 +38,7 @@ def _with_status(status):
 def test_lint_names_the_task(test, task, policy, code):
     source = {**definition('d', task, policy), 'timeout': {'after': 'PT1H'}}
     path = test.write('d.json', json.dumps(source))
-    findings = test.pawl_ok('def', 'lint', '--strict', path, '-o', 'json').json
+    findings = test.pawl('def', 'lint', path, '-o', 'json').json
 
     named = [(each['code'], each['values']['task']) for each in findings
              if each.get('code') in CODES]

@@ -8,7 +8,7 @@ do:
   - open:
       call: book
       with: { account: '${ $workflow.input.team }', entry: '${ "open " + $workflow.workflowId }' }
-  - go: { listen: { to: { one: { with: { type: go } } } } }
+  - go: { listen: { to: { one: { with: { type: go }, correlate: {} } } } }
   - close:
       call: book
       with: { account: '${ $workflow.input.team }', entry: '${ "close " + $workflow.workflowId }' }

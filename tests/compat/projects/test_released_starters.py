@@ -80,7 +80,7 @@ def test_an_order_ships(test, release, starter):
     project = _init(test, release, words)
     command = BUILDS[words[0]](project)
     if '--code' not in words:
-        test.pawl_ok('def', 'lint', '--strict', project / 'workflows')
+        test.pawl_ok('def', 'lint', project / 'workflows')
         test.pawl_ok('def', 'test', project / 'workflows')
 
     dev = test.spawn('dev', test.words('dev', project / 'pawl.yaml', '--listen', '127.0.0.1:0'))

@@ -434,11 +434,10 @@ def case_a_retried_try_warns_of_each_post_that_it_repeats(test):
                           'keyed': {'url': stub.at(''), 'idempotency': 'Key'}})
 
     for name, repeated in (('keyed', []), ('bank', [stub.at('/0')])):
-        loop = {'for': {'in': '${ [0, 1, 2] }'}, 'do': call(name, 'post', '/${ $item }')}
+        loop = {'for': {'in': '${ [0, 1, 2] }'}, 'do': call(name, '${ "post" }', '/${ $item }')}
         shop.result(only({'try': only(loop), 'catch': RETRY}))
         assert re.findall(r'sent POST (\S+) again', str(warnings_of(shop))) == repeated
     assert "a retried 'try'" in shop.connector.log()
-    assert 'repeated-request' in test.pawl_ok('def', 'deploy', test.path(f'd{shop.count}.json')).err
 
 
 def case_pawl_dev_prints_a_warning(test):

@@ -85,7 +85,7 @@ def test_tools_name_steps_and_lines(test):
                     PYTHONPATH=f'{ROOT}/sdk/python/src'))
     wait_until('the worker', lambda: 'charge' in test.pawl_ok('worker', 'ls').out)
     source = test.write('pay.json', test.pawl_ok('def', 'show', 'pay', '--source').out)
-    assert test.pawl_ok('def', 'lint', '--pedantic', source).err == ''
+    assert test.pawl_ok('def', 'lint', '--strict', source).err == ''
     test.pawl_ok('wf', 'start', 'race', '--wait')
     run_three(test)
     check_history(test)

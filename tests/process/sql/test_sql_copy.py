@@ -34,6 +34,7 @@ class Copier(SqlService):
             {'batch': {'call': 'sql.shipping',
                        'with': {'copy': '${ $workflow.input.copy }', 'after': '${ .after }',
                                 'into': '${ $workflow.input.into }'},
+                       'metadata': {'lint': {'accept': {'sql-injection': 'Cases give queries.'}}},
                        'export': {'as': '{ sizes: ($context.sizes + [.rows]) }'}}},
             {'more': {'switch': [{'again': {'when': '.rows > 0', 'then': 'batch'}}]}},
             {'report': {'set': {'sizes': '${ $context.sizes }', 'after': '${ .after }'}}}])

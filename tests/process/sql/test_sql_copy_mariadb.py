@@ -41,6 +41,7 @@ class Copier(SqlService):
             {'batch': {'call': f'sql.{target}',
                        'with': {'copy': '${ $workflow.input.copy }', 'after': '${ .after }',
                                 'into': '${ $workflow.input.into }'},
+                       'metadata': {'lint': {'accept': {'sql-injection': 'Cases give queries.'}}},
                        'export': {'as': '{ sizes: ($context.sizes + [.rows]) }'}}},
             {'more': {'switch': [{'again': {'when': '.rows > 0', 'then': 'batch'}}]}},
             {'report': {'set': {'sizes': '${ $context.sizes }'}}}]) for target in ('pg', 'maria')}

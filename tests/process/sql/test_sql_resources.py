@@ -112,7 +112,7 @@ def case_pawl_connect_serves_databases_beside_its_own_types(test):
     assert both.wait() == 128 + signal.SIGKILL
 
 
-def case_lint_warns_and_rejects_nothing(test):
+def case_lint_finds_the_mistakes_of_sql_steps(test):
     def undone(step, compensation):
         return {**step, 'metadata': {'pawl': {'compensate': compensation}}}
 
@@ -159,6 +159,6 @@ def case_lint_warns_and_rejects_nothing(test):
                          'metadata': {'pawl': {'defaults': 'safe', 'onFault': 'compensate'}}},
             **({'use': {'functions': used}} if used else {}), 'do': only(task),
             'timeout': {'after': 'PT1H'}}))
-        strict = test.pawl_ok('def', 'lint', '--strict', path)
+        strict = test.pawl('def', 'lint', '--strict', path)
         assert (strict.out + strict.err).count(warning or 'warning') == bool(warning), strict
-        assert (test.pawl('def', 'lint', '--pedantic', '--strict', path).code != 0) == bool(warning)
+        assert (strict.code != 0) == bool(warning)

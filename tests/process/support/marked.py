@@ -35,7 +35,7 @@ DEFINITIONS = {
             export: {as: '{room: .room}'}
             metadata: {pawl: {compensate: {call: unbook, with: {room: '${ $output.room }'}}}}
         - pay: {call: pay, with: {room: '${ $context.room }'}}
-        - hear: {listen: {to: {one: {with: {type: note}}}}}"""),
+        - hear: {listen: {to: {one: {with: {type: note}, correlate: {}}}}}"""),
     'plain': ('', '[pay: {call: plain}]'),
     'again': (SAFE, """
         - persist:
@@ -59,7 +59,11 @@ DEFINITIONS = {
         - ask:
             call: pawl.human
             with: {title: '${ .title }', users: [eve], show: {text: '${ .text }'}}"""),
-    'calling': (SAFE, "[send: {call: http, with: {method: post, endpoint: '${ .url }'}}]"),
+    'calling': (SAFE, """
+        - send:
+            call: http
+            with: {method: post, endpoint: '${ .url }'}
+            metadata: {pawl: {atMostOnce: false}}"""),
     'sourced': ("attributes: {size: '${ .size // 1 | tonumber }'}", '[rest: {wait: PT1H}]'),
     'querying': (SAFE, """
         - find: {call: sql.shop, with: {statements: [sql: select * from cards]}}

@@ -36,9 +36,9 @@ def case_lint(test):
     path = flow(test, 'uncommitted',
                 "{ timeout: { after: PT1H }, for: { in: .orders }, do: [ { pay: { call: charge, "
                 "metadata: { pawl: { compensate: { call: refund } } } } } ] }")
-    for flag, code in (('--strict', 0), ('--pedantic', 1)):
-        expect(test, f'a pedantic warning under {flag}', code, ['def', 'lint', flag, path], '',
-                r'warning: .*pawl\.commit')
+    expect(test, 'every warning fails --strict', 1, ['def', 'lint', '--strict', path], '',
+            r'warning: .*pawl\.commit')
+    expect(test, 'the removed option', 2, ['def', 'lint', '--pedantic', path], '', 'use --strict')
     path = flow(test, 'foreign',
                 "{ run: { workflow: { namespace: a, name: b, version: latest }, return: all } }")
     expect(test, 'lint of what pawl does not run', 1, ['def', 'lint', path], '',
@@ -198,7 +198,7 @@ def case_lint_warns_a_parent_of_the_committing_child_among_its_files(test):
         return write('order', version, charge, f'send: {{ run: {{ {child} }}{more} }}')
 
     def warnings(*files):
-        findings = test.pawl_ok('def', 'lint', '--strict', *files, '-o', 'json').json
+        findings = test.pawl_ok('def', 'lint', *files, '-o', 'json').json
         return [(each['line'], each['values']['task'], each['values']['otherTask'])
                 for each in findings if each['reason'] == 'commit-too-narrow']
 
@@ -210,7 +210,7 @@ def case_lint_warns_a_parent_of_the_committing_child_among_its_files(test):
     order = parent('1.0.0', 'latest')
 
     assert warnings(order, new, old) == warnings(old, new, order) == [(4, 'send', 'charge')]
-    assert test.pawl('def', 'lint', '--pedantic', order, new).code == 1
+    assert test.pawl('def', 'lint', '--strict', order, new).code == 1
     assert warnings(order) == warnings(order, old) == []
     assert warnings(parent('2.0.0', '1.0.0'), old, new) == []
     assert warnings(parent('3.0.0', 'latest', commit), new) == []

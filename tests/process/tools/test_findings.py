@@ -13,6 +13,7 @@ from cluster import ROOT
 WAIT = {'listen': {'to': {'one': {'with': {'type': 'paid'}, 'correlate': {}}}}}
 ENDLESS = {'try': [{'x': {'wait': 'PT1S'}}], 'catch': {'retry': {'delay': 'PT1S'}}}
 STEP = {'call': 'work', 'timeout': {'after': 'PT1M'}}
+SPLICED = {'call': 'sql.shop', 'with': {'statements': [{'sql': 'select ${ .name }'}]}}
 SAFE = {'pawl': {'defaults': 'safe'}}
 
 
@@ -63,22 +64,18 @@ def test_an_acceptance_covers_one_warning_in_one_place(test):
         (definition(STEP, metadata=accept('missing-safe-defaults')), []),
         (definition({'wait': 'PT1S'}, metadata={}), []),
     ]:
-        outcome = test.pawl('def', 'lint', '--pedantic', '-', stdin=source)
+        outcome = test.pawl('def', 'lint', '--strict', '-', stdin=source)
         assert (sorted(printed(outcome)), outcome.code) == (expected, bool(expected)), source
-        assert outcome.out.endswith('fails --pedantic\n' if expected else 'is well formed\n')
+        assert outcome.out.endswith('fails --strict\n' if expected else 'is well formed\n')
 
-    test.pawl_ok('def', 'lint', '--strict', '-', stdin=definition(STEP, metadata={}))
-    lost = accepting({'set': {'a': 1}, 'export': {'as': '{a: 1}'}}, 'discarded-export')
-    loop = {'for': {'in': '.'}, 'do': [{'x': lost}], 'metadata': {'pawl': {'concurrency': 2}}}
-    error = test.pawl('def', 'lint', '-', stdin=definition(loop, {'set': '${ $context }'}))
-    assert error.code == 1 and re.search(r'error: .*\[discarded-export\]', error.err), error
+    test.pawl_ok('def', 'lint', '-', stdin=definition(accepting(SPLICED, 'sql-injection')))
 
 
 def test_an_unused_acceptance_names_its_cause(test):
     for name, remedy in (('no-timout', "did you mean 'no-timeout'?"), ('no-timeout', 'or move it'),
                          ('', 'in brackets'), ('x' * 500, 'in brackets')):
         source = definition(accepting(STEP, name))
-        assert remedy in test.pawl_ok('def', 'lint', '--strict', '-', stdin=source).err
+        assert remedy in test.pawl_ok('def', 'lint', '-', stdin=source).err
 
 
 @pytest.mark.shared
@@ -91,10 +88,10 @@ def test_the_command_line(test):
     accepted = write('accepted', accepting(ENDLESS, 'unlimited-retry'))
     both = ['no-timeout', 'unlimited-retry']
 
-    rejected = test.pawl('def', 'deploy', '--pedantic', warned, accepted)
+    rejected = test.pawl('def', 'deploy', '--strict', warned, accepted)
     assert (rejected.code, printed(rejected)) == (1, both)
     assert rejected.out == f'deployed {test.namespace}/accepted@1.0.0\n'
-    rejected = test.pawl('def', 'deploy', '--pedantic', warned, '-o', 'json')
+    rejected = test.pawl('def', 'deploy', '--strict', warned, '-o', 'json')
     assert printed(rejected) == both
     assert json.loads(rejected.err.splitlines()[-1])['reason'] == 'definition-has-findings'
     assert test.pawl_ok('def', 'deploy', accepted).err == ''
@@ -132,6 +129,33 @@ def test_the_http_api(test):
     assert (accepted.status, accepted.json['findings']) == (201, [])
     many = deploy('many', *[WAIT] * 101, query='?pedantic=true').json
     assert (many['values']['count'], len(many['findings'])) == (101, 100)
+
+
+@pytest.mark.shared
+def test_the_node_rejects_what_lint_knows_to_be_wrong(test):
+    test.use_node()
+    gateway = use_gateway(test)
+    source = definition(STEP, SPLICED, name='spliced', namespace=test.namespace)
+    path = test.write('spliced.json', source)
+    remedy = "pass it in 'parameters'; otherwise accept 'sql-injection'"
+
+    linted = test.pawl('def', 'lint', path)
+    assert linted.code == 1 and re.search(r'error: .*\[sql-injection\]', linted.err), linted
+    line = re.search(r':(\d+):\d+: error', linted.err)[1]
+    rejected = test.pawl('def', 'deploy', path)
+    assert rejected.code == 1 and remedy in rejected.err and f':{line}:' in rejected.err, rejected
+
+    posted = gateway.post(f'/v1/namespaces/{test.namespace}/definitions', json.loads(source)).json
+    assert posted['reason'] == 'definition-rejected' and remedy in posted['detail'], posted
+    assert [each['reason'] for each in posted['findings']] == ['sql-injection']
+    assert 'spliced' not in test.pawl_ok('def', 'ls').out
+
+    # The tools that only read a definition also serve a version that an earlier release stored.
+    test.pawl_ok('def', 'graph', path)
+    test.pawl_ok('def', 'diff', path, path)
+
+    accepted = definition(accepting(SPLICED, 'sql-injection'), namespace=test.namespace)
+    assert test.pawl_ok('def', 'deploy', test.write('accepted.json', accepted)).out
 
 
 def test_the_gateway_of_pawl_serve(test):

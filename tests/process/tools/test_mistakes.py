@@ -19,7 +19,7 @@ document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
 input:
   schema: { document: { type: object, required: [ customer ] } }
 do:
-  - approval: { listen: { to: { one: { with: { type: approval } } } } }
+  - approval: { listen: { to: { one: { with: { type: approval }, correlate: {} } } } }
   - book: { call: shipping.book, with: { to: '${ $workflow.input.customer }' } }
 '''
 GOOD = '{"customer":"acme"}'

@@ -8,6 +8,7 @@
 
 #include "workflow/definition/definition.h"
 #include "workflow/definition/read/finding.h"
+#include "workflow/definition/read/node.h"
 #include "workflow/tasks/kinds.h"
 
 #define WAIT       "{ w: { wait: PT1S } }"
@@ -18,8 +19,19 @@
 
 struct row {
     const char *document;
-    const char *warning; /* part of the only pedantic one; NULL: there is none */
+    const char *warning; /* part of the only one that is not incidental; NULL: there is none */
 };
+
+/* The examples are short, and so get these warnings too. */
+static bool is_incidental(const struct finding *finding)
+{
+    char name[64];
+    snprintf(name, sizeof name, " %.*s ", TEXT_OF(finding->reason.name));
+    return strstr(" fall-through repeatable-write missing-default-case no-timeout replaced-context "
+                  "unlimited-retry "
+                  "unreachable-task unread-export short-error-type ",
+                  name) != NULL;
+}
 
 static bool is_as_expected(const struct row *row)
 {
@@ -37,8 +49,8 @@ static bool is_as_expected(const struct row *row)
     bool is_right = found.error_count == 0;
     for (size_t i = 0; i < found.count; i++) {
         const struct finding *finding = &found.finding[i];
-        count += finding->is_pedantic;
-        if (finding->is_pedantic && row->warning != NULL)
+        count += !is_incidental(finding);
+        if (!is_incidental(finding) && row->warning != NULL)
             is_right &= strstr(finding->diag.text, row->warning) != NULL && finding->diag.line > 1;
     }
     is_right &= count == (row->warning != NULL);

@@ -61,7 +61,7 @@ def unwarned_options(pawl, schema):
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         json.dump(document, file)
         file.flush()
-        answer = subprocess.run([pawl, "def", "lint", "--strict", "-o", "json", file.name],
+        answer = subprocess.run([pawl, "def", "lint", "-o", "json", file.name],
                                 capture_output=True, text=True, check=True)
     warned = [finding["text"].split("'")[1] for finding in json.loads(answer.stdout)]
     return collections.Counter(own + tasks) - collections.Counter(warned)

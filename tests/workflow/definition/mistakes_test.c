@@ -105,11 +105,20 @@ static void test_programs(void **state)
         {"shell: { command: 'echo ${ .name | @sh }' }", SILENT, ""},
         {"shell: { command: 'echo \"${ \"${1}\" }\"', arguments: [ a ] }", SILENT, ""},
         {"script: { language: js, code: 'f(${ .name | tojson })' }", SILENT, ""},
-        {"shell: { command: 'echo ${ .name }' }", WARNING, "injection"},
-        {"shell: { command: '${ \"echo \\(.name)\" }' }", WARNING, "injection"},
-        {"container: { image: i, command: 'echo ${.name}' }", WARNING, "injection"},
-        {"script: { language: python, code: 'print(\"${ .name }\")' }", WARNING, "injection"},
-        {"shell: { command: 'echo ${1}', arguments: [ a ] }", WARNING, "is evaluated as jq"},
+        {"shell: { command: 'echo ${ .name }' }", ERROR, "injection"},
+        {"shell: { command: '${ \"echo \\(.name)\" }' }", ERROR, "injection"},
+        {"container: { image: i, command: 'echo ${.name}' }", ERROR, "injection"},
+        {"script: { language: python, code: 'print(\"${ .name }\")' }", ERROR, "injection"},
+        {"shell: { command: 'echo ${1}', arguments: [ a ] }", ERROR, "is evaluated as jq"},
+        {"shell: { command: 'echo ${ .a | @sh } ${ .b }' }", ERROR, "'${ .b }'"},
+        {"shell: { command: 'echo ${ if .a then .b else 1 end }' }", ERROR, "injection"},
+        {"shell: { command: 'echo ${ .a * 2 }' }", ERROR, "injection"},
+        {"shell: { command: 'echo ${ $workflow.workflowId }' }", ERROR, "injection"},
+        {"shell: { command: 'echo ${ now }' }", SILENT, ""},
+        {"shell: { command: 'sleep ${ .n | tonumber } ${ .n + 1 }' }", SILENT, ""},
+        {"shell: { command: 'ls ${ if .all then \"-a\" else \"\" end }' }", SILENT, ""},
+        {"shell: { command: 'ls ${ { all: \"-a\" }[.mode] } ${ $workflow.id }' }", SILENT, ""},
+        {"script: { language: js, code: 'f(${ tojson })' }", SILENT, ""},
         {"shell: { command: echo, arguments: [ a ] }", SILENT, ""},
         {"shell: { command: echo | wc, arguments: [ a ] }", WARNING, "ignores its arguments"},
         {"shell: { command: '${ $authorization.scheme }' }", ERROR, "stay in the connector"},
@@ -118,7 +127,8 @@ static void test_programs(void **state)
         {"shell: { command: 'f \"$@\"', arguments: { a: b } }", ERROR, "dsl 1.0.0 to 1.0.2"},
     };
     (void)state;
-    check(HEAD "do:\n- a:\n    run:\n      ", "", rows, COUNT(rows));
+    check(HEAD "do:\n- a:\n    metadata: { pawl: { atMostOnce: false } }\n    run:\n      ", "",
+          rows, COUNT(rows));
 }
 
 static void test_tasks(void **state)

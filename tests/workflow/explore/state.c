@@ -29,6 +29,7 @@ void stage_init(struct stage *stage, const struct shape *shape)
                             .dispatch = dispatch_new(),
                             .no_workers = dispatch_new()};
     assert(stage->engine != NULL && stage->dispatch != NULL && stage->no_workers != NULL);
+    engine_skip_lint(stage->engine); /* a stored version can have every shape */
 
     const enum pawl_error error =
         dispatch_session_put(stage->dispatch, WORKER, types, TYPE_COUNT, WORKS_MAX);

@@ -6,7 +6,7 @@
 #include "workflow/rows/find.h"
 
 #define AFTER(time)  ", timeout: { after: " time " }"
-#define LISTEN(more) TASK("a", "listen: { to: { one: { with: { type: x } } } }" more)
+#define LISTEN(more) TASK("a", "listen: { to: { one: { with: { type: x }, correlate: {} } } }" more)
 #define ASK(more)    TASK("a", "call: pawl.human, with: { title: t, users: [ada] }" more)
 #define WAIT(time)   TASK("a", "wait: " time)
 #define STEP(more)   TASK("a", "call: work" more)

@@ -112,7 +112,8 @@ static void test_a_caught_error_waits_and_consumes_no_event(void **state)
 {
     (void)state;
     steps_start(SAFE DO(GUARD(
-        FORK(WORK("a") SAGA("b") TASK("hear", "listen: { to: { one: { with: { type: go } } } }")),
+        FORK(WORK("a") SAGA("b")
+                 TASK("hear", "listen: { to: { one: { with: { type: go }, correlate: {} } } }")),
         "do: [ " COMPENSATE " ]")));
     step_fail("/a/", 400);
     driver_signal("w", "{\"type\":\"go\"}");
@@ -275,7 +276,8 @@ static void test_an_operator_decides_about_a_function_that_is_half_done(void **s
 static void test_a_cancelled_run_takes_no_signal_with_start(void **state)
 {
     (void)state;
-    steps_start(SAFE DO(SAGA("a") TASK("hear", "listen: { to: { one: { with: { type: go } } } }")));
+    steps_start(SAFE DO(
+        SAGA("a") TASK("hear", "listen: { to: { one: { with: { type: go }, correlate: {} } } }")));
     ACCEPTED(CONTROL_CANCEL);
     const struct msg_publish signal = {.namespace_name = BYTES_LITERAL("test"),
                                        .event = BYTES_LITERAL("\x81\xa4type\xa2go"),

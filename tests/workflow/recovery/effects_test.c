@@ -128,6 +128,7 @@ static void test_a_handled_step_that_is_compensated_is_not_listed(void **state)
 static void test_why_offers_no_retry_that_repeats_a_completed_at_most_once_step(void **state)
 {
     (void)state;
+    engine_skip_lint(driven.engine); /* as a stored version */
     steps_start(SAFE DO(PAUSING(ONCE("a") WORK("b"))));
     step_complete("/a/");
     fails("/b/", EFFECT_NONE, 400);
@@ -465,8 +466,8 @@ static void test_a_new_key_spares_other_iterations(void **state)
 static void test_set_says_what_does_not_reach_the_step(void **state)
 {
     (void)state;
-    steps_start(SAFE DO(WORK("a") TASK(
-        "b", "call: http, with: { method: post, endpoint: 'http://bank.example' }")));
+    steps_start(SAFE DO(
+        WORK("a") TASK("b", "call: http, with: { method: put, endpoint: 'http://bank.example' }")));
     fails("/a/", EFFECT_DONE, 500);
     ACCEPTED(CONTROL_SET, .input = BYTES_LITERAL("\x81\xa1x\x07"));
     assert_string_equal(warning(), "step-accepted");
@@ -928,6 +929,7 @@ static void test_a_paused_try_continues_after_its_accepted_step(void **state)
 static void test_a_paused_try_asks_before_it_continues_after_an_unknown_step(void **state)
 {
     (void)state;
+    engine_skip_lint(driven.engine); /* as a stored version */
     steps_start(SAFE DO(STRICT(ONCE("a") WORK("b"))));
     fails("/a/", EFFECT_UNKNOWN, 504);
     SAYS("look up its key, and settle it first");

@@ -178,8 +178,9 @@ static void test_a_migration_keeps_the_incident(void **state)
 static void test_a_stopped_entity_keeps_its_signals(void **state)
 {
     (void)state;
-    steps_start(SAFE DO(TASK("next", "listen: { to: { one: { with: { type: add } } } }, export: { "
-                                     "as: '{ sum: (($context.sum // 0) + .[0]) }' }, then: next")));
+    steps_start(SAFE DO(
+        TASK("next", "listen: { to: { one: { with: { type: add }, correlate: {} } } }, export: { "
+                     "as: '{ sum: (($context.sum // 0) + .[0]) }' }, then: next")));
     driver_signal("w", "{\"type\":\"add\",\"data\":10}");
     driver_signal("w", "{\"type\":\"add\",\"data\":\"10\"}");
     driver_signal("w", "{\"type\":\"add\",\"data\":10}");

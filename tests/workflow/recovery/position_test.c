@@ -282,11 +282,12 @@ static void test_an_incident_returns_after_a_drain_that_ends_nothing(void **stat
 
 static void test_a_thawed_branch_receives_what_came_during_the_drain(void **state)
 {
-    steps_start_among(state, SAFE DO(GUARD(THREE, BRIEF_RETRY)),
-                      FORK(BLOCK("one", TASK("nap", "wait: PT2S") WORK("woken")) BLOCK(
-                          "two", TASK("hear", "listen: { to: { one: { with: { type: go } } } }")
-                                     WORK("heard")) BLOCK("three", IDLE("rest") WORK("never"))),
-                      WORK("x"), SAGA("y"));
+    steps_start_among(
+        state, SAFE DO(GUARD(THREE, BRIEF_RETRY)),
+        FORK(BLOCK("one", TASK("nap", "wait: PT2S") WORK("woken")) BLOCK(
+            "two", TASK("hear", "listen: { to: { one: { with: { type: go }, correlate: {} } } }")
+                       WORK("heard")) BLOCK("three", IDLE("rest") WORK("never"))),
+        WORK("x"), SAGA("y"));
     step_fail("/x/", 503);
     driver_signal("w", "{\"type\":\"go\"}");
     driver_advance_ms(9000);
@@ -353,6 +354,7 @@ static void test_a_default_retry_waits_as_long_as_the_worker_asks(void **state)
 
 static void test_an_at_most_once_step_in_any_branch_prevents_a_retry(void **state)
 {
+    engine_skip_lint(driven.engine); /* as a stored version */
     steps_start_among(state, SAFE DO(GUARD(THREE, RETRY)), ONCE("a"), WORK("x"), WORK("y"));
     step_fail("/x/", 503);
     driver_advance_ms(9000);

@@ -61,6 +61,7 @@ static enum pawl_error deploy(const char *source)
 static void prepare(void)
 {
     world_init(&world);
+    engine_skip_lint(world.engine); /* a stored version can be any generated one */
     first_open = 0;
     const struct bytes types[] = {world_type(&world.lasting, "test", "work"),
                                   world_type(&world.lasting, "test", "undo")};

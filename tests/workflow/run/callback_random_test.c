@@ -195,6 +195,7 @@ static void seed_run(uint64_t seed)
                                     .definition = BYTES_LITERAL("d"),
                                     .workflow_id = BYTES_LITERAL("w")};
     world_init(&world);
+    engine_skip_lint(world.engine); /* a stored version can be any generated one */
     memset(models, 0, sizeof models);
     handouts_seen = 0;
     random_state = seed;

@@ -87,6 +87,7 @@ static void totals_take(struct play *play)
 static bool play_run(struct play *play, uint64_t seed)
 {
     world_init(&play->world);
+    engine_skip_lint(play->world.engine); /* a stored version can be any generated one */
     play->books = (struct books){.engine = play->world.engine, .random = seed};
     deeds_init(&play->deeds);
     play->deeds.has_items = play->has_batches;

@@ -187,6 +187,7 @@ static void scenario_start(struct scenario *scenario, uint64_t seed)
 {
     struct world *world = &scenario->world;
     world_init(world);
+    engine_skip_lint(world->engine); /* a stored version can be any generated one */
     world->random = seed * 0xd1342543de82ef95u;
     world->misses_rows = seed % 8 == 0;
     scenario->books = (struct books){.engine = world->engine, .random = seed, .tracked_prefix = ""};

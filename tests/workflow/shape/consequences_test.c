@@ -13,10 +13,10 @@
 #define FORKED(name) CONTROL_FORK, .task = BYTES_LITERAL(name), .new_id = BYTES_LITERAL("copy")
 #define STATES(text) assert_string_equal(messages_of(driven.decision.answer), text)
 
-#define AFTER(time)   ", timeout: { after: " time " }"
-#define LISTEN(more)  TASK("a", "listen: { to: { one: { with: { type: x } } } }" more)
-#define ASK(more)     TASK("a", "call: pawl.human, with: { title: t, groups: [g] }" more)
-#define WAIT(time)    TASK("a", "wait: " time)
+#define AFTER(time)  ", timeout: { after: " time " }"
+#define LISTEN(more) TASK("a", "listen: { to: { one: { with: { type: x }, correlate: {} } } }" more)
+#define ASK(more)    TASK("a", "call: pawl.human, with: { title: t, groups: [g] }" more)
+#define WAIT(time)   TASK("a", "wait: " time)
 #define THEN_B(tasks) DO(GUARD(tasks, "do: []") WORK("b"))
 #define GUARDED       "/do/0/guard/try/0/a"
 

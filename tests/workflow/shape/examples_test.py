@@ -135,7 +135,7 @@ def check_schemas_are_true(pawl, source, examples):
 
 
 def check_guide(pawl, source):
-    """The guide's definition gives the warning that it quotes, which fails only --pedantic."""
+    """The guide's definition gives the warning that it quotes, which fails only --strict."""
     page = (source / 'docs/guides/definitions.md').read_text()
     section = page.split('\n## Pass data to a later task\n')[1].partition('\n## ')[0]
     wrong, quoted = re.findall(r'^```\w+\n(.*?)^```', section, re.M | re.S)
@@ -147,9 +147,8 @@ def check_guide(pawl, source):
             done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
             return done.returncode, done.stderr.split()
 
-        assert lint(wrong, '--strict') == (0, quoted.split())
-        assert lint(wrong, '--pedantic') == (1, quoted.split())
-        assert lint(wrong.replace('.amount', '$workflow.input.amount'), '--pedantic') == (0, [])
+        assert lint(wrong, '--strict') == (1, quoted.split())
+        assert lint(wrong.replace('.amount', '$workflow.input.amount'), '--strict') == (0, [])
 
 
 def share_found(pawl, examples, seed):

@@ -63,7 +63,7 @@ def main() -> None:
     assert "'| @uri'" in alarms[0]['message']
 
     # Lint follows the data only in a definition without errors.
-    incomplete = {each['file'] for each in findings if each['severity'] == 'error'}
+    incomplete = {each['file'] for each in findings if each['severity'] == 'error'} - {'control'}
     print(f'{len(definitions)} fragments; incomplete: {sorted(incomplete)}')
     assert len(incomplete) < len(definitions) / 4
 

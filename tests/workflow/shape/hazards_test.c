@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "workflow/definition/read/node.h"
 #include "workflow/shape/lint/warnings.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/trial/judge.h"
@@ -66,7 +67,7 @@
 
 struct example {
     const char *tasks;
-    const char *warning;  /* part of the only pedantic one; NULL: there is none */
+    const char *warning;  /* part of the only one that is not incidental; NULL: there is none */
     const char *scenario; /* must pass; may be NULL */
 };
 
@@ -80,15 +81,27 @@ static void scenario_check(const struct staged *staged, const char *scenario,
     snprintf(text, sizeof text,
              "scenarios: { s: { input: { kind: Late, n: 3, ids: [1, 2], price: '5' }, %s } }",
              scenario);
+    const size_t blocking_count = found->error_count;
     assert_int_equal(scenarios_read_inline(bytes_string(text), found->arena, found, &scenarios),
                      PAWL_OK);
-    assert_int_equal(found->error_count, 0);
+    assert_int_equal(found->error_count, blocking_count);
     scenarios.staged = staged;
     scenarios.staged_count = 1;
     scenarios.echoes_unmocked = true;
     if (scenario_play(&scenarios, 0, found->arena, &played, &diag) != PAWL_OK)
         fail_msg("%s: %s", scenario, diag.text);
     assert_int_equal(scenario_judge(&scenarios, 0, &played), PAWL_OK);
+}
+
+/* The examples are short, and so get these warnings too. */
+static bool is_incidental(const struct finding *finding)
+{
+    char name[64];
+    snprintf(name, sizeof name, " %.*s ", TEXT_OF(finding->reason.name));
+    return strstr(" fall-through repeatable-write missing-default-case no-timeout replaced-context "
+                  "unlimited-retry "
+                  "unreachable-task unread-export short-error-type ",
+                  name) != NULL;
 }
 
 static bool is_as_expected(const struct example *row)
@@ -104,16 +117,17 @@ static bool is_as_expected(const struct example *row)
                      PAWL_OK);
     for (size_t i = 0; i < found.count; i++) {
         const struct finding *finding = &found.finding[i];
-        if (!finding->is_pedantic || strstr(finding->diag.text, "nothing calls it") != NULL)
+        if (is_incidental(finding) || strstr(finding->diag.text, "nothing calls it") != NULL)
             continue;
         count++;
         matches += row->warning != NULL && strstr(finding->diag.text, row->warning) != NULL &&
                    finding->diag.line > 1;
     }
-    if (found.error_count == 0 && row->scenario != NULL)
+    const size_t blocking_count = found.error_count;
+    if (staged.definition != NULL && row->scenario != NULL)
         scenario_check(&staged, row->scenario, &found);
     const bool is_right =
-        found.error_count == 0 && count == matches && count == (row->warning != NULL);
+        staged.definition != NULL && found.error_count == blocking_count && count == matches && count == (row->warning != NULL);
     if (!is_right)
         print_error("%s\n", row->tasks);
     for (size_t i = 0; i < found.count && !is_right; i++)

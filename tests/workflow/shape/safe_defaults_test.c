@@ -1,4 +1,4 @@
-/* How `defaults: safe` changes what lint reports and what a node deploys. */
+/* What lint reports and what a node deploys, with and without `defaults: safe`. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "workflow/definition/read/compile.h"
+#include "workflow/shape/deploy/admission.h"
 #include "workflow/shape/lint/warnings.h"
 #include "workflow/tasks/kinds.h"
 
@@ -51,9 +52,13 @@ static void verdict_check(const struct example *row, const char *metadata, enum 
         fail_msg("%s%zu findings: %s", source, found.count,
                  found.count > 0 ? found.finding[0].diag.text : "");
     assert_true(found.count == 0 || found.finding[0].diag.line > 0);
-    assert_int_equal(found.has_lint_only_error, expected == LINT_ERROR);
+    assert_int_equal(linted == NULL, expected == REJECTED);
     assert_int_equal(definition_read(text.source, task_kinds, &deployed, &diag),
                      expected == REJECTED ? PAWL_E_INVALID : PAWL_OK);
+
+    struct bytes finding;
+    assert_int_equal(admission_check(text.source, &finding, &diag),
+                     expected >= LINT_ERROR ? PAWL_E_INVALID : PAWL_OK);
     definition_free(linted);
     definition_free(deployed);
     arena_done(&arena);
@@ -102,13 +107,14 @@ static void test_a_try_cannot_repeat_a_child(void **state)
 static void test_constructs_without_effect_are_errors(void **state)
 {
     static const struct example rows[] = {
-        {DO(TASK("t", TRY_(STEP, "") PAUSE)), WARNING, LINT_ERROR, "never pauses"},
-        {DO(TASK("c", RUN("${ .n }", ""))), WARNING, LINT_ERROR, "is not evaluated"},
-        {DO(TASK("g", HEAR MINUTE PAWL("gather: { quiet: PT2M }"))), WARNING, LINT_ERROR,
+        {DO(TASK("t", TRY_(STEP, "") PAUSE)), LINT_ERROR, LINT_ERROR, "never pauses"},
+        {DO(TASK("c", RUN("${ .n }", ""))), LINT_ERROR, LINT_ERROR, "is not evaluated"},
+        {DO(TASK("g", HEAR MINUTE PAWL("gather: { quiet: PT2M }"))), LINT_ERROR, LINT_ERROR,
          "times out"},
         {"do:\n- f: { for: { in: [1] }, do: [ w: { wait: PT1S, export: { as: '{ x: 1 }' } } ]" PAWL(
              "concurrency: 2") " }\n- s: { set: '${ $context }' }\n",
-         WARNING, LINT_ERROR, "is lost"},
+         LINT_ERROR, LINT_ERROR, "is lost"},
+        {DO(TASK("t", TRY_(STEP, "do: [" STEP "]") PAUSE)), WARNING, WARNING, "never pauses"},
         {DO(TASK("w", "wait: PT2M" MINUTE)), WARNING, WARNING, "can never complete"},
     };
     (void)state;
@@ -150,19 +156,30 @@ static void test_only_steps_need_no_timeout(void **state)
 static void test_a_write_must_state_whether_it_can_repeat(void **state)
 {
     static const struct example rows[] = {
-        {ONLY(HTTP("post")), CLEAN, WARNING, "'a' can send its request again"},
-        {ONLY(HTTP("PATCH")), CLEAN, WARNING, "its request again"},
-        {ONLY(HTTP("'${ .method }'")), CLEAN, WARNING, "its request again"},
-        {ONLY(OPENAPI("body: {}")), CLEAN, WARNING, "its request again"},
-        {ONLY(MCP("tools/call")), CLEAN, WARNING, "its tool again"},
-        {ONLY(SCRIPT("")), CLEAN, WARNING, "its program again"},
-        {ONLY(SCRIPT(", await: false")), CLEAN, WARNING, "its program again"},
-        {ONLY("run: { shell: { command: ls } }"), CLEAN, WARNING, "its program again"},
-        {ONLY(MAIL), CLEAN, WARNING, "its mail again"},
-        {FUNCTION(HTTP("post")) ONLY("call: f"), CLEAN, WARNING, "'a' can send"},
-        {FUNCTION(HTTP("post") MINUTE) DO(TASK("a", "call: f") TASK("b", "call: f")), CLEAN,
-         WARNING, "'f' can send"},
+        {ONLY(HTTP("post")), WARNING, LINT_ERROR, "'a' does not state whether it may send"},
+        {ONLY(HTTP("PATCH")), WARNING, LINT_ERROR, "its request again"},
+        {ONLY(HTTP("'${ .method }'")), WARNING, WARNING, "its request again"},
+        {ONLY(HTTP("post, headers: '${ .headers }'")), WARNING, WARNING, "its request again"},
+        {ONLY(HTTP("post, headers: { X-Trace: a }")), WARNING, LINT_ERROR, "its request again"},
+        {ONLY(OPENAPI("body: {}")), WARNING, LINT_ERROR, "its request again"},
+        {ONLY(MCP("tools/call")), WARNING, LINT_ERROR, "its tool again"},
+        {ONLY(SCRIPT("")), WARNING, LINT_ERROR, "its program again"},
+        {ONLY(SCRIPT(", await: false")), WARNING, LINT_ERROR, "its program again"},
+        {ONLY("run: { shell: { command: ls } }"), WARNING, LINT_ERROR, "its program again"},
+        {FUNCTION(HTTP("post")) ONLY("call: f"), WARNING, LINT_ERROR, "'a' does not state"},
+        {FUNCTION(HTTP("post") MINUTE) DO(TASK("a", "call: f") TASK("b", "call: f")), WARNING,
+         LINT_ERROR, "'f' does not state"},
+        {FUNCTION(HTTP("post") MINUTE)
+             DO(TASK("a", "call: f" PAWL("atMostOnce: false")) TASK("b", "call: f")),
+         WARNING, LINT_ERROR, "'f' does not state"},
 
+        {ONLY(MAIL), CLEAN, CLEAN, ""},
+        {ONLY(HTTP("post") PAWL("harmless: true")), CLEAN, CLEAN, ""},
+        {ONLY(HTTP("post, headers: { idempotency-key: '${ .id }' }")), CLEAN, CLEAN, ""},
+        {ONLY(OPENAPI("body: {}, Idempotency-Key: '${ .id }'")), CLEAN, CLEAN, ""},
+        {FUNCTION(HTTP("post") MINUTE) ONLY("call: f" PAWL("atMostOnce: false")), CLEAN, CLEAN, ""},
+        {ONLY(HTTP("post") ", metadata: { lint: { accept: { repeatable-write: It searches. } } }"),
+         CLEAN, CLEAN, ""},
         {ONLY(HTTP("post") PAWL("atMostOnce: true")), CLEAN, CLEAN, ""},
         {ONLY(MAIL PAWL("atMostOnce: false")), CLEAN, CLEAN, ""},
         {ONLY(SCRIPT(", await: false") PAWL("atMostOnce: true")), CLEAN, CLEAN, ""},
@@ -172,6 +189,102 @@ static void test_a_write_must_state_whether_it_can_repeat(void **state)
         {ONLY(OPENAPI("id: 1")), CLEAN, CLEAN, ""},
         {ONLY(MCP("prompts/get")), CLEAN, CLEAN, ""},
         {ONLY("call: mail.invoice, with: { order: 1 }"), CLEAN, CLEAN, ""},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+/* clang-format off */
+#define CALL(name, more) TASK(name, "call: " name MINUTE more)
+#define PAY(more)        CALL("pay", PAWL("atMostOnce: true") more)
+#define UNDONE           CALL("pay", PAWL("atMostOnce: true, compensate: { call: refund }"))
+#define RETRIED(tasks)   DO(TASK("t", TRY_(tasks, RETRY(1))))
+#define RAISE            TASK("r", "raise: { error: { type: 'https://a.example', status: 500 } }")
+#define CHOICE           TASK("s", "switch: [x: { when: .ok, then: a }, y: { then: b }]")
+#define EACH(task)       CALL("list", "") TASK("f", "for: { in: . }, do: [" task "]")
+#define SERVICE(with)    TASK("p", "call: api.bank, with: { " with " }" MINUTE)
+#define SQL(text)        ONLY("call: sql.db, with: { statements: [{ sql: '" text "' }] }")
+#define SORT(schema)                                                                               \
+    "input: { schema: { document: { required: [sort], type: object, properties: { sort: "         \
+    schema " } } } }\n"
+#define SETS(state)                                                                                \
+    DO(CALL("a", PAWL("compensate: { call: mark, with: { state: cancelled } }"))                  \
+       CALL("mark", ", with: { state: " state " }"))
+/* clang-format on */
+
+static void test_a_retry_must_not_repeat_completed_work(void **state)
+{
+    static const char once[] = "runs 'pay' again";
+    static const struct example rows[] = {
+        {RETRIED(PAY("") STEP), LINT_ERROR, LINT_ERROR, once},
+        {RETRIED(TASK("f", "fork: { branches: [" STEP PAY("") "] }")), LINT_ERROR, LINT_ERROR,
+         once},
+        {RETRIED(PAY("") TASK("u", TRY_(STEP, "do: [" RAISE "]"))), LINT_ERROR, LINT_ERROR, once},
+        {RETRIED(PAY("") TASK("u", TRY_(STEP, "when: .status == 404"))), LINT_ERROR, LINT_ERROR,
+         once},
+        {RETRIED(TASK("u", TRY_(UNDONE STEP, "do: [" RAISE "]"))), LINT_ERROR, LINT_ERROR, once},
+        {RETRIED(PAY(", if: '$context.paid | not', export: { as: '{ paid: true }' }") STEP),
+         WARNING, WARNING, once},
+        {RETRIED(PAY(", if: .due, then: exit") STEP), CLEAN, CLEAN, ""},
+        {RETRIED(PAY("") TASK("u", TRY_(STEP, ""))), CLEAN, CLEAN, ""},
+        {RETRIED(TASK("u", TRY_(PAY(""), "do: [" RAISE "]"))), CLEAN, CLEAN, ""},
+        {RETRIED(
+             TASK("u", TRY_(UNDONE STEP, "do: [" TASK("c", "call: pawl.compensate") RAISE "]"))),
+         CLEAN, CLEAN, ""},
+
+        {RETRIED(SERVICE("method: post") STEP), LINT_ERROR, LINT_ERROR, "after it has succeeded"},
+        {RETRIED(SERVICE("operation: find") STEP), WARNING, WARNING, "after it has succeeded"},
+        {RETRIED(SERVICE("method: post, repeatable: true") STEP), CLEAN, CLEAN, ""},
+
+        {RETRIED(EACH(STEP)), LINT_ERROR, LINT_ERROR, "computes the list"},
+        {RETRIED(EACH(CALL("a", PAWL("harmless: true")))), CLEAN, CLEAN, ""},
+        {RETRIED(EACH(TASK("a", HTTP("head") MINUTE))), CLEAN, CLEAN, ""},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_a_compensation_must_not_be_repeated_by_a_task(void **state)
+{
+    static const struct example rows[] = {
+        {SETS("cancelled"), LINT_ERROR, LINT_ERROR, "leaves the compensation"},
+        {SETS("shipped"), WARNING, WARNING, "leaves the compensation"},
+        {"use: { functions: { undo: { " HTTP("delete") " }, find: { " HTTP("get") " } } }\n" DO(
+             CALL("a", PAWL("compensate: { call: undo }")) CALL("find", "")),
+         CLEAN, CLEAN, ""},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_what_the_specification_allows_is_an_error_only_with_safe_defaults(void **state)
+{
+    static const struct example rows[] = {
+        {DO(CHOICE STEP CALL("b", "")), WARNING, LINT_ERROR, "falls through"},
+        {DO(CHOICE STEP CALL("b", ", if: .late")), WARNING, WARNING, "falls through"},
+        {DO(CHOICE CALL("a", ", then: continue") CALL("b", "")), CLEAN, CLEAN, ""},
+        {DO(CHOICE TASK("a", "do: [" CALL("c", "") RAISE "]") CALL("b", "")), CLEAN, CLEAN, ""},
+        {DO(STEP CALL("b", "") CHOICE), CLEAN, CLEAN, ""},
+        {ONLY("listen: { to: { one: { with: { type: e } } } }"), WARNING, LINT_ERROR,
+         "in every waiting run"},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_data_must_not_become_syntax(void **state)
+{
+    static const struct example rows[] = {
+        {SQL("select ${ .sort }"), LINT_ERROR, LINT_ERROR, "pass it in 'parameters'"},
+        {SQL("select ${ 1 } ${ .sort }"), LINT_ERROR, LINT_ERROR, "'${ .sort }'"},
+        {SORT("{ type: string }") SQL("select ${ .sort }"), LINT_ERROR, LINT_ERROR, "injection"},
+        {SORT("{ enum: [age, name] }") SQL("select ${ .sort }"), WARNING, WARNING, "injection"},
+        {SQL("select ${ if .up then \"a\" else \"b\" end } limit ${ .n | tonumber }"), CLEAN, CLEAN,
+         ""},
+        {SQL("select ${ .ids | map(\"null\") | join(\",\") }"), CLEAN, CLEAN, ""},
+        {SQL("select ${ .ids | join(\",\") }"), LINT_ERROR, LINT_ERROR, "injection"},
+        {DO(SERVICE("method: get, path: '/a?b=${ .b }'")), LINT_ERROR, LINT_ERROR,
+         "is inserted; otherwise accept 'unescaped-text'"},
     };
     (void)state;
     ROWS_CHECK(rows);
@@ -191,6 +304,10 @@ int main(void)
         cmocka_unit_test(test_constructs_without_effect_are_errors),
         cmocka_unit_test(test_only_steps_need_no_timeout),
         cmocka_unit_test(test_a_write_must_state_whether_it_can_repeat),
+        cmocka_unit_test(test_a_retry_must_not_repeat_completed_work),
+        cmocka_unit_test(test_a_compensation_must_not_be_repeated_by_a_task),
+        cmocka_unit_test(test_what_the_specification_allows_is_an_error_only_with_safe_defaults),
+        cmocka_unit_test(test_data_must_not_become_syntax),
         cmocka_unit_test(test_a_misplaced_setting_is_reported),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

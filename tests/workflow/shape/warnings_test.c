@@ -67,17 +67,19 @@ static bool is_as_expected(const struct row *row)
     size_t count = 0;
     snprintf(text, sizeof text, HEAD "%s\n", row->document);
     definition_free(lint(bytes_string(text), &arena, &found));
-    bool is_right = found.error_count == 0;
+    bool is_right = true;
     for (size_t i = 0; i < found.count; i++) {
         const struct finding *finding = &found.finding[i];
+        is_right &= finding->error == PAWL_OK || finding->is_blocking;
         if (finding->code == NULL || strcmp(finding->code, "unused-schema") == 0 ||
+            strcmp(finding->code, "repeatable-write") == 0 ||
             strcmp(finding->code, "discarded-export") == 0) /* see hazards_test.c */
             continue;
         count++;
         snprintf(text, sizeof text, "%s: %s", finding->code, finding->diag.text);
         is_right &= row->warning != NULL &&
                     strncmp(text, row->warning, strlen(row->warning)) == 0 &&
-                    finding->is_pedantic && finding->diag.line > 1;
+                    finding->diag.line > 1;
     }
     is_right &= count == (row->warning != NULL);
     if (!is_right)

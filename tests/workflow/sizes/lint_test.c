@@ -21,7 +21,7 @@ static size_t warning_count(const char *code, const char *metadata, const char *
 
     size_t count = 0;
     for (size_t i = 0; i < found.count; i++) {
-        if (found.finding[i].error != PAWL_OK)
+        if (found.finding[i].error != PAWL_OK && !found.finding[i].is_blocking)
             fail_msg("%s: %s", body, found.finding[i].diag.text);
         count += bytes_equal(found.finding[i].reason.name, bytes_string(code));
     }

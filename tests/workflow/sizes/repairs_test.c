@@ -118,6 +118,7 @@ static void a_try_repeats_only_when_none_of_its_steps_is_in_doubt(void **state)
     for (size_t i = 0; i < COUNT_OF(cases); i++, world_renew(state)) {
         const size_t doubtful = cases[i][0], settled = cases[i][1];
         checks_skip();
+        engine_skip_lint(driven.engine); /* as a stored version */
         steps_start(
             text(PLAIN DO(GUARD(TASK("each", "for: { in: '[range(%zu)]' }, do: [ %s ]") WORK("b"),
                                 POLICY)),
@@ -135,6 +136,7 @@ static void a_try_repeats_only_when_none_of_its_steps_is_in_doubt(void **state)
 static void settling_one_iteration_does_not_free_the_try_of_another(void **state)
 {
     (void)state;
+    engine_skip_lint(driven.engine); /* as a stored version */
     steps_start(PLAIN DO(LOOP("each", 12, GUARD(GUARD(ONCE("a"), "") WORK("b"), POLICY), "")));
     for (int i = 0; i < 12; i++) {
         fail_as(newest(), EFFECT_UNKNOWN, 500);
@@ -271,6 +273,7 @@ static void why_considers_every_task_of_a_paused_try(void **state)
     };
 
     for (size_t i = 0; i < COUNT_OF(cases); i++, world_renew(state)) {
+        engine_skip_lint(driven.engine); /* as a stored version */
         steps_start(text(PLAIN DO(PAUSING("%s")), cases[i][0]));
         play(cases[i][1]);
         assert_json(text("%zu %s", i, driver_why("w", "[.waits[].repairs[]?.operation]")),

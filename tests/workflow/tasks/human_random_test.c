@@ -350,6 +350,7 @@ static void seed_begin(uint64_t seed)
                       {"sam", "work", {groups, 1}}};
     struct world *world = &test.world;
     world_init(world);
+    engine_skip_lint(world->engine); /* a stored version can be any generated one */
     world->misses_rows = seed % 4 == 0;
     test.seed = seed;
     test.shape = seed * 0xd1342543de82ef95u;

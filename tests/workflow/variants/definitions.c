@@ -57,7 +57,8 @@ void lint_print(const char *codes, const char *tasks, FILE *out)
         const struct finding *finding = &found.finding[i];
         const char *message = finding->diag.text;
         const bool is_error = finding->error != PAWL_OK;
-        if (is_error || bytes_equal(finding->reason.name, bytes_string(codes)) ||
+        if ((is_error && !finding->is_blocking) ||
+            bytes_equal(finding->reason.name, bytes_string(codes)) ||
             (finding->code != NULL && strstr(codes, finding->code) != NULL))
             fprintf(out, "%s%s%.*s", ftell(out) > 0 ? " | " : "", is_error ? "error: " : "",
                     (int)strcspn(message, ";"), message);

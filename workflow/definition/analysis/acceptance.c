@@ -95,7 +95,6 @@ static enum pawl_error malformed_warn(struct compile *compile, struct bytes node
     TRY(compile_warn(compile, node, REASON(INVALID_ACCEPTANCE),
                      "this accepts nothing; give the warning's name and your explanation, as in "
                      "\"accept: { no-timeout: The account stays open until it is closed. }\""));
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 
@@ -136,7 +135,6 @@ static enum pawl_error unused_warn(struct compile *compile, const struct node_pa
                          "lint has no warning named '%.*s'%s", TEXT_OF(acceptance->key),
                          nearest.text[0] != '\0' ? nearest.text
                                                  : "; use the name that lint prints in brackets"));
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 
@@ -316,6 +314,19 @@ static void run_acceptances_mark(const struct compile *compile, bool *is_used)
     }
 }
 
+/* The rule's own text has named the fix, which therefore precedes the acceptance. */
+static void finding_promote(struct findings *findings, struct finding *finding)
+{
+    const struct pawl_diag warning = finding->diag;
+    finding->code = (const char *)finding->reason.name.data; /* a literal of the table */
+    finding->error =
+        diag_fail(&finding->diag, PAWL_E_INVALID, "%s; otherwise accept '%s' in metadata.lint",
+                  warning.text, finding->code);
+    finding->diag.line = warning.line;
+    finding->diag.column = warning.column;
+    findings->error_count++;
+}
+
 enum pawl_error acceptances_apply(struct compile *compile)
 {
     struct findings *findings = compile->findings;
@@ -340,6 +351,9 @@ enum pawl_error acceptances_apply(struct compile *compile)
             findings->finding[kept++] = finding;
     }
     findings->count = kept;
+    for (size_t i = 0; i < kept; i++)
+        if (findings->finding[i].is_blocking)
+            finding_promote(findings, &findings->finding[i]);
     run_acceptances_mark(compile, is_used);
 
     for (size_t i = 0; i < owners.count; i++) {

@@ -9,8 +9,9 @@
 
 #include "workflow/definition/read/compile.h"
 
-/* Removes the accepted warnings from the findings, and warns of each acceptance that is malformed
- * or matches nothing. Call it after all other checks. Returns PAWL_OK or PAWL_E_NO_MEMORY. */
+/* Removes the accepted warnings from the findings, turns the other blocking ones into errors, and
+ * warns of each acceptance that is malformed or matches nothing. Call it after all other checks.
+ * Returns PAWL_OK or PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error acceptances_apply(struct compile *compile);
 
 /* The doubts and warnings of a run. Lint finds all but the first two as well, where it can tell. */

@@ -39,7 +39,6 @@ static enum pawl_error reject(struct compile *compile, struct bytes node, const 
 {
     TRY(compile_warn(compile, node, FINDING(compile, UNUSABLE_CALL, named_string("cause", cause)),
                      "the connector can never run this: %s", cause));
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 
@@ -138,7 +137,6 @@ static enum pawl_error unserved_check(struct compile *compile, struct bytes sour
                      "no connector of pawl serves '%.*s'; run a worker of your own for this call, "
                      "or use 'call: http'",
                      TEXT_OF(name)));
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 

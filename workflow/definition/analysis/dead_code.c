@@ -47,7 +47,6 @@ static enum pawl_error dead_warn(struct compile *compile, struct bytes node, str
                      FINDING(compile, DEAD_CODE, named_string("part", part.name),
                              named_text("name", name), named_string("cause", cause.name)),
                      "%s'%.*s' can never run: %s", part.text, TEXT_OF(name), cause.text));
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 
@@ -60,7 +59,6 @@ static enum pawl_error assignment_check(struct compile *compile, struct bytes ma
     TRY(compile_warn(compile, part_of(map, key),
                      FINDING(compile, ASSIGNMENT_IN_CONDITION, named_string("key", key)),
                      "'%s' is always true, because '=' assigns; compare with '=='", key));
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 
@@ -227,9 +225,7 @@ static enum pawl_error wait_check(struct compile *compile, const struct task *ta
             : compile_warn(compile, task->name, reason,
                            "'%.*s' %s: it waits longer than the %s of '%.*s'%s",
                            TEXT_OF(task->name), claim, limit, TEXT_OF(limited->name), remedy));
-    compile_mark_pedantic(compile);
-    if (task->gathers)
-        compile_mark_code(compile);
+    compile_mark_blocking(compile, task->gathers);
     return PAWL_OK;
 }
 
@@ -335,6 +331,21 @@ static void list_follow(struct flow_check *check, uint32_t first)
     }
 }
 
+bool task_can_continue(struct compile *compile, const struct task *task)
+{
+    struct flow_check check = {.compile = compile};
+    for (uint32_t i = task->index + 1; i <= task->last; i++) {
+        if (compile->tasks[i]->extension != NULL)
+            return true; /* an extension can skip the task that it surrounds */
+        check.has_predecessor[compile->tasks[i]->next] = true;
+    }
+    for (uint32_t i = task->index + 1; i <= task->last; i++)
+        if (is_list_of(&check, i, task))
+            list_follow(&check, i);
+
+    return way_is_possible(&check, task, &(struct way_on){.flow = &task->flow});
+}
+
 static bool is_designed(struct bytes map)
 {
     return part_of(part_of(map, "metadata"), "designer").size > 0;
@@ -377,7 +388,6 @@ static enum pawl_error blocked_find(struct compile *compile)
                                  named_text("blocker", compile->tasks[check.blocker[i]]->name)),
                          "'%.*s' can never run: '%.*s' never continues to it", TEXT_OF(name),
                          TEXT_OF(compile->tasks[check.blocker[i]]->name)));
-        compile_mark_pedantic(compile);
     }
     return PAWL_OK;
 }

@@ -8,5 +8,7 @@
 
 /* Checks a document that was read without an error. */
 MUST_USE enum pawl_error dead_code_find(struct compile *compile);
+/* Returns whether the task can finish and take its own `then`, unlike a `do` that always raises. */
+bool task_can_continue(struct compile *compile, const struct task *task);
 
 #endif

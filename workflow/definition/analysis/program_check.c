@@ -2,25 +2,45 @@
 
 #include "proto/reasons/reasons.h"
 #include "proto/text/shell_command.h"
+#include "workflow/expression/fields.h"
 
 static bool contains(struct bytes text, const char *part)
 {
     return text.size > 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
 }
 
-/* Returns true for one string literal without interpolation, such as the escape for `${`. */
-static bool is_literal(struct bytes expression)
+static bool has_space(struct bytes text)
 {
-    bool is_in_string = false;
-    for (size_t i = 0; i < expression.size; i++) {
-        const uint8_t c = expression.data[i];
-        if (c == '"')
-            is_in_string = !is_in_string;
-        else if (is_in_string ? c == '\\' && ++i < expression.size && expression.data[i] == '('
-                              : c != ' ')
-            return false;
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] <= ' ')
+            return true;
+    return false;
+}
+
+/* `written` includes the braces. */
+static enum pawl_error insertion_check(struct compile *compile, struct bytes node,
+                                       struct bytes written, bool is_shell)
+{
+    const struct bytes inside = text_expression(written);
+    if (text_is_foreign(inside) && !has_space(inside) &&
+        !bytes_equal(inside, BYTES_LITERAL("tojson"))) {
+        TRY(compile_warn(
+            compile, node, FINDING(compile, UNESCAPED_VARIABLE, named_text("expression", inside)),
+            "'${%.*s}' is evaluated as jq; %s", TEXT_OF(inside), TEMPLATE_ESCAPE_HINT));
+        compile_mark_blocking(compile, true);
+        return PAWL_OK;
     }
-    return true;
+
+    if (expression_is_inert(inside) || contains(inside, "$secrets") ||
+        contains(inside, is_shell ? "@sh" : "json"))
+        return PAWL_OK;
+    TRY(compile_warn(
+        compile, node, FINDING(compile, CODE_INJECTION, named_text("expression", inside)),
+        "the value of '${%.*s}' is run as %s, which allows injection; pass it "
+        "in 'arguments' or 'environment', or quote it with '| %s'",
+        TEXT_OF(inside), is_shell ? "shell code" : "code", is_shell ? "@sh" : "tojson"));
+    compile_mark_blocking(compile, true);
+    return PAWL_OK;
 }
 
 static enum pawl_error interpolation_check(struct compile *compile, struct bytes node,
@@ -30,22 +50,8 @@ static enum pawl_error interpolation_check(struct compile *compile, struct bytes
     size_t begin, end = 0;
     if (!value_string(node, &text))
         return PAWL_OK;
-    while (text_expression_find(text, end, &begin, &end)) {
-        const struct bytes inside = text_expression(bytes_of(text.data + begin, end - begin));
-        if (text_is_foreign(inside))
-            return compile_warn(
-                compile, node,
-                FINDING(compile, UNESCAPED_VARIABLE, named_text("expression", inside)),
-                "'${%.*s}' is evaluated as jq; %s", TEXT_OF(inside), TEMPLATE_ESCAPE_HINT);
-        if (is_literal(inside) || contains(inside, "$secrets") ||
-            contains(inside, is_shell ? "@sh" : "json"))
-            continue;
-        return compile_warn(
-            compile, node, FINDING(compile, CODE_INJECTION, named_text("expression", inside)),
-            "the value of '${%.*s}' is run as %s, which allows injection; pass it "
-            "in 'arguments' or 'environment', or quote it with '| %s'",
-            TEXT_OF(inside), is_shell ? "shell code" : "code", is_shell ? "@sh" : "tojson");
-    }
+    while (text_expression_find(text, end, &begin, &end))
+        TRY(insertion_check(compile, node, bytes_of(text.data + begin, end - begin), is_shell));
     return PAWL_OK;
 }
 

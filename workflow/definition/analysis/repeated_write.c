@@ -2,6 +2,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/analysis/step_source.h"
+#include "workflow/definition/calls/repetition.h"
 
 /* Returns what the task can repeat, or NULL if repeating it is harmless or up to a worker. */
 static const char *write_describe(const struct compile *compile, const struct task *task)
@@ -20,12 +21,27 @@ static const char *write_describe(const struct compile *compile, const struct ta
     if (step_has_type(task, "openapi") &&
         value_map_part(step_argument(compile, task, "parameters"), BYTES_LITERAL("body")).size > 0)
         return "send its request";
-
-    /* A worker can have such a type too, but the mail connector requires a subject. */
-    if (bytes_have_prefix(task->call_type, BYTES_LITERAL("mail.")) &&
-        step_argument(compile, task, "subject").size > 0)
-        return "send its mail";
     return NULL;
+}
+
+static struct bytes headers_of(const struct compile *compile, const struct task *task)
+{
+    const bool is_operation = step_has_type(task, "openapi");
+    return step_argument(compile, task, is_operation ? "parameters" : "headers");
+}
+
+static bool is_stated(const struct compile *compile, const struct task *task)
+{
+    return task_states_repetition(compile->tasks, task) ||
+           headers_have_key(headers_of(compile, task));
+}
+
+bool repeated_write_is_certain(const struct compile *compile, const struct task *task)
+{
+    const bool hides_method = step_argument(compile, task, "operation").size > 0 &&
+                              step_argument(compile, task, "body").size == 0;
+    return !hides_method && !argument_is_computed(step_argument(compile, task, "method")) &&
+           !argument_is_computed(headers_of(compile, task));
 }
 
 bool repeated_write_is_of_service(const struct compile *compile, const struct task *task)
@@ -35,7 +51,7 @@ bool repeated_write_is_of_service(const struct compile *compile, const struct ta
     if (is_repeatable && value_kind_of(repeatable) == VALUE_BOOL)
         (void)value_boolean(repeatable, &is_repeatable);
     if (!bytes_have_prefix(task->call_type, BYTES_LITERAL("api.")) || is_repeatable ||
-        step_states_repetition(task))
+        is_stated(compile, task))
         return false;
 
     /* Only the connector knows the method of an operation. */
@@ -49,16 +65,16 @@ static bool is_first_use(const struct compile *compile, const struct task *task)
 {
     for (uint32_t i = 1; i < task->index; i++)
         if (compile->tasks[i]->source.data == task->source.data &&
-            compile->tasks[i]->call_type.size > 0)
+            compile->tasks[i]->call_type.size > 0 && !is_stated(compile, compile->tasks[i]))
             return false;
     return true;
 }
 
 enum pawl_error repeated_writes_find(struct compile *compile)
 {
-    for (uint32_t i = 1; i < compile->task_count && compile->definition->is_safe; i++) {
+    for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
-        if (task->call_type.size == 0 || step_states_repetition(task))
+        if (task->call_type.size == 0 || is_stated(compile, task))
             continue;
 
         const char *write = write_describe(compile, task);
@@ -69,11 +85,13 @@ enum pawl_error repeated_writes_find(struct compile *compile)
             value_map_part(task->source, BYTES_LITERAL("call")).size > 0 ? "call" : "run";
         TRY(compile_warn(compile, node_key(task->source, key),
                          FINDING(compile, REPEATABLE_WRITE, named_text("task", task->name)),
-                         "'%.*s' can %s again after an unknown outcome; in metadata.pawl, set "
-                         "'atMostOnce: true' to prevent that, or 'atMostOnce: false' if "
-                         "repeating it is safe",
+                         "'%.*s' does not state whether it may %s again after an unknown outcome; "
+                         "in metadata.pawl, set 'atMostOnce: true' to prevent that, or "
+                         "'atMostOnce: false' if repeating it is safe",
                          TEXT_OF(task->name), write));
         compile_mark_code(compile);
+        compile_mark_blocking(compile, compile->definition->is_safe &&
+                                           repeated_write_is_certain(compile, task));
     }
     return PAWL_OK;
 }

@@ -53,7 +53,7 @@ static enum pawl_error computed_check(struct compile *compile, struct bytes node
                      "a computed '%s' is run as SQL, which allows injection; write it as a literal "
                      "string, and pass values in 'parameters'",
                      key));
-    compile_mark_pedantic(compile);
+    compile_mark_blocking(compile, true);
     return PAWL_OK;
 }
 
@@ -61,16 +61,18 @@ static enum pawl_error text_check(struct compile *compile, struct bytes map, con
 {
     TRY(computed_check(compile, map, key));
     const struct bytes sql = value_map_string(map, bytes_string(key));
-    size_t begin, end;
-    if (sql.size == 0 || !text_expression_find(sql, 0, &begin, &end))
-        return PAWL_OK;
-    const struct bytes expression = bytes_of(sql.data + begin, end - begin);
-    TRY(compile_warn(compile, part_of(map, key),
-                     FINDING(compile, SQL_INJECTION, named_text("expression", expression)),
-                     "the value of '%.*s' is run as SQL, which allows injection; pass it in "
-                     "'parameters'",
-                     TEXT_OF(expression)));
-    compile_mark_pedantic(compile);
+    size_t begin, end = 0;
+    while (sql.size > 0 && text_expression_find(sql, end, &begin, &end)) {
+        const struct bytes expression = bytes_of(sql.data + begin, end - begin);
+        if (expression_is_inert(text_expression(expression)))
+            continue;
+        TRY(compile_warn(compile, part_of(map, key),
+                         FINDING(compile, SQL_INJECTION, named_text("expression", expression)),
+                         "the value of '%.*s' is run as SQL, which allows injection; pass it in "
+                         "'parameters'",
+                         TEXT_OF(expression)));
+        compile_mark_blocking(compile, true);
+    }
     return PAWL_OK;
 }
 
@@ -156,12 +158,10 @@ static enum pawl_error barrier_check(struct compile *compile, const struct task 
 {
     const struct bytes misplaced = argument_of(compile, task->source, "barrier");
     const struct bytes barrier = argument_of(compile, compensation, "barrier");
-    if (is_sql(task->call_type) && is_true(misplaced)) {
+    if (is_sql(task->call_type) && is_true(misplaced))
         TRY(compile_warn(compile, misplaced, REASON(MISPLACED_BARRIER),
                          "the connector can never run this: 'barrier' belongs in the arguments of "
                          "a compensation"));
-        compile_mark_pedantic(compile);
-    }
     if (task->compensation == NULL || !is_sql(task->compensation->type) || !is_true(barrier))
         return PAWL_OK;
     if (!bytes_equal(task->call_type, task->compensation->type))
@@ -176,9 +176,6 @@ static enum pawl_error barrier_check(struct compile *compile, const struct task 
                          "this barrier always skips the compensation, because '%.*s' is read-only "
                          "and stores no key; remove 'barrier'",
                          TEXT_OF(task->name)));
-    else
-        return PAWL_OK;
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 

@@ -10,17 +10,18 @@ bool step_has_type(const struct task *task, const char *type)
     return bytes_equal(task->call_type, bytes_string(type));
 }
 
-struct bytes step_argument(const struct compile *compile, const struct task *task, const char *name)
+struct bytes call_argument(const struct compile *compile, struct bytes call, struct bytes type,
+                           const char *name)
 {
     enum { CALLS_MAX = 10 }; /* a function can name itself */
-    struct bytes found = {0}, call = task->source;
+    struct bytes found = {0};
 
     for (int i = 0; i < CALLS_MAX && call.size > 0; i++) {
         const struct bytes callee = value_map_string(call, BYTES_LITERAL("call"));
         const struct bytes argument = part_of(part_of(call, "with"), name);
         if (argument.size > 0)
             found = argument;
-        if (callee.size == 0 || bytes_equal(callee, task->call_type))
+        if (callee.size == 0 || bytes_equal(callee, type))
             break;
 
         call = value_map_part(compile->functions, callee);
@@ -28,14 +29,27 @@ struct bytes step_argument(const struct compile *compile, const struct task *tas
     return found;
 }
 
+struct bytes step_argument(const struct compile *compile, const struct task *task, const char *name)
+{
+    return call_argument(compile, task->source, task->call_type, name);
+}
+
+bool argument_is_computed(struct bytes argument)
+{
+    struct bytes text;
+    size_t begin, end;
+    return argument.size > 0 && value_string(argument, &text) &&
+           text_expression_find(text, 0, &begin, &end);
+}
+
 bool method_can_be(struct bytes method, const char *word)
 {
     struct bytes text;
-    size_t begin, end, at = 0;
+    size_t at = 0;
 
     if (method.size == 0 || !value_string(method, &text))
         return false;
-    if (text_expression_find(text, 0, &begin, &end))
+    if (argument_is_computed(method))
         return true;
 
     while (at < text.size && (text.data[at] | 0x20) == word[at])

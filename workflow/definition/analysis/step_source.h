@@ -12,6 +12,11 @@ bool step_states_repetition(const struct task *task);
  * argument can also be there. */
 struct bytes step_argument(const struct compile *compile, const struct task *task,
                            const char *name);
+/* The same for any call of a step of this type, such as a compensation. */
+struct bytes call_argument(const struct compile *compile, struct bytes call, struct bytes type,
+                           const char *name);
+/* Returns true for a string that contains an expression. */
+bool argument_is_computed(struct bytes argument);
 /* Returns true if the method is `word` in any case, or is computed and so can be. */
 bool method_can_be(struct bytes method, const char *word);
 

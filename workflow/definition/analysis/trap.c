@@ -6,6 +6,7 @@
 #include "workflow/definition/analysis/trap.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/analysis/dead_code.h"
 #include "workflow/definition/analysis/program_check.h"
 #include "workflow/definition/read/background.h"
 #include "workflow/definition/read/compile.h"
@@ -101,17 +102,22 @@ static enum pawl_error fall_through_find(struct compile *compile, const struct t
                              "'%.*s'; add a case without 'when' as the default",
                              TEXT_OF(choice->name), TEXT_OF(other.name)));
         const struct task *target = compile->tasks[way_target(choice, &way)];
-        if (way.name.size == 0 || target->index == 0 || !simply_goes_on(target) ||
-            !case_find(choice, target->next, &other))
+        /* A jump back repeats tasks in the order in which they have already run. */
+        if (way.name.size == 0 || target->index < choice->index || !simply_goes_on(target) ||
+            !case_find(choice, target->next, &other) || !task_can_continue(compile, target))
             continue;
-        TRY(compile_warn(compile, target->name,
-                         FINDING(compile, FALL_THROUGH, named_text("task", target->name),
-                                 named_text("next", compile->tasks[target->next]->name),
-                                 named_text("case", other.name)),
-                         "after '%.*s' the flow falls through to '%.*s', as in the case '%.*s'; if "
-                         "that is intended, add a 'then'",
-                         TEXT_OF(target->name), TEXT_OF(compile->tasks[target->next]->name),
-                         TEXT_OF(other.name)));
+        TRY(compile_warn(
+            compile, target->name,
+            FINDING(compile, FALL_THROUGH, named_text("task", target->name),
+                    named_text("next", compile->tasks[target->next]->name),
+                    named_text("case", other.name)),
+            "after '%.*s' the flow falls through to '%.*s', as in the case '%.*s'; add "
+            "a 'then', which is 'continue' if that is intended",
+            TEXT_OF(target->name), TEXT_OF(compile->tasks[target->next]->name),
+            TEXT_OF(other.name)));
+        /* The `if` of the next task may keep the cases apart. */
+        const bool is_guarded = task_extended(compile->tasks[target->next])->condition != NULL;
+        compile_mark_blocking(compile, compile->definition->is_safe && !is_guarded);
     }
     return PAWL_OK;
 }
@@ -316,7 +322,6 @@ static enum pawl_error uncommitted_find(struct compile *compile)
                 "'%.*s' stores a compensation in each iteration%s, and the run pauses "
                 "at %d; end the iteration with 'call: pawl.commit'",
                 TEXT_OF(task->name), is_child ? " whose child leaves one" : "", UNDOS_PENDING_MAX));
-            compile_mark_pedantic(compile);
             break;
         }
         /* The loops inside a stage are still to be checked. */
@@ -354,7 +359,6 @@ static enum pawl_error partial_find(struct compile *compile, const struct task *
             "compensation of '%.*s' covers only a completed call; declare one on "
             "the step",
             TEXT_OF(step->name), TEXT_OF(call->name)));
-        compile_mark_pedantic(compile);
         break;
     }
     return PAWL_OK;
@@ -421,7 +425,6 @@ static enum pawl_error stray_options_find(struct compile *compile, struct bytes 
                          "'%s' has no effect directly under 'metadata'; put it under "
                          "metadata.pawl, or rename it if it is your own",
                          *names));
-        compile_mark_pedantic(compile);
     }
     return PAWL_OK;
 }
@@ -439,7 +442,6 @@ enum pawl_error unsafe_defaults_find(struct compile *compile)
                      "without 'defaults: safe', one temporary error can fail a run half way; add "
                      "\"metadata: { pawl: { defaults: safe } }\" to 'document', which retries "
                      "steps and opens incidents"));
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 

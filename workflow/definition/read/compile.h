@@ -67,11 +67,10 @@ static inline const struct task *compile_concurrent_loop(const struct compile *c
             return compile->tasks[i];
     return NULL;
 }
-/* Marks the warning that a linter has just noted as pedantic, and prints its reason as its code. */
+/* Gives the warning that a linter has just noted its reason as its code. */
 static inline void compile_mark_code(struct compile *compile)
 {
     struct finding *finding = &compile->findings->finding[compile->findings->count - 1];
-    compile_mark_pedantic(compile);
     finding->code = (const char *)finding->reason.name.data; /* a literal of the table */
 }
 /* Checks a JSON Schema. */

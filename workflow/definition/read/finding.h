@@ -15,7 +15,7 @@ struct finding {
     enum pawl_error error; /* PAWL_OK: a warning, of what is allowed and probably not meant */
     struct pawl_diag diag;
     struct reason reason; /* never empty */
-    bool is_pedantic; /* a warning that fails a strict linter only on request */
+    bool is_blocking; /* it is an error unless the author accepts it; the definition compiles */
     const char *code; /* names the rule of a warning; may be NULL */
     struct bytes node; /* that a warning points at; valid only while the document is compiled */
 };
@@ -34,7 +34,6 @@ struct findings {
         int line, column;     /* of the first call */
     } * wanted;
     size_t wanted_count, wanted_capacity;
-    bool has_lint_only_error; /* one that a node does not look for */
     bool is_failed; /* no memory for one of them */
 };
 

@@ -119,10 +119,9 @@ enum pawl_error compile_warn(struct compile *compile, struct bytes node, struct 
     return PAWL_OK;
 }
 
-void compile_mark_pedantic(struct compile *compile)
+void compile_mark_blocking(struct compile *compile, bool is_blocking)
 {
-    if (compile->findings != NULL)
-        compile->findings->finding[compile->findings->count - 1].is_pedantic = true;
+    compile->findings->finding[compile->findings->count - 1].is_blocking = is_blocking;
 }
 
 struct node_pairs node_pairs_of(struct bytes map)

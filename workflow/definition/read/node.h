@@ -39,9 +39,9 @@ MUST_USE enum pawl_error compile_warn(struct compile *compile, struct bytes node
 /* REASON_WITH, with values that live as long as the finding. */
 #define FINDING(compile, id, ...) REASON_WITH(compile_finding_arena(compile), id, __VA_ARGS__)
 struct arena *compile_finding_arena(const struct compile *compile);
-/* Marks the warning that was just noted as one that `--strict` accepts. Every warning added after
- * 0.2.0 needs this, so that a definition that passed keeps passing. */
-void compile_mark_pedantic(struct compile *compile);
+/* States whether the warning that a linter has just noted prevents the deployment of a new version.
+ * Pass true only where lint knows that the definition is wrong or must state more. */
+void compile_mark_blocking(struct compile *compile, bool is_blocking);
 
 /* The pairs of a map, one after the other. */
 struct node_pairs {

@@ -77,7 +77,6 @@ static enum pawl_error patterns_check(struct compile *compile, struct bytes node
     TRY(compile_warn(compile, node,
                      FINDING(compile, INVALID_PATTERN, named_string("cause", diag.text)),
                      "a regular expression here always fails: %s", diag.text));
-    compile_mark_pedantic(compile);
     return PAWL_OK;
 }
 

@@ -7,6 +7,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/request.h"
+#include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/records/builds.h"
 #include "workflow/run/records/required_defaults.h"
@@ -176,6 +177,31 @@ static enum pawl_error latest_put(struct decide *decide, const struct definition
     return changes_put(&decide->changes, TABLE_LATEST, key, version);
 }
 
+static struct reason rejection_of(struct decide *decide, const struct pawl_diag *diag)
+{
+    return REASON_WITH(decide->arena, DEFINITION_REJECTED,
+                       named_number("line", (uint64_t)diag->line),
+                       named_number("column", (uint64_t)diag->column));
+}
+
+/* Lint is a computation of its own, so that neither a stored version nor a client without the
+ * permission causes its work. It has no rule for what an SDK has generated. */
+static enum pawl_error lint_check(struct decide *decide, const struct definition *definition)
+{
+    const struct computation *linted;
+    if (engine_lint(decide->engine) == NULL || definition_is_generated(definition))
+        return PAWL_OK;
+    TRY(wf_heavy_compiled(decide, COMPUTE_LINT, definition->namespace_name,
+                          decide->command->deploy.source, &linted));
+    if (linted->error == PAWL_OK)
+        return PAWL_OK;
+
+    decide->decision->diag = linted->diag;
+    decide->decision->reason = REASON_ADD(decide->arena, rejection_of(decide, &linted->diag),
+                                          named_text("finding", linted->result));
+    return linted->error;
+}
+
 static enum pawl_error deploy_new(struct decide *decide, const struct definition *definition)
 {
     struct definition_row row;
@@ -197,6 +223,7 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
     if (!is_existing) { /* a worker deploys its function again whenever it starts */
         TRY(wf_defaults_check(decide, definition, "deployed"));
         TRY(wf_builds_check(decide, definition));
+        TRY(lint_check(decide, definition));
     }
     const bool is_withdrawn = is_existing && row.is_withdrawn;
     if (!is_withdrawn) /* a pipeline that deploys every file must not undo a withdrawal */
@@ -224,9 +251,7 @@ static enum pawl_error refusal_check(struct decide *decide, const struct computa
     if (error != PAWL_E_NOT_FOUND && (error != PAWL_OK || bytes_equal(row.value, known->value)))
         return error;
     decide->decision->diag = read->diag;
-    decide->decision->reason = REASON_WITH(decide->arena, DEFINITION_REJECTED,
-                                           named_number("line", (uint64_t)read->diag.line),
-                                           named_number("column", (uint64_t)read->diag.column));
+    decide->decision->reason = rejection_of(decide, &read->diag);
     return read->error;
 }
 

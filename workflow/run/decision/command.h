@@ -25,6 +25,9 @@ void engine_know_zones(struct engine *engine, const struct zones *zones);
 /* From now on it does not compile a definition whose row is larger: a decision wants that computed,
  * and a query ends with PAWL_E_NOT_LOADED. */
 void engine_keep_light(struct engine *engine, size_t row_bytes_max);
+/* Makes the engine deploy a new version without lint: for a caller that has linted the text, or a
+ * test of what an earlier release may have stored. */
+void engine_skip_lint(struct engine *engine);
 /* The definitions that were compiled for a command are the engine's from now on. */
 void engine_adopt(struct engine *engine, struct computations *computations);
 /* Drops all compiled definitions, after a call of the engine was abandoned. */

@@ -22,6 +22,7 @@ struct cached {
 
 struct engine {
     const struct task_kind *const *kinds;
+    source_lint *lint;
     const struct zones *zones; /* NULL: none */
     size_t light_bytes_max;    /* of a row that it compiles itself */
     struct buffer scratch;
@@ -69,17 +70,27 @@ static struct cached *cached_find(const struct engine *engine, struct bytes row,
     return NULL;
 }
 
-struct engine *engine_of_kinds(const struct task_kind *const kinds[])
+struct engine *engine_of_kinds(const struct task_kind *const kinds[], source_lint *lint)
 {
     struct engine *engine = calloc(1, sizeof *engine);
     if (engine != NULL)
-        *engine = (struct engine){.kinds = kinds, .light_bytes_max = SIZE_MAX};
+        *engine = (struct engine){.kinds = kinds, .lint = lint, .light_bytes_max = SIZE_MAX};
     return engine;
 }
 
 const struct task_kind *const *engine_kinds(const struct engine *engine)
 {
     return engine->kinds;
+}
+
+source_lint *engine_lint(const struct engine *engine)
+{
+    return engine->lint;
+}
+
+void engine_skip_lint(struct engine *engine)
+{
+    engine->lint = NULL;
 }
 
 void engine_free(struct engine *engine)

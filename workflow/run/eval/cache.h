@@ -9,6 +9,7 @@
 #include "workflow/definition/definition.h"
 #include "workflow/rows/changes.h"
 #include "workflow/rows/state.h"
+#include "workflow/run/eval/computation.h"
 #include "workflow/run/eval/text_cache.h"
 #include "workflow/time/zone.h"
 
@@ -17,8 +18,10 @@ struct value_cache;
 
 /* An engine that runs the kinds of tasks of a table (definition/clauses/kind.h). NULL: no
  * memory. */
-struct engine *engine_of_kinds(const struct task_kind *const kinds[]);
+struct engine *engine_of_kinds(const struct task_kind *const kinds[], source_lint *lint);
 const struct task_kind *const *engine_kinds(const struct engine *engine);
+/* Returns NULL after engine_skip_lint. */
+source_lint *engine_lint(const struct engine *engine);
 const struct zones *engine_zones(const struct engine *engine);
 struct text_cache *engine_texts(struct engine *engine);
 struct value_cache *engine_values(struct engine *engine);

@@ -118,6 +118,9 @@ static enum pawl_error run(struct computation *computation, const struct schema_
     }
     case COMPUTE_SOURCE:
         return source_run(computation);
+    case COMPUTE_LINT: /* its result names the finding */
+        return computation->lint(operands[OPERAND_PROGRAM], &computation->result,
+                                 &computation->diag);
     case COMPUTE_ROW:
         return definition_of_row(operands[OPERAND_PROGRAM], computation->kinds, means->arena,
                                  &computation->definition, &computation->diag);

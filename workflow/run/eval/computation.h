@@ -25,7 +25,12 @@ enum computation_kind {                     /* by what its program is */
                         COMPUTE_SCHEMA,
                         COMPUTE_SOURCE, /* the text of a definition that is to be deployed */
                         COMPUTE_ROW,    /* of a definition that is */
+                        COMPUTE_LINT,   /* the text of a new version, which compiles */
 };
+
+/* Is admission_check (shape/deploy/admission.h), which knows the kinds of tasks. */
+typedef enum pawl_error source_lint(struct bytes source, struct bytes *finding_out,
+                                    struct pawl_diag *diag);
 
 /* Behind these stand the variables, each as its name and its value. */
 enum { OPERAND_PROGRAM, OPERAND_INPUT, OPERAND_VARIABLES };
@@ -49,6 +54,7 @@ struct computation {
     uint64_t now_us;
     struct zone_uses zones;
     const struct task_kind *const *kinds; /* with which a definition is compiled */
+    source_lint *lint;
     struct bytes *operands;
     size_t operand_count;
 

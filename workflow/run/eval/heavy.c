@@ -191,6 +191,7 @@ enum pawl_error wf_heavy_compiled(struct decide *decide, enum computation_kind k
     *wanted = (struct computation){.namespace_name = namespace_name,
                                    .kind = kind,
                                    .kinds = engine_kinds(decide->engine),
+                                   .lint = engine_lint(decide->engine),
                                    .operands = operand,
                                    .operand_count = 1};
     decide->heavy.wanted = wanted;

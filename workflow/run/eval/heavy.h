@@ -62,8 +62,8 @@ MUST_USE static inline enum pawl_error wf_light_get(struct decide *decide,
 
 /* ---- definitions ---- */
 
-/* What has come of compiling a program, of COMPUTE_SOURCE or COMPUTE_ROW. It lives until the
- * decision is made. */
+/* What has come of compiling a program, of COMPUTE_SOURCE, COMPUTE_ROW or COMPUTE_LINT. It lives
+ * until the decision is made. */
 MUST_USE enum pawl_error wf_heavy_compiled(struct decide *decide, enum computation_kind kind,
                                            struct bytes namespace_name, struct bytes program,
                                            const struct computation **computed_out);

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/analysis/step_source.h"
 #include "workflow/shape/behaviour/support/route.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
@@ -16,17 +17,63 @@ struct pending {
 static const char *const selectors[] = {"channel",     "endpoint", "method",     "operation",
                                         "operationId", "path",     "statements", NULL};
 
-static bool is_compensation_of(const struct task *task, const struct task *step)
+static struct bytes compensation_of(const struct task *step)
+{
+    return member_of(task_options(step), "compensate");
+}
+
+static bool is_compensation_of(const struct compile *compile, const struct task *task,
+                               const struct task *step)
 {
     if (!bytes_equal(task->call_type, step->compensation->type) || task_is_mail(task))
         return false;
 
-    const struct bytes with = member_of(task->source, "with");
-    const struct bytes undo = member_of(member_of(task_options(step), "compensate"), "with");
     for (const char *const *key = selectors; *key != NULL; key++)
-        if (!bytes_equal(member_of(with, *key), member_of(undo, *key)))
+        if (!bytes_equal(step_argument(compile, task, *key),
+                         call_argument(compile, compensation_of(step), task->call_type, *key)))
             return false;
     return true;
+}
+
+/* Returns whether two calls can have the same arguments, wherever both have one. Two expressions
+ * can give the same value. The document limits the depth. */
+static bool arguments_agree(struct bytes one, struct bytes other)
+{
+    if (one.size == 0 || other.size == 0)
+        return true;
+    if (value_kind_of(one) != VALUE_MAP || value_kind_of(other) != VALUE_MAP)
+        return bytes_equal(one, other) ||
+               (argument_is_computed(one) && argument_is_computed(other));
+
+    struct node_pairs pairs = node_pairs_of(one);
+    for (struct node_pair pair; node_pair_next(&pairs, &pair);)
+        if (!arguments_agree(pair.value, value_map_part(other, pair.key)))
+            return false;
+    return true;
+}
+
+/* A generic type, such as one that sets a status, does other work with other literal arguments. */
+static bool is_same_call(const struct task *task, const struct task *step)
+{
+    const struct bytes undo = compensation_of(step);
+    return bytes_equal(member_of(task->source, "call"), member_of(undo, "call")) &&
+           arguments_agree(member_of(task->source, "with"), member_of(undo, "with"));
+}
+
+/* The designer saves what an analyst has accepted with the process, and not in metadata.lint. */
+static bool is_accepted_in_designer(const struct review *review, const struct task *task)
+{
+    const struct bytes metadata =
+        member_of(member_of(review->compile->document, "document"), "metadata");
+    const struct bytes block = text_member_of(review_block(review, task), "id");
+    struct node_elements doubts =
+        node_elements_of(member_of(member_of(metadata, "designer"), "accepted"));
+
+    for (struct bytes doubt; node_element_next(&doubts, &doubt);)
+        if (bytes_equal(text_member_of(doubt, "id"), block) &&
+            bytes_equal(text_member_of(doubt, "topic"), REASON(REPEATED_COMPENSATION).name))
+            return true;
+    return false;
 }
 
 static bool duplicate_note(struct route *route, const struct task *task)
@@ -35,7 +82,7 @@ static bool duplicate_note(struct route *route, const struct task *task)
 
     /* A task with its own compensation is new work, such as the credit that follows a debit. */
     if (pending->duplicate == NULL && task->compensation == NULL &&
-        is_compensation_of(task, pending->step))
+        is_compensation_of(route->review->compile, task, pending->step))
         pending->duplicate = task;
     return true;
 }
@@ -77,7 +124,7 @@ enum pawl_error pending_compensation_check(const struct review *review, const st
     assert(step->compensation != NULL);
 
     /* If a step is its own compensation, only its values tell whether a call reverses it. */
-    if (is_compensation_of(step, step) || !has_later_call(review->compile, step))
+    if (is_compensation_of(review->compile, step, step) || !has_later_call(review->compile, step))
         return PAWL_OK;
 
     struct pending pending = {.step = step};
@@ -88,12 +135,15 @@ enum pawl_error pending_compensation_check(const struct review *review, const st
         return PAWL_OK;
 
     const struct bytes name = pending.duplicate->name;
-    return REVIEW_WARN(review, name,
-                       FINDING(review->compile, REPEATED_COMPENSATION, named_text("task", name),
-                               named_text("step", step->name)),
-                       "'%.*s' leaves the compensation of '%.*s' pending, so a cancel does the "
-                       "same again; call pawl.compensate instead",
-                       TEXT_OF(name), TEXT_OF(step->name));
+    TRY(REVIEW_WARN(review, name,
+                    FINDING(review->compile, REPEATED_COMPENSATION, named_text("task", name),
+                            named_text("step", step->name)),
+                    "'%.*s' leaves the compensation of '%.*s' pending, so a cancel does the "
+                    "same again; call pawl.compensate instead",
+                    TEXT_OF(name), TEXT_OF(step->name)));
+    compile_mark_blocking(review->compile, is_same_call(pending.duplicate, step) &&
+                                               !is_accepted_in_designer(review, pending.duplicate));
+    return PAWL_OK;
 }
 
 /* Returns the first task after `commit` that does the work of the step's compensation, or NULL. */
@@ -117,7 +167,7 @@ enum pawl_error committed_compensation_check(const struct review *review, const 
 {
     struct compile *compile = review->compile;
     assert(step->compensation != NULL);
-    if (is_compensation_of(step, step) || !has_later_call(compile, step))
+    if (is_compensation_of(compile, step, step) || !has_later_call(compile, step))
         return PAWL_OK;
 
     struct route route = {.review = review, .enters = precedes_compensation};

@@ -45,6 +45,14 @@ struct check {
     const struct node_shapes *shapes; /* NULL until an argument needs them */
 };
 
+/* Returns false if the analysis is exhausted. */
+static bool shapes_prepare(struct check *check)
+{
+    if (check->shapes == NULL && !check->flow->shapes->is_exhausted)
+        check->shapes = node_shapes_record(check->flow);
+    return check->shapes != NULL;
+}
+
 static enum pawl_error insertion_warn(struct compile *compile, const struct argument *argument,
                                       const struct insertion *insertion)
 {
@@ -68,6 +76,7 @@ static enum pawl_error insertion_warn(struct compile *compile, const struct argu
         "'%s' gets '%.*s' unescaped in %s; add '| %s' where the value is inserted%s",
         argument->name, TEXT_OF(value), advice->danger, advice->filter, advice->addition));
     compile_mark_code(compile);
+    compile_mark_blocking(compile, true);
     return PAWL_OK;
 }
 
@@ -116,9 +125,7 @@ static enum pawl_error template_check(struct check *check, const struct argument
         return PAWL_OK;
     }
 
-    if (check->shapes == NULL && !check->flow->shapes->is_exhausted)
-        check->shapes = node_shapes_record(check->flow);
-    if (check->shapes == NULL)
+    if (!shapes_prepare(check))
         return PAWL_OK;
 
     struct insertions found;
@@ -153,9 +160,48 @@ static enum pawl_error call_check(struct check *check, struct bytes type,
     return PAWL_OK;
 }
 
+/* Returns whether schemas allow only numbers or identifiers for the value of an injection. */
+static bool is_constrained(struct check *check, const struct finding *finding)
+{
+    const struct bytes text =
+        text_expression(value_map_string(finding->reason.values, BYTES_LITERAL("expression")));
+    if (text.size == 0 || !shapes_prepare(check) ||
+        !shapes_charge(check->flow->shapes, check->compile->site_count))
+        return false;
+
+    /* A reusable task has a site for each call. */
+    bool is_found = false;
+    for (size_t i = 0; i < check->compile->site_count; i++) {
+        const struct expression_site *site = &check->compile->sites[i];
+        if (site->node.data != finding->node.data ||
+            !bytes_equal(expression_text(site->expression), text))
+            continue;
+
+        const struct shape *shape = node_shapes_find(check->shapes, site->expression);
+        if (shape != NULL && !shape_needs_no_escape(shape))
+            return false;
+        is_found |= shape != NULL;
+    }
+    return is_found;
+}
+
+/* The rules for SQL and scripts judge by the text alone. A column from an `enum` cannot be a
+ * parameter, so its finding remains a warning. */
+static void injections_review(struct check *check)
+{
+    const struct findings *findings = check->compile->findings;
+    for (size_t i = 0; i < findings->count; i++) {
+        struct finding *finding = &findings->finding[i];
+        if (reason_is(finding->reason, REASON_SQL_INJECTION) ||
+            reason_is(finding->reason, REASON_CODE_INJECTION))
+            finding->is_blocking = !is_constrained(check, finding);
+    }
+}
+
 enum pawl_error escaping_check(struct compile *compile, struct data_flow *flow)
 {
     struct check check = {.compile = compile, .flow = flow};
+    injections_review(&check);
 
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];

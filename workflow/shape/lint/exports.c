@@ -348,6 +348,7 @@ static enum pawl_error field_check(const struct check *check, const struct copy 
                                "to null, or export after the fork",
                                cause.text, TEXT_OF(copy->owner->name)));
     compile_mark_code(compile);
+    compile_mark_blocking(compile, is_lost);
     return PAWL_OK;
 }
 

@@ -70,6 +70,13 @@ const struct node_shapes *node_shapes_record(struct data_flow *flow)
     return flow->shapes->is_exhausted ? NULL : shapes;
 }
 
+const struct shape *node_shapes_find(const struct node_shapes *shapes,
+                                     const struct expression *expression)
+{
+    const struct node_shape *entry = entry_find(shapes, expression->root);
+    return entry != NULL ? entry->shape : NULL;
+}
+
 static bool is_word_or(struct bytes text, const char *others)
 {
     for (size_t i = 0; i < text.size; i++) {
@@ -100,7 +107,7 @@ static bool is_identifier_schema(struct bytes schema)
     return is_identifier;
 }
 
-static bool needs_no_escape(const struct shape *shape)
+bool shape_needs_no_escape(const struct shape *shape)
 {
     if ((shape->kinds & ~(unsigned)KIND_NULL) == KIND_ARRAY)
         shape = shape->element;
@@ -415,7 +422,7 @@ static void source_follow(struct search *search, struct source source)
                             search->visit_count++ < VISITS_MAX;
 
     /* No run evaluates a node that has no entry. */
-    if (!can_follow || entry == NULL || is_arithmetic || needs_no_escape(entry->shape)) {
+    if (!can_follow || entry == NULL || is_arithmetic || shape_needs_no_escape(entry->shape)) {
         value_pass(search, NULL, SAFE_EVERYWHERE);
         return;
     }

@@ -33,6 +33,11 @@ struct node_shapes;
 
 /* Records the shape of each part of each expression. Returns NULL if the analysis is exhausted. */
 const struct node_shapes *node_shapes_record(struct data_flow *flow);
+/* Returns the shape of the expression's outputs, or NULL if no run evaluates it. */
+const struct shape *node_shapes_find(const struct node_shapes *shapes,
+                                     const struct expression *expression);
+/* Returns true for numbers, booleans, and strings that a schema restricts to identifiers. */
+bool shape_needs_no_escape(const struct shape *shape);
 
 void insertions_find(const struct node_shapes *shapes, const struct template *text,
                      enum syntax syntax, struct insertions *found_out);

@@ -2,41 +2,15 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/analysis/repeated_write.h"
+#include "workflow/definition/analysis/step_source.h"
+#include "workflow/definition/calls/reads.h"
+#include "workflow/definition/calls/repetition.h"
 #include "workflow/expression/syntax/compile.h"
-#include "workflow/expression/truth.h"
+#include "workflow/shape/lint/failures.h"
 #include "workflow/shape/lint/field_use.h"
 #include "workflow/shape/lint/routing.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
-
-static bool is_tried_by(const struct task *task, const struct task *around)
-{
-    const struct catch_spec *spec = around->catch_spec;
-    return spec != NULL && task->index <= around->last &&
-           (spec->first == 0 || task->index < spec->first);
-}
-
-static bool is_absent_or(const struct expression *condition, enum truth truth)
-{
-    return condition == NULL || expression_truth(expression_text(condition)) == truth;
-}
-
-static bool takes_every_error(const struct catch_spec *spec)
-{
-    const struct error_filter *filter = &spec->filter;
-    return (spec->has_do || spec->retry == NULL) && !filter->has_status &&
-           filter->type.size + filter->instance.size + filter->title.size + filter->detail.size ==
-               0 &&
-           is_absent_or(spec->when, TRUTH_ALWAYS) && is_absent_or(spec->except_when, TRUTH_NEVER);
-}
-
-/* The errors of expressions do not count. */
-static bool can_fail(const struct task *task)
-{
-    return task->call_type.size > 0 || task->awaits_child || task->kind == &task_raise ||
-           task->timeout.is_given ||
-           task->input_schema.size + task->output_schema.size + task->export_schema.size > 0;
-}
 
 static bool is_raise(const struct task *task)
 {
@@ -52,9 +26,10 @@ static const struct task *catch_all_find(const struct compile *compile, const st
     for (uint32_t i = pausing->index; i <= pausing->last; i++) {
         const struct task *task = compile->tasks[i];
         const struct catch_spec *spec = task->catch_spec;
-        if (task != pausing && (is_tried_by(task, pausing) ? can_fail(task) : handler_fails(task)))
+        if (task != pausing &&
+            (task_is_tried_by(task, pausing) ? task_can_fail(task) : handler_fails(task)))
             return NULL;
-        if (spec != NULL && takes_every_error(spec)) {
+        if (spec != NULL && catch_takes_every_error(spec)) {
             found = found != NULL ? found : task;
             i = spec->first != 0 ? spec->first - 1 : task->last;
         } else if (spec != NULL && spec->retry != NULL && spec->retry->attempt_limit.is_given) {
@@ -81,6 +56,8 @@ static enum pawl_error pause_check(struct compile *compile, const struct task *t
                      "'%.*s' takes every error; %s",
                      TEXT_OF(task->name), TEXT_OF(catching->name), remedy));
     compile_mark_code(compile);
+    /* The pause may be meant for a step of the catch. */
+    compile_mark_blocking(compile, catch_all_find(compile, task, task_can_fail) != NULL);
     return PAWL_OK;
 }
 
@@ -91,6 +68,7 @@ struct attempt {
     struct compile *compile;
     const struct task *repeating;
     struct field_set context;
+    struct field_set tested;    /* the fields of $context that the conditions so far have read */
     struct field_set *exported; /* by task: what it and the later tasks of the `try` export */
     bool has_new_list[DEFINITION_TASKS_MAX];
 };
@@ -238,7 +216,7 @@ static void exports_collect(struct attempt *attempt)
     struct field_set later = {0};
     for (uint32_t i = attempt->repeating->last; i > attempt->repeating->index; i--) {
         const struct task *task = attempt->compile->tasks[i];
-        if (task->export_as != NULL && is_tried_by(task, attempt->repeating) &&
+        if (task->export_as != NULL && task_is_tried_by(task, attempt->repeating) &&
             compile_concurrent_loop(attempt->compile, task) ==
                 compile_concurrent_loop(attempt->compile, attempt->repeating)) {
             const struct field_use use = template_updates(task->export_as, SLOT_CONTEXT);
@@ -249,24 +227,26 @@ static void exports_collect(struct attempt *attempt)
     }
 }
 
-static bool has_effect(const struct task *task)
+/* Returns whether a worker could skip the step because it has seen its idempotency key. */
+static bool relies_on_key(const struct compile *compile, const struct task *task)
 {
     const struct bytes with = value_map_part(task->source, BYTES_LITERAL("with"));
-    const struct bytes method = value_map_string(with, BYTES_LITERAL("method"));
+    const struct bytes method = step_argument(compile, task, "method");
     if (bytes_have_prefix(task->call_type, BYTES_LITERAL("sql.")) &&
-        value_map_part(with, BYTES_LITERAL("businessKey")).size > 0)
+        step_argument(compile, task, "businessKey").size > 0)
         return false;
-    return task->call_type.size > 0 && !task->is_human &&
-           !value_map_is_true(with, BYTES_LITERAL("readOnly")) &&
-           !bytes_equal(method, BYTES_LITERAL("get")) && !bytes_equal(method, BYTES_LITERAL("GET"));
+
+    const bool is_read = step_is_read(task->call_type, with) ||
+                         value_map_is_true(with, BYTES_LITERAL("readOnly")) ||
+                         (method_can_be(method, "get") && !argument_is_computed(method));
+    return task->call_type.size > 0 && !task->is_human && !task->is_harmless && !is_read &&
+           !headers_have_key(step_argument(compile, task, "headers"));
 }
 
-/* Tests the tried tasks after `task`, up to `last`. */
-static bool has_later(const struct compile *compile, const struct task *repeating,
-                      const struct task *task, uint32_t last, bool (*test)(const struct task *task))
+static bool has_keyed_step(const struct compile *compile, const struct task *loop)
 {
-    for (uint32_t i = task->index + 1; i <= last; i++)
-        if (is_tried_by(compile->tasks[i], repeating) && test(compile->tasks[i]))
+    for (uint32_t i = loop->index + 1; i <= loop->last; i++)
+        if (relies_on_key(compile, compile->tasks[i]))
             return true;
     return false;
 }
@@ -275,8 +255,7 @@ static enum pawl_error loop_check(const struct attempt *attempt, const struct ta
 {
     struct compile *compile = attempt->compile;
     const struct task *repeating = attempt->repeating;
-    if (attempt->has_new_list[task->index] &&
-        has_later(compile, repeating, task, task->last, has_effect)) {
+    if (attempt->has_new_list[task->index] && has_keyed_step(compile, task)) {
         TRY(compile_warn(compile, task->name,
                          FINDING(compile, RECOMPUTED_LIST, named_text("task", task->name),
                                  named_text("try", repeating->name)),
@@ -286,6 +265,7 @@ static enum pawl_error loop_check(const struct attempt *attempt, const struct ta
                          "the 'try' and retry each step with 'defaults: safe'",
                          TEXT_OF(repeating->name), TEXT_OF(task->name)));
         compile_mark_code(compile);
+        compile_mark_blocking(compile, true);
     }
     return PAWL_OK;
 }
@@ -295,23 +275,36 @@ static bool can_retry(const struct compile *compile, const struct task *task)
 {
     const struct retry_policy *retry = task->catch_spec != NULL ? task->catch_spec->retry : NULL;
     return (retry != NULL && (!retry->has_count || retry->count > 0)) ||
-           (task->asks_person && catch_all_find(compile, task, can_fail) == NULL);
+           (task->asks_person && catch_all_find(compile, task, task_can_fail) == NULL);
 }
 
-/* Returns whether the `try` can still fail once the task has completed. */
-static bool can_fail_after(const struct compile *compile, const struct task *repeating,
-                           const struct task *task)
+/* Adds the fields of $context by which the task can skip itself or later tasks. */
+static void guards_note(struct attempt *attempt, const struct task *task)
 {
-    const struct task *start = task; /* of what can run after the task */
-    for (const struct task *at = task; at != repeating; at = compile->tasks[at->owner])
-        start = at->kind->has_rounds || at->kind->has_branches ? at : start;
-    return has_later(compile, repeating, start, repeating->last, can_fail);
+    const struct switch_spec *spec = task->kind == &task_switch ? task->spec : NULL;
+    const size_t case_count = spec != NULL ? spec->count : 0;
+    for (size_t i = 0; i <= case_count; i++) {
+        const struct template test = {.kind = TEMPLATE_EXPRESSION,
+                                      .expression =
+                                          i < case_count ? spec->cases[i].when : task->condition};
+        if (test.expression == NULL)
+            continue;
+        const struct field_use use = template_reads(&test, SLOT_CONTEXT);
+        field_set_add(&attempt->tested, &use.read);
+    }
 }
 
-static enum pawl_error at_most_once_check(struct compile *compile, const struct task *repeating,
-                                          const struct task *task)
+/* A retry does not restore $context, so the task can export a flag by which it is then skipped. */
+static bool may_be_skipped(const struct attempt *attempt, const struct task *task)
 {
-    if (!task->is_at_most_once || !can_fail_after(compile, repeating, task))
+    return field_sets_overlap(&attempt->tested, &attempt->exported[task->index]);
+}
+
+static enum pawl_error at_most_once_check(const struct attempt *attempt, const struct task *task)
+{
+    struct compile *compile = attempt->compile;
+    const struct task *repeating = attempt->repeating;
+    if (!task->is_at_most_once || !try_can_fail_after(compile, repeating, task))
         return PAWL_OK;
 
     TRY(compile_warn(compile, task->name,
@@ -322,14 +315,16 @@ static enum pawl_error at_most_once_check(struct compile *compile, const struct 
                      "each step with 'defaults: safe'",
                      TEXT_OF(repeating->name), TEXT_OF(task->name)));
     compile_mark_code(compile);
+    compile_mark_blocking(compile, !may_be_skipped(attempt, task));
     return PAWL_OK;
 }
 
-static enum pawl_error request_check(struct compile *compile, const struct task *repeating,
-                                     const struct task *task)
+static enum pawl_error request_check(const struct attempt *attempt, const struct task *task)
 {
+    struct compile *compile = attempt->compile;
+    const struct task *repeating = attempt->repeating;
     if (task->is_at_most_once || !repeated_write_is_of_service(compile, task) ||
-        !can_fail_after(compile, repeating, task))
+        !try_can_fail_after(compile, repeating, task))
         return PAWL_OK;
 
     TRY(compile_warn(compile, task->name,
@@ -340,6 +335,8 @@ static enum pawl_error request_check(struct compile *compile, const struct task 
                      "%.*s has an 'idempotency' header",
                      TEXT_OF(repeating->name), TEXT_OF(task->name), TEXT_OF(task->call_type)));
     compile_mark_code(compile);
+    compile_mark_blocking(compile, repeated_write_is_certain(compile, task) &&
+                                       !may_be_skipped(attempt, task));
     return PAWL_OK;
 }
 
@@ -348,7 +345,7 @@ static enum pawl_error child_check(struct compile *compile, const struct task *r
 {
     if (task->kind != &task_subflow)
         return PAWL_OK;
-    if (task->awaits_child || can_fail_after(compile, repeating, task)) {
+    if (task->awaits_child || try_can_fail_after(compile, repeating, task)) {
         TRY(compile_warn(compile, task->name,
                          FINDING(compile, REPEATED_CHILD, named_text("task", task->name),
                                  named_text("try", repeating->name)),
@@ -374,19 +371,20 @@ enum pawl_error retries_check(struct compile *compile, struct arena *arena)
         if (task->asks_person)
             TRY(pause_check(compile, task));
         /* The outermost `try` that repeats covers those inside it. */
-        if (restarting != NULL && is_tried_by(task, restarting))
+        if (restarting != NULL && task_is_tried_by(task, restarting))
             TRY(child_check(compile, restarting, task));
         else if (can_retry(compile, task) || catch_jumps_back(compile, task))
             restarting = task;
         /* A jump gives the steps new keys, so it cannot confuse the items of a loop. */
-        if (attempt.repeating != NULL && is_tried_by(task, attempt.repeating)) {
+        if (attempt.repeating != NULL && task_is_tried_by(task, attempt.repeating)) {
+            guards_note(&attempt, task);
             TRY(loop_check(&attempt, task));
-            TRY(at_most_once_check(compile, attempt.repeating, task));
-            TRY(request_check(compile, attempt.repeating, task));
+            TRY(at_most_once_check(&attempt, task));
+            TRY(request_check(&attempt, task));
         } else if (can_retry(compile, task)) {
             struct field_set data = {0};
             attempt.repeating = task;
-            attempt.context = data;
+            attempt.context = attempt.tested = data;
             exports_collect(&attempt);
             list_follow(&attempt, task->first, &data);
         }

@@ -103,6 +103,7 @@ static enum pawl_error child_name_check(struct compile *compile, const struct ta
                      "choose between literal names with a 'switch'",
                      TEXT_OF(task->name)));
     compile_mark_code(compile);
+    compile_mark_blocking(compile, true);
     return PAWL_OK;
 }
 

@@ -335,6 +335,21 @@ static enum pawl_error design_problems_report(struct compile *compile)
     return PAWL_OK;
 }
 
+/* Runs the checks that can block a deployment by what inference has found. An analysis that has run
+ * out of work may have missed what makes the definition right, so it then blocks nothing. */
+static enum pawl_error inferred_rules_check(struct compile *compile, struct data_flow *flow)
+{
+    struct findings *findings = compile->findings;
+    const size_t first = findings->count;
+    TRY(exports_check(compile, flow));
+    TRY(behaviour_check(compile, flow));
+    TRY(escaping_check(compile, flow));
+
+    for (size_t i = first; i < findings->count && flow->shapes->is_exhausted; i++)
+        findings->finding[i].is_blocking = false;
+    return PAWL_OK;
+}
+
 static enum pawl_error warnings_add(struct compile *compile, struct arena *arena)
 {
     TRY(design_problems_report(compile));
@@ -360,27 +375,8 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
         TRY(items_check(compile, linter.flow, compile->tasks[i]));
     TRY(outcomes_check(compile, linter.flow));
     TRY(arguments_check(compile, linter.flow));
-    TRY(exports_check(compile, linter.flow));
-    TRY(behaviour_check(compile, linter.flow));
-    TRY(escaping_check(compile, linter.flow));
+    TRY(inferred_rules_check(compile, linter.flow));
     return linter.flow->shapes->is_exhausted ? complexity_warn(compile) : PAWL_OK;
-}
-
-/* With `defaults: safe`, a construct that can never take effect is an error. */
-static void warnings_promote(struct findings *findings)
-{
-    static const char *const codes[] = {"computed-child-name", "discarded-export", "gather-timeout",
-                                        "unreachable-pause"};
-    for (size_t i = 0; i < findings->count; i++) {
-        struct finding *finding = &findings->finding[i];
-        for (size_t k = 0; finding->code != NULL && k < sizeof codes / sizeof codes[0]; k++) {
-            if (strcmp(finding->code, codes[k]) != 0)
-                continue;
-            finding->error = PAWL_E_INVALID;
-            findings->error_count++;
-            findings->has_lint_only_error = true;
-        }
-    }
 }
 
 enum pawl_error data_flow_check(struct compile *compile)
@@ -388,7 +384,5 @@ enum pawl_error data_flow_check(struct compile *compile)
     struct arena arena = {.limit = 0};
     const enum pawl_error error = warnings_add(compile, &arena);
     arena_done(&arena);
-    if (compile->definition->is_safe)
-        warnings_promote(compile->findings);
     return error == PAWL_OK ? uncorrelated_listens_find(compile) : error;
 }

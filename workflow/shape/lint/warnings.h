@@ -1,5 +1,5 @@
-/* The lint warnings about the flow of data and of control. All are pedantic and have a code.
- * `defaults: safe` turns some into errors. */
+/* The lint warnings about the flow of data and of control. All have a code, and some block a
+ * deployment. */
 #ifndef PAWL_WORKFLOW_SHAPE_WARNINGS_H
 #define PAWL_WORKFLOW_SHAPE_WARNINGS_H
 

@@ -24,7 +24,7 @@ export const FORBIDDEN = new Set([
 ]);
 
 /** The linter cannot follow every condition, so the analyst may accept these errors. */
-export const DOUBTFUL = new Set(['racing-export', 'unfilled-field']);
+export const DOUBTFUL = new Set(['racing-export', 'repeated-compensation', 'unfilled-field']);
 
 /** What replaces the finding's sentence, and its block. An undefined block is the start. */
 interface Advice {

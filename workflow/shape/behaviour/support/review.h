@@ -28,7 +28,7 @@ struct review {
     struct bytes fields;  /* and the declarations of the request's fields */
 };
 
-/* Notes a pedantic warning, whose code is its reason. */
+/* Notes a warning, whose code is its reason. */
 #define REVIEW_WARN(review, node, reason, ...)                                                     \
     review_mark((review), compile_warn((review)->compile, (node), (reason), __VA_ARGS__))
 MUST_USE enum pawl_error review_mark(const struct review *review, enum pawl_error error);
