@@ -24,11 +24,6 @@ bool assignment_is_in_doubt(const struct pawl_task *task)
     return task->handout.is_in_doubt;
 }
 
-bool assignment_has_completed_before(const struct pawl_task *task)
-{
-    return task->handout.has_completed_before;
-}
-
 enum empty_segment assignment_empty_segment(const struct pawl_task *task)
 {
     return (enum empty_segment)task->handout.empty_segment;

@@ -12,8 +12,6 @@ bool assignment_has_compensation(const struct pawl_task *task);
 bool assignment_is_compensation(const struct pawl_task *task);
 /* Returns true if an earlier attempt under the same key may have had an effect. */
 bool assignment_is_in_doubt(const struct pawl_task *task);
-/* Returns true if an earlier attempt of a `try` has completed the step as keyless. */
-bool assignment_has_completed_before(const struct pawl_task *task);
 enum empty_segment assignment_empty_segment(const struct pawl_task *task);
 /* See proto/reasons/argument_notes.h. Empty if there are none. */
 struct bytes assignment_argument_notes(const struct pawl_task *task);

@@ -605,8 +605,7 @@ static const struct field handout_fields[] = {
           .meaning = "it compensates another step"),
     FIELD(struct msg_handout, output_filter, 24, FIELD_STRING, .max = EXPRESSION_BYTES_MAX,
           .meaning = "the jq program that reduces a result that is too large"),
-    FIELD(struct msg_handout, has_completed_before, 25, FIELD_BOOL,
-          .meaning = "without a key, in an earlier attempt of a try"),
+    /* 25 was used */
     FIELD(struct msg_handout, empty_segment, 26, FIELD_U8,
           .meaning = "of its path: 1 an inner one, 2 the last, 3 possibly the last, 4 null; "
                      "5 in its query; 6 accepted"),

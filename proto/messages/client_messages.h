@@ -598,7 +598,6 @@ struct msg_handout {
     struct bytes idempotency_key; /* the same over all attempts of the step */
     struct bytes input;           /* value */
     uint64_t deadline_ms;         /* since 1970 UTC, cluster clock; 0: none */
-    bool has_completed_before;    /* without a key, in an earlier attempt of a `try` */
     uint8_t empty_segment;        /* enum empty_segment */
     bool is_at_most_once;
     bool has_compensation;

@@ -17,8 +17,9 @@
  * No node decides anything below OLDEST_LEVEL (node/replica/membership/cluster_version.h), so only
  * the features of RELEASE_LEVEL have a gate. Each has a name here, until the next release. */
 enum {
-    OLDEST_LEVEL = 16, /* of the previous release */
-    LEVEL_DOUBTS = 17, /* a doubtful value raises an incident, instead of a warning */
+    OLDEST_LEVEL = 16,         /* of the previous release */
+    LEVEL_DOUBTS = 17,         /* a doubtful value raises an incident, instead of a warning */
+    LEVEL_GUARDED_WRITES = 17, /* a write that states nothing stops before it is repeated */
     RELEASE_LEVEL = 17,
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */

@@ -27,6 +27,8 @@ pawl_test(workflow_until_test SOURCES tasks/until_test.c recovery/steps.c suppor
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_attempts_test SOURCES recovery/attempts_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_writes_test SOURCES recovery/writes_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_answer_test SOURCES recovery/answer_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_unbegun_test SOURCES recovery/unbegun_test.c recovery/steps.c support/driver.c

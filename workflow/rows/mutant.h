@@ -83,6 +83,7 @@ enum wf_mutant {
     WF_MUTANT_HARMLESS_CALLS,    /* a harmless step is unsettled */
     WF_MUTANT_PAGED_CANCEL_LOST, /* a function's cancel misses an operation that is paged out */
     WF_MUTANT_CHILD_REPEATED,    /* a retry replaces a child whose work remains */
+    WF_MUTANT_WRITE_REPEATED,    /* a write that states nothing is sent again without consent */
     WF_MUTANT_ACCEPTED_RESENT,   /* a step that reported its effect as done is retried */
     WF_MUTANT_COMPENSATION_CUT,  /* another branch ends a compensation that has started */
 };

@@ -97,8 +97,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, outcome, 45, FIELD_U8),
     FIELD(struct step_row, items, 50, FIELD_BINARY),
     FIELD(struct step_row, output_filter, 55, FIELD_STRING),
-    FIELD(struct step_row, has_completed_before, 56, FIELD_BOOL),
-    FIELD(struct step_row, empty_segment, 57, FIELD_U8),
+    FIELD(struct step_row, empty_segment, 57, FIELD_U8), /* 56 was used */
     FIELD(struct step_row, nature, 58, FIELD_U8),
     FIELD(struct step_row, assigned_s, 60, FIELD_U32),
     FIELD(struct step_row, lost_index, 90, FIELD_U64),
@@ -111,6 +110,7 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, may_repeat_child, 103, FIELD_BOOL),
     FIELD(struct step_row, argument_notes, 124, FIELD_BINARY),
     FIELD(struct step_row, commits_workflow, 125, FIELD_BOOL),
+    FIELD(struct step_row, write, 126, FIELD_U8),
 };
 SCHEMA_LOOPS(step_row)
 const struct schema schema_step_row = SCHEMA_LOOPED("step-row", struct step_row, step_row);

@@ -146,6 +146,13 @@ enum step_nature {
     NATURE_MAY_FAIL = 3, /* harmless by the `mayFail` of its function, unless it states `done` */
 };
 
+/* Of a write whose author has not stated whether it may be repeated (run/repetition/writes.h). */
+enum write_state {
+    WRITE_UNGUARDED = 0, /* any other step */
+    WRITE_UNSENT = 1,    /* another attempt needs no consent */
+    WRITE_SENT = 2,      /* its last attempt may have written */
+};
+
 /* What idempotency keys call a task: in a run that has come to another version of its definition
  * what they did before. */
 struct task_name {
@@ -183,16 +190,16 @@ struct step_row {
     bool is_finished_by_key;  /* its outcome did not come from the worker under `fence` */
     bool has_compensation; /* its task had one, or `commit`, when scheduled; cluster version 13 */
     bool is_shelved;       /* its attempt has ended and has a row; this describes the next one */
-    bool has_completed_before; /* see run/recovery/http_step.h */
-    uint8_t empty_segment;     /* see run/arguments/argument_check.h */
-    uint8_t nature;            /* enum step_nature */
-    bool is_workless;          /* its child has failed without leaving any work */
-    bool commits_workflow;     /* only of a function, whose steps share a task */
-    bool may_repeat_child;     /* its next dispatch may repeat the work of its child */
-    struct task_name name;     /* of its task */
-    struct bytes human;        /* struct human_task, encoded, while it has rows in the inbox */
-    struct bytes items;        /* as in struct journal_event; gone once the step has ended */
-    struct bytes queued; /* struct queued, encoded: of a type that has limits; empty: of none */
+    uint8_t write;         /* enum write_state */
+    uint8_t empty_segment; /* see run/arguments/argument_check.h */
+    uint8_t nature;        /* enum step_nature */
+    bool is_workless;      /* its child has failed without leaving any work */
+    bool commits_workflow; /* only of a function, whose steps share a task */
+    bool may_repeat_child; /* its next dispatch may repeat the work of its child */
+    struct task_name name; /* of its task */
+    struct bytes human;    /* struct human_task, encoded, while it has rows in the inbox */
+    struct bytes items;    /* as in struct journal_event; gone once the step has ended */
+    struct bytes queued;   /* struct queued, encoded: of a type that has limits; empty: of none */
     struct bytes output_filter;  /* for its assignments; gone once the step has ended */
     struct bytes argument_notes; /* likewise; see proto/reasons/argument_notes.h */
 

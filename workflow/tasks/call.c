@@ -15,7 +15,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/capture.h"
-#include "workflow/run/recovery/http_step.h"
+#include "workflow/run/repetition/writes.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
@@ -235,7 +235,7 @@ static enum pawl_error connector_step_check(struct decide *decide, struct run *r
     TRY(wf_name_get(decide, run, computed.task, &step->name));
 
     TRY(wf_arguments_check(decide, run, computed, step));
-    return wf_keyless_recall(decide, run, token, step);
+    return wf_write_guard(decide, run, token, computed.value, step);
 }
 
 static enum pawl_error call_run(struct decide *decide, struct run *run, struct token *token,

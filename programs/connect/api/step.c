@@ -254,21 +254,6 @@ static enum pawl_error repetition_check(struct call *call, const struct api *api
     return PAWL_OK;
 }
 
-/* Only the connector knows that the request has no key, and only the cluster that it has run. */
-static void repetition_note(struct call *call, const struct api *api, const struct request *request)
-{
-    assignment_note_keyless(call->task);
-
-    if (assignment_has_completed_before(call->task) &&
-        effect_total(&call->effect) != PAWL_EFFECT_NONE)
-        call_warn(call,
-                  "a retried 'try' has sent %s %s again after it had succeeded, and %s names no "
-                  "'idempotency' header; check the service for a duplicate from the workflow %s, "
-                  "and give the call a 'try' of its own",
-                  request->method, request_place(call, request), api->type,
-                  pawl_task_workflow_id(call->task));
-}
-
 /* Definitions rely on the removal of the slash, and only the service knows whether it matters. */
 static void final_slash_note(struct call *call, const struct api *api)
 {
@@ -299,7 +284,7 @@ enum pawl_error api_run(struct call *call, const struct api *api, struct buffer 
 
     call->is_resource = true;
     const enum pawl_error error = http_send(call, &request, bytes_of(NULL, 0), output);
-    if (call->is_unrepeatable)
-        repetition_note(call, api, &request);
+    if (call->is_unrepeatable) /* so that the cluster keeps a `try` from repeating it */
+        assignment_note_keyless(call->task);
     return error;
 }

@@ -1,4 +1,6 @@
 #include "programs/connect/openapi/openapi.h"
+#include "client/worker/assignment.h"
+#include "proto/base/http_method.h"
 
 #include "programs/common/transfer/url.h"
 #include "programs/connect/call/values.h"
@@ -136,6 +138,9 @@ enum pawl_error openapi_run(struct call *call, struct buffer *output)
     TRY(operation_get(call, &operation));
     TRY(binding_request(call, operation, value_map_part(call->arguments, KEY("parameters")),
                         &request));
+    /* The cluster does not know the method of the operation. */
+    if (!http_method_is_idempotent(bytes_string(request.method)))
+        assignment_note_keyless(call->task);
     return http_send(call, &request, value_map_part(call->arguments, KEY("authentication")),
                      output);
 }

@@ -111,6 +111,9 @@ func (d stepDescription) call() object {
 		settings["compensate"] = compensation
 	}
 
+	if d.repeatable {
+		settings["atMostOnce"] = new(false) // compact would drop the value itself
+	}
 	metadata := compact(object{"pawl": compact(settings)})
 	return compact(object{"call": d.stepType, "with": d.arguments, "metadata": metadata})
 }

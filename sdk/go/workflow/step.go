@@ -27,6 +27,9 @@ type Step[Input, Output any] struct {
 	Timeout time.Duration
 	// AtMostOnce never repeats a step that may have run.
 	AtMostOnce bool
+	// Repeatable lets a connector repeat a write that may have happened. Without it or AtMostOnce,
+	// the run stops with an incident instead.
+	Repeatable bool
 	// Harmless declares that it does not matter whether the step has run, as for a read. An unknown
 	// outcome then needs no operator. Such a step cannot have AtMostOnce or Compensate.
 	Harmless bool
@@ -97,7 +100,7 @@ type stepDescription struct {
 	retry                         *Retry
 	timeout, attemptTimeout       time.Duration
 	atMostOnce, compensateUnknown bool
-	harmless                      bool
+	harmless, repeatable          bool
 	commit                        CommitScope
 	compensation                  AnyStep
 	arguments                     map[string]any
@@ -110,7 +113,7 @@ func (s Step[Input, Output]) describe() stepDescription {
 	d := stepDescription{
 		name: s.Name, stepType: s.Type, retry: s.Retry, timeout: s.Timeout, harmless: s.Harmless,
 		atMostOnce: s.AtMostOnce, compensateUnknown: s.CompensateUnknown, arguments: s.Arguments,
-		attemptTimeout: s.AttemptTimeout, commit: s.Commit,
+		attemptTimeout: s.AttemptTimeout, commit: s.Commit, repeatable: s.Repeatable,
 	}
 	if d.name == "" {
 		d.name = nameOf(s.Type)
@@ -156,6 +159,8 @@ func (d stepDescription) check() error {
 		return fmt.Errorf("the Retry of %s has a negative value, or a Factor below 1", d.name)
 	case d.harmless && (d.atMostOnce || d.compensation != nil):
 		return fmt.Errorf("the step %s is Harmless, so it cannot have Compensate or AtMostOnce", d.name)
+	case d.repeatable && d.atMostOnce:
+		return fmt.Errorf("the step %s cannot be both Repeatable and AtMostOnce", d.name)
 	case !d.commit.isValid():
 		return fmt.Errorf("the Commit of %s can only be CommitWorkflow", d.name)
 	case d.commit != "" && (d.harmless || d.compensation != nil):

@@ -197,6 +197,12 @@ test('the definition declares a harmless call', () => {
   expect(flow.definition('default')).toContain('"metadata":{"pawl":{"harmless":true}}');
 });
 
+test('the definition declares a repeatable call', () => {
+  const calls = [step('http', { atMostOnce: false })];
+  const flow = workflow('flow', '1.0.0', () => go(), { calls });
+  expect(flow.definition('default')).toContain('"metadata":{"pawl":{"atMostOnce":false}}');
+});
+
 test('harmless must be a boolean', () => {
   expect(() => step('book', { harmless: 'false' as never })).toThrow('must be true or false');
 });

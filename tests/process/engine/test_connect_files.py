@@ -61,6 +61,7 @@ def call(kind, **arguments):
 
 
 def retried(task):
+    task = {'metadata': {'pawl': {'atMostOnce': False}}, **task}
     return only({'try': [{'send': task}], 'catch': RETRY})
 
 

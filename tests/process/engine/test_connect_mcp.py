@@ -37,6 +37,7 @@ def tool(transport, name, arguments=None, version=None, **more):
 
 
 def retried(task):
+    task = {'metadata': {'pawl': {'atMostOnce': False}}, **task}
     return only({'try': only(task), 'catch': {'retry': {'limit': {'attempt': {'count': 1}}}}})
 
 

@@ -18,6 +18,7 @@ ONCE = {'metadata': {'pawl': {'atMostOnce': True}}}
 
 
 def retried(task):
+    task = {'metadata': {'pawl': {'atMostOnce': False}}, **task}
     policy = {'delay': 'PT0.01S', 'limit': {'attempt': {'count': 2}}}
     return [{'retried': {'try': only(task), 'catch': {'retry': policy}}}]
 

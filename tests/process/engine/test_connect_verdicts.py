@@ -427,17 +427,25 @@ def case_an_operator_supplies_the_missing_id(test, is_compensation):
 
 
 @pytest.mark.shared
-def case_a_retried_try_warns_of_each_post_that_it_repeats(test):
+def case_a_retried_try_stops_before_it_repeats_a_post(test):
     stub = serve(test, {'/0': echo, '/2': echo,
                         '/1': lambda _: (429 if len(stub.of('/1')) % 2 else 200, {}, {})})
     shop = connect(test, {'bank': {'url': stub.at('')},
                           'keyed': {'url': stub.at(''), 'idempotency': 'Key'}})
 
-    for name, repeated in (('keyed', []), ('bank', [stub.at('/0')])):
+    def tasks(name):  # lint would reject a literal POST
         loop = {'for': {'in': '${ [0, 1, 2] }'}, 'do': call(name, '${ "post" }', '/${ $item }')}
-        shop.result(only({'try': only(loop), 'catch': RETRY}))
-        assert re.findall(r'sent POST (\S+) again', str(warnings_of(shop))) == repeated
-    assert "a retried 'try'" in shop.connector.log()
+        return only({'try': only(loop), 'catch': RETRY})
+
+    shop.result(tasks('keyed'))
+    assert len(stub.of('/0')) == 2
+
+    stopped = shop.run(tasks('bank'))
+    assert 'a write that may have happened would be repeated' in stopped.out + stopped.err, stopped
+    assert test.pawl('wf', 'retry', f'd{shop.count}').code != 0 and len(stub.of('/0')) == 3
+    test.pawl_ok('wf', 'retry', f'd{shop.count}', '--repeat')
+    test.pawl_ok('wf', 'result', f'd{shop.count}')
+    assert len(stub.of('/0')) == 4
 
 
 def case_pawl_dev_prints_a_warning(test):

@@ -49,8 +49,8 @@ static void text_copy(char *out, size_t capacity, struct bytes text)
 
 struct work books_describe(const struct msg_handout *handout)
 {
-    static const char *const traits[] = {"safe",     "compensable", "eager",      "once",
-                                         "harmless", "commits",     "irrevocable"};
+    static const char *const traits[] = {"safe",     "compensable", "eager",       "once",
+                                         "harmless", "commits",     "irrevocable", "guarded"};
     struct work work = {.item = 0};
     struct bytes arguments = handout->input;
     int64_t item = 0;
@@ -58,6 +58,7 @@ struct work books_describe(const struct msg_handout *handout)
 
     /* The compensation of a function's step gets the arguments of that step. */
     (void)value_map_get(arguments, BYTES_LITERAL("input"), &arguments);
+    (void)value_map_get(arguments, BYTES_LITERAL("body"), &arguments); /* of a request */
     (void)value_integer(value_map_part(arguments, BYTES_LITERAL("item")), &item);
     work.item = (uint8_t)item;
     text_copy(work.name, sizeof work.name, value_map_string(arguments, BYTES_LITERAL("work")));

@@ -25,6 +25,7 @@ enum trait {
     TRAIT_HARMLESS = 16,
     TRAIT_COMMITS = 32,
     TRAIT_IRREVOCABLE = 64, /* once it has happened, its run goes forward */
+    TRAIT_GUARDED = 128,    /* a write that states nothing, so not even a `try` may repeat it */
 };
 
 /* What an operator has taken upon themselves by a command. */

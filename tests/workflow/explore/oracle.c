@@ -100,6 +100,9 @@ static void dispatch_judge(const struct state *state, const struct work *work,
                                                             calls->effect != NOT_HAPPENED);
     if (calls->is_acknowledged && !state->stage->shape->has_retry)
         work_fail(state, work, "twice: the key is sent again after its success");
+    if ((work->traits & TRAIT_GUARDED) != 0 && calls->effect != NOT_HAPPENED &&
+        (work->excuses & MAY_REPEAT) == 0)
+        work_fail(state, work, "twice: a write that states nothing is sent again");
     if (!calls->is_acknowledged && is_unrepeatable && (work->excuses & MAY_REPEAT) == 0)
         work_fail(state, work, "twice: an unrepeatable step is sent again");
 }
@@ -333,7 +336,8 @@ static void remaining_judge(const struct state *state, const struct work *work,
         return;
 
     /* The author accepts the risk of an ordinary step by handling its error. */
-    const bool is_ordinary = (work->traits & ~TRAIT_SAFE) == 0 && !work->forward.has_failed_late;
+    const bool is_ordinary =
+        (work->traits & ~(TRAIT_SAFE | TRAIT_GUARDED)) == 0 && !work->forward.has_failed_late;
     const bool has_result = (work->excuses & HAS_RESULT) != 0 && work->forward.effect == HAPPENED;
     if (!work->forward.is_acknowledged && !has_result && (work->excuses & MAY_BE_UNLISTED) == 0 &&
         !(listing == NOTED && is_ordinary))

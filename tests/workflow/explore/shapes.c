@@ -148,6 +148,10 @@ static const struct content {
     {"fn-gather", .script = script, .style = FUNCTION_GATHERS, .text = RUN("fn", "")},
     {"function", .is_function = true, .text = RUN("fn", "")},
     {"finalfn", .is_function = true, .is_irrevocable = true, .text = RUN("fn", "")},
+    {"write", .text =
+        TASK("a", "call: http, with: { method: post, endpoint: 'https://example.com', "
+                  "body: { work: a, item: '${ ~ }', is: '& guarded' } }")
+        SAGA("b")},
     /* clang-format on */
 };
 

@@ -12,11 +12,12 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 
-enum { TYPE_COUNT = 3, DELIVERIES_MAX = 500 };
+enum { TYPE_COUNT = 4, DELIVERIES_MAX = 500 };
 
 /* The step types that the worker serves, as dispatch names them. */
 static const struct bytes types[TYPE_COUNT] = {
-    BYTES_INITIAL("test\0work"), BYTES_INITIAL("test\0undo"), BYTES_INITIAL("test\0fn:1.0.0")};
+    BYTES_INITIAL("test\0work"), BYTES_INITIAL("test\0undo"), BYTES_INITIAL("test\0fn:1.0.0"),
+    BYTES_INITIAL("test\0http")};
 
 static struct right request_right = {.verb = VERB_REQUEST, .namespace_name = BYTES_INITIAL("test")};
 static const struct credential_row requester = {

@@ -10,5 +10,12 @@
 bool task_states_repetition(struct task *const *tasks, const struct task *task);
 /* Returns whether a map of headers or parameters has an idempotency key that is not null. */
 bool headers_have_key(struct bytes headers);
+/* Returns whether the task, or the document, accepts a finding about the repetition of a write. */
+bool task_accepts_repetition(const struct definition *definition, const struct task *task);
+/* Returns whether the arguments of a request have an idempotency key of their own. */
+bool request_has_key(struct bytes type, struct bytes arguments);
+/* Returns whether a step can be a write that has a second effect if it is repeated: a request such
+ * as a POST, an OpenAPI operation, a call of an MCP tool, or a program. */
+bool step_may_write_twice(struct bytes type, struct bytes arguments);
 
 #endif

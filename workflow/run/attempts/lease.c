@@ -8,6 +8,7 @@
  * policy runs it again; its definition sees outcome-unknown and has to say what then.
  * 4. A chaos test injects a loss to have a step repeated. That loss uses up no limited retries, and
  * is rejected with PAWL_E_CONFLICT if a repeatable step would not be dispatched again.
+ * 5. A write that states nothing about its repetition stops its run instead (repetition/writes.h).
  */
 #include "workflow/run/attempts/lease.h"
 
@@ -28,6 +29,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/lost_attempt.h"
+#include "workflow/run/repetition/writes.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
@@ -99,14 +101,42 @@ static enum pawl_error outcome_unknown(struct decide *decide, struct run *run, s
     return lease_fault(decide, run, token, step);
 }
 
+static bool is_ending(const struct run *run, const struct token *token, const struct step_row *step)
+{
+    return branch_is_in_drain(&token->row) || code_holds_step(&run->row, step) ||
+           run->row.is_cancel_deferred;
+}
+
 /* A drain does not dispatch the step again, and may have finished now. */
 static enum pawl_error step_requeue(struct decide *decide, struct run *run, struct token *token,
                                     struct step_row *step)
 {
     TRY(wf_step_offer(decide, run, token, step));
-    const bool may_end = branch_is_in_drain(&token->row) || code_holds_step(&run->row, step) ||
-                         run->row.is_cancel_deferred;
-    return may_end ? wf_advance(decide, run) : PAWL_OK;
+    return is_ending(run, token, step) ? wf_advance(decide, run) : PAWL_OK;
+}
+
+/* Stops before a write would be dispatched again. A branch that is ending only keeps the error. */
+static enum pawl_error write_lost(struct decide *decide, struct run *run, struct token *token,
+                                  struct step_row *step, const char *what)
+{
+    (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN, "the worker of '%.*s' %s", (int)step->type.size,
+                   (const char *)step->type.data, what);
+    decide->fault.is_final = true;
+    if (is_ending(run, token, step))
+        return lease_fault(decide, run, token, step);
+
+    TRY(attempt_abandon(decide, run, token, step));
+    TRY(wf_halt_write(decide, run, token));
+    return wf_advance(decide, run);
+}
+
+/* The history of an ending branch has its error, and no incident. */
+static bool repeats_write(const struct run *run, const struct token *token,
+                          const struct step_row *step)
+{
+    if (run->reliving != NULL && step->write == WRITE_SENT && is_ending(run, token, step))
+        return wf_undo_rule_applies(run, wf_run_task(run, wf_token_top(token)), EV_TASK_FAULTED);
+    return wf_write_must_stop(run, token, step);
 }
 
 static enum pawl_error step_lost(struct decide *decide, struct run *run, struct token *token,
@@ -114,6 +144,8 @@ static enum pawl_error step_lost(struct decide *decide, struct run *run, struct 
 {
     if (step->is_at_most_once)
         return outcome_unknown(decide, run, token, step, "was lost");
+    if (repeats_write(run, token, step))
+        return write_lost(decide, run, token, step, "was lost");
     wf_lost_attempt_note(run, token, step);
     step->losses++;
     step->attempt++;
@@ -156,7 +188,10 @@ enum pawl_error wf_step_returned(struct decide *decide, struct run *run, struct 
     TRY(return_record(decide, run, token, step, is_begun ? EV_STEP_HANDED_OVER : EV_STEP_RETURNED));
     if (is_begun && step->is_at_most_once)
         return outcome_unknown(decide, run, token, step, "stopped");
+    if (is_begun && repeats_write(run, token, step))
+        return write_lost(decide, run, token, step, "stopped");
     step->was_handed_over |= is_begun;
+    wf_write_rule_out(step);
     if (!is_begun)
         wf_attempt_rule_out(step);
     if (step->losses == 0 && !step->was_handed_over)
@@ -259,7 +294,8 @@ static enum pawl_error run_lost(struct decide *decide, struct run *run, uint32_t
     if (!step_is_out_under(&step, fence))
         return PAWL_OK; /* it is out under another fence, which is not lost */
     const bool is_repetition = decide->command->lease.is_injected && !step.is_at_most_once;
-    if (is_repetition && (branch_is_in_drain(&token->row) || code_holds_step(&run->row, &step)))
+    if (is_repetition && (branch_is_in_drain(&token->row) || code_holds_step(&run->row, &step) ||
+                          step.write == WRITE_SENT))
         return PAWL_E_CONFLICT;
     TRY(wf_run_define(decide, run));
     TRY(wf_verdict_end(decide, run, &step));

@@ -30,8 +30,8 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/halt.h"
-#include "workflow/run/recovery/http_step.h"
 #include "workflow/run/recovery/lost_attempt.h"
+#include "workflow/run/repetition/writes.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
@@ -212,8 +212,7 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
     struct journal_event event = event_of(decide, step, EV_STEP_COMPLETED);
     event.value = output;
     event.warning = warning_of(decide);
-    if (report_of(decide)->is_keyless)
-        TRY(wf_keyless_remember(decide, run, token, step));
+    wf_write_report(decide, run, step);
     TRY(step_end(decide, run, token, step, STEP_COMPLETED));
     if ((run->row.work | run->row.unknown_count) != 0 || token->frame_count > 2) {
         if (!step->is_child)
@@ -311,6 +310,11 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
         step->is_child && !decide->command->leaves_work && !decide->command->leaves_undos;
     if (states_no_effect(decide))
         wf_attempt_rule_out(step);
+    wf_write_report(decide, run, step);
+    /* A service answers 503 instead of doing the work, although a proxy can answer it later. */
+    if (wf_outcome_rule(attempt.outcome)->effect == EFFECT_NONE ||
+        (attempt.outcome == OUTCOME_UNKNOWN && decide->fault.problem.status == 503))
+        wf_write_rule_out(step);
     step->was_declined = run->row.takes_answers && report_of(decide)->is_unsent;
     TRY(step_end(decide, run, token, step, STEP_FAILED));
     decide->is_step_ruled_out = wf_attempts_are_ruled_out(step);

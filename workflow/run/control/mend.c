@@ -206,9 +206,11 @@ static enum pawl_error consent_check(struct decide *decide, struct run *run,
                          "cancel the run to compensate it, or accept the repetition",
                          (int)name.size, (const char *)name.data);
     return wf_reject(decide, PAWL_E_CONFLICT, repeats_step(decide),
-                     "'%.*s' may run at most once, and may have: find out and settle it, or accept "
-                     "the repetition",
-                     (int)name.size, (const char *)name.data);
+                     "'%.*s' %s: find out and settle it, or accept the repetition", (int)name.size,
+                     (const char *)name.data,
+                     token->row.awaited.write == WRITE_UNGUARDED
+                         ? "may run at most once, and may have"
+                         : "may have written, and does not state that it may be repeated");
 }
 
 /* Restarts the attempts and the durations of the retry policy of a frame, for all of its tokens. */
@@ -400,9 +402,16 @@ static enum pawl_error doubt_accept(struct decide *decide, struct run *run, stru
     if (branch_kept_error(&token->row).doubted == DOUBTED_HANDLER)
         return wf_fault_resume(decide, run, token);
 
-    TRY(wf_token_retry(decide, run, token));
+    /* The acceptance of any other doubt gives no consent to the repetition of a write. */
+    const struct command *asked = decide->command;
+    struct command retry = *asked;
+    retry.control.repeats |= doubt->check == DOUBT_REPEATED_WRITE;
+    decide->command = &retry;
+    const enum pawl_error error = wf_token_retry(decide, run, token);
+    decide->command = asked;
+
     token->is_repeating = false; /* whatever follows from the value is progress */
-    return PAWL_OK;
+    return error;
 }
 
 /* Continues only the incidents about doubts, because the operator has judged no other. */

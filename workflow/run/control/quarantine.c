@@ -34,6 +34,11 @@ static enum pawl_error step_journal(struct decide *decide, struct run *run,
 
 /* ---- entering quarantine ---- */
 
+static bool is_sent_once(const struct step_row *step)
+{
+    return step->is_at_most_once || step->write == WRITE_SENT;
+}
+
 /* The loss of an at-most-once step raises an error in the workflow, so it waits for the lift. */
 static enum pawl_error step_hold(struct decide *decide, struct run *run, struct token *token)
 {
@@ -41,7 +46,7 @@ static enum pawl_error step_hold(struct decide *decide, struct run *run, struct 
     if (step.is_child || (step_state_of(&step) != STEP_READY && step_state_of(&step) != STEP_OUT))
         return PAWL_OK;
     TRY(wf_step_withdraw(decide, run, token, &step));
-    if (step_state_of(&step) == STEP_OUT && !step.is_at_most_once) {
+    if (step_state_of(&step) == STEP_OUT && !is_sent_once(&step)) {
         TRY(step_journal(decide, run, token, EV_LEASE_LOST));
         step.losses++;
         step.attempt++;
@@ -164,7 +169,7 @@ static struct token *revoked_find(const struct run *run)
 {
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         const struct step_row *step = &token->row.awaited;
-        if (step_state_of(step) == STEP_HELD && step->is_at_most_once && step_was_out(step))
+        if (step_state_of(step) == STEP_HELD && is_sent_once(step) && step_was_out(step))
             return token;
     }
     return NULL;

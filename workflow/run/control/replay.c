@@ -29,6 +29,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/repair/items.h"
+#include "workflow/run/repetition/writes.h"
 #include "workflow/run/throttle/id_queue.h"
 
 /* Something that came from outside. */
@@ -192,6 +193,7 @@ static enum pawl_error handout_again(struct replay *replay, const struct journal
                                      struct token *token)
 {
     wf_step_become(&token->row.awaited, STEP_OUT);
+    wf_write_send(&token->row.awaited);
     token->row.awaited.fence = event->fence;
     token->row.awaited.session = event->session;
     return wf_journal(replay->decide, replay->run, event);

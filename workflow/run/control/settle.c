@@ -18,6 +18,7 @@
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/repair/link.h"
 #include "workflow/run/repetition/try_guard.h"
+#include "workflow/run/repetition/writes.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 
@@ -218,6 +219,8 @@ static void outcome_replace(const struct run *run, struct token *token, enum wor
     const bool was_unrepeatable = wf_outcome_is_unrepeatable(step);
 
     step->outcome = (uint8_t)outcome;
+    if (outcome == OUTCOME_PRESUMED_NONE)
+        wf_write_rule_out(step);
     step->losses = 0;
     step->was_handed_over = false;
     if (!is_counted) /* or revoking the next attempt before its dispatch would list it again */
@@ -279,6 +282,8 @@ static enum pawl_error step_settle(struct decide *decide, struct run *run,
 {
     struct token *token;
     TRY(wf_settle_token_find(decide, run, settlement->key, &token));
+    if (!has_happened(decide))
+        TRY(wf_write_forget(decide, run, settlement->key));
     const bool is_completion = completes(settlement, token);
     if (has_happened(decide) && !is_completion)
         wf_work_forbid_repeat(run, EFFECT_DONE);

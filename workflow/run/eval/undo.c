@@ -132,14 +132,14 @@ static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, s
 /* Searches the record that is being replayed, and the later ones if its decision was continued.
  * `task` is NULL for any task. */
 static bool is_in_history(const struct reliving *past, enum event_kind kind, struct bytes task,
-                          bool needs_detail)
+                          bool needs_detail, bool has_step)
 {
     bool is_continued = false;
     for (const struct journal_record *record = past->record;
          record < past->records_end && (is_continued || record == past->record); record++) {
         const struct journal_event *event = record->events.elements;
         for (size_t left = record->events.count; left > 0; left--, event++) {
-            if (event->kind == kind && event->step == 0 &&
+            if (event->kind == kind && (event->step != 0) == has_step &&
                 (task.size == 0 || bytes_equal(event->task, task)) &&
                 (!needs_detail || event->detail.size > 0))
                 return true;
@@ -149,10 +149,16 @@ static bool is_in_history(const struct reliving *past, enum event_kind kind, str
     return false;
 }
 
+bool wf_step_stop_applies(const struct run *run, const struct task *task)
+{
+    return run->reliving == NULL ||
+           is_in_history(run->reliving, EV_INCIDENT_RAISED, task->pointer, false, true);
+}
+
 bool wf_undo_rule_applies(const struct run *run, const struct task *task, enum event_kind kind)
 {
     const struct bytes pointer = task != NULL ? task->pointer : bytes_of(NULL, 0);
-    return run->reliving == NULL || is_in_history(run->reliving, kind, pointer, false);
+    return run->reliving == NULL || is_in_history(run->reliving, kind, pointer, false, false);
 }
 
 /* Earlier releases raised a fault instead of storing a compensation that has an error or exceeds
@@ -161,8 +167,9 @@ static bool is_dropped(const struct run *run, const struct undo_row *undo)
 {
     const struct reliving *past = run->reliving;
     return WF_MUTANT(CAPTURE_DROPPED) ||
-           (past != NULL && is_in_history(past, EV_TASK_FAULTED, bytes_of(NULL, 0), false) &&
-            !is_in_history(past, EV_COMPENSATION_CAPTURED, undo->pointer, undo->error.size > 0));
+           (past != NULL && is_in_history(past, EV_TASK_FAULTED, bytes_of(NULL, 0), false, false) &&
+            !is_in_history(past, EV_COMPENSATION_CAPTURED, undo->pointer, undo->error.size > 0,
+                           false));
 }
 
 enum pawl_error wf_undo_append(struct decide *decide, struct run *run, const struct token *token,

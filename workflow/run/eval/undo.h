@@ -30,6 +30,8 @@ uint32_t wf_undo_of_call(const struct run *run, const struct token *token);
 /* Whether a rule of cluster version 10 applies that records an event of this kind for the
  * task. A replay follows the history, which may be older than the rule. */
 bool wf_undo_rule_applies(const struct run *run, const struct task *task, enum event_kind kind);
+/* Returns false in the replay of a history that has no incident at the step of the task here. */
+bool wf_step_stop_applies(const struct run *run, const struct task *task);
 /* What a child has done that did this step of the innermost frame can be undone, by itself.
  * PAWL_E_EXPRESSION: there are too many. */
 MUST_USE enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,

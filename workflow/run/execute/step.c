@@ -22,9 +22,12 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/execute/limit.h"
+#include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/repetition/try_guard.h"
+#include "workflow/run/repetition/writes.h"
 #include "workflow/run/state/correction.h"
+#include "workflow/run/state/fault.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/outcome.h"
@@ -87,6 +90,8 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
     }
     if (token->row.timer != 0) /* the deadline of a drain */
         TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
+    if (step->write == WRITE_SENT)
+        TRY(wf_write_remember(decide, run, token, step));
     struct step_row over = *step;
     if (step_state_of(step) != STEP_COMPLETED)
         TRY(over_keep(decide, run, token, &over));
@@ -155,7 +160,6 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
         .attempt = step->attempt,
         .deadline_ms = step_deadline_us(step) / 1000,
         .is_at_most_once = step->is_at_most_once,
-        .has_completed_before = step->has_completed_before,
         .empty_segment = step->empty_segment,
         .has_compensation = step->has_compensation,
         .is_compensation = step->is_undo,
@@ -234,6 +238,7 @@ enum pawl_error wf_step_hand_out(struct decide *decide, struct run *run, struct 
     const uint32_t number = token->row.step;
     wf_step_become(step, STEP_OUT);
     wf_attempt_count(step);
+    wf_write_send(step);
     step->ready_us = 0;
     step->assigned_s = is_timed(step) ? step_assigned_s(&run->row, decide->context->now_us) : 0;
     step->session = session;
@@ -458,6 +463,7 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
     if (!wf_decision_take_back(decide, step->session, &step->fence))
         return wf_decision_release(decide, step->session, &step->fence);
     step->fence = (struct msg_fence){.index = 0};
+    wf_write_rule_out(step);
     return PAWL_OK;
 }
 
@@ -509,6 +515,8 @@ enum pawl_error wf_step_repeat(struct decide *decide, struct run *run, struct to
 {
     if (step_state_of(&token->row.awaited) == STEP_SHELVED)
         TRY(wf_step_reopen(decide, run, token));
+    if (token->row.awaited.write == WRITE_SENT) /* only an operator's retry gets here */
+        TRY(wf_write_release(decide, run, &token->row.awaited));
 
     bool is_stopped = false;
     if (is_held_back(run, token, &token->row.awaited))
@@ -540,7 +548,8 @@ static enum pawl_error retried_find(struct decide *decide, struct run *run, stru
             return PAWL_OK;
         *number_out = frame->retried_step;
         frame->retried_step = 0;
-        fresh->outcome = step.outcome;
+        if (step.outcome > fresh->outcome)
+            fresh->outcome = step.outcome;
         fresh->has_row = true;
         return wf_attempt_keep(decide, run, *number_out, &step);
     }
@@ -556,6 +565,22 @@ static enum pawl_error corrected_give(struct decide *decide, struct run *run,
     if (!bytes_equal(arguments, computed))
         step_forget_argument_check(step);
     return wf_step_give(decide, run, arguments, step);
+}
+
+/* An earlier attempt of a `try` may have written under the key of the step that is scheduled. */
+static enum pawl_error step_withhold(struct decide *decide, struct run *run, struct token *token,
+                                     struct step_row *step)
+{
+    wf_step_become(step, STEP_HELD);
+    TRY(wf_step_put(decide, run, token, step));
+    wf_step_become(step, STEP_ABANDONED);
+    TRY(wf_step_put(decide, run, token, step));
+
+    (void)wf_fault(decide, PROBLEM_OUTCOME_UNKNOWN, "an earlier attempt of a try has sent it");
+    decide->fault.step = token->row.step;
+    token->row.step = 0;
+    wf_token_release(token);
+    return wf_halt_write(decide, run, token);
 }
 
 enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct token *token,
@@ -594,5 +619,10 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
     if (task->records_arguments && !WF_MUTANT(ARGUMENTS_UNRECORDED))
         TRY(wf_step_record(decide, run, step, &event));
     TRY(wf_journal(decide, run, &event));
+    if (wf_write_must_stop(run, token, step))
+        return step_withhold(decide, run, token, step);
+
+    if (step->write == WRITE_SENT) /* in the replay of a history that has repeated it */
+        TRY(wf_write_release(decide, run, step));
     return wf_step_offer(decide, run, token, step);
 }

@@ -5,6 +5,7 @@
 #include "workflow/rows/mutant.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/evidence.h"
@@ -41,6 +42,9 @@ enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run, struct
     if (!choice.is_retried)
         return PAWL_OK;
     *is_retried_out = true;
+    if (wf_write_must_stop(run, token, step))
+        return wf_halt_write(decide, run, token);
+
     frame->retries++;
     TRY(wf_fault_pack(decide, step->pointer));
     TRY(wf_value_add(decide, run, decide->fault.value, &frame->error)); /* a timeout quotes it */
@@ -169,6 +173,32 @@ enum pawl_error wf_halt_with_doubt(struct decide *decide, struct run *run, struc
     TRY(timeouts_stop(decide, run, token));
     TRY(wf_incident_raise_doubt(decide, run, token, task->pointer, detail));
     return answer_recall(decide, run, token);
+}
+
+bool wf_write_must_stop(const struct run *run, const struct token *token,
+                        const struct step_row *step)
+{
+    /* A replay follows the history, which may be older than this rule. */
+    return step->write == WRITE_SENT && !WF_MUTANT(WRITE_REPEATED) &&
+           wf_step_stop_applies(run, wf_run_task(run, wf_token_top(token)));
+}
+
+enum pawl_error wf_halt_write(struct decide *decide, struct run *run, struct token *token)
+{
+    const struct step_row *step = token->over;
+    assert(step != NULL && step->write == WRITE_SENT);
+
+    /* If the operator gives up, no policy may send the step again. */
+    decide->fault.is_final = true;
+    TRY(wf_fault_pack(decide, step->pointer));
+
+    struct doubt *doubt = ARENA_NEW(decide->arena, struct doubt);
+    if (doubt == NULL)
+        return PAWL_E_NO_MEMORY;
+    *doubt = (struct doubt){.check = DOUBT_REPEATED_WRITE,
+                            .id = wf_sum(DOUBT_REPEATED_WRITE, step->pointer)};
+    decide->doubt = doubt;
+    return wf_halt_with_doubt(decide, run, token, DOUBTED_NOTHING);
 }
 
 enum pawl_error wf_halt_between_attempts(struct decide *decide, struct run *run,

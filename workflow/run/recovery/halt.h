@@ -6,7 +6,7 @@
 #include "workflow/run/eval/run.h"
 
 /* Under `defaults: safe`, schedules another attempt of the step that has just failed with
- * decide->fault, which is retryable. */
+ * decide->fault, which is retryable, or stops before it would repeat a write. */
 MUST_USE enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run,
                                            struct token *token, bool *is_retried_out);
 /* Keeps decide->fault, which is packed, until a drain has finished. `error` has its source, its
@@ -28,6 +28,11 @@ MUST_USE enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run 
  * opens an incident instead, as `onFault: pause` does. */
 MUST_USE enum pawl_error wf_halt_repetition(struct decide *decide, struct run *run,
                                             struct token *token, bool *is_stopped_out);
+/* Returns whether another attempt of the token's step would repeat a write (repetition/writes.h). */
+bool wf_write_must_stop(const struct run *run, const struct token *token,
+                        const struct step_row *step);
+/* Opens an incident instead, which no `catch` sees. The attempt has ended with decide->fault. */
+MUST_USE enum pawl_error wf_halt_write(struct decide *decide, struct run *run, struct token *token);
 /* Sets decide->fault to the error that the token has kept. */
 MUST_USE enum pawl_error wf_halt_fault_get(struct decide *decide, struct run *run,
                                            const struct token *token);

@@ -68,6 +68,8 @@ static void place_keep(const struct decide *decide, const struct token *token, b
     if (step_state_of(&token->row.awaited) != STEP_SHELVED)
         activity_keep(decide, token, has_failed, place);
     /* The failure takes back an assignment of this decision, so no worker has seen the step. */
+    if (place->awaited.write == WRITE_SENT && wf_attempt_is_unseen(decide, &place->awaited))
+        place->awaited.write = WRITE_UNSENT;
     if (place->awaited.is_at_most_once && wf_attempt_is_unseen(decide, &place->awaited))
         place->awaited.fence = (struct msg_fence){.index = 0};
 }

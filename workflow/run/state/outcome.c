@@ -12,7 +12,6 @@
 
 #include <assert.h>
 
-
 /* clang-format off */
 static const struct outcome_rule rules[] = {
     [OUTCOME_UNRECORDED] =
@@ -86,8 +85,9 @@ bool wf_revoked_is_unrepeatable(const struct decide *decide, const struct step_r
 enum pawl_error wf_step_needs_consent(const struct changes *rows, struct id128 run,
                                       const struct token_row *token, bool *needs_out)
 {
-    *needs_out = wf_step_is_unrepeatable(&token->awaited);
-    if (!*needs_out || token->awaited.outcome != OUTCOME_UNRECORDED)
+    const bool may_have_written = token->awaited.write == WRITE_SENT;
+    *needs_out = may_have_written || wf_step_is_unrepeatable(&token->awaited);
+    if (!*needs_out || may_have_written || token->awaited.outcome != OUTCOME_UNRECORDED)
         return PAWL_OK;
 
     /* Below cluster version 13, the only evidence is that the attempt ended without a report. */

@@ -115,6 +115,14 @@ def test_a_timeout_of_all_attempts_is_explained(caplog, options):
     assert caplog.text.count("covers all attempts together") == (not options)
 
 
+def test_the_definition_declares_a_repeatable_call():
+    async def flow(ctx, _):
+        pass
+
+    function = pawl.function("flow", "1.0.0", calls=[pawl.step("http", at_most_once=False)])(flow)
+    assert '"metadata":{"pawl":{"atMostOnce":false}}' in function.definition("default")
+
+
 def test_the_definition_declares_a_harmless_call():
     async def flow(ctx, _):
         pass

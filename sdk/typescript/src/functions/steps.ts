@@ -36,7 +36,7 @@ export interface InlineStepOptions {
   attemptTimeoutMs?: Duration;
   /** Also counts the wait for a worker. Without `retry`, it limits all attempts together. */
   timeoutMs?: Duration;
-  /** Never repeats a step that may have run. */
+  /** Never repeats a step that may have run. A connector's write needs `false` to be repeated. */
   atMostOnce?: boolean;
   /** It does not matter whether the step has run, so an unknown outcome needs no operator. */
   harmless?: boolean;

@@ -93,15 +93,14 @@ function callOf({ type, '~step': { options } }: AnyStep): Json {
     with: other.arguments ?? { input: '${ $input }', output: '${ $output }' },
     retry: other.retry && retryOf(other.retry),
   };
-  const atMostOnce = options.atMostOnce || undefined;
+  const { atMostOnce } = options;
   const harmless = options.harmless || undefined;
   const compensateOn = options.compensateUnknown ? ['completed', 'unknown'] : undefined;
+  const pawl = { atMostOnce, harmless, commit: options.commit, compensate, compensateOn };
   return {
     call: type,
     with: options.arguments,
-    metadata: (atMostOnce ?? harmless ?? options.commit ?? compensate) && {
-      pawl: { atMostOnce, harmless, commit: options.commit, compensate, compensateOn },
-    },
+    metadata: Object.values(pawl).some((value) => value !== undefined) ? { pawl } : undefined,
   };
 }
 

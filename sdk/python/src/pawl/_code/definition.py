@@ -23,6 +23,8 @@ def call_task(use: Json) -> Json:
         task["timeout"] = {"after": {"milliseconds": use["timeoutMs"]}}
     options = given(atMostOnce=use.get("atMostOnce"), harmless=use.get("harmless"),
                     commit=use.get("commit"))
+    if "repeatable" in use:
+        options["atMostOnce"] = False
     if other := use.get("compensate"):
         arguments = other.get("arguments", {"input": "${ $input }", "output": "${ $output }"})
         options["compensate"] = {"call": other["type"], "with": arguments}

@@ -190,7 +190,7 @@ class InlineOptions(typing.TypedDict, total=False):
     attempt_timeout: Duration | None
     compensate: str | DeclaredStep[Any, Any] | None
     compensate_unknown: bool
-    at_most_once: bool
+    at_most_once: bool | None
     wait_for_stop: Duration | None
     pause_on_error: bool
     harmless: bool
@@ -215,7 +215,7 @@ def step[A, B](
 def step(
     type: str | StepType[Any, Any], *, name: str | None = None, retries: int | None = None,
     timeout: Duration | None = None, compensate: str | DeclaredStep[Any, Any] | None = None,
-    at_most_once: bool = False, arguments: Mapping[str, Any] | None = None,
+    at_most_once: bool | None = None, arguments: Mapping[str, Any] | None = None,
     compensate_unknown: bool = False, retry: Retry | None = None,
     wait_for_stop: Duration | None = None, pause_on_error: bool = False, harmless: bool = False,
     attempt_timeout: Duration | None = None, commit: typing.Literal["workflow"] | None = None,
@@ -232,6 +232,8 @@ def step(
     With `wait_for_stop`, a cancelled call waits up to that long for the handler to stop before it
     raises CancelledError. With `pause_on_error`, the step's error pauses the run at the step, and
     does not reach the function.
+
+    A connector's write that may have happened is repeated only with `at_most_once=False`.
 
     Declare a step `harmless` if it does not matter whether it has run, as for a read. An unknown
     outcome of such a step is only a note, and needs no operator.
@@ -266,7 +268,7 @@ def step(
         compensateUnknown=compensate_unknown or None, retry=retry and retry._policy(),
         waitForStopMs=None if wait_for_stop is None else max(milliseconds(wait_for_stop), 1),
         pauseOnError=pause_on_error or None, harmless=harmless or None, attemptTimeoutMs=attempt_ms,
-        commit=commit,
+        commit=commit, repeatable=at_most_once is False or None,
     )
     declared._type, declared._compensation = type, other
     return declared

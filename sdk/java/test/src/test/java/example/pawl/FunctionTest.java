@@ -243,6 +243,16 @@ class FunctionTest {
     assertThrows(IllegalArgumentException.class, () -> new StepOptions().compensate(ask));
   }
 
+  @Test
+  void theDefinitionDeclaresARepeatableCall() {
+    StepOptions repeatable = new StepOptions().repeatable();
+    StepType<Object, Object> post = new StepType<>("http", repeatable) {};
+    var flow = function(new FunctionOptions().calls(post), (ctx, input) -> input);
+    assertTrue(flow.definition("default").contains("{\"pawl\":{\"atMostOnce\":false}}"));
+
+    assertThrows(IllegalArgumentException.class, repeatable::atMostOnce);
+  }
+
   record Before(Set<String> tags) {}
 
   record After(Set<String> tags, String note, int count) {}

@@ -26,6 +26,9 @@ public final class StepOptions {
     if (members.has("commit") && (members.has("compensate") || members.has("harmless"))) {
       throw new IllegalArgumentException("a step that commits cannot have compensate or harmless");
     }
+    if (members.has("repeatable") && members.has("atMostOnce")) {
+      throw new IllegalArgumentException("a step cannot be both repeatable and atMostOnce");
+    }
     this.members = members;
   }
 
@@ -60,6 +63,14 @@ public final class StepOptions {
   /** Never repeats a step that may have run. */
   public StepOptions atMostOnce() {
     return new StepOptions(members.deepCopy().put("atMostOnce", true));
+  }
+
+  /**
+   * Lets a connector repeat a write that may have happened. Without this or {@link #atMostOnce},
+   * the run stops with an incident instead.
+   */
+  public StepOptions repeatable() {
+    return new StepOptions(members.deepCopy().put("repeatable", true));
   }
 
   /**
@@ -173,6 +184,9 @@ public final class StepOptions {
   JsonNode task(StepType<?, ?> step) {
     ObjectNode task = members.deepCopy().retain("with").put("call", step.name());
     ObjectNode settings = members.deepCopy().retain("atMostOnce", "harmless", "commit");
+    if (members.has("repeatable")) {
+      settings.put("atMostOnce", false);
+    }
     if (members.has("compensate")) {
       JsonNode template =
           members.hasNonNull("compensateWith")
