@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -16,6 +17,8 @@ import java.sql.Date;
 import java.time.Month;
 import java.time.Year;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -131,6 +134,56 @@ class SpellingsTest {
       assertEquals(List.of("a", 7, 0), List.of(link.address, link.across, link.down));
     }
     assertEquals(0, read(OWN, "{'tle':9}", Link.class).down);
+  }
+
+  /** It has no setters. Only some getters have the names of their fields. */
+  static class Label {
+    private final List<String> lines = new ArrayList<>();
+    private final List<String> items = new ArrayList<>();
+    private final Map<String, Integer> table = new HashMap<>();
+
+    public List<String> getLines() {
+      return lines;
+    }
+
+    public List<String> getCodes() {
+      return items;
+    }
+
+    public Map<String, Integer> getCounts() {
+      return table;
+    }
+
+    public List<String> getAll() {
+      return List.of(lines.getFirst());
+    }
+
+    public List<String> getErrors() {
+      return lines.isEmpty() ? List.of() : List.of("unread");
+    }
+  }
+
+  static final class NamedLabel extends Label {
+    public final String name;
+
+    @JsonCreator
+    NamedLabel(@JsonProperty("name") String name) {
+      this.name = name;
+    }
+  }
+
+  @Test
+  void aMapperOfJackson3FillsFinalFieldsButNoComputedCollection() throws IOException {
+    String json =
+        "{'all':['a'],'errors':['unread'],'codes':['b'],'counts':{'c':1},'lines':['a'],'name':'n'}";
+    for (Class<? extends Label> type : List.of(Label.class, NamedLabel.class)) {
+      Label received = read(OWN, json, type);
+      for (Label label : List.of(received, type.cast(OWN.read(OWN.write(received), type)))) {
+        assertEquals(
+            List.of(List.of("a"), List.of("b"), Map.of("c", 1)),
+            List.of(label.getLines(), label.getCodes(), label.getCounts()));
+      }
+    }
   }
 
   @Test

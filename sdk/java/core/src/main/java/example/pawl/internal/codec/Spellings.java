@@ -45,7 +45,7 @@ public final class Spellings {
             context.insertAnnotationIntrospector(new Enums());
           }
         };
-    return builder
+    return FinalFields.applyTo(builder)
         .accessorNaming(new LowerCaseSetters(builder.baseSettings().getAccessorNaming()))
         .addModule(module);
   }
