@@ -186,8 +186,7 @@ struct pawl_events {
     const char *definition; /* NULL: all */
     bool waits;             /* wait up to 20 seconds if there is no event yet */
     uint32_t timeout_ms;    /* 0: the handle's */
-    /* Replaces values by valueOmitted, except those of operations and attribute changes, and the
-     * position of a code step. */
+    /* Replaces values by valueOmitted, except those of operations and attribute changes. */
     bool omit_payloads;
 };
 

@@ -104,7 +104,7 @@ async def answer(agent: Agent[Any, str], conversation: Conversation, question: s
     return APOLOGY
 
 
-@pawl.function("chat", "1.0.0", defaults="safe")
+@pawl.function("chat", "1.0.0")
 async def chat(ctx: pawl.Context, conversation: Conversation) -> None:
     shown = conversation.shown
     agent = make_agent(ctx, shown)

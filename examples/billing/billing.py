@@ -8,7 +8,7 @@ change_plan = pawl.update("plan.changed", str, str)
 cancelled, card_updated = pawl.signal("cancelled"), pawl.signal("card.updated")
 
 
-@pawl.function("billing", "1.0.0", defaults="safe")
+@pawl.function("billing", "1.0.0")
 async def billing(ctx: pawl.Context, account: dict[str, str]) -> str:
     def change(plan: str) -> str:
         if plan not in ("basic", "pro"):

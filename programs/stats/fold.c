@@ -160,7 +160,6 @@ static enum pawl_error on_operation(struct fold *fold, enum slot slot)
     TRY(run_begin(fold, to.size > 0 ? to : value_map_string(run, BYTES_LITERAL("version")),
                   value_map_part(run, BYTES_LITERAL("attributes")), RUN_FORKED));
     TRY(fold_reopening_save(fold));
-    TRY(fold_fork_position(fold));
     return source_version_save(fold);
 }
 
@@ -341,7 +340,6 @@ static enum pawl_error event_apply(struct fold *fold)
     if (is_faulted(fold) &&
         !(has_rule && (rule->apply == on_operation || rule->slot == SLOT_INCIDENT_TIME)))
         TRY(run_reopen(fold));
-    TRY(fold_code_position(fold));
     if (is_open(fold))
         TRY(fold_waits(fold));
     return has_rule ? rule->apply(fold, rule->slot) : PAWL_OK;

@@ -4,7 +4,6 @@
 #define PAWL_STATS_FOLD_H
 
 #include "programs/stats/rows/layout.h"
-#include "proto/value/code_step.h"
 
 struct fold_options {
     const struct rows *rows;
@@ -12,9 +11,6 @@ struct fold_options {
     /* Returns a map with the `version` and `attributes` of a fork, whose first event has neither,
      * or PAWL_E_NOT_FOUND. The map stays valid until the next call. */
     enum pawl_error (*describe_run)(void *user, struct id128 run, struct bytes *run_out);
-    /* Has the contract of fork_position_fetch. */
-    enum pawl_error (*locate_fork)(void *user, struct id128 run, struct bytes event_id,
-                                   struct code_position *position_out);
     void *user;
     int64_t *started_count; /* grows by the runs that a page adds to the sums */
 };

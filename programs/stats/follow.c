@@ -4,7 +4,6 @@
 #include <sodium.h>
 #include <stdlib.h>
 
-#include "programs/common/export/fork_position.h"
 #include "programs/common/shell/session.h"
 #include "programs/stats/fold.h"
 #include "programs/stats/reader.h"
@@ -55,13 +54,6 @@ static enum pawl_error run_describe(void *user, struct id128 run, struct bytes *
     return PAWL_OK;
 }
 
-static enum pawl_error fork_locate(void *user, struct id128 run, struct bytes event_id,
-                                   struct code_position *position_out)
-{
-    const struct batch *batch = user;
-    return fork_position_fetch(batch->reader->pawl, run, event_id, position_out, batch->diag);
-}
-
 /* Sums cannot be taken back to a log index, so a restore starts them again. */
 static enum pawl_error rebuild_begin(struct batch *batch, uint64_t now_ms)
 {
@@ -75,9 +67,8 @@ static enum pawl_error rebuild_begin(struct batch *batch, uint64_t now_ms)
 
 static enum pawl_error page_count(struct batch *batch, struct bytes page, uint64_t asked_ms)
 {
-    const struct fold_options options = {
-        &batch->cache.rows,   batch->reader->retention_ms, run_describe, fork_locate, batch,
-        &batch->started_count};
+    const struct fold_options options = {&batch->cache.rows, batch->reader->retention_ms,
+                                         run_describe, batch, &batch->started_count};
     feed_progress_add(&batch->progress, page, asked_ms);
     if (value_kind_of(value_map_part(page, BYTES_LITERAL("setBackTo"))) != VALUE_NULL)
         return rebuild_begin(batch, asked_ms);

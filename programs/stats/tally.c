@@ -285,28 +285,14 @@ enum pawl_error tally_duration(struct tally *tally, uint64_t ms)
     return delta_add(tally, SUMS_OF_RUNS);
 }
 
-/* Returns false for scaffolding, which is not counted. */
-static bool task_label_begin(struct tally *tally, struct bytes task, enum slot slot)
-{
-    char label[CODE_LABEL_BYTES];
-    const char *remark = slot == SLOT_COMPENSATIONS || slot == SLOT_COMPENSATION_TIME
-                             ? "compensation"
-                             : tally->code.source;
-    label_begin(tally);
-    pack_string(&tally->label, tally->code.is_code ? code_label(task, remark, label) : task);
-    return !tally->code.is_code || !code_is_scaffolding(task);
-}
-
 enum pawl_error tally_task(struct tally *tally, struct bytes task, struct bytes branch,
                            enum slot slot, int sign)
 {
-    if (!task_label_begin(tally, task, slot))
-        return PAWL_OK;
+    label_begin(tally);
+    pack_string(&tally->label, task);
     if (branch.size > 0)
         pack_string(&tally->label, branch);
     buffer_reset(&tally->delta);
-    if (tally->code.is_code && slot == SLOT_COMPENSATIONS) /* they have a row of their own */
-        sums_append(&tally->delta, SLOT_COUNT, sign);
     sums_append(&tally->delta, slot, sign);
     return delta_add(tally, SUMS_OF_TASKS);
 }
@@ -314,8 +300,8 @@ enum pawl_error tally_task(struct tally *tally, struct bytes task, struct bytes 
 enum pawl_error tally_task_time(struct tally *tally, struct bytes task, enum slot histogram,
                                 uint64_t ms, int sign)
 {
-    if (!task_label_begin(tally, task, histogram))
-        return PAWL_OK;
+    label_begin(tally);
+    pack_string(&tally->label, task);
     buffer_reset(&tally->delta);
     sums_append_sample(&tally->delta, histogram, ms, sign);
     return delta_add(tally, SUMS_OF_TASKS);

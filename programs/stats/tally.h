@@ -4,7 +4,6 @@
 
 #include "programs/stats/rows/layout.h"
 #include "programs/stats/rows/sums.h"
-#include "proto/value/code_step.h"
 
 /* The run that is being counted. The caller sets the first members; the buffers start zeroed. */
 struct tally {
@@ -13,9 +12,8 @@ struct tally {
     struct bytes version;
     struct bytes attributes; /* a map, or no bytes */
     uint64_t started_ms;
-    uint64_t hour_ms;          /* the start of its row in TABLE_HOURS */
-    bool has_minutes;          /* the run is recent enough for the sums by minute */
-    struct code_position code; /* its tasks are then counted by name and source line */
+    uint64_t hour_ms; /* the start of its row in TABLE_HOURS */
+    bool has_minutes; /* the run is recent enough for the sums by minute */
     struct buffer label, delta, row;
     int64_t started_count; /* all that was added to SLOT_STARTED in total */
 };

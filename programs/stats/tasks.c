@@ -49,45 +49,6 @@ enum pawl_error fold_first_version_save(struct fold *fold, struct bytes version)
                : fold->rows->put(fold->rows->self, key_bytes(&key), version);
 }
 
-static void code_position_key(const struct fold *fold, struct key *key)
-{
-    run_part_key(fold, STEP_VERSIONS, key);
-    key_append(key, BYTES_LITERAL("c"));
-}
-
-static enum pawl_error code_position_save(struct fold *fold)
-{
-    const char *source = fold->tally.code.source;
-    struct key key;
-    code_position_key(fold, &key);
-    return fold->rows->put(fold->rows->self, key_bytes(&key), bytes_of(source, strlen(source) + 1));
-}
-
-enum pawl_error fold_fork_position(struct fold *fold)
-{
-    const struct fold_options *options = fold->options;
-    TRY(options->locate_fork(options->user, fold->run, fold->event.id, &fold->tally.code));
-    return fold->tally.code.is_code ? code_position_save(fold) : PAWL_OK;
-}
-
-enum pawl_error fold_code_position(struct fold *fold)
-{
-    struct code_position *position = &fold->tally.code;
-    struct key key;
-    struct bytes row;
-    code_position_key(fold, &key);
-    TRY(rows_get(fold->rows, &key, &row));
-    if (row.size > sizeof position->source)
-        return PAWL_E_CORRUPT;
-    *position = (struct code_position){.is_code = row.size > 0};
-    if (row.size > 0)
-        memcpy(position->source, row.data, row.size - 1);
-    if (!is_open(fold) ||
-        !code_position_follow(position, fold->event.name, fold->event.task, fold->event.value))
-        return PAWL_OK;
-    return code_position_save(fold);
-}
-
 enum pawl_error fold_on_task(struct fold *fold, enum slot slot)
 {
     if (!is_open(fold) || fold->event.task.size == 0)

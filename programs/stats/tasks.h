@@ -69,10 +69,6 @@ MUST_USE enum pawl_error fold_reopening_save(struct fold *fold);
 /* Records the version that the run leaves, unless it has left another before. */
 MUST_USE enum pawl_error fold_first_version_save(struct fold *fold, struct bytes version);
 
-/* Sets the position of a workflow written as code, and stores it if the event changes it. */
-MUST_USE enum pawl_error fold_code_position(struct fold *fold);
-/* Stores the position that a fork inherits, if it is written as code. */
-MUST_USE enum pawl_error fold_fork_position(struct fold *fold);
 /* Follows the waits of an open run. It gets every event before that event's rule. */
 MUST_USE enum pawl_error fold_waits(struct fold *fold);
 

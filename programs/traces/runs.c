@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "programs/common/export/fork_position.h"
 #include "proto/value/value.h"
 
 /* A page of a history has up to 10,000 events. What precedes all these pages is unknown: the start
@@ -118,8 +117,6 @@ enum pawl_error runs_apply(struct runs *runs, struct id128 id, const struct hist
         return PAWL_E_NO_MEMORY;
     if (found == NULL && !history_event_is_first(event))
         TRY(history_replay(runs->pawl, run, event, diag));
-    else if (found == NULL && !bytes_equal(event->name, BYTES_LITERAL("workflow-started")))
-        TRY(fork_position_fetch(runs->pawl, id, event->id, &run->code, diag));
     TRY(traced_run_apply(run, event, output));
     if (run->is_closed) {
         (void)tdelete(run, &runs->tree, run_compare);

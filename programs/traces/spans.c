@@ -145,8 +145,6 @@ static void step_span_write(struct fold *fold, const struct attempt *attempt, st
     /* After a migration, the step's own events have its new path. */
     const bool is_own = number_of(fold->event->step) == attempt->step;
     span_task_add(fold, is_own ? fold->event->task : bytes_string(attempt->task));
-    if (!attempt->is_compensation)
-        span_source_add(fold);
     span_text_add(fold, "pawl.step.type", span.name);
     otlp_span_integer(&fold->output->fields, "pawl.step", attempt->step);
     otlp_span_integer(&fold->output->fields, "pawl.attempt", attempt->number);
@@ -192,7 +190,6 @@ static enum pawl_error wait_write(void *user, const struct wait_period *period)
     if (fold->output == NULL)
         return PAWL_OK;
     span_task_add(fold, period->task);
-    span_source_add(fold);
     span_outcome_add(fold, period->outcome);
     span_write(fold, (struct span){.context.span = span_id_derive(fold),
                                    .parent = ROOT_SPAN,
@@ -407,10 +404,8 @@ static enum pawl_error on_started(struct fold *fold, const char *outcome)
     const struct bytes header = traceparent_valid(fold->event->traceparent);
     (void)outcome;
     traced_run_done(run); /* the state of a fork's copied history */
-    *run = (struct traced_run){.id = run->id,
-                               .resumed_us = run->resumed_us,
-                               .reopened_us = run->reopened_us,
-                               .code = run->code};
+    *run = (struct traced_run){
+        .id = run->id, .resumed_us = run->resumed_us, .reopened_us = run->reopened_us};
     /* The sampled flag is the lowest bit of the last hex digit. */
     if (traceparent_parse(header, &run->caller.trace, &run->caller.span))
         run->is_caller_sampled = strchr("13579bdf", header.data[header.size - 1]) != NULL;
@@ -513,10 +508,6 @@ enum pawl_error traced_run_apply(struct traced_run *run, const struct history_ev
     struct fold fold = {run, event, output, .now_us = time_of(event->time)};
     if (is_wait_event(event->name))
         TRY(waits_follow(fold));
-    (void)code_position_follow(&run->code, event->name, event->task, event->value);
-    if (run->code.is_code && code_is_scaffolding(event->task) && event->step.size > 0 &&
-        !(is(event->name, "step-failed") && is(event->task, CODE_STEP_PATH)))
-        fold.output = NULL;
     for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
         if (!bytes_equal(rules[i].name, event->name))
             continue;

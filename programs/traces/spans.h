@@ -9,7 +9,6 @@
 #include "programs/traces/otlp.h"
 #include "programs/traces/sampler.h"
 #include "proto/base/error.h"
-#include "proto/value/code_step.h"
 
 /* The members of a history event. Those that it lacks are empty. */
 struct history_event {
@@ -28,7 +27,6 @@ struct traced_run {
     struct buffer waits;        /* see waits.h */
     char *faulted_task;         /* the path of the last task that faulted; may be NULL */
     struct span_context caller; /* span 0: none */
-    struct code_position code;
     bool is_caller_sampled;
     bool has_root; /* it has closed at least once */
     bool is_closed;

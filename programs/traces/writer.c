@@ -51,16 +51,6 @@ void span_task_add(const struct fold *fold, struct bytes path)
     span_text_add(fold, "pawl.task.name", span_task_name(path));
 }
 
-void span_source_add(const struct fold *fold)
-{
-    const char *source = fold->run->code.source, *colon = strrchr(source, ':');
-    if (colon == NULL)
-        return;
-    span_text_add(fold, "code.file.path", bytes_of(source, (size_t)(colon - source)));
-    otlp_span_integer(&fold->output->fields, "code.line.number",
-                      (uint32_t)strtoul(colon + 1, NULL, 10));
-}
-
 static void payload_add(const struct fold *fold, const char *key, struct bytes value)
 {
     struct buffer json = {0}, kept = {0};

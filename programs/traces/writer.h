@@ -21,8 +21,6 @@ uint64_t span_id_derive(struct fold *fold);
 
 /* These add to the span that the next span_write finishes. An empty text adds nothing. */
 void span_text_add(const struct fold *fold, const char *key, struct bytes text);
-/* Adds the line of the current operation of a workflow written as code. */
-void span_source_add(const struct fold *fold);
 /* Adds the task's path and name. */
 void span_task_add(const struct fold *fold, struct bytes path);
 /* Adds the event's value, if payloads are exported. */

@@ -21,6 +21,7 @@ enum {
     LEVEL_DOUBTS = 17,         /* a doubtful value raises an incident, instead of a warning */
     LEVEL_GUARDED_WRITES = 17, /* a write that states nothing stops before it is repeated */
     RELEASE_LEVEL = 17,
+    LEVEL_NO_NEW_RULES_1 = 17, /* the first turn of a function must choose rules 2 */
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */
 

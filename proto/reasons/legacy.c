@@ -189,14 +189,6 @@ bool legacy_has_moved(struct bytes waiting_for)
            bytes_equal(bytes_of(waiting_for.data + waiting_for.size - end.size, end.size), end);
 }
 
-struct bytes legacy_code_detail(struct bytes detail)
-{
-    const struct bytes prefix = BYTES_LITERAL("'pawl-code' failed: ");
-    if (detail.size == 0 || !bytes_have_prefix(detail, prefix))
-        return detail;
-    return bytes_of(detail.data + prefix.size, detail.size - prefix.size);
-}
-
 struct bytes legacy_compensation_count(struct bytes detail)
 {
     const uint8_t *space = detail.size > 0 ? memchr(detail.data, ' ', detail.size) : NULL;

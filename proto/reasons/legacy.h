@@ -27,8 +27,6 @@ bool legacy_is_termination(struct bytes detail);
 bool legacy_is_superseded(struct bytes stopped_because);
 /* Returns whether a node that reports no `recoveryCause` is non-voting because it has moved. */
 bool legacy_has_moved(struct bytes waiting_for);
-/* Returns the detail of an incident without the generated task of a workflow written as code. */
-struct bytes legacy_code_detail(struct bytes detail);
 /* Returns the digits in the detail of a completed compensation, or no bytes. */
 struct bytes legacy_compensation_count(struct bytes detail);
 

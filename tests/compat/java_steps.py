@@ -12,6 +12,9 @@ STEPS = (
      'tools.jackson.databind.json.JsonMapper.class, () -> example.pawl.JacksonCodec'
      '.useJackson2Formats(tools.jackson.databind.json.JsonMapper.builderWithJackson2Defaults())'
      '.disable(tools.jackson.databind.cfg.DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS).build()'),
+    # The single options
+    (r'\.(exactValues|lastingCancel)\(\)', ''),
+    (r'@ExactValues|import example\.pawl\.test\.ExactValues;', ''),
     # Spring Boot 4
     (r'boot\.actuate\.health\.HealthEndpoint', 'boot.health.actuate.endpoint.HealthEndpoint'),
     (r'boot\.actuate\.health\.', 'boot.health.contributor.'),

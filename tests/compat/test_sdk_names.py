@@ -14,9 +14,21 @@ INTENDED_BREAKS = {
     'java': (
         f'has JacksonCodec.JacksonCodec({JACKSON_2})',
         f'has JacksonCodec.JacksonCodec({JACKSON_2}): ',
-        f'has JacksonCodec.exact({JACKSON_2})',
-        f'has JacksonCodec.exact({JACKSON_2}): static JsonCodec',
     ),
+}
+# The names of `uses` and of the single options, with all their facts. In TypeScript, the root now
+# exports the declarations of functions under some of them; `functions` still checks those.
+REMOVED = {
+    'python': (r'pawl\.(workflow|WorkflowFunction|Context\.(all|race)|Operation\.(parts|__init__)'
+               r'|testing\.(run|replay|FinishedRun))\b|pawl\.Context: .*Combinators'
+               r'|pawl\.Worker\.__init__\(workflows\): .*WorkflowFunction'),
+    'typescript': (r'index\.(workflow|step|signal|human|child|Context|Operation|Decision|Declar\w+'
+                   r'|(Step|Human|Workflow)Options|WorkflowFunction)\b'
+                   r'|testing\.(run|replay|FinishedRun)\b|.*~code\b|.*continueWith\(1\)'
+                   r'|(index\.Worker(\(0\)|Options)\.workflows<0>|testing\.replayOpenRuns\(1\)<0>)'
+                   r'\.(name|version|definition)\b'),
+    'java': (r'JacksonCodec\.exact\b|function\.FunctionOptions\.(exactValues|lastingCancel)\b'
+             r'|test\.ExactValues\b'),
 }
 # A file of the oldest SDK, a pattern, its replacement, and the break that must be reported.
 CHANGES = {
@@ -95,7 +107,8 @@ def typescript_built(language):
 def test_names_remain(language, release):
     old, new = (names.read(language, names.folder(language, it)) for it in (release.build(), ROOT))
     intended = [f'no longer {line}' for line in INTENDED_BREAKS.get(language, ()) if line in old]
-    assert names.breaks(old, new) == sorted(intended)
+    removed = re.compile(rf'(no longer has|now needs) ({REMOVED.get(language, "$")})')
+    assert [line for line in names.breaks(old, new) if not removed.match(line)] == sorted(intended)
 
 
 @pytest.mark.parametrize(('release', 'language'), [(WITH_SDK['go'][-1], 'go')], ids=str)

@@ -123,6 +123,7 @@ class Shop:
 
     def turn(self, *events, **members):
         step = self.take()
+        members |= {} if step['input']['turn'] else {'rules': 2}
         self.report(step, turn={'number': step['input']['turn'] + 1,
                                 'previous': step['input']['fence'], 'events': events, **members})
 

@@ -50,6 +50,7 @@ class Carts:
         return response.json
 
     def turn(self, step, *events, **members):
+        members |= {} if step['input']['turn'] else {'rules': 2}
         turn = {'number': step['input']['turn'] + 1, 'previous': step['input']['fence'],
                 'events': events, **members}
         report = {**held(step), 'outcome': 'completed', 'turn': turn}
@@ -97,7 +98,7 @@ def check_the_deepest_signal_can_be_refused(carts, pool):
     assert (refusal.status, refusal.json['reason']) == (409, 'signal-rejected')
     assert 'no amount' in refusal.json['detail']
 
-    turns = carts.post('turns', **held(carts.take()))
+    turns = carts.post('turns', **held(carts.take()), rules=2)
     assert turns['turns'][1]['events'][0]['value'] == event['data']
     assert carts.request('GET', 'workflows/b/history').status == 200
     assert carts.request('POST', 'workflows/b/terminate', json={}).status == 200
@@ -197,7 +198,8 @@ def check_changed_arguments_can_be_accepted(test: Any, carts: Carts) -> None:
     assert carts.request('POST', 'workflows/h/retry', json={'acceptArguments': True}).status == 200
 
     step = carts.take()
-    assert carts.post('turns', **held(step))['accepted'] == ['a' * 16, 'b' * 16, 'c' * 16]
+    assert carts.post('turns', **held(step), rules=2)['accepted'] == [
+        'a' * 16, 'b' * 16, 'c' * 16]
     assert carts.turn(step, START, {'command': 'return'}) == 'accepted'
 
 

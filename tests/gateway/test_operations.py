@@ -573,12 +573,13 @@ do: [ { function: { call: pawl.code } } ]
     api.retryRun({'acceptArguments': True}, run=run)
     first = worker.take()
     events = [{'input': 'start'}, {'command': 'step', 'id': 1, 'source': 'tally.py:3'}]
-    turn = {'number': 1, 'events': events, 'state': PAYLOAD}
+    turn = {'number': 1, 'rules': 2, 'events': events, 'state': PAYLOAD}
     assert worker.report_all([(first, {'turn': turn})])[0]['turn'] == 'accepted'
 
     step = worker.take()
     held = {key: step[key] for key in ('fence', 'run', 'step')}
-    assert api.readTurns(held, workerId=worker.id)['count'] == step['operation'] == 1
+    assert api.readTurns(held | {'rules': 2}, workerId=worker.id)['count'] == 1
+    assert step['operation'] == 1
     assert api.explainWorkflow(workflowId='tally')['waits'][0]['source'] == 'tally.py:3'
     events = [{'input': 'result', 'id': 1}, {'command': 'continue'}]
     worker.report(step, turn={'number': 2, 'previous': first['fence'], 'events': events})
@@ -587,7 +588,8 @@ do: [ { function: { call: pawl.code } } ]
     assert shown['state'] == PAYLOAD
     assert (shown['baggage'], shown['acceptedArguments']) == ('tenant=acme', ['a' * 16])
     assert shown['continuedAs'] == api.getWorkflow(workflowId='tally')['run']
-    turn = {'number': 1, 'events': [{'input': 'start'}], 'signals': ['add'], 'state': 'x' * 20_000}
+    turn = {'number': 1, 'rules': 2, 'events': [{'input': 'start'}], 'signals': ['add'],
+            'state': 'x' * 20_000}
     worker.report(worker.take(), turn=turn)
     assert api.getWorkflow(workflowId='tally')['oversizedState'] > 20_000
     api.terminateWorkflow({}, workflowId='tally')

@@ -137,20 +137,11 @@ static enum pawl_error describe(void *user, struct id128 run, struct bytes *run_
     return fork_run.size > 0 ? PAWL_OK : PAWL_E_NOT_FOUND;
 }
 
-static enum pawl_error locate(void *user, struct id128 run, struct bytes event_id,
-                              struct code_position *position_out)
-{
-    (void)user, (void)run, (void)event_id;
-    *position_out = (struct code_position){0};
-    return PAWL_OK;
-}
-
 static enum pawl_error page_fold(const char *missing)
 {
     struct row_cache cache;
     row_cache_init(&cache, &rows, 1);
-    const struct fold_options options = {&cache.rows, 5 * DAY_MS, describe,
-                                         locate,      NULL,       &started_count};
+    const struct fold_options options = {&cache.rows, 5 * DAY_MS, describe, NULL, &started_count};
     struct buffer page = {0};
     char *json = NULL;
     buffer_append(&events, "", 1);

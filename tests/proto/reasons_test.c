@@ -127,8 +127,6 @@ static void test_stored_texts(void **state)
     assert_true(legacy_is_superseded(BYTES_LITERAL("superseded: by b")));
     assert_false(legacy_is_superseded(bytes_of(NULL, 0)));
 
-    text_expect(legacy_code_detail(BYTES_LITERAL("'pawl-code' failed: no")), "no");
-    text_expect(legacy_code_detail(BYTES_LITERAL("'pay' failed: no")), "'pay' failed: no");
     text_expect(legacy_compensation_count(BYTES_LITERAL("12 undone")), "12");
     text_expect(legacy_compensation_count(bytes_of(NULL, 0)), "");
 }

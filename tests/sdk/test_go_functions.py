@@ -23,7 +23,7 @@ import "pawl.example/pawl/workflow/workflowtest"
 func start[I, O any](t *testing.T, code func(*workflow.Context, I) (O, error), input I) (
     *workflowtest.Sandbox, *workflowtest.Run[O],
 ) {
-    worker, f := newWorker(), workflow.Function[I, O]{Name: "f", Version: "1.0.0", Defaults: "safe"}
+    worker, f := newWorker(), workflow.Function[I, O]{Name: "f", Version: "1.0.0"}
     f.Handle(worker, code)
     report.Handle(worker, runReport)
     welcome.Handle(worker, runWelcome)

@@ -21,7 +21,7 @@ static class Checks {
   @SuppressWarnings("unchecked")
   static <I> SandboxWorkflow<Object> start(WorkflowFunction.Body<I, Object> body, I input) {
     var function = new WorkflowFunction<Object, Object>(
-        "example", "1.0.0", (ctx, value) -> body.run(ctx, (I) value), OPTIONS) {};
+        "example", "1.0.0", (ctx, value) -> body.run(ctx, (I) value)) {};
     box = new Sandbox().register(function, ORDER).handle(PRICE, (item, step) -> 9 * item.count());
     for (var type : List.of(CHARGE, RESERVE, BOOK, NOTIFY, CREATE, RENDER, DELETE)) {
       box.handle(type, (value, step) -> null);

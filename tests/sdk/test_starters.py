@@ -81,7 +81,6 @@ def test_the_starters_choose_the_options_that_a_new_program_should_have():
         assert re.search('(?i)attempt_?timeout', sources(folder)), folder
     for language in TWO_PASSED:  # With that line, test_the_readme runs under the requirement.
         assert '\ndefaults: safe\n' in sources(f'starter/{language}-code'), language
-    assert 'Connection.builder().defaults("safe")' in sources('starter/java-code')
 
     # An expression would compare an exact amount, which is a string, as text.
     assert not re.search('(?i)exact', sources('starter/java'))

@@ -1,4 +1,4 @@
-"""`pawl-sdk/functions` on a real cluster: the examples of the guide."""
+"""`pawl-sdk` on a real cluster: the examples of the guide."""
 import os
 import pathlib
 import re

@@ -208,7 +208,7 @@ static const struct allowed awaited_event = {
 };
 
 static const struct allowed wait_values = {
-    .shown = "isConnector,slots,paused,key,taskId,child,blockedWorkflow,incidentKind,"
+    .shown = "isConnector,removedApi,slots,paused,key,taskId,child,blockedWorkflow,incidentKind,"
              "gathered,selector,canMove,retryRejection,steps,isCluster",
     .nested = {{"events", &awaited_event}},
 };

@@ -17,7 +17,6 @@
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"
 #include "proto/reasons/details.h"
-#include "proto/value/code_step.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/eval/cache.h"
@@ -267,27 +266,6 @@ static void origin_format(const struct feed *feed, uint64_t index, char text_out
     }
 }
 
-/* Reduces the output of a code step to the members that code_position_read needs, and removes any
- * other value. */
-static enum pawl_error position_keep(struct query *query, struct journal_event *event)
-{
-    static const char *const keys[] = {"source", "sequence", "fence"};
-    enum { KEY_COUNT = sizeof keys / sizeof keys[0] };
-    const struct bytes output = event->value;
-    struct code_position position;
-    event->value = bytes_of(NULL, 0);
-    if (!code_position_read(&position, output))
-        return PAWL_OK;
-
-    const size_t begin = query->scratch->size;
-    pack_map(query->scratch, KEY_COUNT);
-    for (size_t i = 0; i < KEY_COUNT; i++) {
-        pack_text(query->scratch, keys[i]);
-        pack_value(query->scratch, value_map_part(output, bytes_string(keys[i])));
-    }
-    return query_answer_take(query, begin, &event->value);
-}
-
 /* Operations and attribute changes decide under which version and group a run is counted. */
 static bool is_payload(const struct journal_event *event)
 {
@@ -302,21 +280,14 @@ static enum pawl_error value_load(struct feed *feed, const struct query_run *run
 {
     const bool has_value = event->value_number != 0 || event->value.size > 0;
     const bool is_unwanted = has_value && feed->wanted->message.omit_payloads && is_payload(event);
-    const bool is_code_step = event->kind == EV_STEP_COMPLETED && code_is_scaffolding(event->task);
     const bool has_no_room = has_value && feed->bytes > VALUE_ROOM_BYTES;
 
     *is_omitted_out = is_unwanted || has_no_room;
-    if (has_no_room || (is_unwanted && !is_code_step)) {
+    if (*is_omitted_out) {
         event->value = bytes_of(NULL, 0);
         return PAWL_OK;
     }
-    if (run != NULL)
-        TRY(query_event_shown(feed->query, run, event));
-    if (!is_unwanted)
-        return PAWL_OK;
-
-    feed->bytes += event->value.size; /* it is not sent, but it has taken memory */
-    return position_keep(feed->query, event);
+    return run != NULL ? query_event_shown(feed->query, run, event) : PAWL_OK;
 }
 
 /* id: where histories go on behind it. */

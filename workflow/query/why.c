@@ -6,6 +6,7 @@
 #include "proto/base/array.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
+#include "proto/value/code_step.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
@@ -81,6 +82,7 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, error_status, 96, FIELD_U32),
     FIELD(struct wait, recorded_runtime, 97, FIELD_STRING),
     FIELD(struct wait, failed_runtime, 98, FIELD_STRING),
+    FIELD(struct wait, removed_api, 110, FIELD_U8),
     FIELD(struct wait, doubt, 99, FIELD_BINARY),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
@@ -222,6 +224,23 @@ static enum pawl_error human_tell(struct search *search, const struct step_row *
     return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+static enum removed_api removed_api_of(const struct search *search, const struct step_row *step)
+{
+    const struct definition *definition = search->definition;
+    const struct run_row *row = &search->run->row;
+    if (!definition->is_code)
+        return code_is_scaffolding(step->pointer) && code_is_generated(definition_value(definition))
+                   ? REMOVED_USES
+                   : REMOVED_NONE;
+
+    if (run_code(row) == nullptr ||
+        !bytes_equal(step->type, definition->tasks[CODE_TURN]->call_type))
+        return REMOVED_NONE;
+    if (run_code(row)->turn_count > 0 && !run_has_rules_2(row))
+        return REMOVED_RULES_1;
+    return definition->is_safe_function ? REMOVED_NONE : REMOVED_UNSAFE_DEFAULTS;
+}
+
 static enum pawl_error step_tell(struct search *search, const struct token_row *token)
 {
     const struct step_row *step = &token->awaited;
@@ -262,6 +281,8 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
     TRY(limit_tell(search, step, wait));
     if (wait->cause != WAIT_FOR_WORKER)
         return PAWL_OK;
+
+    wait->removed_api = (uint8_t)removed_api_of(search, step);
     return login_problem_find(&search->query->rows, search->run->row.namespace_name, step->type,
                               &wait->detail);
 }
@@ -549,6 +570,10 @@ static enum pawl_error kept_error_tell(struct search *search, const struct token
                                &token->awaited, &problem, &change));
     wait->recorded_runtime = change.recorded;
     wait->failed_runtime = change.failed;
+
+    /* An SDK that states its runtime has no rules 1. It can serve an unsafe version. */
+    if (change.failed.size > 0 && removed_api_of(search, &token->awaited) == REMOVED_RULES_1)
+        wait->removed_api = REMOVED_RULES_1;
     return PAWL_OK;
 }
 

@@ -49,6 +49,9 @@ enum wait_help {
     HELP_GIVEN_UP, /* cancel, or settle without a result: its parent has given it up */
 };
 
+/* What a run has that only the SDKs up to 0.8.0 implement. */
+enum removed_api { REMOVED_NONE, REMOVED_USES, REMOVED_RULES_1, REMOVED_UNSAFE_DEFAULTS };
+
 enum { ACCEPTS_RETRY = 1, ACCEPTS_SKIP = 2, ACCEPTS_CANCEL = 4, ACCEPTS_MOVE = 8 };
 
 /* One thing that a run waits for. privacy/redact_why.c must hide any text that quotes payloads. */
@@ -84,6 +87,7 @@ struct wait {
     struct bytes error_type;      /* of the error that it describes; may be empty */
     uint32_t error_status;
     struct bytes recorded_runtime, failed_runtime; /* as in run/attempts/runtime_change.h */
+    uint8_t removed_api; /* enum removed_api, if the step needs the code of its workflow */
     struct bytes events; /* WAIT_FOR_EVENT: a list of the filters that are not met yet */
     bool is_type_first;  /* WAIT_FOR_EVENT: `detail` starts with an event type */
     bool is_limit_paused;

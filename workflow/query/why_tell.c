@@ -1,4 +1,6 @@
 /* Why a run stands still, in sentences. */
+#include <assert.h>
+
 #include "proto/reasons/doubts.h"
 #include "proto/value/counted.h"
 #include "workflow/query/why.h"
@@ -66,6 +68,23 @@ static const struct past_worker *last_seen(const struct teller *teller, const st
     return NULL;
 }
 
+static void removed_api_tell(struct teller *teller, const struct wait *wait)
+{
+    static const struct {
+        const char *name, *advice;
+    } apis[] = {
+        [REMOVED_USES] = {"uses", "a workflow with 'uses' needs a worker with the SDK of 0.8.0"},
+        [REMOVED_RULES_1] = {"rules-1",
+                             "the run follows rules 1, and needs a worker with the SDK of 0.8.0"},
+        [REMOVED_UNSAFE_DEFAULTS] = {"unsafe-defaults",
+                                     "a version without safe defaults needs a worker with the SDK "
+                                     "of 0.8.0, or in Python and Go one that lists it in 'also'"},
+    };
+    assert(wait->removed_api != REMOVED_NONE && wait->removed_api < sizeof apis / sizeof apis[0]);
+    note(teller, named_string("removedApi", apis[wait->removed_api].name));
+    say(teller, "%s", apis[wait->removed_api].advice);
+}
+
 static void nobody_tell(struct teller *teller, const struct wait *wait)
 {
     const struct past_worker *past = last_seen(teller, wait);
@@ -93,6 +112,10 @@ static void nobody_tell(struct teller *teller, const struct wait *wait)
     }
     if (connector_is_served(wait->type))
         say(teller, "; start a connector");
+    if (wait->removed_api != REMOVED_NONE) {
+        say(teller, "; ");
+        removed_api_tell(teller, wait);
+    }
 }
 
 static void worker_tell(struct teller *teller, const struct wait *wait)
@@ -533,6 +556,12 @@ static void repairs_tell(struct teller *teller, const struct wait *wait)
 static void runtime_tell(struct teller *teller, const struct wait *wait)
 {
     const struct bytes recorded = wait->recorded_runtime, failed = wait->failed_runtime;
+    if (wait->removed_api != REMOVED_NONE) {
+        removed_api_tell(teller, wait);
+        say(teller, "; start one beside the others, and retry");
+        return;
+    }
+
     if (wait_has_certain_runtime_change(wait))
         say(teller,
             "the runtime has changed from %.*s to %.*s since the function's last turn; start a "
@@ -570,8 +599,7 @@ static void person_tell(struct teller *teller, const struct wait *wait)
     const struct doubt doubt = doubt_unpack(wait->doubt);
     teller->because = REASON_WAIT_INCIDENT;
     note(teller, named_text("incidentKind", wait->incident_kind));
-    if (say_incident(teller, wait))
-        return;
+    say_incident(teller, wait);
     if (wait_has_runtime_change(wait)) {
         say(teller, "; ");
         runtime_tell(teller, wait);
@@ -718,7 +746,7 @@ static void fields_pack(struct buffer *out, const struct wait *wait)
 static struct bytes summary_of(const struct wait *wait)
 {
     if (!bytes_equal(wait->incident_kind, BYTES_LITERAL("outcome-unknown")))
-        return legacy_code_detail(wait->detail);
+        return wait->detail;
     return bytes_string(
         wait->effect == EFFECT_DONE
             ? "the run is compensating, and only a part of this reusable task has completed"

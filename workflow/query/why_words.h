@@ -6,9 +6,7 @@
 #include <stdio.h>
 
 #include "proto/base/utf8.h"
-#include "proto/reasons/legacy.h"
 #include "proto/reasons/reasons.h"
-#include "proto/value/code_step.h"
 #include "workflow/query/why.h"
 
 struct teller {
@@ -87,22 +85,10 @@ static inline void say_worker(struct teller *teller, const struct worker_seen *w
     say(teller, "%s", name != NULL ? name : "a worker");
 }
 
-/* Returns true for a defect in a workflow written as code, whose advice it has added. */
-static inline bool say_incident(struct teller *teller, const struct wait *wait)
+static inline void say_incident(struct teller *teller, const struct wait *wait)
 {
-    const struct bytes detail = wait->detail;
     say(teller, "an operator must resolve incident %u: ", wait->incident);
-    if (!bytes_equal(wait->task, BYTES_LITERAL(CODE_STEP_PATH)) ||
-        !bytes_equal(wait->incident_kind, BYTES_LITERAL("fault"))) {
-        say_bytes(teller, detail);
-        return false;
-    }
-
-    /* The stored sentence starts with a generated task, which the author has never seen. */
-    say_bytes(teller, legacy_code_detail(detail));
-    say(teller, "; retry runs the function again, once you have corrected it; cancel runs its "
-                "compensations");
-    return true;
+    say_bytes(teller, wait->detail);
 }
 
 #endif

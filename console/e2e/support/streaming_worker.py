@@ -11,7 +11,7 @@ def write(step: pawl.Step[None]) -> None:
     sys.stdin.read()
 
 
-@pawl.function('letter', '1.0.0', defaults='safe')
+@pawl.function('letter', '1.0.0')
 async def letter(ctx: pawl.Context, _: None) -> None:
     await ctx.step('write', write)
 

@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from 'react';
 import { Link, useNavigate, useSearchParams } from 'react-router';
-import { isCode } from '../code/code';
+import { isFunction } from '../code/code';
 import { useStore } from '../lib/store';
 import { useNamespace } from '../shell/session';
 import { Empty, ErrorState, Loading } from '../ui';
@@ -29,13 +29,13 @@ function DraftRedirect({ name, version }: { name?: string; version?: string }) {
   const navigate = useNavigate();
   const { data, error } = useDeployed(namespace, name, version);
   useEffect(() => {
-    if (name !== undefined && (!data || isCode(data.definition))) return;
+    if (name !== undefined && (!data || isFunction(data.definition))) return;
     const draft = data
       ? draftOf(namespace, sourceOf(data), `${namespace}/${name}@${data.version}`)
       : (listDrafts(namespace)[0] ?? draftOf(namespace, emptyBlocks(namespace)));
     void navigate({ search: `draft=${draft.id}` }, { replace: true });
   }, [namespace, name, data, navigate]);
-  if (isCode(data?.definition))
+  if (isFunction(data?.definition))
     return (
       <Empty icon="file" title={`${name} is written as code`}>
         Change its function instead.

@@ -2,7 +2,7 @@ import { useMemo, useState } from 'react';
 import { Link } from 'react-router';
 import type { Schemas } from '../api/client';
 import { useDefinition } from '../api/definitions';
-import { isCode } from '../code/code';
+import { isFunction } from '../code/code';
 import type { Overlay } from '../diagram/Diagram';
 import { formatDuration, formatNumber } from '../lib/format';
 import { useSearchParam } from '../lib/hooks';
@@ -151,7 +151,7 @@ export function Tasks(props: FigureData<Statistics> & { name: string; version: s
   const { report, name, version } = props;
   const data = { report, scope: { ...props.scope, version } };
   const definition = useDefinition(data.scope.namespace, name, version);
-  const hasCode = isCode(definition.data?.definition);
+  const hasCode = isFunction(definition.data?.definition);
   const [measureId, setMeasure] = useSearchParam('heat');
   const [selected, setSelected] = useState<string | null>(null);
   const blocks = useBlocks(definition.data?.definition);

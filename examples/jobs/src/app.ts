@@ -2,7 +2,7 @@
 // of its subject. Repeating a request also repairs a crash between its row and its job.
 import { eq } from 'drizzle-orm';
 import express, { type ErrorRequestHandler } from 'express';
-import { Client, PawlError } from 'pawl-sdk/functions';
+import { Client, PawlError } from 'pawl-sdk';
 
 import { db, documents, teams } from './db.js';
 import { convert, digest, type Progress, trial, uploaded } from './jobs.js';

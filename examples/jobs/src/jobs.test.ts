@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 
-import { StepError } from 'pawl-sdk/functions';
+import { StepError } from 'pawl-sdk';
 import { Sandbox, type SandboxOptions } from 'pawl-sdk/testing';
 
 import { convert, DAY, digest, QUIET_MS, trial, uploaded, workflows } from './jobs.js';

@@ -1,6 +1,6 @@
 // The jobs. Each is replayed, so its queries and mails are steps. With `mayFail`, a job that fails
 // or is cancelled calls no operator.
-import { signal, workflow } from 'pawl-sdk/functions';
+import { signal, workflow } from 'pawl-sdk';
 
 import type { Plan } from './db.js';
 import { convertPage, countPages, deleteUnconverted, publish, sendMail } from './steps.js';
@@ -32,7 +32,6 @@ export const convert = workflow(
     }
   },
   {
-    defaults: 'safe',
     mayFail: true,
     runLimit: { key: '.teamId', eachRunningFrom: '{free: 1, pro: 2, business: 10}[.plan]' },
   },
@@ -53,7 +52,7 @@ export const digest = workflow(
     }
     await sendMail({ teamId, subject: `New documents: ${documentIds.size}` });
   },
-  { defaults: 'safe', mayFail: true },
+  { mayFail: true },
 );
 
 const TRIAL_MAILS = [
@@ -72,14 +71,14 @@ export const trial = workflow(
       await sendMail({ teamId, subject });
     }
   },
-  { defaults: 'safe', mayFail: true },
+  { mayFail: true },
 );
 
 export const purge = workflow(
   'purge',
   '1.0.0',
   (ctx) => deleteUnconverted(new Date(ctx.now.getTime() - 7 * DAY).toISOString()),
-  { defaults: 'safe', mayFail: true, schedule: { cron: '0 3 * * *', overlap: 'skip' } },
+  { mayFail: true, schedule: { cron: '0 3 * * *', overlap: 'skip' } },
 );
 
 export const workflows = [convert, digest, trial, purge];

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 
 import { eq, inArray } from 'drizzle-orm';
-import { PawlError } from 'pawl-sdk/functions';
+import { PawlError } from 'pawl-sdk';
 
 import { app, client } from './app.js';
 import { db, documents, mails, pages, pool } from './db.js';

@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 
 import { and, eq, lt } from 'drizzle-orm';
-import { once, type Step, step, StepError, type WorkerStep } from 'pawl-sdk/functions';
+import { once, type Step, step, StepError, type WorkerStep } from 'pawl-sdk';
 
 import { db, documents, mails, pages, teams } from './db.js';
 

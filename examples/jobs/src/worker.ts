@@ -1,4 +1,4 @@
-import { Worker } from 'pawl-sdk/functions';
+import { Worker } from 'pawl-sdk';
 
 import { pool } from './db.js';
 import { workflows } from './jobs.js';

@@ -32,7 +32,7 @@ type (
 )
 
 var (
-	order    = workflow.Function[Cart, Receipt]{Name: "order", Version: "1.0.0", Defaults: "safe"}
+	order    = workflow.Function[Cart, Receipt]{Name: "order", Version: "1.0.0"}
 	approved = workflow.Signal[workflow.None]{Type: "approved"}
 
 	reserve = workflow.Step[string, workflow.None]{Type: "reserve", Compensate: release}

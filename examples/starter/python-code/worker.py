@@ -49,7 +49,7 @@ approved = pawl.signal("approved")
 
 
 # The function is replayed, so effects and clocks belong in steps.
-@pawl.function("order", "1.0.0", defaults="safe")
+@pawl.function("order", "1.0.0")
 async def order(ctx: pawl.Context, cart: dict[str, Any]) -> dict[str, Any]:
     await reserve(cart["item"])
     await charge(cart["amount"])

@@ -2,7 +2,6 @@
 #include <stdio.h>
 
 #include "programs/cli/admin/commands.h"
-#include "programs/cli/code/view.h"
 #include "programs/cli/repair/incident_view.h"
 #include "programs/cli/repair/outcomes.h"
 #include "programs/cli/workflow/loops.h"
@@ -276,7 +275,7 @@ static enum exit_code why(struct session *session, const struct pawl_target *tar
     const enum pawl_error error = pawl_why(session->pawl, target, &session->answer, &session->diag);
     if (error == PAWL_E_NOT_FOUND)
         return session_missed(session);
-    const enum exit_code code = code_answered(session, error, code_why_pack, why_print);
+    const enum exit_code code = session_answered(session, error, why_print);
     if (code == EXIT_OK && !wants_json(session->arguments)) {
         commit_print(session);
         pending_events_print(session, target, stderr);

@@ -1,6 +1,7 @@
 #include "programs/cli/code/turns.h"
 
 #include "proto/text/json.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 
 static bool has_text(struct bytes map, const char *key, const char *expected)
@@ -23,7 +24,7 @@ bool turns_are_listed(struct bytes answer)
     return false;
 }
 
-bool turns_is_routine(struct bytes step_or_event)
+static bool turns_is_routine(struct bytes step_or_event)
 {
     const struct bytes each = step_or_event;
     return is_about_turn(each) &&
@@ -65,7 +66,7 @@ static void turn_say(struct bytes turn, struct buffer *out)
                      "uncaught");
 }
 
-void turns_event_pack(struct bytes event, struct buffer *out)
+static void turns_event_pack(struct bytes event, struct buffer *out)
 {
     struct buffer line = {0};
     if (!has_text(event, "event", "turn-accepted")) {
@@ -80,6 +81,16 @@ void turns_event_pack(struct bytes event, struct buffer *out)
     pack_pair_string(out, "detail", buffer_bytes(&line));
     out->is_failed |= line.is_failed;
     buffer_done(&line);
+}
+
+void turns_history_pack(struct bytes events, struct buffer *out)
+{
+    struct node_elements elements = node_elements_of(events);
+    const struct counted kept = counted_array(out);
+    for (struct bytes event; node_element_next(&elements, &event);)
+        if (!turns_is_routine(event))
+            turns_event_pack(event, out);
+    counted_close(kept);
 }
 
 bool turns_show_pack(struct bytes answer, struct buffer *out)

@@ -6,10 +6,9 @@
 
 /* Returns whether an answer of `show` lists a turn step, which only a function has. */
 bool turns_are_listed(struct bytes answer);
-/* Returns whether the step of `show`, or the history event, is about a turn step that went well. */
-bool turns_is_routine(struct bytes step_or_event);
-/* Appends a history event. A turn becomes a line such as "result 1; step 2 ship (FILE:41)". */
-void turns_event_pack(struct bytes event, struct buffer *out);
+/* Appends the events of a history page, except those of turn steps that went well. A turn becomes a
+ * line such as "result 1; step 2 ship (FILE:41)". */
+void turns_history_pack(struct bytes events, struct buffer *out);
 /* Appends an answer of `show` without its routine steps. Returns false if it has none. */
 bool turns_show_pack(struct bytes answer, struct buffer *out);
 

@@ -4,7 +4,6 @@
 
 #include "programs/cli/archive/deletion.h"
 #include "programs/cli/batch/deleted_files.h"
-#include "programs/cli/code/view.h"
 #include "programs/cli/repair/consequence_view.h"
 #include "programs/cli/repair/outcomes.h"
 #include "programs/cli/repair/repair_flags.h"
@@ -352,10 +351,10 @@ static void places_find(struct bytes events, const char *act, struct bytes *skip
     }
 }
 
-static void told_skipped(struct bytes events, struct bytes event)
+static void told_skipped(struct bytes event)
 {
     const struct bytes child = value_map_string(event, BYTES_LITERAL("session"));
-    code_task_print(events, value_map_string(event, BYTES_LITERAL("task")));
+    text_print(stdout, value_map_string(event, BYTES_LITERAL("task")));
     puts(" is skipped");
     if (child.size == 0)
         return;
@@ -377,12 +376,12 @@ static void places_tell(struct session *session, const char *act)
         return;
     places_find(history_events(history), act, &skipped, &next);
     if (skipped.size > 0)
-        told_skipped(history_events(history), skipped);
+        told_skipped(skipped);
     const bool is_ending = number_of(session_value(session), "toUndo") > 0 ||
                            number_of(session_value(session), "draining") > 0;
     if (next.size > 0 && !is_ending && status != NULL && strcmp(status, "running") == 0) {
         fputs("it continues at ", stdout);
-        code_task_print(history_events(history), next);
+        text_print(stdout, next);
         putchar('\n');
     } else if (strcmp(act, "move") == 0 && status != NULL && strcmp(status, "paused") == 0) {
         fputs("it continues at ", stdout);
@@ -454,9 +453,8 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
         return session_fail(session, error,
                             "pawl wf why explains what the workflow is waiting for");
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN) {
-        const enum exit_code code =
-            code_answered(session, error, code_fork_pack,
-                          error == PAWL_OK ? printer_of(session, &control) : told);
+        const enum exit_code code = session_answered(
+            session, error, error == PAWL_OK ? printer_of(session, &control) : told);
         if (error == PAWL_OK && act_that_moves(act) != NULL &&
             arguments->values[OPTION_DRY_RUN] == NULL &&
             arguments->values[OPTION_SIGNALS] == NULL && !wants_json(arguments))

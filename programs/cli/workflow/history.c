@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 #include "programs/cli/archive/target.h"
-#include "programs/cli/code/view.h"
+#include "programs/cli/code/turns.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/history.h"
 #include "programs/cli/workflow/history_table.h"
@@ -70,7 +70,7 @@ static void events_print(const struct arguments *arguments, struct history_pages
 {
     const bool is_wide = arguments->values[OPTION_WIDE] != NULL;
     struct buffer shown = {0};
-    code_history_pack(&pages->code, events, &shown);
+    turns_history_pack(events, &shown);
     history_table_print(is_wide || shown.is_failed ? events : buffer_bytes(&shown),
                         !pages->has_begun, is_wide);
     buffer_done(&shown);

@@ -3,7 +3,6 @@
 #define PAWL_CLI_HISTORY_H
 
 #include "programs/common/shell/session.h"
-#include "proto/value/code_step.h"
 
 enum { HISTORY_PLACE_BYTES = 64 };
 
@@ -11,7 +10,6 @@ struct history_pages {
     struct pawl_target run; /* whose; `after`: from where on */
     void (*tell)(struct history_pages *pages, const struct pawl_answer *page);
     void *user;
-    struct code_position code;
     bool is_truncated;
     bool has_begun; /* a page was told */
     char

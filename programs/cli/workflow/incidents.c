@@ -6,7 +6,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "programs/cli/code/view.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/exec/ending.h"
 #include "programs/common/shell/json_given.h"
@@ -110,8 +109,7 @@ static enum exit_code list(const struct arguments *arguments, const char *cause,
         return code;
     const enum pawl_error error =
         pawl_incidents(session.pawl, &wanted, &session.answer, &session.diag);
-    code = cause == NULL ? code_answered(&session, error, code_causes_pack, print)
-                         : session_answered(&session, error, print);
+    code = session_answered(&session, error, print);
     const char *next = code == EXIT_OK ? pawl_answer_text(session.answer, "next") : NULL;
     if (next != NULL && !wants_json(arguments))
         fprintf(stderr, "more results: add --after %s\n", next);

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "programs/cli/archive/target.h"
-#include "programs/cli/code/view.h"
+#include "programs/cli/code/turns.h"
 #include "programs/cli/repair/outcomes.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/loops.h"
@@ -179,28 +179,37 @@ static void show_print(struct bytes answer)
         fprintf(stderr, "only the newest entries are shown; pawl wf history lists all of them\n");
 }
 
+/* `answer` still has the cluster's names. */
+static void workflow_print(struct bytes answer)
+{
+    struct buffer shortened = {0}, converted = {0};
+    const bool is_shortened = turns_show_pack(answer, &shortened) && !shortened.is_failed;
+    names_convert_values(API_Workflow, is_shortened ? buffer_bytes(&shortened) : answer,
+                         &converted);
+    show_print(buffer_bytes(&converted));
+    buffer_done(&converted);
+    buffer_done(&shortened);
+}
+
 static enum exit_code instance_show(struct session *session, const struct pawl_target *target)
 {
     const enum pawl_error error =
         pawl_show(session->pawl, target, &session->answer, &session->diag);
-    return error == PAWL_E_NOT_FOUND ? session_missed(session)
-                                     : code_answered(session, error, code_show_pack, show_print);
+    if (error == PAWL_E_NOT_FOUND)
+        return session_missed(session);
+    if (error != PAWL_OK || wants_json(session->arguments))
+        return session_answered(session, error, show_print);
+
+    workflow_print(session_value(session));
+    return EXIT_OK;
 }
 
 static void archived_print(const struct arguments *arguments, const struct archived_run *run)
 {
-    struct buffer labelled = {0}, converted = {0};
-    if (wants_json(arguments)) {
+    if (wants_json(arguments))
         json_print(run->workflow);
-        return;
-    }
-
-    const bool is_labelled = code_archived_pack(run->workflow, &labelled) && !labelled.is_failed;
-    names_convert_values(API_Workflow, is_labelled ? buffer_bytes(&labelled) : run->workflow,
-                         &converted);
-    show_print(buffer_bytes(&converted));
-    buffer_done(&converted);
-    buffer_done(&labelled);
+    else
+        workflow_print(run->workflow);
 }
 
 enum exit_code workflow_show(const struct arguments *arguments)

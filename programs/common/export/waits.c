@@ -3,7 +3,6 @@
 #include <ctype.h>
 
 #include "proto/reasons/details.h"
-#include "proto/value/code_step.h"
 #include "workflow/time/timestamp.h"
 
 enum { HEAD_BYTES = 46, OPEN_BYTES_MAX = 256 << 10, TIMER_LATE_MS = 60000 };
@@ -298,10 +297,8 @@ static enum pawl_error wait_follow(struct wait *wait, enum effect effect,
         return listen_follow(wait, effect, relation, event, out);
     if (wait->left_ms == 0 && seems_left(wait, effect, relation))
         wait->left_ms = event->now_ms;
-    /* No timer outlasts its operation in a workflow written as code, whose line changes next. */
-    const bool is_over =
-        wait->left_ms != 0 && (event->now_ms > wait->due_ms + TIMER_LATE_MS ||
-                               out->size > OPEN_BYTES_MAX || is(event->task, CODE_STEP_PATH));
+    const bool is_over = wait->left_ms != 0 && (event->now_ms > wait->due_ms + TIMER_LATE_MS ||
+                                                out->size > OPEN_BYTES_MAX);
     if (is_over || effect == EFFECT_COMPLETE || effect == EFFECT_STOP)
         return period_report(wait, event, NULL);
     wait_put(out, wait);

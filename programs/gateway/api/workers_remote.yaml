@@ -259,8 +259,7 @@ components:
         rules:
           type: integer
           description: >-
-            For a step of a function: the rules of its run (default: 1). Before the first turn, the
-            highest rules that this turn can choose.
+            For a step of a function: the rules of its run (default: 1).
         deadline:
           type: string
           format: date-time
@@ -403,7 +402,7 @@ components:
         number: {type: integer, description: One more than that of the last turn.}
         previous: {type: string, description: 'In a report: the fence of the last turn.'}
         fence: {type: string, description: 'In a recorded turn: the fence of its report.'}
-        rules: {type: integer, description: 'In the first turn: the rules of the run (default: 1).'}
+        rules: {type: integer, description: 'In the first turn: the rules of the run, which are 2.'}
         events: {type: array, items: {$ref: '#/components/schemas/TurnEvent'}}
         signals: {type: array, items: {type: string}, description: The types to offer from now on.}
         state: {description: What the function exposes.}

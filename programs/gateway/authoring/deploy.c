@@ -155,7 +155,10 @@ static void on_deployed(struct request *request, struct pawl_answer *answer)
         reject_blocked(request, answer);
         return;
     }
-    if (is_of_text && !reason_is(answer_reason(answer), REASON_SAFE_DEFAULTS_REQUIRED)) {
+
+    const struct reason reason = answer_reason(answer);
+    if (is_of_text && !reason_is(reason, REASON_SAFE_DEFAULTS_REQUIRED) &&
+        !reason_is(reason, REASON_USES_REMOVED)) {
         reject(request, error, pawl_answer_detail(answer));
         return;
     }

@@ -11,7 +11,7 @@
  *   r RUN STEP_WAITS                                  its open waits
  *   r RUN STEP_VERSIONS                               the first version of a migrated run
  *   r RUN STEP_VERSIONS hash(TASK)                    the version of a later compensation
- *   r RUN STEP_VERSIONS c                             the source line of a run of code, and a NUL
+ *   r RUN STEP_VERSIONS c                             only from 0.8.0 and older; not read
  *   r RUN STEP_VERSIONS hash(TASK) SLOT               the starts of its incidents, or compensation
  *   m MINUTE NAMESPACE KIND DEFINITION hash(LABEL)    LABEL and sums
  *   h HOUR NAMESPACE KIND DEFINITION hash(LABEL)      the same

@@ -43,7 +43,7 @@ func (f Function[Input, Output]) document(namespace, version string) ([]byte, er
 	if version == "" {
 		return nil, fmt.Errorf(`the function %s needs a Version, such as "1.0.0"`, f.Name)
 	}
-	if f.Defaults != "" && f.Defaults != function.SafeDefaults {
+	if f.Defaults != "" && f.Defaults != "safe" {
 		return nil, fmt.Errorf(`the Defaults of %s must be "safe", not %q`, f.Name, f.Defaults)
 	}
 
@@ -79,7 +79,7 @@ func (f Function[Input, Output]) document(namespace, version string) ([]byte, er
 	secrets := append([]string(nil), f.Secrets...)
 	sort.Strings(secrets)
 	settings := compact(object{
-		"defaults": f.Defaults, "cleanUpMs": milliseconds(f.CleanUp), "calls": compact(calls),
+		"defaults": "safe", "cleanUpMs": milliseconds(f.CleanUp), "calls": compact(calls),
 		"mayFail": f.MayFail,
 	})
 	return function.Encode(compact(object{

@@ -12,8 +12,7 @@ import (
 type Function[Input, Output any] struct {
 	// Name and Version identify the definition. A version never changes its operations.
 	Name, Version string
-	// Defaults is "safe" in every new function. One that is deployed without it needs a new version
-	// for that.
+	// Defaults has no effect. It can be "safe".
 	Defaults string
 	// Also lists older versions whose runs the same code serves; see [Context.Version].
 	Also []string
@@ -102,7 +101,7 @@ func (f Function[Input, Output]) Handle(
 	}
 
 	function.Register(worker, &function.Definition{
-		Name: f.Name, Version: f.Version, Also: f.Also, Defaults: f.Defaults, Source: function.Caller(),
+		Name: f.Name, Version: f.Version, Also: f.Also, Source: function.Caller(),
 		Document: f.document, Body: body, FailOn: f.FailOn,
 	})
 }

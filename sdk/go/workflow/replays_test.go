@@ -17,7 +17,7 @@ import (
 )
 
 func TestOldAndNewStructsTakeTurnsInOneRun(t *testing.T) {
-	type before struct{ ID, Fax string }
+	type before struct{ ID string }
 	type after struct {
 		ID    string
 		Phone string `json:",omitempty"`
@@ -26,7 +26,7 @@ func TestOldAndNewStructsTakeTurnsInOneRun(t *testing.T) {
 
 	var executions atomic.Int32
 	namespace := serve(t, func(ctx *workflow.Context) (any, error) {
-		customer := []any{before{"c", "1"}, after{ID: "c", Phone: "2"}}[executions.Add(1)%2]
+		customer := []any{before{"c"}, after{ID: "c", Phone: "2"}}[executions.Add(1)%2]
 		workflow.Human[bool]{Name: "ask"}.Start(ctx, workflow.Task{
 			Title: "?", Users: []string{"ada"}, Show: customer,
 		})

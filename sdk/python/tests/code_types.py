@@ -3,7 +3,7 @@ import asyncio
 from typing import assert_type
 
 import pawl
-from pawl.testing import Sandbox, run
+from pawl.testing import Sandbox
 
 remote = pawl.step(pawl.StepType[str, float]("remote"))
 go = pawl.signal("go", str)
@@ -20,15 +20,12 @@ async def show(step: pawl.Step[int]) -> str:
     return str(step.input)
 
 
-@pawl.workflow("flow", "1.0.0", uses=[remote, go, review, count, show])
+@pawl.function("flow", "1.0.0")
 async def flow(ctx: pawl.Context, name: str) -> int:
-    assert_type(await ctx.all(count(name), show(1), remote(name)), tuple[int, str, float])
+    assert_type(await remote(name), float)
     assert_type(await go(), str)
     assert_type(await go(timeout=1), str | None)
     assert_type((await review("Check", groups=["staff"])).value, bool)
-    first = await ctx.race(count(name), go())
-    if first[0] == 1:
-        assert_type(first[1], str)
     await count(1)  # type: ignore[arg-type]
     return 1
 
@@ -36,7 +33,6 @@ async def flow(ctx: pawl.Context, name: str) -> int:
 async def parent() -> None:
     assert_type(await pawl.child(flow)("Ada"), int)
     assert_type(pawl.Client().execute(flow, "Ada"), int)
-    assert_type(run(flow, "Ada", {count: len}).output, int)
 
 
 rename = pawl.update("rename", str, int)

@@ -31,7 +31,7 @@ def test_a_sandbox_shows_the_chunks_of_declared_and_inline_steps():
     async def greet(step):
         step.stream("Hello")
 
-    @pawl.function("talk", "1.0.0", defaults="safe")
+    @pawl.function("talk", "1.0.0")
     async def talk(ctx, _):
         await greet(None)
         await ctx.step("count", lambda step: step.stream([1]))
@@ -42,7 +42,7 @@ def test_a_sandbox_shows_the_chunks_of_declared_and_inline_steps():
 
 
 def test_a_result_that_is_too_large_is_named():
-    @pawl.function("read", "1.0.0", defaults="safe")
+    @pawl.function("read", "1.0.0")
     async def read(ctx, _):
         await ctx.step("download", lambda: "x" * 2_000_000)
 

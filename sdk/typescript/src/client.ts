@@ -72,12 +72,6 @@ function checkOf(definition: string | Definition<unknown, unknown>): Check | und
   return typeof definition === 'string' ? undefined : definition['~check'];
 }
 
-/** Returns the version of a workflow function. */
-function versionOf(definition: unknown): string | undefined {
-  const handle = definition as { '~code'?: unknown; version: string } | undefined;
-  return handle?.['~code'] || isFunction(definition) ? handle?.version : undefined;
-}
-
 /** The methods of a client in any runtime. */
 export class BaseClient {
   readonly #caller: Caller;
@@ -350,9 +344,8 @@ export class BaseClient {
       return this.#caller.call(waitS ? EXECUTE : START, 'workflows', call);
     };
 
-    const ownVersion = versionOf(definition);
-    if (isFunction(definition)) requireUnchanged(`the input of ${name}`, members.input);
-    else if (ownVersion) this.#warnings.checkValue(`the input of ${name}`, members.input);
+    const ownVersion = isFunction(definition) ? definition.version : undefined;
+    if (ownVersion) requireUnchanged(`the input of ${name}`, members.input);
     if (!ownVersion || members.version !== undefined) return send(members.version);
 
     // After a rollback, no worker serves the latest version of a function.

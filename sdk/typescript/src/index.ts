@@ -1,21 +1,40 @@
-export type { Context } from './frozen/context.js';
-export { child, human, signal, step, workflow } from './frozen/declarations.js';
-export type {
-  Decision,
-  Declaration,
-  DeclaredChild,
-  DeclaredHuman,
-  DeclaredSignal,
-  DeclaredStep,
-  HumanOptions,
-  StepOptions,
-  WorkflowFunction,
-  WorkflowOptions,
-} from './frozen/declarations.js';
-export type { Operation } from './frozen/operations.js';
-export { StepFailedError, WorkflowCodeError } from './functions/errors.js';
 export * from './common.js';
 export { type Effect, StepError, type StepErrorOptions } from './errors.js';
+export type { CancellableScope, Context } from './functions/context.js';
+export { child, event, human, signal, update } from './functions/declarations.js';
+export type {
+  ChildOptions,
+  Correlation,
+  Decision,
+  DeclaredEvent,
+  DeclaredHuman,
+  DeclaredSignal,
+  DeclaredUpdate,
+  HumanOptions,
+  MessageOptions,
+} from './functions/declarations.js';
+export {
+  CancelledError,
+  ContinuedError,
+  StepFailedError,
+  WorkflowCodeError,
+} from './functions/errors.js';
+export type { FunctionLogger } from './functions/logger.js';
+export { step } from './functions/steps.js';
+export type {
+  AnyStep,
+  DeclaredStep,
+  InlineStepOptions,
+  RetryPolicy,
+  StepOptions,
+} from './functions/steps.js';
+export { workflow } from './functions/workflow.js';
+export type {
+  RunLimit,
+  Schedule,
+  WorkflowFunction,
+  WorkflowOptions,
+} from './functions/workflow.js';
 export { Client, type ClientOptions } from './node/client.js';
 export type { ConnectionOptions, HttpAgent, TlsOptions } from './node/options.js';
 export { type LogFields, logFields } from './worker/context.js';

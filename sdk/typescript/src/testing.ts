@@ -12,7 +12,6 @@ import { Client } from './node/client.js';
 import { moveDefinition } from './node/move.js';
 import type { Schemas } from './types.js';
 
-export { type FinishedRun, replay, run } from './frozen/testing.js';
 export { replayOpenRuns } from './functions/replay.js';
 export { Sandbox, type SandboxOptions, type SandboxRun } from './functions/sandbox.js';
 export { makeStep, type Reported } from './worker/made-step.js';

@@ -76,8 +76,6 @@ export function requireUnchanged(subject: string, value: unknown): void {
 export class Warnings {
   readonly #logger: Pick<Console, 'warn'>;
   readonly #reported = new Set<string>();
-  /** Whether the first value of each subject was undefined. */
-  readonly #wasUndefined = new Map<string, boolean>();
 
   constructor(logger: Pick<Console, 'warn'>) {
     this.#logger = logger;
@@ -92,20 +90,6 @@ export class Warnings {
   /** Does not remember the subject, of which there can be any number. */
   addAlways(subject: string, message: string): void {
     this.#logger.warn('pawl: %s', `${subject}: ${message}`);
-  }
-
-  /** Warns if JSON changes a part of the value. The message has no data, only types. */
-  checkValue(subject: string, value: unknown): void {
-    if (this.#reported.has(subject)) return;
-    const change = changeOf(value);
-    if (change) this.add(subject, `${change}; send JSON data, and convert it where it arrives`);
-
-    // A value that is always undefined has the type `void`, and nothing reads it.
-    const isUndefined = value === undefined;
-    if (!this.#wasUndefined.has(subject)) this.#wasUndefined.set(subject, isUndefined);
-    if (this.#wasUndefined.get(subject) !== isUndefined) {
-      this.add(subject, 'value is sometimes undefined, but then arrives as null; send null');
-    }
   }
 }
 

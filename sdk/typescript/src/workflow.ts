@@ -68,7 +68,7 @@ function route(operation: string, method = 'GET'): Route {
   return { operation, method, isAnswer: isWorkflow };
 }
 
-/** Whether a definition is declared with `pawl-sdk/functions`. */
+/** Whether a definition is a function. */
 export function isFunction(definition: unknown): definition is { version: string } {
   return typeof definition === 'object' && definition !== null && '~function' in definition;
 }

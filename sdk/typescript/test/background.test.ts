@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 import { PAUSES_MS, watchOrphans } from '../dist/functions/orphans.js';
-import { Client, step, StepError, Worker, workflow } from '../dist/functions.js';
+import { Client, step, StepError, Worker, workflow } from '../dist/index.js';
 import { Sandbox, testNamespace } from '../dist/testing.js';
 
 const DAY = 86_400_000;
@@ -41,7 +41,7 @@ test('a job sleeps until a time, and may fail', async () => {
       await ctx.sleepUntil(new Date(0));
       await convert();
     },
-    { defaults: 'safe', mayFail: true },
+    { mayFail: true },
   );
 
   const box = new Sandbox({ workflows: [job], steps: [convert] });

@@ -11,7 +11,7 @@ import {
   StepError,
   Worker,
   workflow,
-} from '../dist/functions.js';
+} from '../dist/index.js';
 import { Simulator } from '../dist/functions/simulator.js';
 import { Sandbox } from '../dist/testing.js';
 
@@ -38,7 +38,7 @@ function declare(time: Duration) {
       await ctx.until(() => false, { timeoutMs: time });
       await ctx.scope(() => ctx.sleep(2 * HOUR), { timeoutMs: time }).catch(() => null);
     },
-    { defaults: 'safe', calls: [listed], cleanUpMs: time },
+    { calls: [listed], cleanUpMs: time },
   );
   return { outer, workflows: [outer, inner], steps: [direct] };
 }

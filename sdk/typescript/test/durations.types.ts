@@ -1,5 +1,5 @@
 // Compiled by types.test.ts.
-import { Client, signal, step, Worker, workflow } from '../dist/functions.js';
+import { Client, signal, step, Worker, workflow } from '../dist/index.js';
 import { Sandbox, startDevCluster } from '../dist/testing.js';
 
 const hour = Temporal.Duration.from({ hours: 1 });

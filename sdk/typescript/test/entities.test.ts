@@ -1,7 +1,7 @@
 // What a program does for each of its customers, and a release, on a cluster.
 import { expect, onTestFinished, test, vi } from 'vitest';
 
-import { update, Worker, type WorkerOptions, workflow } from '../dist/functions.js';
+import { update, Worker, type WorkerOptions, workflow } from '../dist/index.js';
 import { type TestNamespace, testNamespace } from '../dist/testing.js';
 
 const LONG = { timeout: 100_000, interval: 20 };
@@ -70,7 +70,7 @@ test('an entity returns from a version whose worker has gone', async () => {
       const before = total;
       ctx.on(add, (amount) => (total += amount));
       await ctx.until(() => total !== before);
-      return ctx.continueWith(total, { unwind: true });
+      return ctx.continueWith(total);
     });
   await serve(space, { workflows: [release('1.0.0')] });
   await (await serve(space, { workflows: [release('1.1.0')] })).stop();

@@ -17,7 +17,7 @@ import {
   Worker,
   type WorkerOptions,
   workflow,
-} from '../dist/functions.js';
+} from '../dist/index.js';
 import { replayOpenRuns, Sandbox, testNamespace } from '../dist/testing.js';
 import { failed } from '../dist/worker/step.js';
 

@@ -9,7 +9,7 @@ import {
   step,
   StepError,
   workflow,
-} from '../dist/functions.js';
+} from '../dist/index.js';
 import { Simulator } from '../dist/functions/simulator.js';
 import { Sandbox } from '../dist/testing.js';
 
@@ -19,7 +19,6 @@ const [STEP_MS, DAY] = [1000, 86_400_000];
 const work = step<string>('work');
 const go = signal('go');
 const nap = workflow('nap', '1.0.0', (ctx) => ctx.sleep(DAY).then(() => ctx.workflowId));
-const UNWIND = expect.stringContaining('pass { unwind: true }');
 let warnings: string[];
 
 beforeEach(() => {
@@ -161,60 +160,36 @@ test.each<[string, (ctx: Context) => Promise<unknown>]>([
 });
 
 describe('a continuation', () => {
-  test('enters no catch block', async () => {
+  test('enters no catch block if the function returns it', async () => {
     const { run, done } = await start(async (ctx, input) => {
       while (!input) {
         try {
           await work('charge');
-          await ctx.continueWith('next');
+          return ctx.continueWith('next');
         } catch {
           await work('refund');
         }
       }
       return input;
     });
-    expect([await run.result(), done, warnings]).toEqual(['next', ['charge'], [UNWIND]]);
+    expect([await run.result(), done, warnings]).toEqual(['next', ['charge'], []]);
   });
 
-  test('ends the run if its result is ignored', async () => {
+  test('waits for a function that ignores its result', async () => {
     const { run, done } = await start(async (ctx, input) => {
       if (input) return input;
       void ctx.continueWith('next');
       await ctx.sleep(DAY);
       return work('late');
     });
-    expect([await run.result(), done, warnings]).toEqual(['next', [], [UNWIND]]);
+    expect([await run.result(), done]).toEqual(['next', ['late']]);
   });
 
-  test.each([
-    [undefined, [UNWIND]],
-    [{ unwind: false }, []],
-  ])('skips finally with the options %j', async (options, expected) => {
-    const { run, done } = await start(async (ctx, input) => {
-      if (input) return input;
-      try {
-        return await ctx.continueWith('next', options);
-      } finally {
-        await work('unlock');
-      }
-    });
-    expect([await run.result(), done, warnings]).toEqual(['next', [], expected]);
-  });
-
-  test('is rejected inside a shield', async () => {
-    const started = start((ctx) => ctx.shield(() => ctx.continueWith('next')));
-    await expect(started.then(({ run }) => run.result())).rejects.toThrow('after ctx.shield');
-  });
-});
-
-describe('a continuation that unwinds', () => {
   test.each([false, true])('runs finally (awaited: %s)', async (isAwaited) => {
     const { run, done } = await start(async (ctx, input) => {
       if (input) return input;
       try {
-        return isAwaited
-          ? await ctx.continueWith('next', { unwind: true })
-          : ctx.continueWith('next', { unwind: true });
+        return isAwaited ? await ctx.continueWith('next') : ctx.continueWith('next');
       } finally {
         await work('flush');
         await work('unlock');
@@ -227,18 +202,15 @@ describe('a continuation that unwinds', () => {
     [
       'from a background branch',
       async (ctx) => {
-        void ctx.sleep(1).then(() => ctx.continueWith('next', { unwind: true }));
+        void ctx.sleep(1).then(() => ctx.continueWith('next'));
         for (;;) await ctx.sleep(DAY);
       },
     ],
-    [
-      'if the function catches it',
-      (ctx) => ctx.continueWith('next', { unwind: true }).catch(() => go()),
-    ],
+    ['if the function catches it', (ctx) => ctx.continueWith('next').catch(() => go())],
     [
       'in a loop that ignores it',
       async (ctx) => {
-        for (; ; await ctx.sleep(1)) void ctx.continueWith('next', { unwind: true });
+        for (; ; await ctx.sleep(1)) void ctx.continueWith('next');
       },
     ],
   ])('also happens %s', async (_, body) => {

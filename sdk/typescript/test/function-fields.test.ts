@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 
-import { child, signal, step, workflow } from '../dist/functions.js';
+import { child, signal, step, workflow } from '../dist/index.js';
 import { differences, fieldsOfCheck } from '../dist/functions/fields.js';
 import { Sandbox } from '../dist/testing.js';
 

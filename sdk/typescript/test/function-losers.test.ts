@@ -1,7 +1,7 @@
 // A return names the work that a function has cancelled or left running.
 import { expect, onTestFinished, test, vi } from 'vitest';
 
-import { child, type Context, signal, step, workflow } from '../dist/functions.js';
+import { child, type Context, signal, step, workflow } from '../dist/index.js';
 import { Simulator } from '../dist/functions/simulator.js';
 import { Sandbox } from '../dist/testing.js';
 

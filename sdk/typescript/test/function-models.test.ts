@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'vitest';
 
-import { type Context, signal, step, update, workflow } from '../dist/functions.js';
+import { type Context, signal, step, update, workflow } from '../dist/index.js';
 import { FunctionHost } from '../dist/functions/host.js';
 import { type Json, RULES, type TurnPage } from '../dist/functions/protocol.js';
 import { isCompatible } from '../dist/values.js';

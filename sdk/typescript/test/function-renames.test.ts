@@ -1,11 +1,10 @@
 // A replay names a field that a release has probably renamed.
 import { readFileSync } from 'node:fs';
-import { format } from 'node:util';
 
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 
-import { signal, update, Worker, workflow, type WorkflowOptions } from '../dist/functions.js';
+import { signal, update, Worker, workflow } from '../dist/index.js';
 import { renames } from '../dist/functions/renames.js';
 import { replayOpenRuns, testNamespace } from '../dist/testing.js';
 
@@ -47,23 +46,18 @@ test('a value that the function only passes on still has its old member', () => 
 const ask = update('ask');
 const OLD = { amount: 4900 };
 
-function release(name: string, place: string, options: WorkflowOptions = {}, version = '1.0.0') {
+function release(name: string, place: string) {
   const schemaAt = (each: string) =>
     z.object({ [each === place ? name : 'amount']: z.number().default(0) });
   const paid = signal('paid', { schema: schemaAt('the message paid') });
   const fields = schemaAt('the arguments of reserve');
 
-  return workflow(
-    'order',
-    version,
-    async (ctx) => {
-      await paid();
-      await ctx.step('reserve', () => null, { input: fields.parse(OLD), fields });
-      ctx.on(ask, () => null);
-      await signal('end')();
-    },
-    options,
-  );
+  return workflow('order', '1.0.0', async (ctx) => {
+    await paid();
+    await ctx.step('reserve', () => null, { input: fields.parse(OLD), fields });
+    ctx.on(ask, () => null);
+    await signal('end')();
+  });
 }
 
 type Space = Awaited<ReturnType<typeof testNamespace>>;
@@ -82,41 +76,6 @@ const PLACES = [
   ['the arguments of reserve', 'cents'],
 ];
 
-test.each(PLACES)('the worker and the replay of open runs warn once of %s', async (place, name) => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-  onTestFinished(() => warn.mockRestore());
-  const takeWarnings = () =>
-    warn.mock.calls
-      .splice(0)
-      .map((call) => format(...call))
-      .filter((line) => line.includes('renamed'));
-  const expected = [
-    expect.stringMatching(`renamed amount to ${name}: .*renames.test.ts:.* ${place} in workflow`),
-  ];
-
-  const space = await testNamespace();
-  const [old, next] = [release('amount', place), release(name, place)];
-
-  const first = await serve(space, old);
-  const runs = [await space.client.start(old, {}), await space.client.start(old, {})];
-  for (const run of runs) {
-    await run.signal('paid', OLD);
-    await run.update(ask);
-  }
-  await first.stop();
-  expect(await replayOpenRuns(space.client, old)).toBe(2);
-  expect(takeWarnings()).toEqual([]);
-
-  expect(await replayOpenRuns(space.client, next)).toBe(2);
-  expect(takeWarnings()).toEqual(expected);
-
-  await serve(space, next);
-  for (const run of [...runs, ...runs]) await run.update(ask);
-  expect(takeWarnings()).toEqual(expected);
-});
-
-const SAFE = { defaults: 'safe' } as const;
-
 /** Returns a run that has passed every place, and has no worker. */
 async function begin(space: Space, flow: Release) {
   const worker = await serve(space, flow);
@@ -127,11 +86,11 @@ async function begin(space: Space, flow: Release) {
   return run;
 }
 
-test.each(PLACES)('safe defaults pause at %s until an operator accepts', async (place, name) => {
+test.each(PLACES)('a rename pauses at %s until an operator accepts', async (place, name) => {
   const space = await testNamespace();
-  const run = await begin(space, release('amount', place, SAFE));
+  const run = await begin(space, release('amount', place));
 
-  const next = release(name, place, SAFE);
+  const next = release(name, place);
   const message = `order has probably renamed amount to ${name} in ${place}`;
   await expect(replayOpenRuns(space.client, next)).rejects.toThrow(message);
   await serve(space, next);
@@ -145,29 +104,14 @@ test.each(PLACES)('safe defaults pause at %s until an operator accepts', async (
 
 test("a sender's extra member pauses no run of unchanged code", async () => {
   const fields = z.object({ amountCents: z.number().optional() });
-  const flow = workflow(
-    'order',
-    '1.0.0',
-    async (ctx, input: object) => {
-      await signal('paid', { schema: fields })();
-      await ctx.step('reserve', () => null, { input, fields });
-      ctx.on(ask, () => null);
-      await signal('end')();
-    },
-    SAFE,
-  );
+  const flow = workflow('order', '1.0.0', async (ctx, input: object) => {
+    await signal('paid', { schema: fields })();
+    await ctx.step('reserve', () => null, { input, fields });
+    ctx.on(ask, () => null);
+    await signal('end')();
+  });
 
   const space = await testNamespace();
   await begin(space, flow as Release);
   expect(await replayOpenRuns(space.client, flow)).toBe(1);
-});
-
-test('an older version only warns beside safe defaults', async () => {
-  const [space, place] = [await testNamespace(), 'the message paid'];
-  const run = await begin(space, release('amount', place));
-
-  const next = release('amountCents', place, { ...SAFE, also: ['1.0.0'] }, '1.1.0');
-  expect(await replayOpenRuns(space.client, next)).toBe(1);
-  await serve(space, next);
-  await run.update(ask);
 });

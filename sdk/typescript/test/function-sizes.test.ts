@@ -13,7 +13,7 @@ import {
   step,
   StepError,
   workflow,
-} from '../dist/functions.js';
+} from '../dist/index.js';
 import { problemOf } from '../dist/functions/errors.js';
 import { FunctionHost } from '../dist/functions/host.js';
 import { type Command, type Input, isInput, type Turn } from '../dist/functions/protocol.js';
@@ -107,14 +107,13 @@ test.each([0, 1])('with a cache of %d, full turns lose no command', async (cache
   expect(sent).toEqual(bursts.flat());
 });
 
-test('under rules 1, a cancel discards the rest of a half-sent fan-out, also in a replay', async () => {
-  const host = hostOf(() => Promise.all(range(600).map(work)).finally(() => work('clean')), 0);
-  const run = new Run();
+test('a run under rules 1 is not replayed', async () => {
+  const [host, run] = [hostOf(() => work('first'), 0), new Run()];
   await run.take(host, [START]);
+  expect(run.turns[0]?.rules).toBe(2);
 
-  const cancelled = await run.take(host, [{ input: 'cancel', at: 1000 }]);
-  expect(commandsOf(cancelled)).toMatchObject([{ id: 601, arguments: 'clean' }]);
-  expect(commandsOf(await run.take(host, [result(601)]))).toMatchObject([{ command: 'return' }]);
+  delete run.turns[0]?.rules;
+  await expect(run.take(host, [result(1)])).rejects.toThrow('the SDK of 0.8.0');
 });
 
 test.each([0, 1, 3])('two workers that cache %d runs read only what they miss', async (size) => {
@@ -290,7 +289,7 @@ test.each([true, false])('a cancel reaches a whole tree of scopes (open: %s)', a
 
 test.each([0, 1, 2])('the error at position %d is not lost among handled ones', async (lost) => {
   const host = hostOf(async () => {
-    const steps = range(3).map(work);
+    const steps = range(3).map((n) => step(`work${n}`)(n));
     await work('last');
     await Promise.allSettled(steps.filter((_, index) => index !== lost));
   });
@@ -299,7 +298,8 @@ test.each([0, 1, 2])('the error at position %d is not lost among handled ones', 
   for (const n of range(3)) {
     await run.take(host, [{ input: 'error', id: n + 1, at: 1000, error: { detail: `no ${n}` } }]);
   }
-  await expect(run.take(host, [result(4)])).rejects.toThrow(`no ${lost}`);
+  const last = await run.take(host, [result(4)]);
+  expect(commandsOf(last)).toMatchObject([{ command: 'return', unread: `work${lost}` }]);
 });
 
 test.each([false, true])('the last of many compensations decides (late: %s)', async (isLate) => {

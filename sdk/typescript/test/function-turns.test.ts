@@ -1,7 +1,7 @@
 // An assignment can be older than the function in the worker's cache.
 import { expect, test } from 'vitest';
 
-import { signal, step, workflow } from '../dist/functions.js';
+import { signal, step, workflow } from '../dist/index.js';
 import { FunctionHost } from '../dist/functions/host.js';
 import { type Assignment, RULES } from '../dist/functions/protocol.js';
 

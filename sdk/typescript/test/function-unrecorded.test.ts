@@ -10,7 +10,7 @@ import { MessageChannel } from 'node:worker_threads';
 
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 
-import { type Context, signal, step, Worker, workflow } from '../dist/functions.js';
+import { type Context, signal, step, Worker, workflow } from '../dist/index.js';
 import { Sandbox, testNamespace } from '../dist/testing.js';
 
 const DAY = 86_400_000;

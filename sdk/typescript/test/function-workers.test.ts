@@ -1,4 +1,4 @@
-// Workers and clients of pawl-sdk/functions, on a cluster.
+// Workers and clients of functions, on a cluster.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
@@ -15,8 +15,7 @@ import {
   Worker,
   type WorkerOptions,
   workflow,
-} from '../dist/functions.js';
-import * as released from '../dist/index.js';
+} from '../dist/index.js';
 import { replayOpenRuns, type TestNamespace, testNamespace } from '../dist/testing.js';
 
 const LONG = { timeout: 100_000, interval: 20 };
@@ -41,9 +40,8 @@ test('the report of a step carries the next turn, and middleware sees inline ste
     const doubled = await double(n);
     return double(await ctx.step('add', () => doubled + 1));
   });
-  const frozen = released.workflow('frozen', '1.0.0', {}, async () => 'old');
   const seen: string[] = [];
-  await serve(space, { workflows: [chain, frozen], steps: [double] }, (worker) =>
+  await serve(space, { workflows: [chain], steps: [double] }, (worker) =>
     worker.use((each, next) => (seen.push(each.type), next())),
   );
 
@@ -52,7 +50,6 @@ test('the report of a step carries the next turn, and middleware sees inline ste
   const history = await handle.history();
   expect(history.filter(({ event }) => event === 'step-scheduled')).toHaveLength(4);
   expect((await handle.show()).attributes).toEqual({ size: 'small' });
-  expect(await space.client.execute(frozen, {})).toBe('old');
   await expect(space.client.start(chain, { input: new Date() as never })).rejects.toThrow('a Date');
 });
 
@@ -229,32 +226,6 @@ test('an edit needs no version, and the replay check tells which edits are safe'
   expect([await finish('n2'), await finish('new')]).toEqual([4, -10]);
 });
 
-test('the replay check covers the runs of a converted workflow', async () => {
-  const space = await testNamespace();
-  const { client } = space;
-  const [say, proceed] = [
-    released.step<string, null>('say', {}, () => null),
-    released.signal('go'),
-  ];
-  const withUses = (greeting: string) =>
-    released.workflow('greet', '1.0.0', { uses: [say, proceed] }, async () => {
-      await say(greeting);
-      await proceed();
-    });
-  const converted = workflow('greet', '2.0.0', () => go());
-
-  await serve(space, { workflows: [withUses('hello')] });
-  const handle = await client.start('greet');
-  await vi.waitFor(async () => expect((await handle.show()).status).toBe('waiting'), LONG);
-
-  expect(await replayOpenRuns(client, converted, withUses('hello'))).toBe(1);
-  await expect(replayOpenRuns(client, converted, withUses('howdy'))).rejects.toThrow('howdy');
-  await expect(replayOpenRuns(client, converted)).rejects.toThrow('no function serves greet');
-
-  const both = workflow('greet', '2.0.0', () => go(), { also: ['1.0.0'] });
-  await expect(replayOpenRuns(client, both)).rejects.toThrow('other kind');
-});
-
 test('a declared signal starts its function', async () => {
   const space = await testNamespace();
   const add = signal<number>('add');
@@ -302,7 +273,7 @@ test('a step resumes from its checkpoint, and the clean-up waits until it has st
 async function startHosted(body: string, turnTimeoutMs: number, ...flags: string[]) {
   const { url, token, namespace, client } = await testNamespace();
   const program = `
-    import { StepError, Worker, workflow } from '${new URL('../dist/functions.js', import.meta.url)}';
+    import { StepError, Worker, workflow } from '${new URL('../dist/index.js', import.meta.url)}';
     process.on('unhandledRejection', () => process.exit(9));
     const workflows = [workflow('flow', '1.0.0', async (ctx) => { ${body} })];
     await new Worker({ workflows, turnTimeoutMs: ${turnTimeoutMs} }).run();`;

@@ -1,4 +1,4 @@
-// The promises of pawl-sdk/functions, on the engine in virtual time.
+// The promises of functions, on the engine in virtual time.
 import { setTimeout as nativeSleep } from 'node:timers/promises';
 
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -18,8 +18,7 @@ import {
   update,
   workflow,
   type WorkflowOptions,
-} from '../dist/functions.js';
-import * as released from '../dist/index.js';
+} from '../dist/index.js';
 import { Sandbox, type SandboxOptions } from '../dist/testing.js';
 
 const DAY = 86_400_000;
@@ -559,7 +558,6 @@ describe('messages', () => {
 
 describe('mistakes', () => {
   let count = 0;
-  const frozen = released.step('frozen');
   const cases: [string, (ctx: Context) => Promise<unknown>, string | RegExp][] = [
     ['an exception', async () => (null as never)['x'], /functions.test.ts:\d+: TypeError.*\n +at /],
     ['a changed argument', async () => [await echo(++count), await echo(0)], 'history has echo('],
@@ -573,7 +571,6 @@ describe('mistakes', () => {
     ],
     ['a Date as an input', () => echo([new Date()]), 'value[0] is a Date'],
     ['a Map as the output', async () => new Map(), 'an instance of Map'],
-    ['a released declaration', async () => await frozen(1), "import from 'pawl-sdk/functions'"],
     [
       'a random number in a step',
       (ctx) => ctx.step('a', () => ctx.uuid(), { retry: { retries: 0 } }),
@@ -642,14 +639,6 @@ describe('mistakes', () => {
       return branch.catch((error: Error) => error.message);
     });
     expect([await run.result(), listener.mock.calls]).toEqual(['declined', []]);
-  });
-
-  test('a mix of the two APIs names the right import', () => {
-    const hint = "from 'pawl-sdk/functions'";
-    const body = async () => null;
-    expect(() => released.workflow('a', '1.0.0', body as never, {} as never)).toThrow(hint);
-    expect(() => released.workflow('a', '1.0.0', { uses: [echo as never] }, body)).toThrow(hint);
-    expect(() => released.step('a', body as never)).toThrow(hint);
   });
 
   test('corrected code continues the run, and repeats no step', async () => {

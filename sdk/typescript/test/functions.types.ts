@@ -1,16 +1,7 @@
 /** types.test.ts compiles this program. */
 import { z } from 'zod';
 
-import {
-  child,
-  Client,
-  signal,
-  type Step,
-  step,
-  update,
-  Worker,
-  workflow,
-} from '../dist/functions.js';
+import { child, Client, signal, type Step, step, update, Worker, workflow } from '../dist/index.js';
 import { Sandbox } from '../dist/testing.js';
 
 interface Tree {

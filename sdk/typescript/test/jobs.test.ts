@@ -15,7 +15,7 @@ import {
   StepFailedError,
   update,
   workflow,
-} from '../dist/functions.js';
+} from '../dist/index.js';
 import { Sandbox, type SandboxOptions } from '../dist/testing.js';
 
 const [MINUTE, DAY] = [60_000, 86_400_000];
@@ -191,7 +191,7 @@ test('a counter answers each call, across its continuations', async () => {
       return (total += amount);
     });
     await ctx.until(() => calls >= 2);
-    return ctx.continueWith(total, { unwind: true });
+    return ctx.continueWith(total);
   });
 
   const box = sandbox({ workflows: [counter] });
@@ -259,7 +259,7 @@ test('workflows take turns at a lock, which each releases with a signal of its o
       removeHandler();
       holder = undefined;
     }
-    return ctx.continueWith(queue, { unwind: true });
+    return ctx.continueWith(queue);
   });
   const user = workflow('user', '1.0.0', async (ctx, isForgetful: boolean) => {
     await ctx.signal('printer', wanted, ctx.workflowId);
@@ -309,7 +309,7 @@ test('concurrent updates share out machines one at a time, across continuations'
 
     await ctx.until(() => pool.isOpen);
     await ctx.until(() => !pool.isOpen || changes > 0);
-    return pool.isOpen ? ctx.continueWith(() => pool, { unwind: true }) : pool.leases;
+    return pool.isOpen ? ctx.continueWith(() => pool) : pool.leases;
   });
 
   const box: Sandbox = sandbox({

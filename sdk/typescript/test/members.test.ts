@@ -18,16 +18,20 @@ function* readOnlyMembers(prototype: object | null): Generator<string> {
 }
 
 test('no exported class has a further member that cannot be assigned', () => {
-  const exported = [index, functions, testing].flatMap((each) => Object.values(each));
+  const exported = [index, testing].flatMap((each) => Object.values(each));
   const found = exported.flatMap((each) => [...readOnlyMembers(each?.prototype)]);
   expect([...new Set(found)].sort()).toEqual(RELEASED);
+});
+
+test('pawl-sdk/functions has the exports of pawl-sdk', () => {
+  expect({ ...functions }).toEqual({ ...index });
 });
 
 const problem = { detail: 'no funds', data: { balance: 1 } };
 
 test.each([
   new index.WorkflowFailedError('failed', { code: 'FAILED', response: { error: problem } }),
-  new functions.StepFailedError('charge', problem),
+  new index.StepFailedError('charge', problem),
 ])('a framework can assign the data and the summary of a $name', (error) => {
   expect([error.data, error.summary]).toEqual([{ balance: 1 }, 'no funds']);
   expect(Object.keys(error)).not.toContain('data');
@@ -38,8 +42,8 @@ test.each([
 
 test('assigned members are not sent', () => {
   const own = { data: 'card 4111', summary: 'card 4111' };
-  const failed = Object.assign(new functions.StepFailedError('charge', problem), own);
-  const raised = Object.assign(new functions.StepError('no funds'), own);
+  const failed = Object.assign(new index.StepFailedError('charge', problem), own);
+  const raised = Object.assign(new index.StepError('no funds'), own);
   expect(JSON.stringify([problemOf(failed), rejectionOf(failed), problemOf(raised)])).not.toContain(
     '4111',
   );

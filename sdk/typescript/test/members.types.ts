@@ -1,6 +1,5 @@
 // The compiler checks this file: subclasses can declare `data` as a field or as an accessor.
-import { RejectedError, StepError, StepFailedError } from '../dist/functions.js';
-import { WorkflowFailedError } from '../dist/index.js';
+import { RejectedError, StepError, StepFailedError, WorkflowFailedError } from '../dist/index.js';
 
 export class Failed extends WorkflowFailedError {
   data = 1;

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 
 const SERVICE = `
-import { Worker, workflow } from '${new URL('../dist/functions.js', import.meta.url)}';
+import { Worker, workflow } from '${new URL('../dist/index.js', import.meta.url)}';
 
 process.on('SIGTERM', () => console.log('the web server closes'));
 const workflows = [workflow('idle', '1.0.0', async () => null)];

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 
-import { plain, type Step, step, Worker, workflow } from '../dist/functions.js';
+import { plain, type Step, step, Worker, workflow } from '../dist/index.js';
 import { testNamespace } from '../dist/testing.js';
 
 class Greeter {

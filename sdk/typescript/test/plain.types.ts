@@ -1,5 +1,5 @@
 /** types.test.ts compiles this program. */
-import { plain, step, Worker } from '../dist/functions.js';
+import { plain, step, Worker } from '../dist/index.js';
 
 declare const scale: { weigh(name: string): Promise<number> };
 

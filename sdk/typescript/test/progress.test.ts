@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 
 import { Client } from '../dist/fetch.js';
-import { step, type StreamingStep, workflow } from '../dist/functions.js';
-import { plain } from '../dist/index.js';
+import { plain, step, type StreamingStep, workflow } from '../dist/index.js';
 import { makeStep, Sandbox } from '../dist/testing.js';
 
 test('a test step records what its handler reports', async () => {

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 
 test('steps and handlers have the documented types', () => {
-  const names = ['handlers', 'code', 'functions', 'plain', 'members', 'durations'];
+  const names = ['handlers', 'functions', 'plain', 'members', 'durations'];
   const options = '--ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --types node';
   const { status, stdout } = spawnSync(
     '../node_modules/.bin/tsc',

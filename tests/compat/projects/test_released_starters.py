@@ -13,8 +13,8 @@ from cluster import wait_until
 from releases import (
     JAVA_DRIVER,
     JVM_QUICK_START,
+    LAST,
     ROOT,
-    WITH_FUNCTIONS,
     WITH_SDK,
     WITH_SERVE,
     compile_java,
@@ -71,9 +71,7 @@ BUILDS = {'python': _build_python, 'ts': _build_typescript, 'go': _build_go, 'ja
 
 
 @pytest.mark.parametrize(('release', 'starter'), [
-    *itertools.product(WITH_SERVE, [*BUILDS, 'python --code', 'ts --code']),
-    *((release, f'{language} --code')
-      for language in ('go', 'java') for release in WITH_FUNCTIONS[language]),
+    *itertools.product(WITH_SERVE, BUILDS), *((LAST, f'{language} --code') for language in BUILDS),
 ], ids=str)
 def test_an_order_ships(test, release, starter):
     words = starter.split()

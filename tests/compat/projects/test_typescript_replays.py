@@ -4,11 +4,11 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from releases import ROOT, WITH_FILES, build_typescript
+from releases import LAST, ROOT, build_typescript
 
 
 @pytest.mark.parametrize('writer', ['release', pytest.param('today', marks=pytest.mark.slow)])
-@pytest.mark.parametrize('release', WITH_FILES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_random_functions_replay(release, writer):
     released = release.build()
     trees = [released, ROOT] if writer == 'release' else [ROOT, released]

@@ -1,15 +1,17 @@
-"""Open runs of workflows as code finish with today's SDKs, and repeat no step. Each sample has the
-program that started its runs."""
+"""Open runs of workflows as code finish, and repeat no step. Each sample has the program that
+started its runs. A run that today's SDKs cannot serve waits for the SDK of 0.8.0."""
 
 import functools
 import itertools
 import json
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
+import pytest
 from cluster import wait_until
-from code_programs import COMMANDS, DAY_MS, Programs
+from code_programs import Programs
 from java_steps import apply_steps
 from releases import (
     JAVA_DRIVER,
@@ -24,10 +26,24 @@ from scenario import ask, hold_version, serve
 from stored.sample import NODE_FILES, Kind, each_sample, stored_node
 
 INTERPRETERS = 'tests/sdk/code'  # they import the SDK by a relative path
+INTERPRETED = {'python': 'program.py', 'typescript': 'program.mjs'}
+OLD_SDK = WITH_RUN_LIMITS[0]  # the last one with `uses`, rules 1 and unsafe functions
+DAY_MS = 86_400_000
+# The step of CHANGELOG.md for a function that had no safe defaults.
+RAISED_VERSIONS = {
+    'python': ("'1.0.0'", "'1.1.0', also=['1.0.0']"),
+    'go': ('Version: "1.0.0"', 'Version: "1.1.0", Also: []string{"1.0.0"}')}
 TRIPS = {'python': 'trip.py', 'typescript': 'trip.mjs', 'go': 'trip.go', 'java': 'Trip.java'}
 STAYS = {'python': 'stay.py', 'typescript': 'stay.mjs'}
 GUESTS = ('cleaning', 'unanswered', 'waiting')  # how far the cancel of each run has come
 WIDTH = 30  # of wide.py
+SUCCESSORS = {
+    'python': '''import pawl
+async def program(ctx, _): pass
+pawl.Worker(workflows=[pawl.function('program', '2.0.0', also=['1.0.0'])(program)]).run()''',
+    'typescript': '''import { Worker, workflow } from 'pawl-sdk';
+const program = workflow('program', '2.0.0', async () => null, { also: ['1.0.0'] });
+await new Worker({ workflows: [program] }).run();'''}
 GO_MODULE = '''module trip
 go 1.27
 require pawl.example/pawl v0.0.0
@@ -44,34 +60,40 @@ def _launcher(folder: Path, tree: Path, language: str, program: str) -> list[str
         if tree == ROOT:
             apply_steps([folder / program])
         return ['java', *JVM_QUICK_START, '-cp', tree / JAVA_DRIVER, program]
-    return [COMMANDS[language][0], program]
+    return [sys.executable if language == 'python' else 'node', program]
 
 
 def _worker(programs, tree, language, program, *words):
     """Starts a program in the test's directory, with the SDKs of a source tree."""
     folder = Path(programs.test.directory)
-    if not (folder / 'sdk').exists():
-        (folder / 'sdk').symlink_to(tree / 'sdk')
-        (folder / 'node_modules').mkdir()
-        (folder / 'node_modules/pawl-sdk').symlink_to(tree / 'sdk/typescript')
+    (folder / 'node_modules').mkdir(exist_ok=True)
+    for link, target in (('sdk', 'sdk'), ('node_modules/pawl-sdk', 'sdk/typescript')):
+        (folder / link).unlink(missing_ok=True)
+        (folder / link).symlink_to(tree / target)
 
     launcher = _launcher(folder, tree, language, program)
-    return programs.test.spawn('worker', ['env', '-C', folder, *launcher, *words],
+    return programs.test.spawn(f'worker-{next(programs.numbers)}',
+                               ['env', '-C', folder, *launcher, *words],
                                programs.environment | {'PYTHONPATH': f'{tree}/sdk/python/src'})
 
 
 def _record_uses(language, test, release):
-    program = f'{INTERPRETERS}/{COMMANDS[language][1].name}'
+    program = f'{INTERPRETERS}/{INTERPRETED[language]}'
     Path(test.path(INTERPRETERS)).mkdir(parents=True)
     shutil.copy(release.build() / program, test.path(program))
     test.cluster(1).form()
     old, command = Programs(test), [language, program, 'worker', 'ledger', 100]
     worker = _worker(old, release.build(), *command)
+    wait_until('the definition', lambda: 'version' in old.get('definitions/program'))
 
-    old.start('saga', ['all', [['book', {'id': 'a'}], ['nested', [['book', {'id': 'b'}]]]]],
-              ['try', ['note', {'id': 'c', 'fails': True}]], ['go'], ['compensate'])
-    old.start('race', ['note', {'id': 'd'}], ['race', [['sleep', 36500 * DAY_MS], ['go']]])
-    old.start('stuck', ['book', {'id': 'e', 'failsUntil': 'fixed'}])
+    for name, instructions in {
+        'saga': [['all', [['book', {'id': 'a'}], ['nested', [['book', {'id': 'b'}]]]]],
+                 ['try', ['note', {'id': 'c', 'fails': True}]], ['go'], ['compensate']],
+        'race': [['note', {'id': 'd'}], ['race', [['sleep', 36500 * DAY_MS], ['go']]]],
+        'stuck': [['book', {'id': 'e', 'failsUntil': 'fixed'}]],
+    }.items():
+        old.post('workflows', definition='program', version='1.0.0', workflowId=name,
+                 input=instructions)
     for name in ('saga', 'race'):
         old.wait_event(name, 'listen-started', '/go')
     old.incident('stuck')
@@ -169,7 +191,7 @@ def _record_rules_1(language, test, release):
 
 
 USES = [Kind(f'uses-{language}', WITH_SERVE, functools.partial(_record_uses, language),
-             (*NODE_FILES, 'tests')) for language in COMMANDS]
+             (*NODE_FILES, 'tests')) for language in INTERPRETED]
 FUNCTIONS = [Kind(f'function-{language}', WITH_FUNCTIONS[language],
                   functools.partial(_record_function, language), (*NODE_FILES, 'clerk', program))
              for language, program in TRIPS.items()]
@@ -180,21 +202,39 @@ RULES_1 = [Kind(f'rules-1-{language}', WITH_RUN_LIMITS[:1],
 KINDS = [*USES, *FUNCTIONS, PAGES, *RULES_1]
 
 
-def _resume(test, stored):
+def _resume(test):
     stored_node(test).start()
-    programs = Programs(test, itertools.count(1000))  # for unused idempotency keys
-    _worker(programs, ROOT, *stored['command'])
-    return programs
+    return Programs(test, itertools.count(1000))  # for unused idempotency keys
+
+
+def _raised_worker(programs, language, program, *words):
+    """Serves the stored version with today's SDK, through `also`."""
+    source = Path(programs.test.path(program))
+    stored = source.read_text()
+    raised = source.with_stem('raised')
+    raised.write_text(stored.replace(*RAISED_VERSIONS[language]))
+    return _worker(programs, ROOT, language, raised.name, *words)
+
+
+def _wait_for_old_sdk(programs, name, reason):
+    """Returns what the run has that needs the SDK of 0.8.0, once it waits for that reason."""
+    wait = wait_until(f'{name} to wait', lambda: next((
+        each for each in programs.get(f'workflows/{name}/why')['waits']
+        if each['reason'] == reason and 'removedApi' in each['values']), None))
+    assert 'the SDK of 0.8.0' in programs.test.pawl_ok('wf', 'why', name).out
+    return wait['values']['removedApi']
 
 
 @each_sample(*USES)
 def test_workflows_with_uses_finish(test, sample):
-    new = _resume(test, sample.unpack(test))
+    stored, new = sample.unpack(test), _resume(test)
     test.write('fixed', '')
     new.post('workflows/stuck/retry')
     for name in ('saga', 'race'):
         new.post(f'workflows/{name}/signals', type='go', data=7)
+    assert _wait_for_old_sdk(new, 'saga', 'no-worker') == 'uses'
 
+    _worker(new, OLD_SDK.build(), *stored['command'])
     assert new.output('saga') == [
         [{'id': 'a'}, [{'id': 'b'}]], ['note', 'validation', 402], 7, None]
     assert new.output('race') == [{'id': 'd!'}, [1, 7]]
@@ -202,12 +242,39 @@ def test_workflows_with_uses_finish(test, sample):
     steps = [(name, given.get('output', given)['id']) for name, given in new.effects()]
     assert sorted(steps) == [('book', 'e'), ('release', 'a'), ('release', 'b')]
 
+    shown = test.pawl_ok('wf', 'history', 'saga').out
+    events = [event for event in new.history('saga') if event['event'] == 'step-completed']
+    assert shown.count('step-completed') >= len(events) > 5 and '/do/0/pawl-code' in shown
+
+
+@pytest.mark.parametrize('sample', [kind.samples[-1] for kind in USES], ids=str)
+def test_nothing_new_gets_uses(test, sample):
+    stored, new = sample.unpack(test), _resume(test)
+    language = stored['command'][0]
+    definition = new.get('definitions/program/versions/1.0.0')['definition']
+    assert new.post('definitions', **definition)['existing']
+
+    definition['document']['version'] = '9.0.0'
+    assert new.request('POST', 'definitions', definition).json['reason'] == 'uses-removed'
+
+    test.write('new.py', SUCCESSORS['python'])
+    test.write('new.mjs', SUCCESSORS['typescript'])
+    successor = _worker(new, ROOT, language, 'new.py' if language == 'python' else 'new.mjs')
+    assert successor.wait(60) != 0 and 'is deployed with uses' in successor.log()
+
 
 @each_sample(*FUNCTIONS)
 def test_function_finishes(test, sample):
-    stored = sample.unpack(test)
-    new = _resume(test, stored)
+    stored, new = sample.unpack(test), _resume(test)
+    has_rules_1 = 'rules' not in _turns(new, 'trip')[0]
     new.post('workflows/trip/signals', type='go', data='second')
+    assert _wait_for_old_sdk(new, 'trip', 'no-worker') == (
+        'rules-1' if has_rules_1 else 'unsafe-defaults')
+
+    if stored['command'][0] in RAISED_VERSIONS and not has_rules_1:
+        _raised_worker(new, *stored['command'])
+    else:
+        _worker(new, OLD_SDK.build(), *stored['command'])
     test.pawl_ok('task', 'complete', stored['task'], '--data', 'true', '--connection',
                  test.path('clerk'), nodes=test.nodes[0].client, namespace='default')
 
@@ -217,7 +284,8 @@ def test_function_finishes(test, sample):
 
 @each_sample(PAGES)
 def test_paged_operations_finish(test, sample):
-    new = _resume(test, sample.unpack(test))
+    stored, new = sample.unpack(test), _resume(test)
+    _raised_worker(new, *stored['command'])
     for number in reversed(range(1, WIDTH)):
         new.post('workflows/wide/signals', type=f'go-{number}', data=number)
     for child in wait_until('the children', lambda: len(found := _leaves(test)) == WIDTH and found):
@@ -228,10 +296,24 @@ def test_paged_operations_finish(test, sample):
 
 @each_sample(*RULES_1)
 def test_a_cancel_under_rules_1_finishes(test, sample):
-    new = _resume(test, sample.unpack(test))
+    stored, new = sample.unpack(test), _resume(test)
     script = f"""printf '["notify", %s]\\n' "$(cat)" >>{test.path('ledger')}; echo null"""
     serve(test, 'notify', script, 'default')
     new.post('workflows/waiting/cancel')
+
+    # Today's worker can serve this version, but not these runs.
+    if stored['command'][0] in RAISED_VERSIONS:
+        _raised_worker(new, *stored['command'])
+        assert {_wait_for_old_sdk(new, guest, 'incident') for guest in GUESTS} == {'rules-1'}
+        assert [effect for effect in _effects(test) if effect[0] == 'release'] == []
+
+    _worker(new, OLD_SDK.build(), *stored['command'])
+    if stored['command'][0] in RAISED_VERSIONS:
+        wait_until('both workers', lambda: 2 == len([
+            each for each in ask(test, 'worker ls', 'default')['workers']
+            if 'stay:1.0.0' in each['types']]))
+        for guest in GUESTS:
+            new.post(f'workflows/{guest}/retry')
 
     for guest in GUESTS:
         assert test.pawl('wf', 'result', guest).code == 7

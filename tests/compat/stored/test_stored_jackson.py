@@ -1,12 +1,14 @@
 """Values that a release's Java SDK stored read back equal, and today's SDK writes the same JSON.
 
 Each sample has a finished and an open run of a safe and of an unsafe function. The open run must
-end exactly as the finished one did. Record the samples on Java 17. A recording has no network,
-so Maven's cache must have the libraries of STARTERS.
+end exactly as the finished one did, that of the unsafe function on the release's SDK. Record the
+samples on Java 17. A recording has no network, so Maven's cache must have the libraries of
+STARTERS.
 """
 
 import functools
 import itertools
+import re
 import shutil
 import subprocess
 import zipfile
@@ -90,42 +92,50 @@ def _class_path(test: Any) -> str:
                         for name in application.namelist() if name.endswith('.jar'))
 
 
-def _finish(test: Any, stored: Any, *options: str) -> None:
+def _resume(test: Any, name: str) -> Programs:
+    """Starts the node, and leaves the stored program only one of its functions."""
+    source = Path(test.path('Parcels.java'))
+    source.write_text(re.sub(rf'.*new Parcels\(ledger, "(?!{name}").*', '', source.read_text()))
     stored_node(test).start()
-    new = Programs(test, itertools.count(1000))  # for unused idempotency keys
-    ledger = _run(new, _class_path(test), 'finish', *options)
+    return Programs(test, itertools.count(1000))  # for unused idempotency keys
 
-    for name in FUNCTIONS:
-        assert new.output(f'{name}-open') == stored['outputs'][name]
-        # The finished run had two steps, then its client read the state, then it had a last step.
-        finished = [line for line in stored['ledger'] if line.startswith(f'{name}-finished ')]
-        assert len(finished) == 4
-        assert [line for line in ledger if line.startswith(f'{name}-open ')] == [
-            line.replace('-finished', '-open', 1) for line in finished[2:]]
+
+def _finish(test: Any, stored: Any, name: str, class_path: str, *options: str) -> None:
+    new = _resume(test, name)
+    ledger = _run(new, class_path, 'finish', *options)
+
+    assert new.output(f'{name}-open') == stored['outputs'][name]
+    # The finished run had two steps, then its client read the state, then it had a last step.
+    finished = [line for line in stored['ledger'] if line.startswith(f'{name}-finished ')]
+    assert len(finished) == 4
+    assert ledger == [line.replace('-finished', '-open', 1) for line in finished[2:]]
+
+
+@each_sample(KINDS[0])
+def test_the_released_sdk_finishes_the_unsafe_function(test: Any, sample: Sample) -> None:
+    _finish(test, sample.unpack(test), 'unsafe', str(sample.release.build() / JAVA_DRIVER))
 
 
 @each_sample(KINDS[0], KINDS[2])
 def test_values_are_read_and_written_as_before(test: Any, sample: Sample) -> None:
     stored = sample.unpack(test)
-    _finish(test, stored)
+    _finish(test, stored, 'safe', _class_path(test))
 
 
 @each_sample(KINDS[1])
 def test_one_bean_keeps_the_values_of_spring_boot_3(test: Any, sample: Sample) -> None:
     stored = sample.unpack(test)
     test.write('Upgraded.java', UPGRADED)
-    _finish(test, stored, '--spring.main.sources=Upgraded')
+    _finish(test, stored, 'safe', _class_path(test), '--spring.main.sources=Upgraded')
 
 
 @each_sample(KINDS[1])
 def test_without_it_they_are_read_and_a_different_replay_pauses(test: Any, sample: Sample) -> None:
     stored = sample.unpack(test)
-    stored_node(test).start()
-    new = Programs(test, itertools.count(1000))
+    new = _resume(test, 'safe')
     _spawn(new, _class_path(test), 'finish')
 
-    assert 'ON_HOLD' in new.incident('unsafe-open')
+    assert 'ON_HOLD' in new.incident('safe-open')
     (state,) = Path(test.path('ledger')).read_text().splitlines()  # and no step
-    recorded = [line for line in stored['ledger'] if line.startswith('unsafe-finished ')][2]
-    # Spring Boot 4 has never set a final field, and its own open runs depend on that.
-    assert state == recorded.replace('-finished', '-open', 1).replace('[fragile]', '[]')
+    recorded = [line for line in stored['ledger'] if line.startswith('safe-finished ')][2]
+    assert state == recorded.replace('-finished', '-open', 1)

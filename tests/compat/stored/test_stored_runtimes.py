@@ -7,7 +7,7 @@ import collections
 import functools
 import itertools
 import json
-import shutil
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -18,7 +18,7 @@ from code_programs import Programs
 from releases import ROOT, WITH_RUN_LIMITS
 from scenario import ask, hold_version, upgrade
 from stored.sample import NODE_FILES, Kind, each_sample, stored_node
-from stored.test_stored_code import _effects, _worker
+from stored.test_stored_code import _effects, _raised_worker, _worker
 
 RELEASE = WITH_RUN_LIMITS[0]  # the last one whose SDKs state no runtime
 OLD_PYTHON = ROOT / 'build/tools/python3.11'
@@ -27,6 +27,10 @@ PROGRAMS = {'python': 'runtimes.py', 'go': 'runtimes.go', 'java': 'Runtimes.java
 OLD_RUNTIMES = {'go': (['go', 'version'], ' go1.19'), 'java': (['java', '--version'], ' 17.')}
 DIFFERENT = {'python': ('order', 'prices', 'waiters', 'closures', 'reviews'),
              'go': ('ties',), 'java': ('doubles',)}
+# The edits that give the programs safe defaults, so that today's SDKs serve the same version.
+SAFE = {'python': (r"'1\.0\.0'", r"\g<0>, defaults='safe'"),
+        'java': (r'bookTwice\(ctx, [\w.]+\)',
+                 r'\g<0>, new example.pawl.function.FunctionOptions().defaults("safe")')}
 
 
 def _old_worker(programs, release, language):
@@ -85,8 +89,9 @@ def _booked(test):
     return booked
 
 
-def _start_all(language, test, release):
-    shutil.copy(Path(__file__).with_name('programs') / PROGRAMS[language], test.directory)
+def _start_all(language, test, release, is_safe):
+    source = (Path(__file__).with_name('programs') / PROGRAMS[language]).read_text()
+    test.write(PROGRAMS[language], re.sub(*SAFE[language], source) if is_safe else source)
     old = Programs(test)
     worker = _old_worker(old, release, language)
     for name in ('steady', *DIFFERENT[language]):
@@ -95,23 +100,46 @@ def _start_all(language, test, release):
     return old
 
 
-def _record(language, test, release):
+def _record(language, is_safe, test, release):
     test.cluster(1).form()
-    _start_all(language, test, release)
+    _start_all(language, test, release, is_safe)
     return {'language': language}
 
 
-KINDS = [Kind(f'runtime-{language}', (RELEASE,), functools.partial(_record, language),
-              (*NODE_FILES, 'ledger', program)) for language, program in PROGRAMS.items()]
+def _kind(language, is_safe=False):
+    return Kind(f'runtime-{language}{"-safe" * is_safe}', (RELEASE,),
+                functools.partial(_record, language, is_safe),
+                (*NODE_FILES, 'ledger', PROGRAMS[language]))
 
 
-@each_sample(*KINDS)
+UNSAFE_JAVA = _kind('java')
+SERVED_TODAY = [_kind('python'), _kind('go'), _kind('java', is_safe=True)]
+KINDS = [*SERVED_TODAY, UNSAFE_JAVA]
+
+
+@each_sample(UNSAFE_JAVA)
+def test_an_unsafe_java_function_needs_the_released_sdk(test, sample):
+    sample.unpack(test)
+    stored_node(test).start()
+    new = Programs(test, itertools.count(1000))
+    _go(new, 'steady')
+
+    worker = _worker(new, ROOT, 'java', PROGRAMS['java'], 'ledger')
+    assert worker.wait(120) != 0 and 'without safe defaults' in worker.log()
+    _worker(new, RELEASE.build(), 'java', PROGRAMS['java'], 'ledger')
+    assert new.output('steady') == '0.5'
+
+
+@each_sample(*SERVED_TODAY)
 def test_a_different_replay_pauses_before_any_effect(test, sample):
     language = sample.unpack(test)['language']
     before = _booked(test)
     stored_node(test).start()
     new = Programs(test, itertools.count(1000))
-    _worker(new, ROOT, language, PROGRAMS[language], 'ledger')
+    if language == 'java':
+        _worker(new, ROOT, language, PROGRAMS[language], 'ledger')
+    else:
+        _raised_worker(new, language, PROGRAMS[language], 'ledger')
     _go(new, 'steady', *DIFFERENT[language])
 
     for name in DIFFERENT[language]:
@@ -139,7 +167,7 @@ def _decide(test):
 def test_a_released_worker_finishes_them_beside_new_ones(test, today, release):
     release.programs().use(test)
     nodes = test.cluster(3).form().nodes
-    old = _start_all('python', test, release)
+    old = _start_all('python', test, release, is_safe=True)
     before = _booked(test)
 
     # The released gateway and nodes accept the new SDK's turns and errors.

@@ -2,4 +2,92 @@
 
 from suites.results import Change
 
-CHANGES: tuple[Change, ...] = ()
+# The runners omit these cases. Each would wait forever, for a run that now pauses at a probable
+# rename, or for the rejection of a worker or a continuation that is now valid.
+ENDLESS = {
+    'python': ('test_old_and_new_workers_serve_a_run_by_turns',
+               'test_a_deployed_version_cannot_gain_the_option'),
+    'typescript': ('a deployed version cannot gain the option', 'is rejected inside a shield'),
+    'go': ('TestTheWorkerAndTheReplayOfOpenRunsWarnOnceOfARename',
+           'TestOnlyANewVersionGainsSafeDefaults'),
+}
+
+CHANGES: tuple[Change, ...] = (
+    Change('A run continued without the value of a renamed field, or with a masked secret.', {
+        'TestTheWorkerAndTheReplayOfOpenRunsWarnOnceOfARename': 'not run',
+        'TestTheWorkerAndTheReplayOfOpenRunsWarnOnceOfARename/#00': 'not run',
+        'TestTheWorkerAndTheReplayOfOpenRunsWarnOnceOfARename/the_input': 'not run',
+        'TestTheWorkerAndTheReplayOfOpenRunsWarnOnceOfARename/the_result_of_load': 'not run',
+        'TestTheWorkerAndTheReplayOfOpenRunsWarnOnceOfARename/the_message_paid': 'not run',
+        'TestTheWorkerAndTheReplayOfOpenRunsWarnOnceOfARename/the_arguments_of_load': 'not run',
+        'TestOldAndNewStructsTakeTurnsInOneRun': 'failed',
+        'FunctionRenameTest::theWorkerAndTheReplayOfOpenRunsWarnOnce': 'failed',
+        'ValuesTest::releasesWithDifferentFieldsServeOneRunInTurn': 'failed',
+        'test_function_defaults::test_without_safe_defaults_the_step_gets_asterisks': 'failed',
+        'test_function_fields::test_old_and_new_workers_serve_a_run_by_turns': 'not run',
+        'test_function_values::'
+        'test_the_secret_of_a_model_arrives_masked_with_a_warning[Login-sesame0]': 'failed',
+        'test_function_values::'
+        'test_the_secret_of_a_model_arrives_masked_with_a_warning[Login-sesame1]': 'failed',
+        'test_function_values::'
+        'test_the_secret_of_a_model_arrives_masked_with_a_warning[Login-sesame2]': 'failed',
+        'test_function_values::'
+        'test_the_secret_of_a_model_arrives_masked_with_a_warning[Login-sesame3]': 'failed',
+        'test_function_values::'
+        'test_the_secret_of_a_model_arrives_masked_with_a_warning[Login-sesame4]': 'failed',
+        'test_function_values::'
+        'test_the_secret_of_a_model_arrives_masked_with_a_warning[Login-password5]': 'failed',
+    }),
+    Change('A function without the option `defaults` was unsafe, and had another definition.', {
+        'TestOnlyANewVersionGainsSafeDefaults': 'not run',
+        'TestOnlyANewVersionGainsSafeDefaults/begin': 'not run',
+        'FunctionRenameTest::onlyANewVersionGainsSafeDefaults': 'failed',
+        'test_function_defaults::test_a_deployed_version_cannot_gain_the_option': 'not run',
+        'function-defaults::a deployed version cannot gain the option': 'not run',
+    }),
+    Change('A Java function could catch its cancel and continue.', {
+        'FunctionTest::aShieldWaitsForItsStepsAndThenThrowsTheCancel': 'failed, 1 unsettled',
+        'FunctionWarningTest::aReturnAfterWorkThatFollowsACancelIsLogged': 'failed, 1 unsettled',
+        'FunctionWarningTest::aCleanUpThatRethrowsIsNotLogged': 'failed, 1 unsettled',
+        'FunctionWarningTest::aLoopThatSwallowsItsCancelIsLogged': 'failed',
+        'FunctionReleaseTest::onlyTheNewVersionHasALastingCancel': 'failed',
+        'LastingCancelTest::withTheReleasedOptionADayOfPollsReachesTheShield': 'failed',
+        'test_conformance::'
+        'test_a_clean_up_that_waits_outside_a_shield_gets_a_warning[sleep-java]': 'failed',
+        'test_conformance::'
+        'test_a_clean_up_that_waits_outside_a_shield_gets_a_warning[child-java]': 'failed',
+    }),
+    Change('Java lost parts of values unless an option was set.', {
+        'ApplicationTest::editorsKnowTheProperties': 'failed',
+        'ValuesTest::safeDefaultsIncludeExactValues': 'failed',
+        'ValuesTest::theExactCodecCoversGenericTypesAndFollowsAnnotations': 'failed',
+        'ValuesTest::aNewVersionHasExactValuesWhileAnOldRunReplays': 'failed',
+        'ValuesTest::onlyALossIsLogged': 'failed',
+    }),
+    Change('A transactional step committed after a checked exception.', {
+        'CheckedRollbackTest::itIsRolledBackOrWarnedOfUnlessARuleNamesIt #3': 'failed',
+    }),
+    Change('Workflows with `uses` were a second API for code.', {
+        'test_function_hosting::*': 'not run',
+        'test_function_turns::'
+        'test_a_wrong_declaration_is_rejected[<lambda>-only with @pawl.f]': 'failed',
+        'test_function_worker::'
+        'test_one_worker_serves_both_kinds_and_warns_of_a_missing_handler': 'failed',
+        'test_code::*': 'not run',
+        'test_code_values::*': 'not run',
+        'functions::a released declaration opens an incident': 'failed',
+        'functions::a mix of the two APIs names the right import': 'failed',
+        'function-workers::'
+        'the report of a step carries the next turn, and middleware sees inline steps': 'failed',
+        'function-workers::the replay check covers the runs of a converted workflow': 'failed',
+        'types::steps and handlers have the documented types': 'failed',
+    }),
+    Change('ctx.continueWith skipped finally blocks unless an option was set.', {
+        'function-endings::enters no catch block': 'failed',
+        'function-endings::ends the run if its result is ignored': 'failed',
+        'function-endings::skips finally with the options undefined': 'failed',
+        'function-endings::skips finally with the options {"unwind":false}': 'failed',
+        'function-endings::is rejected inside a shield': 'not run',
+        'function-defaults::only the new version unwinds, unless it passes false': 'failed',
+    }),
+)

@@ -24,7 +24,7 @@ FINISHED = {'completed', 'faulted', 'cancelled', 'terminated'}
 @dataclass(frozen=True)
 class Change:
     wrong_result: str  # of the release, which the change corrects
-    results: Results  # the new ones
+    results: Results  # the new ones; 'FILE::*' stands for every case of a file
 
 
 def _finished_runs(pawl: Path, journal: Path) -> Iterator[Any]:
@@ -70,14 +70,19 @@ def read(log: Path, pawl: Path) -> Results:
             for case, verdict in verdicts.items()}
 
 
+def file_pattern(case: str) -> str:
+    return f'{case.partition("::")[0]}::*'
+
+
 def compare(old: Results, new: Results, changes: Iterable[Change]) -> list[str]:
     """Returns a line for each case of `old` whose result is not the accepted one."""
     accepted = {case: result for change in changes for case, result in change.results.items()}
     problems = []
     for case, released in old.items():
-        found, expected = new.get(case, 'not run'), accepted.get(case, released)
+        key = case if case in accepted else file_pattern(case)
+        found, expected = new.get(case, 'not run'), accepted.get(key, released)
         if found != expected:
             problems.append(f'{case!r}: {found!r},  # expected {expected!r}')
-        elif accepted.get(case) == released:
+        elif accepted.get(key) == released:
             problems.append(f'{case!r} has the result of the release; delete its change')
     return problems

@@ -11,6 +11,7 @@ from typing import Any
 from java_steps import apply_steps
 from releases import JVM_QUICK_START, ROOT, Programs, Release
 from suites import results
+from suites.changes import ENDLESS
 
 HOOKS = Path(__file__).with_name('hooks')
 
@@ -75,7 +76,8 @@ def python(space: Workspace, is_quick: bool) -> None:
 
     files = [path for path in sorted(space.tree.glob('sdk/python/tests/**/test_*.py'))
              if path.stem not in internal and (path.stem in quick) == is_quick]
-    _pytest(space, 'sdk/python', '-p', 'public_cases', *files)
+    endless = ' or '.join(ENDLESS['python'])
+    _pytest(space, 'sdk/python', '-p', 'public_cases', '-k', f'not ({endless})', *files)
 
 
 def typescript(space: Workspace, is_quick: bool) -> None:
@@ -86,6 +88,8 @@ def typescript(space: Workspace, is_quick: bool) -> None:
     space.copy_subject(f'{folder}/dist')
 
     root = space.tree / folder
+    for path in root.glob('test/*.ts'):  # the step of CHANGELOG.md
+        path.write_text(path.read_text().replace(', { unwind: true })', ')'))
     shutil.copy(HOOKS / 'case-log.mjs', root)
     settings = {'setupFiles': ['case-log.mjs'], 'fileParallelism': False, 'cache': False,
                 'testTimeout': 120_000, 'hookTimeout': 120_000}
@@ -97,7 +101,8 @@ def typescript(space: Workspace, is_quick: bool) -> None:
     files = [path for path in sorted(root.glob('test/*.test.ts'))
              if set(re.findall(r"from '(\.\./[^']*)'", path.read_text())) <= public
              and (path.stem in quick) == is_quick]
-    space.run(folder, 'node_modules/.bin/vitest', 'run', *files)
+    others = f'^(?!.*({"|".join(ENDLESS["typescript"])}))'
+    space.run(folder, 'node_modules/.bin/vitest', 'run', '--testNamePattern', others, *files)
 
 
 def go(space: Workspace, is_quick: bool) -> None:
@@ -111,7 +116,8 @@ def go(space: Workspace, is_quick: bool) -> None:
     # `go test` would buffer the lines, which must precede those of their journals.
     space.output = space.log
     for package in sorted({path.parent for path in files}):
-        space.run(package, 'sh', '-c', 'go test -c -vet=off -o cases && ./cases -test.v')
+        space.run(package, 'sh', '-c', 'go test -c -vet=off -o cases && '
+                  f'./cases -test.v -test.skip "{"|".join(ENDLESS["go"])}"')
 
 
 def java(space: Workspace, is_quick: bool) -> None:

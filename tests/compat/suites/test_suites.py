@@ -10,7 +10,7 @@ from releases import LAST, Programs, Release
 from stored.sample import Kind, Sample
 from suites.changes import CHANGES
 from suites.hooks.public_cases import private_names
-from suites.results import Change, Results, compare
+from suites.results import Change, Results, compare, file_pattern
 from suites.runners import RUNNERS, Workspace
 
 SUITES = {f'{runner.__name__}-{share}': functools.partial(runner, is_quick=share == 'quick')
@@ -45,6 +45,7 @@ def test_only_accepted_results_have_changed(test: Any, today: Programs, name: st
 
 def test_each_change_names_a_wrong_result_and_its_own_cases(test: Any) -> None:
     released = [case for sample in SAMPLES.values() for case in sample.unpack(test)]
+    released += sorted({file_pattern(case) for case in released})
     named = [case for change in CHANGES for case in change.results]
 
     assert all(change.wrong_result and change.results for change in CHANGES)
@@ -66,6 +67,13 @@ def test_check_detects_unlisted_and_outdated_changes(
     changes = [Change('It was wrong.', {'case': accepted})] if accepted else []
     problems = compare({'case': 'passed'}, {'case': found} if found else {}, changes)
     assert bool(problems) == is_problem
+
+
+def test_a_change_of_a_file_covers_only_that_file_and_result() -> None:
+    old = {'gone::a': 'passed', 'gone::b': 'passed', 'kept::c': 'passed'}
+    changes = [Change('It was wrong.', {'gone::*': 'not run'})]
+    assert compare(old, {'kept::c': 'passed'}, changes) == []
+    assert len(compare(old, {'gone::b': 'failed'}, changes)) == 2
 
 
 def test_check_detects_indirect_uses_of_private_names(tmp_path: Path) -> None:

@@ -22,7 +22,7 @@ RUN_STREAM = """
 import pawl, chat
 from pawl.testing import Sandbox
 
-@pawl.function('streaming', '1.0.0', defaults='safe')
+@pawl.function('streaming', '1.0.0')
 async def streaming(ctx: pawl.Context, question: str) -> str:
     async with chat.make_agent(ctx, chat.Shown()).run_stream(question) as run:
         text = await run.get_output()

@@ -10,7 +10,6 @@ STEP = {'set': {'done': True}}
 UNSAFE = {
     'definition': ({}, STEP, 'metadata: { pawl: { defaults: safe } }'),
     'function': (SAFE, {'call': 'pawl.code'}, "the option 'defaults'"),
-    'uses': (SAFE | {'pawl-code': {}}, STEP, 'as a function'),
 }
 
 

@@ -180,7 +180,7 @@ class Marked:
         step = worker.take()
         ship = {'command': 'step', 'id': 1, 'name': 'ship', 'type': 'ship',
                 'arguments': {'to': 'zqargument'}}
-        worker.report(step, turn={'number': 1, 'previous': step['input']['fence'],
+        worker.report(step, turn={'number': 1, 'rules': 2, 'previous': step['input']['fence'],
                                   'events': [{'input': 'start'}, ship], 'state': 'zqstate'})
         worker.leave()
 

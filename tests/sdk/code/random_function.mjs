@@ -16,7 +16,7 @@ import {
   update,
   Worker,
   workflow,
-} from '../../../sdk/typescript/dist/functions.js';
+} from '../../../sdk/typescript/dist/index.js';
 
 const [ledger, cacheSize] = process.argv.slice(2);
 const [poke, finish] = [update('poke'), signal('finish')];

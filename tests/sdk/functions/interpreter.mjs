@@ -65,9 +65,9 @@ const instructions = {
   reject: () => Promise.reject(new pawl.RejectedError('no')),
   inflate: ({ name, bytes }, { ctx }) =>
     name === 'continue'
-      ? ctx.continueWith([{ op: 'note', label: 'x'.repeat(bytes) }], { unwind: true })
+      ? ctx.continueWith([{ op: 'note', label: 'x'.repeat(bytes) }])
       : pawl.step('work')('x'.repeat(bytes)),
-  continue: ({ do: block }, { ctx }) => ctx.continueWith(() => block, { unwind: true }),
+  continue: ({ do: block }, { ctx }) => ctx.continueWith(() => block),
 
   async repeat({ count, do: block }, frame) {
     for (const index of range(count)) await run(block, { ...frame, index });

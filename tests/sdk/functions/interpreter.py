@@ -1,6 +1,4 @@
 """The Python interpreter of the conformance suite. README.md describes its programs and lines.
-
-It also runs on the SDK of release 0.5.0, so it uses a later feature only if a program asks for it.
 """
 import asyncio
 import contextlib

@@ -107,7 +107,7 @@ def test_an_unshielded_clean_up_finishes_or_is_listed(play, clean_up, language):
     assert owing and all(each.listed for each in owing)
 
 
-@pytest.mark.parametrize('language', sorted({*peers.LANGUAGES} - {'go'}))  # Go needs a shield.
+@pytest.mark.parametrize('language', sorted({*peers.LANGUAGES} - {*peers.SEQUENTIAL}))
 @pytest.mark.parametrize('wait', [sleep(1), op('child', step('a'))], ids=['sleep', 'child'])
 def test_a_clean_up_that_waits_outside_a_shield_gets_a_warning(play, wait, language):
     for clean_up, count in ((wait, 1), (op('shield', wait), 0)):
@@ -257,11 +257,12 @@ def test_a_replay_accepts_the_same_changes(play, workers, language, before, afte
 
 
 @pytest.mark.parametrize('language', peers.LANGUAGES)
-def test_the_histories_of_every_release_replay(workers, language):
+def test_the_histories_of_every_release_replay_or_name_their_sdk(workers, language):
     stored = {f'{path.name}: {name}': turns for path in histories.FOLDER.glob(f'*-{language}.*')
               for name, turns in histories.load(path).items()}
     assert any(event.get('input') == 'cancel'
                for turns in stored.values() for turn in turns for event in turn['events'])
 
     for name, turns in stored.items():
-        assert 'error' not in workers[language].ask({'request': 'replay', 'turns': turns}), name
+        error = workers[language].ask({'request': 'replay', 'turns': turns}).get('error')
+        assert error is None if 'rules' in turns[0] else 'the SDK of 0.8.0' in error, name

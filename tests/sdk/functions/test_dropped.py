@@ -12,7 +12,7 @@ async def body(ctx, _):
     await ctx.sleep(86400)
 
 yearly = pawl.Schedule(cron="0 2 1 1 *")
-pawl.Worker(workflows=[pawl.function(name, "1.0.0", defaults="safe", schedule=yearly)(body)
+pawl.Worker(workflows=[pawl.function(name, "1.0.0", schedule=yearly)(body)
                        for name in pathlib.Path("names").read_text().split()]).run()
 '''
 FOREIGN = '''

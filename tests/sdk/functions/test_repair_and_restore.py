@@ -14,13 +14,13 @@ def deposit(step: pawl.Step[str]) -> str:
         raise pawl.StepError("it is locked", type=step.input, status=503, effect="unknown")
     return "booked"
 
-@pawl.function("pay", "1.0.0", defaults="safe")
+@pawl.function("pay", "1.0.0")
 async def pay(ctx: pawl.Context, error_type: str) -> str:
     return await deposit(error_type)
 
 word = pawl.signal("word", str)
 
-@pawl.function("sentence", "1.0.0", defaults="safe")
+@pawl.function("sentence", "1.0.0")
 async def sentence(ctx: pawl.Context, _: None) -> list[str]:
     return [await word(), await word()]
 
@@ -37,18 +37,18 @@ def ship(step: pawl.Step[bool]) -> None:
     if step.input:
         raise pawl.StepError("no answer", status=504, effect="unknown")
 
-@pawl.function("sale", "1.0.0", defaults="safe")
+@pawl.function("sale", "1.0.0")
 async def sale(ctx: pawl.Context, is_lost: bool) -> None:
     await charge(None)
     await ship(is_lost)
 
-@pawl.function("order", "1.0.0", defaults="safe")
+@pawl.function("order", "1.0.0")
 async def order(ctx: pawl.Context, is_lost: bool) -> None:
     await charge(None)
     await pawl.child(sale, id=f"sale-{is_lost}")(is_lost)
     await deposit("runtime")
 
-@pawl.function("job", "1.0.0", defaults="safe", may_fail=True)
+@pawl.function("job", "1.0.0", may_fail=True)
 async def job(ctx: pawl.Context, is_charged: bool) -> None:
     if is_charged:
         await charge(None)

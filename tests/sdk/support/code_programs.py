@@ -1,31 +1,17 @@
-"""Runs the interpreters in tests/sdk/code, whose input is a list of instructions."""
+"""Drives workflows as code over HTTP, and gives their workers an environment."""
 import itertools
-import json
-import os
 import pathlib
-import subprocess
-import sys
 
 import ledger
 from cluster import ROOT, wait_until
 from gateway import use_gateway
 
 HERE = pathlib.Path(ROOT, 'tests/sdk/code')
-COMMANDS = {'python': [sys.executable, HERE / 'program.py'],
-            'typescript': ['node', HERE / 'program.mjs']}
 SDK = {'PYTHONPATH': f'{ROOT}/sdk/python/src'}
-DAY_MS = 86_400_000
-
-
-def offline(language, *words):
-    ended = subprocess.run([*COMMANDS[language], *words], env=os.environ | SDK, text=True,
-                           capture_output=True)
-    assert ended.returncode == 0, ended.stderr
-    return json.loads(ended.stdout)
 
 
 class Programs:
-    """A gateway and workers. Runs use the stored definition, as those of an older SDK would."""
+    """A gateway, and the `environment` with which a worker reaches it."""
 
     def __init__(self, test, numbers=None):
         self.test, self.gateway = test, use_gateway(test)
@@ -34,15 +20,6 @@ class Programs:
             'PAWL_URL': self.gateway.url, 'PAWL_TOKEN': self.gateway.token,
             'PAWL_NAMESPACE': test.namespace}
         self.api = f'/v1/namespaces/{test.namespace}'
-
-        stored = (HERE / 'definition-1.json').read_text()
-        stored = stored.replace('"namespace":"default"', f'"namespace":"{test.namespace}"')
-        self.post('definitions', **json.loads(stored))
-
-    def worker(self, language, cache_size=100, **environment):
-        words = [*COMMANDS[language], 'worker', self.test.path('ledger'), cache_size]
-        return self.test.spawn(f'{language}-{next(self.numbers)}', words,
-                               self.environment | environment)
 
     def request(self, method, path, body=None):
         """Return the first answer from a cluster that is available."""
@@ -60,11 +37,6 @@ class Programs:
         response = self.request('POST', path, body)
         assert response.status < 300, response
         return response.json
-
-    def start(self, name, *instructions):
-        self.post('workflows', definition='program', version='1.0.0', workflowId=name,
-                  input=instructions)
-        return name
 
     def ending(self, name):
         """Wait for the result or an incident, and return the answer."""

@@ -5,7 +5,8 @@
  * 2. A turn that does not end the function starts an operation that will have an outcome.
  * 3. The arguments of a step name the turn that started it. Its report carries the turn after that
  *    one, which is stale whenever another turn has come between.
- * 4. The workflow ID decides the rules. Under rules 2, a cancel spares only the steps named `tidy`.
+ * 4. While a node of the previous release holds the cluster version, the workflow ID decides the
+ *    rules of a new run. Under rules 2, a cancel spares only the steps named `tidy`.
  * 5. A job leaves no error uncaught that has `mayFail`, and the effect ledger takes its steps
  *    without a compensation for harmless.
  */
@@ -14,6 +15,7 @@
 #include <stdio.h>
 
 #include "proto/messages/fence_text.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/functions/functions.h"
@@ -270,6 +272,15 @@ static void turn_step_answer(struct program *program)
     say(program, "]}");
 }
 
+/* Only a cluster below LEVEL_NO_NEW_RULES_1 gives a new run rules 1. */
+static bool chooses_rules_2(const struct sim *sim, const struct msg_handout *handout)
+{
+    bool is_held = false;
+    for (size_t i = 0; i < SIM_NODES_MAX; i++)
+        is_held |= sim->nodes[i].replica != NULL && sim->nodes[i].level < LEVEL_NO_NEW_RULES_1;
+    return !is_held || handout->workflow_id.data[handout->workflow_id.size - 1] % 3 != 0;
+}
+
 void functions_script(struct sim *sim, const struct msg_handout *handout,
                       struct step_script *script)
 {
@@ -295,7 +306,7 @@ void functions_script(struct sim *sim, const struct msg_handout *handout,
         .is_saga = is_job || bytes_have_prefix(handout->workflow_id, BYTES_LITERAL(SIM_SAGA)),
         .is_job = is_job,
         .is_entity = bytes_have_prefix(handout->workflow_id, BYTES_LITERAL(SIM_ENTITY))};
-    program.has_rules_2 = handout->workflow_id.data[handout->workflow_id.size - 1] % 3 != 0;
+    program.has_rules_2 = number == 1 ? chooses_rules_2(sim, handout) : handout->rules == 2;
     say(&program, "{%s", number == 1 && program.has_rules_2 ? "\"rules\": 2, " : "");
     say(&program,
         "\"number\": %u, \"previous\": \"%.*s\", \"signals\": [\"" SIM_SIGNALLED "\"],"

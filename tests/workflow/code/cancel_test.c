@@ -1,4 +1,5 @@
 /* Rules 2: who may replay a run, and what a cancel and a return leave behind. */
+#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 
 #define CANCEL(id)   COMMAND("'cancel', 'id': " #id)
@@ -37,13 +38,24 @@ static void a_run_keeps_the_rules_of_its_first_turn(void **state)
 {
     (void)state;
     assert_int_equal(assigned("w", 0).handout.rules, 2);
-    turn("w", START WORK(1, ""), "");
+    turn_under_rules_1("w", START WORK(1, ""), "");
     complete("w", 1);
     assert_int_equal(assigned("w", 0).handout.rules, 0);
     assert_int_equal(turns_read(0, 0), PAWL_OK);
 
     report(assigned("w", 0), (struct msg_report){.turn = next_turn("w", RESULT(1), RULES_2)});
     assert_incident("w", "only the first turn");
+}
+
+static void no_new_run_gets_rules_1(void **state)
+{
+    (void)state;
+    const struct bytes first = json("{'number': 1, 'events': [" START "]}");
+    report(assigned("w", 0), (struct msg_report){.turn = first});
+    assert_incident("w", "must have 'rules: 2'");
+
+    control("w", CONTROL_RETRY);
+    turn("w", START WORK(1, ""), RULES_2);
 }
 
 static void an_older_worker_loses_the_step_without_spending_an_attempt(void **state)
@@ -363,7 +375,8 @@ static void a_continuation_lists_an_unread_error(void **state)
                 "['dropped']");
 
     const char *events = START COMMAND("'return', 'unread': 'mail'");
-    report(assigned("w", 0), (struct msg_report){.turn = next_turn("w", events, "")});
+    driven.level = LEVEL_NO_NEW_RULES_1 - 1;
+    report(assigned("w", 0), (struct msg_report){.turn = next_turn("w", events, RULES_1)});
     assert_incident("w", "needs rules 2");
 }
 
@@ -371,6 +384,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         FUNCTION_TEST(a_run_keeps_the_rules_of_its_first_turn),
+        FUNCTION_TEST(no_new_run_gets_rules_1),
         FUNCTION_TEST(an_older_worker_loses_the_step_without_spending_an_attempt),
         FUNCTION_TEST(results_arrive_before_the_cancel),
         FUNCTION_TEST(nothing_starts_until_the_function_has_answered),

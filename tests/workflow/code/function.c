@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "proto/messages/fence_text.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
@@ -121,8 +122,10 @@ struct bytes next_turn(const char *id, const char *events, const char *members)
 
     const struct code_row *code = run_code(&row);
     fence_format(&code->fence, fence);
-    return json(text("{'number': %u, 'previous': '%s', 'events': [%s]%s}", code->turn_count + 1,
-                     code->turn_count > 0 ? fence : "", events, members));
+    const bool needs_rules = code->turn_count == 0 && strstr(members, "'rules'") == NULL;
+    return json(text("{'number': %u, 'previous': '%s', 'events': [%s]%s%s}", code->turn_count + 1,
+                     code->turn_count > 0 ? fence : "", events, members,
+                     needs_rules ? RULES_2 : ""));
 }
 
 static void assert_accepted(const char *id, const char *verdict)
@@ -135,6 +138,14 @@ void turn(const char *id, const char *events, const char *members)
 {
     const struct msg_report outcome = {.turn = next_turn(id, events, members)};
     assert_accepted(id, report(assigned(id, 0), outcome));
+}
+
+void turn_under_rules_1(const char *id, const char *events, const char *members)
+{
+    const uint32_t level = driven.level;
+    driven.level = LEVEL_NO_NEW_RULES_1 - 1;
+    turn(id, events, text("%s" RULES_1, members));
+    driven.level = level;
 }
 
 void carry(const char *id, uint32_t operation, const char *events)

@@ -25,6 +25,7 @@
 #define WORK(id, options)                                                                          \
     COMMAND("'step', 'id': " #id ", 'name': 'w', 'type': 'work', 'arguments': " #id options)
 #define UNDOABLE      ", 'compensate': 'undo'"
+#define RULES_1       ", 'rules': 1"
 #define RULES_2       ", 'rules': 2"
 #define RETURN(value) COMMAND("'return', 'value': " #value)
 
@@ -41,13 +42,16 @@ struct bytes json(const char *source);
 struct world_handout assigned(const char *id, uint32_t operation);
 /* Returns "accepted", "stale", "" for a report without a turn, or the name of an error. */
 const char *report(struct world_handout step, struct msg_report outcome);
-/* Returns the turn after the last accepted one. `members` is empty or starts with a comma. */
+/* Returns the turn after the last accepted one. `members` is empty or starts with a comma. A first
+ * turn has rules 2 unless it names others. */
 struct bytes next_turn(const char *id, const char *events, const char *members);
 
 /* These assert that the turn is accepted. The second one completes a step with its arguments. */
 void turn(const char *id, const char *events, const char *members);
 void carry(const char *id, uint32_t operation, const char *events);
-/* The same without a turn. */
+/* Takes the first turn of a run that is older than the cluster version. */
+void turn_under_rules_1(const char *id, const char *events, const char *members);
+/* Like `carry`, but without a turn. */
 void complete(const char *id, uint32_t operation);
 void fail_step(const char *id, uint32_t operation, struct msg_fault fault);
 void control(const char *id, enum control_act act);

@@ -310,7 +310,7 @@ static void a_commit_discards_compensations(void **state)
 static void a_cancel_drains_then_cleans_up_then_compensates(void **state)
 {
     (void)state;
-    turn("w", START WORK(1, UNDOABLE) WORK(2, ""), "");
+    turn_under_rules_1("w", START WORK(1, UNDOABLE) WORK(2, ""), "");
     control("w", CONTROL_CANCEL);
     assert_string_equal(running("w"), "work");
 
@@ -358,7 +358,8 @@ static void waits_do_not_queue_behind_steps(void **state)
     const char *events = START;
     for (uint32_t id = 1; id <= 70; id++)
         events = text("%s{'command': 'step', 'id': %u, 'type': 'work'},", events, id);
-    turn("w", text("%s%s" COMMAND("'cancel', 'id': 65"), events, sleep_for(71, 10)), "");
+    turn_under_rules_1("w", text("%s%s" COMMAND("'cancel', 'id': 65"), events, sleep_for(71, 10)),
+                       "");
     driver_advance_ms(10);
     assert_string_equal(offered("w"), "result 71");
 
@@ -673,7 +674,7 @@ static void a_fork_replays_the_recorded_turns(void **state)
 static void a_fork_replays_a_clean_up(void **state)
 {
     (void)state;
-    turn("w", START WORK(1, ""), "");
+    turn_under_rules_1("w", START WORK(1, ""), "");
     control("w", CONTROL_CANCEL);
     turn("w", CANCELLED WORK(2, ""), "");
     const uint32_t step = assigned("w", 2).handout.step;

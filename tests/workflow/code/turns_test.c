@@ -154,7 +154,8 @@ static const struct decision *turns_read(struct world_handout step, uint64_t aft
                                              .run = step.handout.run,
                                              .step = step.handout.step,
                                              .fence = step.handout.fence,
-                                             .sequence = after}};
+                                             .sequence = after,
+                                             .rules = 2}};
     return world_decide(&driven, &command);
 }
 

@@ -332,9 +332,9 @@ static void signals_arrive_until_the_mailbox_is_full_or_the_run_has_ended(void *
     driver_start("fn", "box", "null");
     driver_start("fn", "v", "null");
 
-    /* Two senders use the same operation IDs. */
-    turn("v", text(START "%s", series(signal, 1, 128)), "");
-    turn("w", text(START "%s", series(signal, 1, 128)), "");
+    /* Two senders use the same operation IDs. Only rules 1 send so many signals at once. */
+    turn_under_rules_1("v", text(START "%s", series(signal, 1, 128)), "");
+    turn_under_rules_1("w", text(START "%s", series(signal, 1, 128)), "");
     turn("w",
          text("%s%s", series("{'input': 'result', 'id': #},", 1, 128), series(signal, 129, 129)),
          "");

@@ -262,7 +262,8 @@ static const char *pages_read(const char *id, uint32_t total)
                               .save = {.worker.namespace_name = BYTES_INITIAL("test"),
                                        .run = step.handout.run,
                                        .step = step.handout.step,
-                                       .fence = step.handout.fence}};
+                                       .fence = step.handout.fence,
+                                       .rules = 2}};
 
     for (const char *sizes = "";;) {
         const struct bytes answer = world_decide(&driven, &command)->answer;

@@ -258,14 +258,20 @@ static enum pawl_error runtime_change_find(struct decide *decide, const struct r
 }
 
 /* An inline step that has failed after a change of runtime gets its incident immediately. As an
- * input, its error would fail a turn step first, and the operator would have to retry twice. */
+ * input, its error would fail a turn step first, and the operator would have to retry twice.
+ *
+ * So does the turn of a clean-up under rules 1, which no current SDK can take. Its failure would
+ * end the clean-up, which only needs an older worker. */
 static enum pawl_error inline_step_halt(struct decide *decide, struct run *run, struct token *token,
                                         const struct step_row *step, bool *is_halted_out)
 {
     struct runtime_change change;
     struct bytes summary;
     TRY(runtime_change_find(decide, run, step, &change));
-    *is_halted_out = runtime_has_changed(&change) && !step_is_turn(&run->row, step) &&
+    const bool needs_older_sdk =
+        change.failed.size > 0 && run_is_cleaning_up(&run->row) && !run_has_rules_2(&run->row);
+    *is_halted_out = runtime_has_changed(&change) &&
+                     (needs_older_sdk || !step_is_turn(&run->row, step)) &&
                      !branch_is_in_drain(&token->row) && !code_holds_step(&run->row, step);
     if (!*is_halted_out)
         return PAWL_OK;

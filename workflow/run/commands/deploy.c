@@ -1,5 +1,6 @@
 /* Deploying a definition. A version never changes once it is there; deploying the same document
  * again is no change. */
+#include "proto/value/code_step.h"
 #include "workflow/run/commands/schedule.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -177,6 +178,21 @@ static enum pawl_error latest_put(struct decide *decide, const struct definition
     return changes_put(&decide->changes, TABLE_LATEST, key, version);
 }
 
+/* No current SDK can serve such a version. */
+static enum pawl_error uses_reject(struct decide *decide, const struct definition *definition)
+{
+    if (!code_is_generated(definition->value))
+        return PAWL_OK;
+
+    const struct reason reason =
+        REASON_WITH(decide->arena, USES_REMOVED, named_text("definition", definition->name),
+                    named_text("version", definition->version));
+    return wf_reject(decide, PAWL_E_INVALID, reason,
+                     "'%.*s' %.*s is a workflow with 'uses', which was removed, so it was not "
+                     "deployed; write this version as a function",
+                     TEXT_OF(definition->name), TEXT_OF(definition->version));
+}
+
 static struct reason rejection_of(struct decide *decide, const struct pawl_diag *diag)
 {
     return REASON_WITH(decide->arena, DEFINITION_REJECTED,
@@ -221,6 +237,7 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
             (int)definition->version.size, (const char *)definition->version.data,
             (int)definition->name.size, (const char *)definition->name.data);
     if (!is_existing) { /* a worker deploys its function again whenever it starts */
+        TRY(uses_reject(decide, definition));
         TRY(wf_defaults_check(decide, definition, "deployed"));
         TRY(wf_builds_check(decide, definition));
         TRY(lint_check(decide, definition));

@@ -172,7 +172,8 @@ enum pawl_error wf_handout_fill(struct arena *arena, const struct run_row *row, 
     if (row->code.count > 0 && !step->is_undo) {
         handout.is_of_function = true;
         handout.operation = event_operation(step->items);
-        handout.rules = run_code(row)->rules;
+        /* A first turn step can be older than rules 2. */
+        handout.rules = run_code(row)->turn_count == 0 ? CODE_RULES_MAX : run_code(row)->rules;
     }
     TRY(wf_idempotency_key(arena, run, step, &handout.idempotency_key));
     if (step->output_filter.size > 0 &&

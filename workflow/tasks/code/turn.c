@@ -1,6 +1,7 @@
 #include "workflow/tasks/code/turn.h"
 
 #include "proto/messages/fence_text.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/attribute.h"
@@ -306,18 +307,23 @@ static enum pawl_error uncaught_halt(struct decide *decide, struct run *run, str
     return code_lane_halt(decide, run, operation);
 }
 
-static enum pawl_error rules_choose(struct decide *decide, struct code_row *code,
-                                    struct bytes member)
+static enum pawl_error rules_choose(struct decide *decide, struct run *run, struct bytes member)
 {
-    const int highest = code->rules != 0 ? code->rules : 1;
+    struct code_row *code = run_code(&run->row);
     int64_t rules = 1;
     if (code->turn_count > 0)
         return member.size == 0 ? PAWL_OK
                                 : code_turn_reject(decide, "only the first turn can have 'rules'");
 
     (void)value_integer(member, &rules);
-    if (rules < 1 || rules > highest || (member.size > 0 && highest == 1))
+    if (rules < 1 || rules > CODE_RULES_MAX)
         return code_turn_reject(decide, "the assignment does not offer these 'rules'");
+
+    /* A fork repeats the first turn of its original. */
+    if (rules == 1 && run->reliving == NULL && decide->context->level >= LEVEL_NO_NEW_RULES_1)
+        return code_turn_reject(decide, "the first turn must have 'rules: 2'; replace the workers "
+                                        "whose SDK is older than 0.6.0, and retry");
+
     code->rules = rules > 1 ? (uint8_t)rules : 0;
     return PAWL_OK;
 }
@@ -394,7 +400,7 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
     if (node_elements_of(turn.events).left == 0 && turn.uncaught.size == 0)
         return code_turn_reject(decide, "a turn needs at least one event");
 
-    TRY(rules_choose(decide, code, turn.rules));
+    TRY(rules_choose(decide, run, turn.rules));
     TRY(state_set(decide, run, &turn));
     code->turn_count++;
     code->fence = decide->command->report.fence;

@@ -2,7 +2,7 @@ import { lazy, Suspense, useState } from 'react';
 import { Link, useSearchParams } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { useDefinition, useVersions } from '../../api/definitions';
-import { isCode } from '../../code/code';
+import { isFunction } from '../../code/code';
 import { download } from '../../lib/files';
 import { useSearchParam } from '../../lib/hooks';
 import { stringifyJson, valueAt } from '../../lib/json';
@@ -224,7 +224,7 @@ function Version({ name, versions, latest }: { name: string; versions: Versions;
             <Icon name="chart" />
             Statistics
           </Link>
-          {!isCode(query.data?.definition) && (
+          {!isFunction(query.data?.definition) && (
             <Link className="button" to={designerLink(namespace, name, version)}>
               <Icon name="edit" />
               Edit

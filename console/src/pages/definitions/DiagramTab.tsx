@@ -4,8 +4,7 @@ import { Link } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { usePages } from '../../api/pages';
 import { refetchInterval, refresh } from '../../api/queries';
-import { isCode } from '../../code/code';
-import { CodeSteps } from '../../code/CodeSteps';
+import { isFunction } from '../../code/code';
 import { partName } from '../../designer/model/taskNames';
 import { scopeOf } from '../../diagram/cards';
 import { buildGraph } from '../../diagram/graph';
@@ -104,8 +103,12 @@ export function DiagramTab({ definition }: { definition: Schemas['Definition'] }
     );
     return `@task in (${[partName(block.id, 'block'), ...corrections].map(literal).join(', ')})`;
   };
-  if (isCode(definition.definition))
-    return <CodeSteps document={definition.definition} runs={data?.runs} />;
+  if (isFunction(definition.definition))
+    return (
+      <Card title="This workflow is written as code">
+        Its function chooses each step while it runs. Open a run to see its operations.
+      </Card>
+    );
   return (
     <div className="stack">
       {error ? (

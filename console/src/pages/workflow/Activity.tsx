@@ -1,7 +1,7 @@
 import { useCallback, useContext, useMemo, useState } from 'react';
 import type { Schemas } from '../../api/client';
 import { useGraphs } from '../../api/definitions';
-import { isCode, isFunction, isScaffolding, withLines } from '../../code/code';
+import { isFunction } from '../../code/code';
 import { Operations } from '../../code/Operations';
 import { Conversation } from '../../conversation/Conversation';
 import { transcriptOf } from '../../conversation/messages';
@@ -40,6 +40,9 @@ function omissionOf(history: History | undefined): string | undefined {
   return history?.truncated ? 'Earlier history events are no longer stored.' : undefined;
 }
 
+/** The engine catches each error of an operation, to give it to the function. */
+const isCaught = ({ event }: HistoryEvent) => event === 'fault-caught';
+
 /** The diagram, and next to it the timeline, history and data. Selecting a task filters them. */
 export function Activity({ workflow, definition, current, history }: ActivityProps) {
   const { namespace, run, status, version } = workflow;
@@ -48,17 +51,16 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
   const [wantedTab, setTab] = useSearchParam('tab', firstTab);
   const [selected, setSelected] = useState<string | null>(null);
   const stored = history.data?.events ?? NO_EVENTS;
-  const hasCode = isCode(definition.data?.definition);
   const blocks = useContext(BlocksContext);
   const versions = useMemo(
     () => (blocks ? [version, ...stored.flatMap((event) => sourceVersionOf(event) ?? [])] : []),
     [blocks, version, stored],
   );
   const designs = useGraphs(namespace, workflow.definition, versions);
-  const events = useMemo(() => {
-    if (hasCode) return withLines(stored);
-    return blocks ? withCases(stored, version, designs) : stored;
-  }, [hasCode, stored, blocks, version, designs]);
+  const events = useMemo(
+    () => (blocks ? withCases(stored, version, designs) : stored),
+    [stored, blocks, version, designs],
+  );
 
   const targets = useMemo(() => events.flatMap((event) => targetVersionOf(event) ?? []), [events]);
   const graphs = useGraphs(namespace, workflow.definition, targets);
@@ -98,10 +100,10 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
     () =>
       (tab === 'timeline' || tab === 'human' ? spansOf(aligned.events, aligned.current) : [])
         .filter(({ first }) => !selected || tab === 'human' || isWithin(first.task, selected))
-        .filter(({ first }) => !hasCode || !isScaffolding(first))
+        .filter(({ first }) => !hasTurns || !isCaught(first))
         .filter(({ first }) => !blocks || !isSentNotice(first.task))
         .filter(({ kind, first }) => kind !== 'task' || !isGenerated(blocks, first.task ?? '')),
-    [tab, aligned, selected, hasCode, blocks],
+    [tab, aligned, selected, hasTurns, blocks],
   );
   const isBookkeeping = useCallback(
     ({ event, task = '' }: HistoryEvent) =>
@@ -111,8 +113,8 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
   const omission = omissionOf(history.data);
 
   return (
-    <div className={hasCode ? 'activity without-diagram' : 'activity'}>
-      {!hasCode && (
+    <div className={hasTurns ? 'activity without-diagram' : 'activity'}>
+      {!hasTurns && (
         <section className="card diagram-card" aria-label="Diagram">
           <Loaded query={definition}>
             {({ definition, name }) => (
@@ -165,7 +167,7 @@ export function Activity({ workflow, definition, current, history }: ActivityPro
                     <HistoryList
                       run={run}
                       events={shown}
-                      isHidden={hasCode ? isScaffolding : isBookkeeping}
+                      isHidden={hasTurns ? isCaught : isBookkeeping}
                       isComplete={!previous && !selected}
                     />
                   )

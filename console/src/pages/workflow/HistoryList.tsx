@@ -143,7 +143,7 @@ export function HistoryList({ run, events, isComplete, isHidden }: HistoryListPr
               <span className="grow truncate">
                 {itemName(event, blocks)}{' '}
                 <span className="muted">
-                  {[event.code?.line ?? event.type, detailOf(event)].filter(Boolean).join(' · ')}
+                  {[event.type, detailOf(event)].filter(Boolean).join(' · ')}
                 </span>
               </span>
             </>

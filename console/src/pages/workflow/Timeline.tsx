@@ -27,14 +27,7 @@ function noteOf({ kind, state, first, last, opened }: Span): string {
   const attempt = kind === 'step' && (first.attempt ?? 1) > 1 && `attempt ${first.attempt}`;
   const outcome = (state === 'failed' || state === 'abandoned') && state;
   const remark = last?.event === 'step-abandoned' && last.detail;
-  return [
-    first.code?.line,
-    kind !== 'step' && kind,
-    opened && 'human task',
-    attempt,
-    outcome,
-    remark,
-  ]
+  return [kind !== 'step' && kind, opened && 'human task', attempt, outcome, remark]
     .filter(Boolean)
     .join(', ');
 }
@@ -46,15 +39,13 @@ function Details({ span, workflow, now }: { span: Span; workflow: Workflow; now:
   const input =
     span.state === 'open'
       ? workflow.steps.find(({ step }) => step === first.step)?.input
-      : isStep
-        ? first.code?.arguments
-        : undefined;
+      : undefined;
   const resultLabel = span.state === 'failed' ? 'Error' : isStep ? 'Output' : 'Value';
   return (
     <>
       <Facts
         items={[
-          first.code ? ['Line', first.code.line] : ['Task', !blocks && first.task],
+          ['Task', !blocks && first.task],
           ['Type', first.type],
           ['Started', first.time],
           ['Queued for', isStep && formatDuration((dispatched ?? end) - start)],

@@ -151,14 +151,12 @@ function waitActions(workflow: Schemas['Workflow'], wait: Wait, handlers: Handle
 interface WhyProps extends Pick<Handlers, 'onOperation' | 'onSignal'> {
   workflow: Schemas['Workflow'];
   waits: Wait[];
-  /** The source line that a workflow written as code has reached. */
-  line?: string;
   /** What else there is to know about the run. */
   others: (Message | undefined)[];
 }
 
 /** Says what the workflow is waiting for, or why it failed, next to the action that helps. */
-export function Why({ workflow, waits, line, others, onOperation, onSignal }: WhyProps) {
+export function Why({ workflow, waits, others, onOperation, onSignal }: WhyProps) {
   const taskName = useTaskName();
   // The dialog keeps the step that the operator saw, even if the run moves on to another.
   const [settling, setSettling] = useState<SettleProps>();
@@ -172,11 +170,10 @@ export function Why({ workflow, waits, line, others, onOperation, onSignal }: Wh
     onSignal,
     onSettle: setSettling,
   };
-  const where = line && !waits.some(({ reason }) => reason === 'compensation') ? ` (${line})` : '';
 
   const messageOf = (wait: Wait): Message => {
     const { title: state, tone } = explain(wait);
-    const title = wait.task ? `${state} at ${taskName(wait.task)}${where}` : state;
+    const title = wait.task ? `${state} at ${taskName(wait.task)}` : state;
     if (wait.choices) {
       const body = <Incident workflow={workflow} wait={wait} />;
       const actions = incidentActions(workflow, wait, handlers);

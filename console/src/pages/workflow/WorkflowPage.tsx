@@ -3,7 +3,6 @@ import { Link, Navigate, useLocation, useSearchParams } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
 import { useApi } from '../../api/queries';
-import { isCode, lineOf } from '../../code/code';
 import { displayValue, valueAt } from '../../lib/json';
 import { BlocksContext, GeneratedTasksChoice, useBlocks } from '../../process/context';
 import { fieldLabel, outcomeText } from '../../process/names';
@@ -196,7 +195,6 @@ function RunView({ state }: { state: RunState }) {
           <Why
             workflow={workflow}
             waits={waits}
-            line={isCode(document) ? lineOf(workflow.variables) : undefined}
             others={others}
             onOperation={(operation, task, preset) =>
               open({ kind: 'control', operation, task, preset })

@@ -1,5 +1,5 @@
 // An order as a function. Replace the log lines with calls to your services.
-import { signal, type Step, step, Worker, type WorkerOptions, workflow } from 'pawl-sdk/functions';
+import { signal, type Step, step, Worker, type WorkerOptions, workflow } from 'pawl-sdk';
 
 interface Cart {
   item: string;
@@ -47,21 +47,16 @@ export const approved = signal('approved');
 const approvalTime = Temporal.Duration.from({ days: 2 });
 
 // The function is replayed, so effects and clocks belong in steps.
-export const order = workflow(
-  'order',
-  '1.0.0',
-  async (ctx, cart: Cart) => {
-    await reserve(cart.item);
-    await charge(cart.amount);
-    if (cart.amount > 40 && (await approved({ timeoutMs: approvalTime })) === undefined) {
-      await ctx.compensate();
-      return { expired: true };
-    }
+export const order = workflow('order', '1.0.0', async (ctx, cart: Cart) => {
+  await reserve(cart.item);
+  await charge(cart.amount);
+  if (cart.amount > 40 && (await approved({ timeoutMs: approvalTime })) === undefined) {
+    await ctx.compensate();
+    return { expired: true };
+  }
 
-    return await ship(cart.address);
-  },
-  { defaults: 'safe' },
-);
+  return await ship(cart.address);
+});
 
 export function createWorker(options?: WorkerOptions): Worker {
   return new Worker({ ...options, workflows: [order], steps });

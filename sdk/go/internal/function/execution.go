@@ -33,7 +33,6 @@ type Execution struct {
 	definition *Definition
 	options    *Options
 	onMisuse   func(*defect) // called by the other goroutine, if it is set
-	behaviour  behaviour
 
 	inputs chan *Event   // closed to discard the execution
 	idle   chan struct{} // has room for one value, so the function never waits for the journal

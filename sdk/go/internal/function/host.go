@@ -207,7 +207,6 @@ func (h *Host) takeDefect(at position) *defect {
 func (h *Host) newJournal(stepType string) *journal {
 	served := h.registry.served[stepType]
 	execution := newExecution(served.definition, served.version, &h.options)
-	execution.behaviour = h.registry.behaviourOf(stepType)
 	return &journal{execution: execution, signals: []string{}}
 }
 

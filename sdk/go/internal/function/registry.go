@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
 	"time"
 
 	"pawl.example/pawl"
@@ -19,7 +18,6 @@ import (
 type Definition struct {
 	Name, Version string
 	Also          []string
-	Defaults      string
 	Source        string // the line that has registered it
 	Document      func(namespace, version string) ([]byte, error)
 	Body          func(e *Execution, input json.RawMessage) (output any, err error)
@@ -33,7 +31,6 @@ type Registry struct {
 
 	connection pawl.Connection
 	served     map[string]servedVersion // by step type
-	behaviours sync.Map                 // those of the deployed versions in Also, by step type
 }
 
 type servedVersion struct {
@@ -124,13 +121,8 @@ func (r *Registry) Deploy(ctx context.Context, namespace string) error {
 			return err
 		}
 	}
-	if err := r.ReadBehaviours(ctx, client); err != nil {
-		return err
-	}
 	return r.checkLatest(ctx, client)
 }
-
-const safeOption = `Defaults: "safe"`
 
 func deploy(ctx context.Context, client *pawl.Client, d *Definition, namespace string) error {
 	text, err := d.Document(namespace, d.Version)
@@ -143,64 +135,28 @@ func deploy(ctx context.Context, client *pawl.Client, d *Definition, namespace s
 	}
 
 	_, err = client.Deploy(ctx, text)
-	if failure, ok := errors.AsType[*pawl.Error](err); ok {
-		failure.Message += remedyOf(failure, d, existing)
+	if failure, ok := errors.AsType[*pawl.Error](err); ok && isUnsafeFunction(existing.Definition) {
+		failure.Message += fmt.Sprintf("; %s is deployed without safe defaults, so list it in Also of "+
+			"the new version", d.Version)
 	}
 	return err
 }
 
-// remedyOf returns what the cluster's rejection of a definition means in Go.
-func remedyOf(failure *pawl.Error, d *Definition, existing deployed) string {
-	switch reason := failure.Reason(); {
-	case reason == "safe-defaults-required":
-		return "; in Go, set " + safeOption + " in the workflow.Function"
-	case reason == "version-exists" && storedDefaults(existing.Definition) != d.Defaults:
-		return "; adding or removing " + safeOption + " needs a new version"
-	case d.Defaults != "" && (failure.Code == "VERSION" || isOptionUnknown(failure)):
-		return "; note that " + safeOption + " needs pawl 0.8.0 at cluster version 16"
-	default:
-		return ""
+// isUnsafeFunction recognises a function that an older SDK has deployed without safe defaults.
+func isUnsafeFunction(definition json.RawMessage) bool {
+	var stored struct {
+		Do []struct {
+			Function struct {
+				Call string
+				With struct{ Defaults string }
+			}
+		}
 	}
-}
-
-// isOptionUnknown recognises a release before 0.8.0, which rejects the option as an unknown key.
-func isOptionUnknown(failure *pawl.Error) bool {
-	if failure.Response == nil {
+	if json.Unmarshal(definition, &stored) != nil || len(stored.Do) == 0 {
 		return false
 	}
-
-	for _, each := range failure.Response.Findings {
-		if each.Reason == "unknown-key" && each.Values != nil && (*each.Values)["key"] == "defaults" {
-			return true
-		}
-	}
-	return false
-}
-
-// ReadBehaviours gives each version in Also the behaviour with which it was deployed.
-func (r *Registry) ReadBehaviours(ctx context.Context, client *pawl.Client) error {
-	for stepType, each := range r.served {
-		if each.version == each.definition.Version {
-			continue
-		}
-
-		found, err := fetch(ctx, client, each.definition.Name, "/versions/"+url.QueryEscape(each.version))
-		if err != nil {
-			return err
-		}
-		if found.Version != "" {
-			r.behaviours.Store(stepType, behaviourOf(storedDefaults(found.Definition)))
-		}
-	}
-	return nil
-}
-
-// behaviourOf returns that of the code, unless ReadBehaviours has found another.
-func (r *Registry) behaviourOf(stepType string) behaviour {
-	if stored, isDeployed := r.behaviours.Load(stepType); isDeployed {
-		return stored.(behaviour)
-	}
-	return behaviourOf(r.served[stepType].definition.Defaults)
+	task := stored.Do[0].Function
+	return task.Call == "pawl.code" && task.With.Defaults != "safe"
 }
 
 // checkLatest warns if a start by name gets a version that this worker does not serve.

@@ -194,9 +194,7 @@ func Receive[Value any](e *Execution, subject string, data json.RawMessage) (Val
 // CheckReceived looks for renames in a decoded value. Outside a replay, a finding is a sender's extra
 // member, which only an incident must exclude.
 func (e *Execution) CheckReceived(subject string, value any, data json.RawMessage) {
-	if e.isReplaying.Load() || e.behaviour.pausesAtRename {
-		e.noteRenames(renamesInReceived(value, data), e.source, subject)
-	}
+	e.noteRenames(renamesInReceived(value, data), e.source, subject)
 }
 
 // noteRenames names only the first of the many runs and operations that usually show a rename.
@@ -204,13 +202,8 @@ func (e *Execution) noteRenames(found []rename, source, subject string) {
 	for _, each := range found {
 		title := fmt.Sprintf("%s has probably renamed %s to %s", e.definition.Name,
 			strings.Join(each.lost, ", "), strings.Join(each.gained, ", "))
-		if e.behaviour.pausesAtRename {
-			err := defectAt(source, "%s in %s: %v, and accepting continues the run without that value; "+
-				"restore the field, and retry", title, subject, each)
-			e.foundRenames = append(e.foundRenames, foundRename{each.entry(subject), err})
-		} else if _, isKnown := e.options.warnings.LoadOrStore(title, true); !isKnown {
-			e.options.Logf("pawl: %s: %s: %s in workflow %q: %v; the run continues without that value; "+
-				"keep the old field until its runs have finished", title, source, subject, e.WorkflowID, each)
-		}
+		err := defectAt(source, "%s in %s: %v, and accepting continues the run without that value; "+
+			"restore the field, and retry", title, subject, each)
+		e.foundRenames = append(e.foundRenames, foundRename{each.entry(subject), err})
 	}
 }

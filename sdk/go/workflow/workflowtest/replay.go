@@ -13,16 +13,11 @@ import (
 
 // ReplayOpenRuns replays every open run of the worker's functions, and returns their number. It only
 // reads from the cluster, and runs no step. The error names the first run whose history differs, or
-// whose version the worker does not serve. A probable rename is such a difference with safe defaults,
-// and otherwise a warning in the worker's Logf.
+// whose version the worker does not serve. A probable rename is such a difference.
 func ReplayOpenRuns(ctx context.Context, client *pawl.Client, worker *pawl.Worker) (int, error) {
 	registry := function.RegistryOf(worker)
 	if len(registry.Definitions) == 0 {
 		return 0, errors.New("the worker has no function; call Handle first")
-	}
-
-	if err := registry.ReadBehaviours(ctx, client); err != nil {
-		return 0, err
 	}
 
 	host := function.NewHost(registry, registry.Options) // It logs each warning once.

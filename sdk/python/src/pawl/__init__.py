@@ -5,7 +5,6 @@ from typing import TYPE_CHECKING
 
 from pawl._async_client import AsyncClient, AsyncEventFeed, AsyncScheduleHandle, AsyncWorkflow
 from pawl._client import Client, EventFeed, ScheduleHandle, Workflow
-from pawl._code.workflow import WorkflowFunction, workflow
 from pawl._declared.declarations import (
     Decision,
     DeclaredChild,
@@ -82,7 +81,6 @@ __all__ = [
     "Workflow",
     "WorkflowCodeError",
     "WorkflowFailed",
-    "WorkflowFunction",
     "add_log_fields",
     "child",
     "event",
@@ -95,7 +93,6 @@ __all__ = [
     "signal",
     "step",
     "update",
-    "workflow",
 ]
 
 if TYPE_CHECKING:
@@ -106,4 +103,8 @@ else:
         """Import `pawl.otel` on first use, because its dependency is optional."""
         if name == "otel":
             return importlib.import_module("pawl.otel")
+        if name == "workflow":  # Python would suggest `Workflow`.
+            raise AttributeError("pawl.workflow was removed; declare a new version with "
+                                 "pawl.function, and let a worker with the SDK of 0.8.0 finish the "
+                                 "open runs")
         raise AttributeError(f"module 'pawl' has no attribute {name!r}")

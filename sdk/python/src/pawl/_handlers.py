@@ -25,7 +25,6 @@ _STOP_DELAY_MAX = 5.0
 class Handler:
     def __init__(self, function: Callable[..., Any], input_type: Any = Any) -> None:
         self.function = function
-        self.has_middleware = True
         self.deliver: Callable[[Step[Any], Any], Any] | None = None
         """Turns a result into the output of the step, or raises ValueError."""
         self._signature = signature_of(function)
@@ -182,10 +181,9 @@ class Executor:
         if job.held.begin(job):
             current_step.set(job.step)
             handler = job.handler or self._handlers[job.step.type]
-            middleware = self._middleware if handler.has_middleware else ()
             report: bytes | None
             try:
-                report = completed(job, handler, around(middleware, job.step, handler.call))
+                report = completed(job, handler, around(self._middleware, job.step, handler.call))
             except BaseException as error:
                 report = failed(job, error)
             _finish(job, report)

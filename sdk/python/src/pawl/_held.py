@@ -35,7 +35,8 @@ class Job:
     __slots__ = (
         "answer", "batch_max", "expires_at", "handler", "has_succeeded", "held", "interrupt",
         "is_rejected", "is_revoked", "now", "number", "on_release", "on_result", "operation",
-        "proves_effect", "received_at", "report", "report_alone", "state", "step",
+        "proves_effect", "received_at", "report", "report_alone", "reports_its_stop", "state",
+        "step",
     )
 
     def __init__(self, held: HeldSteps, step: dict[str, Any]) -> None:
@@ -65,7 +66,8 @@ class Job:
 
         # These concern only the steps of a function.
         self.operation: int | None = step.get("operation")
-        self.step._rules = step.get("rules", 1)
+        # A function may wait until this step has stopped, which any report tells the cluster.
+        self.reports_its_stop = self.operation is not None and "rules" in step
         self.now: int = step.get("now", 0)  # the cluster's milliseconds at `received_at`
         self.received_at = time.monotonic()
         timeout_ms = step.get("timeoutMs")
@@ -74,11 +76,6 @@ class Job:
         self.report_alone = b""  # `report` without its turn
         self.on_result: Callable[[Job, bytes], None] | None = None  # must call `finish`
         self.on_release: list[Callable[[], None]] = []  # must not call HeldSteps
-
-    @property
-    def reports_its_stop(self) -> bool:
-        """A function may wait until this step has stopped, which any report tells the cluster."""
-        return self.operation is not None and self.step._rules > 1
 
     def encode_report(self, outcome: str, **members: Any) -> bytes:
         step = self.step

@@ -17,7 +17,7 @@ from typing import Any
 
 from pawl import _pairs
 from pawl._errors import PawlError
-from pawl._function.rules import known_rules
+from pawl._function.execution import RULES
 from pawl._gateways import Attempt, Gateways, Request, segment
 from pawl._handlers import invalid_result
 from pawl._held import HeldSteps, Job
@@ -147,7 +147,7 @@ class Session:
 
     def _read_turns(self, step: Step[Any], after: int) -> Any:
         body = encode({"fence": step.fence, "run": step.run, "step": step._number, "after": after,
-                       **known_rules(step._rules)})
+                       "rules": RULES})
         return self._request("turns", body, having("turns", "count"))
 
     def _wake(self, run: str, fence: str) -> None:

@@ -76,7 +76,6 @@ class Step[Input = Any]:
     _number: int = field(default=0, init=False, repr=False)
     _pawl_timeout_ms: int | None = field(default=None, init=False, repr=False)  # at arrival
     _pawl_is_repeatable: bool = field(default=False, init=False, repr=False)
-    _rules: int = field(default=1, init=False, repr=False)  # of the function that has started it
     _cancellation: _Cancellation = field(default_factory=_Cancellation, init=False, repr=False)
     _is_detached: bool = field(default=False, init=False, repr=False)
 

@@ -16,13 +16,10 @@ from typing import Any, Literal, Self, overload
 import httpx
 
 from pawl._client import Client
-from pawl._code.host import Host
-from pawl._code.workflow import WorkflowFunction
 from pawl._declared.declarations import DeclaredStep
 from pawl._errors import PawlError
 from pawl._function.declaration import Function
-from pawl._function.host import TURN_TIMEOUT
-from pawl._function.host import Host as FunctionHost
+from pawl._function.host import TURN_TIMEOUT, Host
 from pawl._function.orphans import watch_orphans
 from pawl._function.registry import Registry
 from pawl._gateways import Gateways, Settings
@@ -64,7 +61,6 @@ class _Run:
         self._is_deployed = False
         self._outage: Exception | None = None
         self._drain_timeout = worker._drain_timeout
-        self._host = worker._host
         self._stops = 0
         self._error: Exception | None = None
         # Unlike a lock, a SimpleQueue may be used by a signal handler.
@@ -82,15 +78,15 @@ class _Run:
             handlers, tuple(worker._middleware), lambda: sum(len(s.held) for s in self._sessions),
             worker._concurrency, loop,
         )
-        self._functions = FunctionHost(registry, worker._cache_size, self._executor.submit, loop,
-                                       worker._turn_timeout)
+        self._functions = Host(registry, worker._cache_size, self._executor.submit, loop,
+                               worker._turn_timeout)
         types = [*handlers, *registry.functions]
         self._description = {
             "types": types, "slots": worker._concurrency, "program": worker._name,
             "version": worker._version,
         }
         log.info("serving %s in namespace %s", ", ".join(types), gateways.namespace)
-        if not (self._host.workflows or registry.functions):
+        if not registry.functions:
             self._open_session(token)
             self.started.set_result(None)
         elif not (worker._is_stop_pending or worker._early_signals):
@@ -227,7 +223,6 @@ class _Run:
                 session.leave(_LEAVE_TIMEOUT)
             self._executor.close()
             self._functions.close()
-            self._host.close()
             if self._own_loop:
                 self._own_loop.call_soon_threadsafe(self._own_loop.stop)
         except Exception as error:
@@ -289,8 +284,8 @@ class Worker:
     `pawl worker ls`.
 
     The worker deploys and serves `workflows`, and keeps up to `cache_size` suspended functions. It
-    serves the declared `steps` and those in any `uses`, with their compensations. It is `"stalled"`
-    while a function has run for more than `turn_timeout` seconds without waiting.
+    serves the declared `steps` and those in any `calls`, with their compensations. It is
+    `"stalled"` while a function has run for more than `turn_timeout` seconds without waiting.
 
     As a context manager, the worker runs in the background and drains at the end of the block.
     It installs no signal handlers then. With `async with`, coroutines run on the current loop.
@@ -311,10 +306,7 @@ class Worker:
         version: str = "",
         headers: Mapping[str, str] | None = None,
         http_client: httpx.Client | None = None,
-        workflows: (
-            Sequence[WorkflowFunction[Any, Any]]
-            | Sequence[WorkflowFunction[Any, Any] | Function[Any, Any]]
-        ) = (),
+        workflows: Sequence[Function[Any, Any]] = (),
         steps: Sequence[DeclaredStep[Any, Any]] = (),
         cache_size: int = 2000,
         turn_timeout: float = TURN_TIMEOUT,
@@ -326,6 +318,8 @@ class Worker:
             raise ValueError(f"turn_timeout must be more than 0, not {turn_timeout}")
         if not 1 <= concurrency <= _CONCURRENCY_MAX:
             raise ValueError(f"concurrency must be 1 to {_CONCURRENCY_MAX}, not {concurrency}")
+        if cache_size < 0:
+            raise ValueError(f"cache_size must not be negative, but is {cache_size}")
         self._settings = Settings(url, token, namespace, tls, headers, http_client)
         self._settings.check(httpx.Client)
         self._concurrency = concurrency
@@ -344,17 +338,7 @@ class Worker:
         self._connect = lambda: Client(
             url, token=token, namespace=namespace, tls=tls, headers=headers, http_client=http_client
         )
-        with_uses = [each for each in workflows if not isinstance(each, Function)]
-        self._host = Host(with_uses, cache_size, self._connect)
-        for type, handler in self._host.handlers():
-            self.step(type)(handler)
-        for type in self._host.code_types:
-            self._handlers[type].has_middleware = False
-        for type, deliver in self._host.deliveries():
-            self._handlers[type].deliver = deliver
-
-        functions = [each for each in workflows if isinstance(each, Function)]
-        self._registry = Registry(functions, steps, self._handlers)
+        self._registry = Registry(workflows, steps, self._handlers)
 
     @property
     def state(self) -> State:
@@ -485,7 +469,6 @@ class Worker:
             self._early_signals += 1
 
     def _deploy(self) -> None:
-        self._host.deploy()
         self._registry.deploy(self._connect)
 
     def _start(self, loop: asyncio.AbstractEventLoop | None) -> _Run:

@@ -19,13 +19,12 @@ from typing import Any
 from pawl import types as api
 from pawl._baggage import write_baggage
 from pawl._client import Client
-from pawl._code.testing import FinishedRun, replay, run
 from pawl._function.replay import replay_open_runs
 from pawl._function.testing import Sandbox, SandboxWorkflow
 from pawl._step import Step
 
 __all__ = ["DevCluster", "Namespace", "Reported", "dev_cluster", "make_step", "reported"]
-__all__ += ["FinishedRun", "Sandbox", "SandboxWorkflow", "replay", "replay_open_runs", "run"]
+__all__ += ["Sandbox", "SandboxWorkflow", "replay_open_runs"]
 
 # Enough of YAML, and thus of JSON, to find `namespace` in the mapping that is the value of a key.
 _KEY = re.compile(r"""(?<![\w-])(document|workflow)["']?[ \t]*:(?:\s|#.*)*""")

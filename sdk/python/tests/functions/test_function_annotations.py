@@ -31,7 +31,7 @@ note = pawl.signal("note")
 
 
 def result_of(body, input=None, **options):
-    with Sandbox(pawl.function("flow", "1.0.0", defaults="safe")(body), **options) as box:
+    with Sandbox(pawl.function("flow", "1.0.0")(body), **options) as box:
         return box.start("flow", input).result()
 
 
@@ -50,7 +50,6 @@ def test_a_declaration_needs_only_the_types_that_it_converts():
         return amount + await whole(None) + await Service.plain(uuid.UUID(int=1))
 
     assert result_of(flow, "1", steps=[whole, Service().plain]) == "4.10"
-    pawl.workflow("old", "1.0.0", uses=[whole])(flow)
 
 
 def test_a_handler_can_name_a_type_of_the_type_checker():

@@ -33,7 +33,7 @@ def in_doubt(_input):
     (pawl.step("api.shop"), "for a worker", False, False),
 ])
 def test_a_job_may_fail_unless_the_effect_matters(step, input, is_listed, is_excepted):
-    @pawl.function("job", "1.0.0", defaults="safe", may_fail=True, calls=[step] * is_listed)
+    @pawl.function("job", "1.0.0", may_fail=True, calls=[step] * is_listed)
     async def job(ctx, _):
         await step(input)
 
@@ -52,7 +52,7 @@ def test_a_step_that_succeeds_after_the_cancel_of_its_job_is_a_note(client, wait
         started.append(1)
         return wait_until(lambda: step.cancelled)
 
-    @pawl.function("job", "1.0.0", defaults="safe", may_fail=True)
+    @pawl.function("job", "1.0.0", may_fail=True)
     async def job(ctx, _):
         await ctx.step("work", work)
 
@@ -67,7 +67,7 @@ def test_a_step_that_succeeds_after_the_cancel_of_its_job_is_a_note(client, wait
 
 
 def test_a_mistyped_input_fails_a_job_and_frees_its_slot(client, wait_until):
-    @pawl.function("job", "1.0.0", defaults="safe", may_fail=True,
+    @pawl.function("job", "1.0.0", may_fail=True,
                    run_limit=pawl.RunLimit(running=1))
     async def job(ctx, pages: int):
         await ctx.sleep(3600)
@@ -90,7 +90,7 @@ def test_a_changed_input_type_pauses_an_open_job(client, wait_until):
     def serving(input_type):
         async def job(ctx, pages: input_type):
             await go()
-        declared = pawl.function("job", "1.0.0", defaults="safe", may_fail=True)(job)
+        declared = pawl.function("job", "1.0.0", may_fail=True)(job)
         return pawl.Worker(workflows=[declared])
 
     with serving(str):
@@ -110,7 +110,7 @@ def test_a_cancelled_run_keeps_its_slot_while_it_waits_for_a_handler(client, wai
         started.append(1)
         may_stop.wait(60)
 
-    @pawl.function("job", "1.0.0", defaults="safe", may_fail=True,
+    @pawl.function("job", "1.0.0", may_fail=True,
                    run_limit=pawl.RunLimit(running=1))
     async def job(ctx, _):
         await ctx.step("convert", convert, wait_for_stop=60)
@@ -127,7 +127,7 @@ def test_a_cancelled_run_keeps_its_slot_while_it_waits_for_a_handler(client, wai
 
 
 def test_a_handle_spares_the_other_starts_of_its_id(client, wait_until):
-    @pawl.function("job", "1.0.0", defaults="safe")
+    @pawl.function("job", "1.0.0")
     async def job(ctx, rounds: int):
         if rounds:
             ctx.continue_with(rounds - 1)
@@ -154,7 +154,7 @@ def test_a_handle_spares_the_other_starts_of_its_id(client, wait_until):
 def test_a_function_sleeps_until_a_time():
     end = datetime.datetime(2026, 1, 3, 1, tzinfo=datetime.timezone(datetime.timedelta(hours=1)))
 
-    @pawl.function("pause", "1.0.0", defaults="safe")
+    @pawl.function("pause", "1.0.0")
     async def pause(ctx, _):
         later = ctx.sleep_until(end)
         await ctx.sleep(3600)
@@ -171,7 +171,7 @@ def test_a_function_sleeps_until_a_time():
 def test_an_update_awaits_an_approval_in_the_sandbox():
     refund, approve = pawl.update("refund", str, bool), pawl.human("approve", bool)
 
-    @pawl.function("chat", "1.0.0", defaults="safe")
+    @pawl.function("chat", "1.0.0")
     async def chat(ctx, _):
         async def ask(title):
             return (await approve(title, groups=["support"])).value
@@ -191,7 +191,7 @@ def test_an_update_awaits_an_approval_in_the_sandbox():
 def test_a_signal_waits_for_room_in_the_mailbox(client, wait_until, monkeypatch):
     item = pawl.signal("item", int)
 
-    @pawl.function("flow", "1.0.0", defaults="safe")
+    @pawl.function("flow", "1.0.0")
     async def flow(ctx, count: int) -> int:
         return len({await item() for _ in range(count)})
 
@@ -219,7 +219,7 @@ def test_a_signal_waits_for_room_in_the_mailbox(client, wait_until, monkeypatch)
 def sleeper(name, version, **options):
     async def body(ctx, _):
         await ctx.sleep(86400)
-    return pawl.function(name, version, defaults="safe", **options)(body)
+    return pawl.function(name, version, **options)(body)
 
 
 def test_a_release_says_what_it_orphans(client, deploy, wait_until, monkeypatch, caplog):
@@ -284,7 +284,7 @@ def test_a_client_needs_its_settings_only_for_a_call(monkeypatch):
 
 
 def test_why_asks_nothing_about_a_harmless_step(client, wait_until):
-    @pawl.function("quote", "1.0.0", defaults="safe")
+    @pawl.function("quote", "1.0.0")
     async def quote(ctx, harmless: bool):
         await ctx.step("ask", lambda: in_doubt(None), harmless=harmless, retries=0)
 

@@ -1,4 +1,6 @@
-"""The option `defaults`. test_function_renames.py has its rule for renames."""
+"""Safe defaults, and the versions that older SDKs have deployed without them."""
+import json
+
 import pydantic
 import pytest
 
@@ -29,7 +31,7 @@ def login(kind=Login, **options):
 
 
 def test_a_step_does_not_get_asterisks_for_a_secret():
-    function = login(defaults="safe")
+    function = login()
     with Sandbox(function, mocks={connect: str}) as box:
         message = r"defaults.py:\d+: .*connect has not run, .* the secret value\[]\.password"
         with pytest.raises(pawl.WorkflowCodeError, match=message):
@@ -38,23 +40,33 @@ def test_a_step_does_not_get_asterisks_for_a_secret():
 
 
 def test_a_secret_with_a_serializer_arrives():
-    function = login(Encrypted, defaults="safe")
+    function = login(Encrypted)
     with Sandbox(function, mocks={connect: str}) as box:
         assert "2retnuh" in box.start(function).result()
 
 
-def test_without_safe_defaults_the_step_gets_asterisks():
-    function = login()
-    with Sandbox(function, mocks={connect: str}) as box, pytest.warns(match="asterisks"):
-        assert "*****" in box.start(function).result()
-
-
-def test_another_value_is_rejected():
+def test_the_option_changes_nothing():
+    assert login(defaults="safe").definition() == login().definition()
+    assert json.loads(login().definition())["do"][0]["function"]["with"] == {"defaults": "safe"}
     with pytest.raises(ValueError, match="must be \"safe\", not 'save'"):
         login(defaults="save")
 
 
-def test_a_deployed_version_cannot_gain_the_option(client):
-    client.deploy(login().definition(client.namespace))
-    with pytest.raises(pawl.PawlError, match=r'without defaults="safe"; .* raise the version'):
-        pawl.Worker(workflows=[login(defaults="safe")]).run()
+def test_a_version_without_safe_defaults_is_served_only_through_also(client):
+    async def greet(ctx, _):
+        return ctx.version
+
+    old = pawl.function("greet", "1.0.0")(greet)
+    definition = json.loads(old.definition(client.namespace))
+    del definition["do"][0]["function"]["with"]
+    client.deploy(json.dumps(definition))
+
+    with pytest.raises(pawl.PawlError, match=r"without safe defaults; .* list 1\.0\.0 in also="):
+        pawl.Worker(workflows=[old]).run()
+    with pawl.Worker(workflows=[pawl.function("greet", "1.1.0", also=["1.0.0"])(greet)]):
+        assert client.execute(old, None) == "1.0.0"
+
+
+def test_the_removed_decorator_names_its_successor():
+    with pytest.raises(AttributeError, match=r"declare a new version with pawl\.function"):
+        pawl.workflow("old", "1.0.0", uses=[])

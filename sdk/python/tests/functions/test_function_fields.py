@@ -119,8 +119,8 @@ def test_old_and_new_workers_serve_a_run_by_turns(client: pawl.Client) -> None:
         return pawl.Worker(workflows=[flow])
 
     ask = pawl.update("ask")
-    old = make_dataclass("Old", [("sku", str), ("size", int, 0)])
-    for kind, members in [(old, {"size": 4}), (Item, {"gift": True})] * 2:
+    old = make_dataclass("Old", [("sku", str)])
+    for kind, members in [(old, {}), (Item, {"gift": True})] * 2:
         with release(kind, **members):
             assert client.workflow("one").update_with_start(ask, None, definition="flow") == "a"
 

@@ -8,7 +8,7 @@ import anyio
 import pytest
 
 import pawl
-from pawl.testing import Sandbox, run
+from pawl.testing import Sandbox
 
 
 def test_the_task_groups_and_timeouts_of_anyio_work():
@@ -111,15 +111,3 @@ def test_a_clean_up_starts_after_the_cancelled_handler_has_stopped(client):
         with pytest.raises(pawl.WorkflowFailed):
             handle.result()
     assert not handle.show().get("unknownOutcomes")
-
-
-@pytest.mark.filterwarnings("error")
-def test_the_deprecated_api_names_its_successor_only_in_an_error():
-    @pawl.workflow("old", "1.0.0")
-    async def old(ctx, is_mixed):
-        if is_mixed:
-            await ctx.step("work", int)
-
-    run(old, False)
-    with pytest.raises(pawl.WorkflowCodeError, match="import `function` from pawl"):
-        run(old, True)

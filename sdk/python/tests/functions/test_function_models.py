@@ -17,7 +17,6 @@ import pawl
 from pawl._declared.delivery import Warnings
 from pawl._function.commands import Command
 from pawl._function.execution import Execution, read_turns
-from pawl._function.rules import LATEST, Rules
 from pawl._values import to_json
 from pawl._values.differences import Origin, differences
 
@@ -43,9 +42,8 @@ def identity(input):
 
 
 class Run(contextlib.ExitStack):
-    def __init__(self, body, seed, value=None, rules=LATEST):
+    def __init__(self, body, seed, value=None):
         super().__init__()
-        self.rules = rules
         self.function, self.random = pawl.function("flow", "1.0.0")(body), random.Random(seed)
         self.workers = [self.new_worker(), self.new_worker()]
         self.turns, self.pending, self.commands, self.signals, self.open = [], [], [], [], {}
@@ -72,7 +70,7 @@ class Run(contextlib.ExitStack):
             self.workers[index] = self.new_worker()
         worker, count = self.workers[index], len(self.turns)
         worker.replay(*read_turns(self.page, worker.number))
-        return worker.take_turn(count, copy.deepcopy(inputs), f"f{count + 1}", self.rules)
+        return worker.take_turn(count, copy.deepcopy(inputs), f"f{count + 1}")
 
     def page(self, after):
         return {"turns": self.turns[after:after + 2], "count": len(self.turns)}
@@ -80,7 +78,7 @@ class Run(contextlib.ExitStack):
     def record(self, turn):
         count = len(self.turns)
         assert (turn["number"], turn["previous"]) == (count + 1, f"f{count}" if count else "")
-        assert turn.get("rules") == (None if count or self.rules is Rules.FIRST else self.rules)
+        assert turn.get("rules") == (None if count else 2)
         self.turns.append(turn | {"fence": f"f{count + 1}"})
         self.signals = turn.get("signals", self.signals)
 
@@ -141,17 +139,16 @@ def test_an_input_waits_for_the_commands_of_the_previous_one():
                 for turn in run.turns[1:]] == [["result", "step"], ["step"], ["step", "result"]]
 
 
-@pytest.mark.parametrize("rules", Rules)
-def test_only_the_first_rules_let_a_cancel_discard_unsent_commands(rules):
+def test_a_cancel_discards_no_unsent_command():
     async def flow(ctx, _):
         await work("first")
         await asyncio.gather(*(work("x" * 500_000) for _ in range(3)))
 
-    with Run(flow, 0, rules=rules) as run:
+    with Run(flow, 0) as run:
         run.pending.append(result(1))
         run.record(run.offer())
         run.give({"input": "cancel", "at": 0})
-        rest = [] if rules is Rules.FIRST else ["step"] * 2 + ["cancel"] * 3
+        rest = ["step"] * 2 + ["cancel"] * 3
         assert [each["command"] for each in run.commands] == ["step", "step", *rest, "return"]
         run.new_worker().replay(run.turns)
 
@@ -401,13 +398,13 @@ def test_a_replay_compares_the_identity_and_the_arguments_of_a_command():
     compared = "command id name type call workflow workflowId signal operation arguments correlate"
     free = "source until timeoutMs retry version message"
     command = dict.fromkeys(f"{compared} {free} value values".split(), "same")
-    for rules, key in itertools.product(Rules, command):
-        may_change = key in free.split() or (key.startswith("value") and rules > Rules.FIRST)
-        assert (Command(command).compare(command | {key: "other"}, rules) == []) == may_change, key
+    for key in command:
+        may_change = key in free.split() or key.startswith("value")
+        assert (Command(command).compare(command | {key: "other"}) == []) == may_change, key
 
     for now, recorded, signal in itertools.product(("reply", "reject"), ("reply", "reject"), "mn"):
         answer = Command({"command": now, "signal": "m"})
-        found = answer.compare({"command": recorded, "signal": signal}, LATEST)
+        found = answer.compare({"command": recorded, "signal": signal})
         assert found == ([] if signal == "m" else None)
 
 

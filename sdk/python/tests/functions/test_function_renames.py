@@ -1,6 +1,5 @@
 """A replay names a field that a release has probably renamed."""
 import json
-import warnings
 from dataclasses import dataclass, field, make_dataclass
 from decimal import Decimal
 
@@ -88,7 +87,7 @@ def test_the_items_of_a_set_are_not_mistaken_for_each_other():
     assert named([{"pin": 0}], [{"code": 7}], {Card()}) == "[].code > [].pin"
 
 
-def release(kind, place, version="1.0.0", **options):
+def release(kind, place):
     """The type has only one use, and a received value reaches no operation as a whole."""
     def typed(name):
         return kind if place == name else dict
@@ -104,7 +103,7 @@ def release(kind, place, version="1.0.0", **options):
         await pawl.signal("end")()
 
     order.__annotations__["input"] = typed("the input")
-    return pawl.function("order", version, **options)(order)
+    return pawl.function("order", "1.0.0")(order)
 
 
 each_place = pytest.mark.parametrize(("place", "kind", "name"), [
@@ -115,30 +114,8 @@ each_place = pytest.mark.parametrize(("place", "kind", "name"), [
 ])
 
 
-@each_place
-def test_the_worker_and_the_replay_of_open_runs_warn_once(client, caplog, place, kind, name):
-    old, new = release(Before, place), release(kind, place)
-    with pawl.Worker(workflows=[old], cache_size=0):
-        runs = [client.start(old, OLD) for _ in range(2)]
-        for run in runs:
-            run.signal("paid", OLD)
-            run.update(ask, None)
-    assert "renamed" not in caplog.text
-
-    with warnings.catch_warnings(record=True, action="always") as caught:
-        assert (replay_open_runs(client, old), replay_open_runs(client, new)) == (2, 2)
-    with pawl.Worker(workflows=[new], cache_size=0):
-        for run in runs * 2:
-            run.update(ask, None)
-
-    for lines in ([str(each.message) for each in caught], caplog.messages):
-        [line] = [each for each in lines if "renamed" in each]
-        assert f"order has probably renamed amount to {name}: test_function_renames.py:" in line
-        assert f"{place} in workflow" in line and "4900" not in line
-
-
 @pytest.mark.parametrize("place", ["the input", "the arguments of reserve"])
-def test_a_field_that_is_only_added_or_only_removed_gets_no_warning(client, place, recwarn):
+def test_a_field_that_is_only_added_or_only_removed_replays(client, place):
     def version(*members):
         return release(make_dataclass("Sale", [("note", str | None, None), *members]), place)
 
@@ -150,7 +127,6 @@ def test_a_field_that_is_only_added_or_only_removed_gets_no_warning(client, plac
 
     assert replay_open_runs(client, version()) == 1
     assert replay_open_runs(client, version(("amount", int, 0), ("amount_cents", int, 0))) == 1
-    assert not [each for each in recwarn if each.category is RuntimeWarning]
 
 
 def begin(client, function):
@@ -161,8 +137,8 @@ def begin(client, function):
 
 
 @each_place
-def test_safe_defaults_pause_the_run_until_an_operator_accepts(client, place, kind, name):
-    old, new = (release(each, place, defaults="safe") for each in (Before, kind))
+def test_a_rename_pauses_the_run_until_an_operator_accepts(client, place, kind, name):
+    old, new = (release(each, place) for each in (Before, kind))
     with pawl.Worker(workflows=[old]):
         run = begin(client, old)
 
@@ -181,21 +157,7 @@ def test_safe_defaults_pause_the_run_until_an_operator_accepts(client, place, ki
 
 @each_place
 def test_a_senders_extra_member_pauses_no_run_of_unchanged_code(client, place, kind, name):
-    function = release(kind, place, defaults="safe")
+    function = release(kind, place)
     with pawl.Worker(workflows=[function], cache_size=0):
         begin(client, function).update(ask, None)
     assert replay_open_runs(client, function) == 1
-
-
-def test_an_older_version_keeps_its_warning_beside_safe_defaults(client, caplog):
-    old = release(Before, "the input")
-    with pawl.Worker(workflows=[old]):
-        run = begin(client, old)
-
-    new = release(After, "the input", "1.1.0", also=["1.0.0"], defaults="safe")
-    with pytest.warns(RuntimeWarning, match="probably renamed"):
-        warnings.simplefilter("error", RuntimeWarning)  # A correct release can look the same.
-        assert replay_open_runs(client, new) == 1
-    with pawl.Worker(workflows=[new]):
-        run.update(ask, None)
-    assert "probably renamed" in caplog.text

@@ -16,7 +16,7 @@ START = {"input": "start", "at": 0, "value": None, "run": "r", "workflowId": "w"
 
 def first_turn(function):
     with contextlib.closing(Execution(function, "1.0.0", runtime_warnings())) as execution:
-        turn = execution.take_turn(0, [START], "fence", 2)
+        turn = execution.take_turn(0, [START], "fence")
     return turn | {"fence": "fence", "events": [START, *turn["events"][1:]]}
 
 

@@ -19,7 +19,6 @@ from pawl._function.execution import Execution, read_turns
 from pawl._function.host import Host, _as_recorded
 from pawl._function.registry import Registry
 from pawl._function.replay import replay_open_runs
-from pawl._function.rules import Rules
 from pawl.testing import Sandbox
 
 work, go = pawl.step("work"), pawl.signal("go")
@@ -99,7 +98,7 @@ def test_turns_hold_their_limits_and_lose_no_command(turns, seed):
     turns(flow).execution.replay(run.recorded)
 
 
-def test_a_replay_resumes_or_cancels_a_half_sent_fan_out(turns):
+def test_a_replay_resumes_a_half_sent_fan_out(turns):
     async def flow(ctx, _):
         await asyncio.gather(*map(work, range(1100)))
 
@@ -108,9 +107,6 @@ def test_a_replay_resumes_or_cancels_a_half_sent_fan_out(turns):
     second.execution.replay(first.recorded)
     assert not second.execution.can_carry(1)
     assert second.take(result(1))["events"] == first.take()["events"]
-
-    last = first.take({"input": "cancel", "at": 1000})
-    assert [each["command"] for each in commands(last)] == ["return"]
     turns(flow).execution.replay(first.recorded)
 
 
@@ -367,9 +363,8 @@ def test_every_older_version_and_every_listed_exception_counts():
 def test_a_replay_compares_each_member_that_identifies_a_command():
     for key in ("command", "id", "name", "type", "call", "workflow", "workflowId", "signal",
                 "arguments", "value", "values", "correlate"):
-        assert Command({key: 0}).compare({key: 0, "timeoutMs": 1}, Rules.FIRST) == []
-        assert Command({key: 0}).compare({key: 1}, Rules.FIRST) != []
-        found = Command({key: 0}).compare({key: 1}, Rules.SECOND)
+        assert Command({key: 0}).compare({key: 0, "timeoutMs": 1}) == []
+        found = Command({key: 0}).compare({key: 1})
         assert (found == []) == (key in ("value", "values"))
 
     now, before = ({"command": "step", "arguments": "x" * 5000 + word + "y" * 5000}
@@ -427,7 +422,7 @@ class Held:
     def take(self, host, run, input, verdict):
         turns = self.turns[run]
         offer = {"turn": len(turns), "fence": f"f{len(turns)}", "inputs": [input]}
-        step = types.SimpleNamespace(type="flow:1.0.0", run=run, input=offer, _rules=1,
+        step = types.SimpleNamespace(type="flow:1.0.0", run=run, input=offer,
                                      fence=f"f{len(turns) + 1}")
         host.submit([types.SimpleNamespace(
             held=self, step=step, operation=None, answer={"turn": verdict},

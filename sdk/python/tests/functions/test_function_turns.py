@@ -16,7 +16,6 @@ import pytest
 import pawl
 from pawl._declared.delivery import Warnings
 from pawl._function.execution import Execution
-from pawl._function.rules import Rules
 
 work, other, go = pawl.step("work"), pawl.step("other"), pawl.signal("go")
 PROBLEM = {"type": "validation", "status": 402, "detail": "no"}
@@ -33,8 +32,7 @@ def execution_of(body):
 class Run:
     """Records the turns of a function as the cluster does."""
 
-    def __init__(self, body, value=None, rules=Rules.FIRST, is_of_0_8=False):
-        self.rules = rules
+    def __init__(self, body, value=None, is_of_0_8=False):
         self.execution, self.turns, self.open, self.now = execution_of(body), [], {}, 1000
         self.execution._program.loop.follows_0_8 = is_of_0_8
         self.give(input="start", value=value, run="run", workflowId="id")
@@ -46,7 +44,7 @@ class Run:
 
     def take(self, inputs):
         number = len(self.turns)
-        self.turn = self.execution.take_turn(number, inputs, f"f{number}", self.rules)
+        self.turn = self.execution.take_turn(number, inputs, f"f{number}")
         turn = json.loads(json.dumps(self.turn)) | {"fence": f"f{len(self.turns)}"}
         turn["events"] = [inputs[0] if "input" in each else each for each in turn["events"]]
         self.turns.append(turn)
@@ -175,18 +173,15 @@ def random_program(seed, kinds):
     return flow
 
 
-@pytest.mark.parametrize(("kinds", "rules", "expected"), [
-    (10, Rules.FIRST, "f61212892b805596"), (14, Rules.SECOND, "d81235df30a39c25"),
-])
-def test_random_programs_replay_in_the_recorded_order(start, kinds, rules, expected):
+def test_random_programs_replay_in_the_recorded_order(start):
     turns, digest = 0, hashlib.sha256()
     for seed in range(100):
-        program = random_program(seed, kinds)
-        choose, run, is_cancelled = random.Random(seed), start(program, None, rules), False
+        program = random_program(seed, 14)
+        choose, run, is_cancelled = random.Random(seed), start(program), False
         while not run.execution.is_finished:
             chance = choose.random()
             if chance < 0.02 and not is_cancelled:
-                is_cancelled, run.open = True, {} if rules is Rules.FIRST else run.open
+                is_cancelled = True
                 run.give(input="cancel")
             elif chance < 0.1 and run.signals:
                 run.give(input="signal", type="go", signal=f"s{len(run.turns)}", value=1)
@@ -202,7 +197,19 @@ def test_random_programs_replay_in_the_recorded_order(start, kinds, rules, expec
         ]).encode())
     assert turns > 1000
     # Open runs depend on this order, in every release and in every version of Python.
-    assert digest.hexdigest()[:16] == expected
+    assert digest.hexdigest()[:16] == "d81235df30a39c25"
+
+
+@pytest.mark.parametrize(("members", "needed"), [({}, "SDK of 0.8.0"), ({"rules": 3}, "newer SDK")])
+def test_a_run_with_other_rules_is_not_replayed(start, members, needed):
+    async def flow(ctx, _):
+        await work(1)
+
+    run = start(flow)
+    assert run.turns[0].pop("rules") == 2
+    run.turns[0] |= members
+    with pytest.raises(pawl.WorkflowCodeError, match=f"follows rules .*{needed}"):
+        run.replay(flow)
 
 
 def test_an_evicted_function_sends_nothing_to_another_run(start):
@@ -386,10 +393,6 @@ async def pays_in_a_random_order(ctx, _):
             await each
 
 
-async def uses_all(ctx, _):
-    await ctx.all(work(1))
-
-
 async def needs_calls(ctx, _):
     await pawl.step("http", arguments={"method": "get"})(1)
 
@@ -416,7 +419,6 @@ async def divides(ctx, _):
     (uses_a_thread, "cannot do I/O or use threads"),
     (orders_randomly, "pass it tasks"),
     (pays_in_a_random_order, "pass it tasks"),
-    (uses_all, "use asyncio.gather"),
     (needs_calls, "list it in calls="),
     (has_an_unsupported_result, "the result of count has the type count"),
     (continues_with_a_stale_state, "a handler could still change the state"),
@@ -439,7 +441,7 @@ async def takes_a_lock(ctx, _: asyncio.Lock):
     (lambda: pawl.update("u", int, asyncio.Lock), "the reply to u has the type Lock"),
     (lambda: pawl.Schedule(), "either cron or every"),
     (lambda: pawl.step("s", retries=1, retry=pawl.Retry()), "keep one"),
-    (lambda: pawl.workflow("w", "1.0.0", uses=[pawl.event("e")])(recorded), "only with @pawl.f"),
+    (lambda: pawl.Worker(workflows=[recorded]), "no pawl.function"),
     (lambda: pawl.Worker(workflows=[declared(recorded), declared(divides)]), "two functions"),
     (lambda: pawl.Worker(steps=[work]), "no pawl.step with a handler"),
 ])
@@ -526,10 +528,10 @@ def finish_steps(run, count=math.inf):
     (with_an_eager_task, [1, 2, 3], [2, 1, 3]),
 ])
 def test_a_run_of_0_8_continues_as_it_was_recorded(start, flow, now, earlier):
-    run = start(flow, None, Rules.SECOND)
+    run = start(flow)
     assert finish_steps(run) == now and run.replay(flow)
 
-    run = start(flow, None, Rules.SECOND, True)
+    run = start(flow, None, True)
     finish_steps(run, 2)
     run.execution.close()
     with contextlib.closing(execution_of(flow)) as run.execution:

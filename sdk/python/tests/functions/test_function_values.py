@@ -102,22 +102,17 @@ def test_a_result_that_would_be_lost_is_rejected_before_its_step(target):
     (model(pydantic.SecretStr, pydantic.Field(min_length=3)), "sesame"),
     (model(list[model(pydantic.SecretStr)]), [{"password": "sesame"}]),
 ])
-def test_the_secret_of_a_model_arrives_masked_with_a_warning(caplog, login, password):
+def test_the_masked_secret_of_a_model_reaches_no_step(caplog, login, password):
     add = pawl.step("add")
 
     async def flow(ctx, _):
         made = await ctx.step("generate", lambda: login(password=password), returns=login)
         return await add([made, login(password=password)])
 
-    with pytest.warns(RuntimeWarning) as warned:
-        received = result_of(flow, mocks={add: str})
-
-    texts = [str(each.message) for each in warned]
-    subjects = [text.partition(":")[0] for text in texts]
-    assert subjects == ["the result of generate", "the input of add"]
-    assert all(".password" in text and "asterisks" in text for text in texts)
-    assert received.count("**********") == 2
-    assert "sesame" not in f"{received}{texts}{caplog.text}"
+    with (pytest.warns(RuntimeWarning, match="result of generate: .*password.*asterisks") as seen,
+          pytest.raises(pawl.WorkflowCodeError, match="add has not run") as raised):
+        result_of(flow, mocks={add: pytest.fail})
+    assert "sesame" not in f"{raised.value}{[each.message for each in seen]}{caplog.text}"
 
 
 def test_an_absent_secret_gets_no_warning():

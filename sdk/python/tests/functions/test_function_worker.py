@@ -303,7 +303,7 @@ def test_a_value_without_a_type_does_not_change_silently(client):
         assert "pass its type as returns=" in incident_of(client.start(price, False))
 
 
-def test_one_worker_serves_both_kinds_and_warns_of_a_missing_handler(client, caplog, wait_until):
+def test_one_worker_serves_a_child_and_warns_of_a_missing_handler(client, caplog, wait_until):
     @pawl.step("forgotten")
     def forgotten(step):
         pass
@@ -314,7 +314,7 @@ def test_one_worker_serves_both_kinds_and_warns_of_a_missing_handler(client, cap
 
     call = pawl.child(inner)
 
-    @pawl.workflow("outer", "1.0.0", uses=[echo, call])
+    @pawl.function("outer", "1.0.0")
     async def outer(ctx, value):
         return await call(await echo(value))
 
@@ -322,33 +322,6 @@ def test_one_worker_serves_both_kinds_and_warns_of_a_missing_handler(client, cap
         assert client.execute(outer, 7) == 7
         client.start(inner, 0)
         wait_until(lambda: "the step forgotten: it has a handler that this worker" in caplog.text)
-
-
-def test_the_replay_check_covers_the_runs_of_a_converted_workflow(client, wait_until):
-    def with_uses(greeting):
-        @pawl.workflow("greet", "1.0.0", uses=[echo, go])
-        async def greet(ctx, _):
-            await echo(greeting)
-            await go()
-        return greet
-
-    @pawl.function("greet", "2.0.0")
-    async def converted(ctx, _):
-        await go()
-
-    with pawl.Worker(workflows=[with_uses("hello")]):
-        handle = client.start("greet", None)
-        wait_until(lambda: handle.show()["status"] == "waiting")
-
-    assert replay_open_runs(client, converted, with_uses("hello")) == 1
-    with pytest.raises(pawl.WorkflowCodeError, match="howdy"):
-        replay_open_runs(client, converted, with_uses("howdy"))
-    with pytest.raises(pawl.WorkflowCodeError, match="no function serves greet"):
-        replay_open_runs(client, converted)
-
-    both = pawl.function("greet", "2.0.0", also=["1.0.0"])(converted.function)
-    with pytest.raises(pawl.WorkflowCodeError, match="other kind"):
-        replay_open_runs(client, both)
 
 
 def test_a_worker_that_stops_sends_the_results_that_wait_for_a_turn(client, monkeypatch):

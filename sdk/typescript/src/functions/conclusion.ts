@@ -72,18 +72,13 @@ export class Conclusion {
   /** An expected exception counts as a return, so that a later error can still replace it. */
   endWith(error: unknown): void {
     const endsCancel = isCancellation(error) || this.#mayFail(error);
-    const isCancelled = this.#execution.rules > 1 && this.isCancelled && endsCancel;
+    const isCancelled = this.isCancelled && endsCancel;
     const isExpected = isCancelled || error instanceof ContinuedError;
     this.end(isExpected ? { kind: 'return', value: () => null } : { kind: 'throw', error });
   }
 
-  /**
-   * Ends the run with a continuation. A rejection is the only way into a `finally` block, but also
-   * enters `catch` blocks, so the function must ask for it with `unwind`.
-   */
-  continueWith(value: () => unknown, unwind: boolean | undefined, source: string): Promise<never> {
-    if (unwind === undefined) this.#warnOfFinally();
-
+  /** Ends the run with a continuation. A rejection is the only way into a `finally` block. */
+  continueWith(value: () => unknown, source: string): Promise<never> {
     const isFirst = !this.#ending;
     if (this.#isUnwinding) {
       // The function has ignored the first call, so that call's input is outdated.
@@ -91,12 +86,7 @@ export class Conclusion {
       this.#ending = undefined;
     }
     this.end({ kind: 'continue', value, source });
-    if (
-      !unwind ||
-      !isFirst ||
-      !this.#execution.checkActive() ||
-      !this.#execution.supports('unwind')
-    ) {
+    if (!isFirst || !this.#execution.checkActive()) {
       return recorded(() => new Promise(ignore));
     }
 
@@ -144,7 +134,7 @@ export class Conclusion {
 
   /** Notes the error of a scope or shield, which a race or `Promise.all` may swallow. */
   noteFailedScope(scope: Scope, error: unknown): void {
-    if (this.#execution.rules === 1 || isCancellation(error) || error instanceof ContinuedError) {
+    if (isCancellation(error) || error instanceof ContinuedError) {
       return;
     }
 
@@ -169,21 +159,11 @@ export class Conclusion {
 
     // Promise.all rejects with its first branch, while the others may still be cleaning up.
     if (this.isCancelled && this.#execution.operations.size > 0) return undefined;
-    if (this.isCancelled && this.#execution.rules === 1) return { command: 'return', value: null };
     if (ending.kind === 'throw') return { command: 'fail', error: failure };
     if (this.#cleanUpError) return { command: 'fail', error: this.#cleanUpError };
 
-    if (this.isCancelled || this.#execution.rules === 1) this.#checkErrors();
+    if (this.isCancelled) this.#checkErrors();
     return this.isCancelled ? { command: 'return', value: null } : this.#completion(ending);
-  }
-
-  /** A suspended function does not reveal its open blocks, so the caller has to choose. */
-  #warnOfFinally(): void {
-    this.#execution.warnOnce(
-      'the continuation',
-      'ctx.continueWith does not wait for a finally block around it; pass { unwind: true } to ' +
-        'run that block, or { unwind: false } if none is needed',
-    );
   }
 
   #stopUnwinding(): void {
@@ -219,7 +199,6 @@ export class Conclusion {
 
   /** Decides about a function that has not finished, and that only a cancellation can resume. */
   #commandWhenBlocked(): Command | undefined {
-    if (this.isCancelled && this.#execution.rules === 1) return { command: 'return', value: null };
     this.#checkErrors(); // The branch that it waits for may have failed.
 
     const { source } = this.#execution.workflow['~function'];
@@ -306,7 +285,7 @@ export class Conclusion {
       this.#execution.warn(`the function ends with an unread error: ${message}`);
     }
 
-    if (errors.length === 0 || this.#execution.rules === 1) return undefined;
+    if (errors.length === 0) return undefined;
     return errors[0] instanceof StepFailedError ? errors[0].step : 'branch';
   }
 

@@ -45,12 +45,11 @@ function step<Output, Input = null>(
   const source = sourceOf(execution, name, step);
   const input =
     options.input === undefined ? undefined : checked(`the input of ${name}`, options.input);
-  const recorded = execution.rules > 1 ? input : undefined;
   const command = {
     command: 'step',
     name,
     source,
-    arguments: recorded,
+    arguments: input,
     ...membersOf(name, options),
   };
   const inline = { closure: withCheckedResult(name, closure as WorkerHandler), input };
@@ -160,14 +159,14 @@ function commit(): void {
   Scope.current('ctx.commit').execution.commit();
 }
 
-function continueWith(input: unknown, options?: { unwind?: boolean }): Promise<never> {
-  const { execution, isHandler, isInShield } = Scope.current('ctx.continueWith');
+function continueWith(input: unknown, ...removed: []): Promise<never> {
+  const { execution, isHandler } = Scope.current('ctx.continueWith');
   if (isHandler) throw new TypeError('call ctx.continueWith from the function, not from a handler');
 
-  const unwind = options?.unwind ?? execution.behaviour.unwind;
-  if (isInShield && !unwind) {
-    // The run would wait for the shield forever. A `throw` would enter the function's error path.
-    execution.noteDefect(new TypeError('call ctx.continueWith after ctx.shield, not inside it'));
+  if ((removed as unknown[]).some((each) => each !== undefined)) {
+    // A `throw` would enter the function's error path.
+    const remedy = 'it always runs the finally blocks; remove the option unwind, and retry';
+    execution.noteDefect(new TypeError(`ctx.continueWith takes no options: ${remedy}`));
   }
 
   const isLate = typeof input === 'function';
@@ -178,7 +177,7 @@ function continueWith(input: unknown, options?: { unwind?: boolean }): Promise<n
     );
   }
   const value = isLate ? (input as () => unknown) : () => input;
-  return execution.conclusion.continueWith(value, unwind, callerOf(continueWith));
+  return execution.conclusion.continueWith(value, callerOf(continueWith));
 }
 
 /** Gives a function its operations, and values that are the same in every replay. */
@@ -225,9 +224,8 @@ export class Context {
    * Ends the run once its handlers have finished, and starts the next with the same ID and the
    * waiting signals. A function is called at that point, and returns the input.
    *
-   * With `unwind: true`, the result rejects with a `ContinuedError`, and the run waits for the
-   * function's `finally` blocks. With `false`, it never settles. The default is `true` with
-   * `defaults: 'safe'`, and otherwise `false`, with a warning.
+   * The result rejects with a `ContinuedError`, and the run waits for the function's `finally`
+   * blocks.
    */
   readonly continueWith = continueWith;
   readonly #execution: Execution;

@@ -211,13 +211,6 @@ export function child(
 
   const call = (input: unknown): Promise<unknown> => {
     const scope = Scope.current(name);
-    if (id !== undefined && scope.execution.rules === 1) {
-      throw new TypeError(
-        `a run that started under the rules of 0.5.0 cannot choose the id of ${name}; ` +
-          'upgrade the cluster, and pass id only in a new version',
-      );
-    }
-
     const source = sourceOf(scope.execution, name, call);
     const given = checked(`the input of ${name}`, input);
     const command = { command: 'child', name, source, arguments: given, ...members };

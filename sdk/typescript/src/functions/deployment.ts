@@ -7,18 +7,26 @@ import { segment } from '../connection.js';
 import { PawlError } from '../errors.js';
 import { parse } from '../json.js';
 import type { Schemas } from '../types.js';
-import { type Behaviour, behaviourOf, storedDefaults } from './behaviour.js';
 import { type AnyFunction, typeOf } from './workflow.js';
 
-const OPTION = "defaults: 'safe'";
+const OLD_WORKER = 'let a worker with the SDK of 0.8.0 finish its open runs';
 
-interface Deployable {
-  readonly name: string;
-  readonly version: string;
-  definition(namespace: string): string;
+interface Stored {
+  document: { metadata?: Record<string, unknown> };
+  do?: { function?: { call?: string; with?: { defaults?: string } } }[];
 }
 
-export async function fetchDefinition(
+/** Names what a deployed version has that this SDK would replay differently, or not at all. */
+function removedFeatureOf(deployed: Schemas['Definition'] | undefined): string | undefined {
+  const definition = deployed?.definition as Stored | undefined;
+  if (definition?.document.metadata?.['pawl-code']) return 'with uses';
+
+  const task = definition?.do?.[0]?.function;
+  const isUnsafe = task?.call === 'pawl.code' && task.with?.defaults !== 'safe';
+  return isUnsafe ? 'without safe defaults' : undefined;
+}
+
+async function fetchDefinition(
   client: BaseClient,
   name: string,
   version: string | undefined,
@@ -33,22 +41,6 @@ export async function fetchDefinition(
   }
 }
 
-function remedyOf(error: PawlError, isSafe: boolean): string | undefined {
-  if (error.reason === 'safe-defaults-required') {
-    return `in TypeScript, pass { ${OPTION} } to workflow, after the function`;
-  }
-
-  // A release before 0.8.0 rejects the option as an unknown key.
-  const findings = error.response?.['findings'] as Schemas['DefinitionFinding'][] | undefined;
-  const isUnknown = findings?.some(
-    ({ reason, values }) => reason === 'unknown-key' && values?.['key'] === 'defaults',
-  );
-  if (isSafe && (error.code === 'VERSION' || isUnknown)) {
-    return `note that ${OPTION} needs pawl 0.8.0 at cluster version 16`;
-  }
-  return undefined;
-}
-
 /** Needs the permission `deploy` only if the cluster does not have this definition yet. */
 export async function deploy(
   client: BaseClient,
@@ -56,50 +48,52 @@ export async function deploy(
   namespace: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const {
-    name,
-    version,
-    '~function': { defaults },
-  } = workflow;
+  const { name, version } = workflow;
   const text = workflow.definition(namespace);
   const deployed = await fetchDefinition(client, name, version, signal);
   if (isDeepStrictEqual(deployed?.definition, parse(text))) return;
 
-  if (deployed && storedDefaults(deployed.definition) !== defaults) {
+  const removed = removedFeatureOf(deployed);
+  if (removed) {
     throw new PawlError(
-      `${name} ${version} is already deployed ${defaults ? 'without' : 'with'} ${OPTION}; ` +
-        'nothing was changed; raise the version',
+      `${name} ${version} is already deployed ${removed}; nothing was changed; raise the ` +
+        `version, and ${OLD_WORKER}`,
       { code: 'EXISTS' },
     );
   }
+  await client.deploy(text, { signal });
+}
 
-  try {
-    await client.deploy(text, { signal });
-  } catch (error) {
-    const remedy = error instanceof PawlError && remedyOf(error, defaults !== undefined);
-    if (remedy) error.message += `; ${remedy}`;
-    throw error;
+/** Rejects with a `PawlError` if `also` has a version whose runs this SDK cannot serve. */
+export async function checkOlderVersions(
+  client: BaseClient,
+  workflow: AnyFunction,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const version of workflow['~function'].versions.slice(1)) {
+    const obstacle = await obstacleOf(client, workflow.name, version, signal);
+    if (obstacle) throw new PawlError(`${obstacle}, and remove it from also`, { code: 'EXISTS' });
   }
 }
 
-/** Returns the behaviour of a served version. One that is not deployed has that of the code. */
-export async function deployedBehaviour(
+/** Returns why this SDK cannot serve a deployed version, and the remedy. */
+export async function obstacleOf(
   client: BaseClient,
-  workflow: AnyFunction,
+  name: string,
   version: string,
   signal?: AbortSignal,
-): Promise<Behaviour> {
-  const isOlder = typeOf(workflow.name, version) !== typeOf(workflow.name, workflow.version);
-  const deployed = isOlder && (await fetchDefinition(client, workflow.name, version, signal));
-  return behaviourOf(
-    deployed ? storedDefaults(deployed.definition) : workflow['~function'].defaults,
+): Promise<string | undefined> {
+  const removed = removedFeatureOf(await fetchDefinition(client, name, version, signal));
+  return (
+    removed &&
+    `${name} ${version} is deployed ${removed}, which this SDK cannot serve; ${OLD_WORKER}`
   );
 }
 
 /** Warns if a start by name gets a version that this worker does not serve. */
 export async function checkLatest(
   client: BaseClient,
-  { name, version }: Deployable,
+  { name, version }: AnyFunction,
   isServed: (type: string) => boolean,
   logger: Logger,
   signal: AbortSignal,

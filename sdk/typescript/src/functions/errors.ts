@@ -82,7 +82,7 @@ export class CancelledError extends Error {
   }
 }
 
-/** The rejection of `ctx.continueWith` with `unwind: true`. A `catch` block must rethrow it. */
+/** The rejection of `ctx.continueWith`. A `catch` block must rethrow it. */
 export class ContinuedError extends Error {
   override name = 'ContinuedError';
 
@@ -123,15 +123,10 @@ export function rejectionOf(error: unknown): Problem {
   return { message, ...dataOf(error) };
 }
 
-/** Returns the members that a `uses` workflow records. Its replays compare all of them. */
-export function basicProblemOf(error: StepError | StepFailedError): Problem {
+export function problemOf(error: StepError | StepFailedError): Problem {
   const { type, title, status = STATUSES.get(type) ?? 500 } = error;
   const text = error instanceof StepFailedError ? error.detail : error.message;
   const detail = [...text].slice(0, DETAIL_CHARACTERS_MAX).join('');
-  return { type, status, ...(title && { title }), detail };
-}
-
-export function problemOf(error: StepError | StepFailedError): Problem {
   const message = error instanceof StepFailedError ? error.problem.message : undefined;
-  return { ...basicProblemOf(error), message, ...dataOf(error) };
+  return { type, status, ...(title && { title }), detail, message, ...dataOf(error) };
 }

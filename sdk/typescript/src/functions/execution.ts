@@ -5,7 +5,6 @@ import type { Logger } from '../caller.js';
 import { messageOf, nameOf, type Problem, RejectedError } from '../errors.js';
 import type { Warnings } from '../values.js';
 import type { Schema, WorkerHandler } from '../worker/step.js';
-import { type Behaviour, behaviourOf } from './behaviour.js';
 import { type FoundRename, renameDigest } from './changes.js';
 import { Conclusion } from './conclusion.js';
 import { Context } from './context.js';
@@ -79,15 +78,12 @@ export class Execution {
   readonly workflow: AnyFunction;
   readonly version: string;
   readonly warnings: Warnings;
-  readonly behaviour: Behaviour;
-  /** The renames that the journal has yet to take, if a rename pauses the run. */
+  /** The renames that the journal has yet to take. */
   readonly foundRenames: FoundRename[] = [];
   readonly mailbox = new Mailbox();
   readonly conclusion = new Conclusion(this);
   readonly unrecorded = new Unrecorded(() => this.#checkConditions());
   readonly operations = new Map<number, Operation>();
-  /** Set before the first input. Under rules 1, all commands are those that 0.5.0 would issue. */
-  rules = 1;
   now = 0;
   startedBy = '';
   baggage: string | undefined;
@@ -104,7 +100,6 @@ export class Execution {
   /** Receives a defect that has appeared between turns. */
   onDefect: ((defect: WorkflowCodeError) => Promise<void>) | undefined;
   runId = '';
-  #workflowId = '';
   effects: Effects | undefined;
   readonly #root = new Scope(this, 'function');
   #conditions: Map<Wait, () => unknown> | undefined;
@@ -120,13 +115,7 @@ export class Execution {
   #isInTurn = false;
   #defect: WorkflowCodeError | undefined;
 
-  constructor(
-    workflow: AnyFunction,
-    version: string,
-    warnings: Warnings,
-    behaviour = behaviourOf(workflow['~function'].defaults),
-  ) {
-    this.behaviour = behaviour;
+  constructor(workflow: AnyFunction, version: string, warnings: Warnings) {
     this.workflow = workflow;
     this.version = version;
     this.warnings = warnings;
@@ -140,8 +129,7 @@ export class Execution {
   /** Whether anything in the function is waiting for this input. */
   wants(input: Input): boolean {
     if (input.input === 'start') return this.#inputs === 0;
-    if (input.input === 'cancel')
-      return !this.conclusion.isCancelled && (this.rules === 1 || !this.isFinished);
+    if (input.input === 'cancel') return !this.conclusion.isCancelled && !this.isFinished;
     if (this.isFinished) return false;
     return input.input === 'signal'
       ? this.mailbox.wants(input.type)
@@ -196,7 +184,7 @@ export class Execution {
       const id = this.#open(command, wait, options);
       if (this.conclusion.isCancelled) this.#checkShielded(scope, command);
       if (inline && inline.input === undefined) this.#noteAnonymous(command, wait);
-      if (waitForStopMs !== undefined && this.supports('waitForStopMs')) {
+      if (waitForStopMs !== undefined) {
         wait.onCancel = (error) => this.#stop(id, waitForStopMs, error);
       }
 
@@ -313,7 +301,7 @@ export class Execution {
 
   /** Calls `action` in a scope that no cancellation enters. One that arrives is thrown afterwards. */
   shield<Result>(parent: Scope, action: () => Result | PromiseLike<Result>): Promise<Result> {
-    if (!this.checkActive() || !this.supports('ctx.shield')) return parent.run(action);
+    if (!this.checkActive()) return parent.run(action);
 
     const scope = new Scope(this, 'shield', parent);
     const protect = async (): Promise<Result> => {
@@ -370,33 +358,19 @@ export class Execution {
     if (message && !this.isReplaying) this.warnings.addAlways(`run ${this.runId}`, message);
   }
 
-  /** Outside a replay, a finding is a sender's extra member, which only an incident must exclude. */
-  get looksForRenames(): boolean {
-    return this.isReplaying || this.behaviour.pausesAtRename === true;
-  }
-
   /** The same rename usually shows in many runs and operations, and only the first is named. */
   noteRenames(found: Rename[], subject: string, source = this.workflow['~function'].source): void {
     for (const rename of found) {
       const { prefix, lost, gained } = rename;
       const title = `${this.workflow.name} has probably renamed ${lost.join(', ')} to ${gained.join(', ')}`;
-      if (this.behaviour.pausesAtRename) {
-        this.foundRenames.push({
-          subject,
-          fields: lost.map((name) => prefix + name),
-          digest: renameDigest(subject, rename),
-          message:
-            `${source}: ${title} in ${subject}: ${describeRename(rename)}, and accepting ` +
-            'continues the run without that value',
-        });
-        continue;
-      }
-
-      this.warnings.add(
-        title,
-        `${source}: ${subject} in workflow ${this.#workflowId}: ${describeRename(rename)}; the run ` +
-          'continues without that value; keep the old field until its runs have finished',
-      );
+      this.foundRenames.push({
+        subject,
+        fields: lost.map((name) => prefix + name),
+        digest: renameDigest(subject, rename),
+        message:
+          `${source}: ${title} in ${subject}: ${describeRename(rename)}, and accepting ` +
+          'continues the run without that value',
+      });
     }
   }
 
@@ -420,16 +394,9 @@ export class Execution {
     if (!this.#isInTurn) void this.onDefect?.(this.#defect);
   }
 
-  /** Warns if the run's rules do not have the feature. */
-  supports(feature: string): boolean {
-    if (this.rules > 1) return true;
-    this.warnOnce(feature, 'it has no effect in a run that started under the rules of 0.5.0');
-    return false;
-  }
-
   /** Only an operation that follows a cancel is known to be a clean-up. */
   #checkShielded(scope: Scope, { command, source }: Command): void {
-    if (this.rules === 1 || scope.isInShield || !UNLISTED.has(command)) return;
+    if (scope.isInShield || !UNLISTED.has(command)) return;
     this.warnOnce(
       `the clean-up at ${source}`,
       'it waits outside ctx.shield; in a finally block, a cancel that arrives during this wait ' +
@@ -517,7 +484,6 @@ export class Execution {
 
   #start(input: unknown, workflowId: string, run: string): void {
     this.runId = run;
-    this.#workflowId = workflowId;
     const context = new Context(this, workflowId, run);
     this.#root
       .run(() => callBody(this.workflow['~function'].body, context, input as never))
@@ -532,7 +498,7 @@ export class Execution {
     if (!receiver.schema) this.conclusion.unchecked = type;
     const result = parsed(receiver.schema, data);
     if ('value' in result) {
-      const fields = this.looksForRenames ? fieldsOfValidator(receiver.schema) : undefined;
+      const fields = fieldsOfValidator(receiver.schema);
       if (fields) {
         this.noteRenames(renames(result.value, data, fields, 'received'), `the message ${type}`);
       }
@@ -548,7 +514,6 @@ export class Execution {
 
   #cancel(): void {
     this.conclusion.isCancelled = true;
-    if (this.rules === 1) this.operations.clear(); // The cluster has ended these.
     this.mailbox.clearHandlers();
     this.#root.interrupt(new CancelledError('run'));
   }

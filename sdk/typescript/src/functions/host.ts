@@ -4,7 +4,6 @@ import { invalid, StepError } from '../errors.js';
 import { Warnings } from '../values.js';
 import { type Ending, failed, unexpected } from '../worker/step.js';
 import type { TurnMarker } from '../worker/watchdog.js';
-import type { Behaviour } from './behaviour.js';
 import { WorkflowCodeError } from './errors.js';
 import { Execution, type Inline } from './execution.js';
 import { Journal, type TurnText } from './journal.js';
@@ -12,7 +11,6 @@ import {
   type Assignment,
   CODE_ERROR,
   type InlineRequest,
-  RULES,
   runtime,
   type TurnPage,
   type TurnRequest,
@@ -58,8 +56,6 @@ export class FunctionHost {
   marker: TurnMarker | undefined;
   /** Asks for a turn step of a run, unless it has taken a turn since the one with this fence. */
   wake: ((run: string, fence: string, defect: WorkflowCodeError) => void) | undefined;
-  /** That of each version in `also`, by step type, once the worker has read the definitions. */
-  readonly olderBehaviours = new Map<string, Behaviour>();
   readonly #functions = new Map<string, [AnyFunction, version: string]>();
   readonly #cacheSize: number;
   readonly #logger: Logger;
@@ -307,12 +303,10 @@ export class FunctionHost {
     if (journal?.turn === turn && journal.fence !== (fence ?? journal.fence)) journal = undefined;
     if (!journal) {
       const [workflow, version] = this.#functions.get(assigned.type) as [AnyFunction, string];
-      const behaviour = this.olderBehaviours.get(assigned.type);
-      journal = new Journal(new Execution(workflow, version, this.#warnings, behaviour));
+      journal = new Journal(new Execution(workflow, version, this.#warnings));
       journal.execution.onDefect = this.#noteDefect.bind(this, assigned.run, journal);
       journal.execution.served = this.#served;
       journal.execution.logger = this.#logger;
-      journal.execution.rules = Math.min(assigned.rules ?? 1, RULES); // A recorded turn overrides.
     }
     this.#watch(journal.execution, assigned);
 

@@ -162,10 +162,12 @@ export class Journal {
       if (number !== this.turn + 1) {
         throw new WorkflowCodeError(`the history is missing turn ${this.turn + 1}`);
       }
-      if (rules > RULES) {
-        throw new WorkflowCodeError(`the run has the rules ${rules}; upgrade the SDK, and retry`);
+      if (number === 1 && rules !== RULES) {
+        throw new WorkflowCodeError(
+          `the run follows rules ${rules}, which this SDK cannot replay; start a worker with ` +
+            `${rules < RULES ? 'the SDK of 0.8.0' : 'a newer SDK'}, and retry`,
+        );
       }
-      if (number === 1) this.execution.rules = rules;
 
       for (const digest of memo?.extraMembers ?? []) this.#knownRenames.add(digest);
       for (const event of events) {
@@ -188,12 +190,10 @@ export class Journal {
     const { execution } = this;
     const events: string[] = [];
     const room = { commands: COMMANDS_MAX, bytes: TURN_BYTES_MAX };
-    const cancel = inputs.find((each) => this.#overtakes(each) && execution.wants(each));
-    if (cancel) this.#queue([]);
     this.#send(events, room);
 
     let visible = events.length > 0 ? this.#visible() : {};
-    for (const input of cancel ? [cancel] : inputs) {
+    for (const input of inputs) {
       if (this.hasUnsent) break;
       if (!execution.wants(input)) continue;
       try {
@@ -225,11 +225,6 @@ export class Journal {
     const hasGained = execution.mailbox.types().some((type) => !wanted.includes(type));
     if (hasGained) this.gainedAt = this.turn + 1;
     return commands;
-  }
-
-  /** Under rules 1, a cancellation discards the other inputs and the unsent commands. */
-  #overtakes(input: Input): boolean {
-    return input.input === 'cancel' && this.execution.rules === 1;
   }
 
   /** Whether an error goes to an operator instead of the function. */
@@ -287,7 +282,7 @@ export class Journal {
 
     const json = stringify(state);
     const size = Buffer.byteLength(json);
-    const isWithheld = size > STATE_BYTES_MAX && this.execution.rules > 1;
+    const isWithheld = size > STATE_BYTES_MAX;
     if (isWithheld && !this.#wasWithheld) {
       this.execution.warn(oversizedState(this.execution.exposedAt, size));
     }
@@ -300,7 +295,7 @@ export class Journal {
     let text = `{"number":${this.turn + 1},"previous":"${this.fence}","events":[${events.join()}]`;
     if (signals !== this.#signals) text += `,"signals":${signals}`;
     if (state !== this.#state) text += `,${state}`;
-    if (this.turn === 0 && this.execution.rules > 1) text += `,"rules":${this.execution.rules}`;
+    if (this.turn === 0) text += `,"rules":${RULES}`;
     if (this.hasUnsent) text += ',"more":true';
     if (uncaught !== undefined) text += `,"uncaught":${uncaught}`;
 
@@ -314,7 +309,7 @@ export class Journal {
   }
 
   async #replayInput(input: Input, accepted: string[]): Promise<void> {
-    if (this.hasUnsent && !this.#overtakes(input)) {
+    if (this.hasUnsent) {
       throw this.#mismatch(this.#commands[this.#sent], undefined);
     }
     if (!this.execution.wants(input)) {
@@ -336,7 +331,7 @@ export class Journal {
 
   #checkFields(now: Command, recorded: Command): void {
     const fields = this.execution.operations.get(now.id ?? 0)?.options.fields;
-    if (!fields || !this.execution.looksForRenames) return;
+    if (!fields) return;
 
     const renamed = renames(now.arguments, recorded.arguments, fields, 'passed');
     this.execution.noteRenames(renamed, `the arguments of ${now.name ?? now.command}`, now.source);

@@ -1,7 +1,7 @@
 /** What a worker and the task `pawl.code` exchange. Times are milliseconds by the cluster clock. */
 import type { Problem } from '../errors.js';
 
-/** The newest rules that this SDK implements. A run keeps those of its first turn. */
+/** The only rules that this SDK implements. A run keeps those of its first turn. */
 export const RULES = 2;
 
 export type Json = Record<string, unknown>;

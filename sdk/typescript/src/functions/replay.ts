@@ -1,12 +1,9 @@
 /** Checks changed functions against the runs that they will have to continue. */
 import type { BaseClient } from '../client.js';
 import { PawlError } from '../errors.js';
-import type { AnyWorkflow } from '../frozen/declarations.js';
-import { replay as replayWithUses } from '../frozen/testing.js';
 import type { Schemas } from '../types.js';
 import { Warnings } from '../values.js';
-import type { Behaviour } from './behaviour.js';
-import { deployedBehaviour } from './deployment.js';
+import { obstacleOf } from './deployment.js';
 import { WorkflowCodeError } from './errors.js';
 import { Execution } from './execution.js';
 import { Journal } from './journal.js';
@@ -35,20 +32,12 @@ async function recordingOf(
   }
 }
 
-function serves(workflow: AnyFunction | AnyWorkflow, type: string): boolean {
-  const { versions } = '~function' in workflow ? workflow['~function'] : workflow['~code'];
+function serves(workflow: AnyFunction, type: string): boolean {
+  const { versions } = workflow['~function'];
   return versions.some((version) => typeOf(workflow.name, version) === type);
 }
 
 async function replayTurns(execution: Execution, { history, accepted }: Recording): Promise<void> {
-  // Such a run has no turns, so it would pass without being checked.
-  if (history.some(({ task }) => task?.endsWith('/pawl-code'))) {
-    throw new WorkflowCodeError(
-      `version ${execution.version} is of the other kind; keep its workflow with \`uses\` ` +
-        'registered, and do not list it in `also`',
-    );
-  }
-
   const turns = history.filter(({ event }) => event === 'turn-accepted');
   await new Journal(execution).replay(
     turns.map(({ value }) => value as Turn),
@@ -59,16 +48,16 @@ async function replayTurns(execution: Execution, { history, accepted }: Recordin
 /**
  * Replays every open run of these functions, without running a step, and returns their number.
  * Rejects with a `WorkflowCodeError` that names the first run whose history differs, or whose
- * version none of the functions serves. It also takes workflows with `uses`.
+ * version none of the functions serves.
  */
 export async function replayOpenRuns(
   client: BaseClient,
-  ...functions: (AnyFunction | AnyWorkflow)[]
+  ...functions: AnyFunction[]
 ): Promise<number> {
   const warnings = new Warnings(console);
   let count = 0;
   for (const name of new Set(functions.map((each) => each.name))) {
-    const behaviours = new Map<string, Behaviour>();
+    const checkedVersions = new Set<string>();
     const query = `definition = ${JSON.stringify(name)} and status in (running, waiting, paused)`;
     for await (const { workflowId, run, version } of client.search(query)) {
       const workflow = functions.find((each) => serves(each, typeOf(name, version)));
@@ -82,15 +71,13 @@ export async function replayOpenRuns(
       const recording = await recordingOf(client, workflowId, run);
       if (!recording) continue;
 
-      if ('~function' in workflow && !behaviours.has(version)) {
-        behaviours.set(version, await deployedBehaviour(client, workflow, version));
+      if (!checkedVersions.has(version)) {
+        const obstacle = await obstacleOf(client, name, version);
+        if (obstacle) throw new WorkflowCodeError(`workflow ${workflowId}: ${obstacle}`);
+        checkedVersions.add(version);
       }
 
-      const behaviour = behaviours.get(version);
-      const replay =
-        '~function' in workflow
-          ? replayTurns(new Execution(workflow, version, warnings, behaviour), recording)
-          : replayWithUses(workflow, recording.history);
+      const replay = replayTurns(new Execution(workflow, version, warnings), recording);
       await replay.catch((cause: Error) => {
         throw new WorkflowCodeError(`workflow ${workflowId}: ${cause.message}`, { cause });
       });

@@ -81,8 +81,8 @@ export class Sandbox {
   readonly #handlers = new Map<string, WorkerHandler>();
   readonly #running = new Map<string, AbortController>();
   readonly #sleepers = new Set<{ until: number; wake: () => void }>();
-  readonly #readTurns: TurnReader = ({ fence, run, step, rules }, after) =>
-    this.#send({ request: 'turns', fence, run, step, after, rules: rules && RULES });
+  readonly #readTurns: TurnReader = ({ fence, run, step }, after) =>
+    this.#send({ request: 'turns', fence, run, step, after, rules: RULES });
   #undeployed: (AnyFunction | string)[];
   #deployed: Promise<void> | undefined;
   /** The latest request for a turn step, until the clock would move again. */
@@ -97,7 +97,7 @@ export class Sandbox {
     const { workflows, steps = [], mocks = {}, cacheSize = 0, program = 'pawl' } = options;
     const functions = workflows.filter((each) => typeof each !== 'string');
     if (!functions.every((each) => each['~function'])) {
-      throw invalid("a sandbox runs only the workflows of 'pawl-sdk/functions'");
+      throw invalid('workflows must be the results of workflow()');
     }
     const calls = functions.flatMap((each) => each['~function'].calls);
     for (const each of withHandlers([...steps, ...calls])) {

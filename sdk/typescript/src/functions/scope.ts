@@ -38,13 +38,8 @@ export class Scope implements Observer {
   /** Returns the scope of the running code. */
   static current(name: string): Scope {
     const observer = storage().getStore();
-    if (observer && 'execution' in observer) return observer as Scope;
-    throw new TypeError(
-      observer
-        ? `${name} is from 'pawl-sdk/functions', but the workflow is declared with 'pawl-sdk'; ` +
-            "import workflow from 'pawl-sdk/functions'"
-        : `${name} can be called only by a workflow function, and not inside a step`,
-    );
+    if (observer) return observer as Scope;
+    throw new TypeError(`${name} can be called only by a workflow function, and not inside a step`);
   }
 
   get unrecorded(): Unrecorded {
@@ -101,7 +96,7 @@ export class Scope implements Observer {
   cancel(error: CancelledError): void {
     if (this.#cancellation || this.#isClosed) return;
     // A race cancels its branches also when it is cancelled itself. They are cleaning up by then.
-    if (this.#isInterrupted && this.execution.rules > 1) return;
+    if (this.#isInterrupted) return;
 
     this.#cancellation = error;
     if (!this.interrupt(error)) this.#undelivered = error;

@@ -1,7 +1,7 @@
 /** Finds the user's source lines in stack traces. */
 import { isError } from '../errors.js';
 
-const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?((frozen|functions)[\\/]\w+|json)\.js/;
+const LIBRARY = /node:|node_modules|dist[\\/](cjs[\\/])?(functions[\\/]\w+|json)\.js/;
 const LISTED_MAX = 10;
 
 /** An operation, and the line that has started it. */

@@ -274,7 +274,7 @@ export function step(
 export function withHandlers(steps: readonly AnyStep[]): AnyStep[] {
   const found: AnyStep[] = [];
   for (const given of steps) {
-    if (!given?.['~step']) throw invalid("steps has an item that is not from 'pawl-sdk/functions'");
+    if (!given?.['~step']) throw invalid('steps must be the results of step()');
     for (const each of [given, given['~step'].options.compensate]) {
       const { handler } = (each ?? {}) as Partial<DeclaredStep<unknown, unknown>>;
       const isKnown = (other: AnyStep): boolean =>

@@ -32,14 +32,13 @@ export class Future<Result> extends Promise<Result> {
   }
 }
 
-/** Runs under rules 1 get native promises, and all of those count as read. */
 export function isUnread(promise: Promise<unknown> | undefined): boolean {
   return (promise as Partial<Future<unknown>> | undefined)?.isRead === false;
 }
 
 /** Something that a function can await: an operation, a signal or a condition. */
 export class Wait {
-  readonly promise: Promise<unknown>;
+  readonly promise: Future<unknown>;
   /** The scope whose cancellation ends the wait. */
   scope: Scope | undefined;
   /** Called once when the wait ends, for any reason. */
@@ -51,11 +50,10 @@ export class Wait {
   #reject: (error: unknown) => void = ignore;
 
   constructor(scope?: Scope) {
-    const Type = scope?.execution.rules === 1 ? Promise : Future;
     this.scope = scope;
     this.promise = recorded(
       () =>
-        new Type<unknown>((resolve, reject) => {
+        new Future<unknown>((resolve, reject) => {
           this.#resolve = resolve;
           this.#reject = reject;
         }),
@@ -70,7 +68,7 @@ export class Wait {
 
   reject(error: unknown): void {
     this.#end();
-    if (this.promise instanceof Future) this.promise.silence(); // It may be awaited later.
+    this.promise.silence(); // It may be awaited later.
     // Node.js reports an unhandled rejection in the context that has rejected the promise.
     storage().run(this.scope, this.#reject, error);
   }

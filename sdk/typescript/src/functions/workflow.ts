@@ -33,7 +33,7 @@ export interface RunLimit {
 type ErrorClass = abstract new (...parameters: never[]) => Error;
 
 export interface WorkflowOptions<Input = unknown> {
-  /** Set it in every function. One that is deployed without it needs a new version for that. */
+  /** Has no effect. */
   defaults?: 'safe';
   /** Older versions whose runs the function also serves. */
   also?: readonly string[];
@@ -57,7 +57,6 @@ export interface WorkflowOptions<Input = unknown> {
 interface Internals {
   readonly body: (ctx: Context, input: never) => PromiseLike<unknown>;
   readonly versions: readonly string[];
-  readonly defaults: 'safe' | undefined;
   readonly failOn: readonly ErrorClass[];
   readonly calls: readonly AnyStep[];
   readonly source: string;
@@ -117,7 +116,7 @@ function runLimitOf({
 }
 
 function generate(document: Json, options: WorkflowOptions): Json {
-  const { schedule, calls = [], secrets = [], cleanUpMs, defaults } = options;
+  const { schedule, calls = [], secrets = [], cleanUpMs } = options;
   const { cron, timeZone, everyMs } = (schedule ?? {}) as Json & { everyMs?: Duration };
   const details = schedule && {
     timeZone,
@@ -127,7 +126,7 @@ function generate(document: Json, options: WorkflowOptions): Json {
   };
   const named = calls.map((each): [string, Json] => [each['~step'].name, callOf(each)]);
   const settings = {
-    defaults,
+    defaults: 'safe',
     mayFail: options.mayFail || undefined,
     cleanUpMs: toMs(cleanUpMs),
     calls: named.length > 0 ? Object.fromEntries(named) : undefined,
@@ -141,7 +140,7 @@ function generate(document: Json, options: WorkflowOptions): Json {
     document: { dsl: '1.0.3', ...document, metadata },
     schedule: schedule && { cron, every: duration(everyMs) },
     use: secrets.length > 0 ? { secrets: [...secrets].sort() } : undefined,
-    do: [{ function: { call: 'pawl.code', with: unlessEmpty(settings) } }],
+    do: [{ function: { call: 'pawl.code', with: settings } }],
   };
 }
 
@@ -183,12 +182,17 @@ export function workflow<Input, Output>(
   body: (ctx: Context, input: Input) => Promise<Output>,
   options: WorkflowOptions<Fixed<Input>> = {},
 ): WorkflowFunction<Input, Output> {
-  if (typeof body !== 'function') {
+  if ('uses' in Object(typeof body === 'function' ? options : body)) {
     throw invalid(
-      `the workflow ${name} needs a version and a function, and then its options; ` +
-        "only the deprecated workflow of 'pawl-sdk' takes uses",
+      `the workflow ${name} has uses, which was removed; declare a new version as ` +
+        'workflow(name, version, function, options), and let a worker with the SDK of 0.8.0 ' +
+        'finish the open runs',
     );
   }
+  if (typeof body !== 'function') {
+    throw invalid(`the workflow ${name} needs a version and a function, and then its options`);
+  }
+
   const { also = [], failOn = [], calls = [], defaults } = options;
   if (defaults !== undefined && defaults !== 'safe') {
     throw invalid(`defaults of ${name} must be 'safe', not ${stringify(defaults)}`);
@@ -205,7 +209,6 @@ export function workflow<Input, Output>(
   return new WorkflowFunction(name, version, options, {
     body,
     versions: [version, ...also],
-    defaults,
     failOn,
     calls,
     source: callerOf(workflow),

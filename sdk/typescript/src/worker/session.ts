@@ -59,7 +59,7 @@ interface Held {
   fence: string;
   run: string;
   step: number;
-  /** The rules of the function that the step belongs to, if they are newer than the first. */
+  /** The rules of the function that the step belongs to. Such a step reports its stop. */
   rules: number | undefined;
   type: string;
   workflowId: string;
@@ -294,11 +294,8 @@ export class Session {
   async readTurns(fence: string, after: number): Promise<unknown> {
     const held = this.#held.get(fence);
     if (!held) return new PawlError('this worker no longer holds the step', { code: 'STALE' });
-    const { run, step, rules } = held;
-    return this.#persist(
-      'turns',
-      JSON.stringify({ fence, run, step, after, rules: rules && RULES }),
-    );
+    const { run, step } = held;
+    return this.#persist('turns', JSON.stringify({ fence, run, step, after, rules: RULES }));
   }
 
   /** Asks for a turn step. If that fails, the run's next input brings one. */

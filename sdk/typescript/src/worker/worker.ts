@@ -3,12 +3,10 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { Logger } from '../caller.js';
-import type { AnyWorkflow } from '../frozen/declarations.js';
-import { Host } from '../frozen/host.js';
 import { resolveConnection } from '../connection.js';
 import { type Duration, toMs } from '../duration.js';
 import { invalid, PawlError } from '../errors.js';
-import { checkLatest, deploy, deployedBehaviour } from '../functions/deployment.js';
+import { checkLatest, checkOlderVersions, deploy } from '../functions/deployment.js';
 import { FunctionHost } from '../functions/host.js';
 import { watchOrphans } from '../functions/orphans.js';
 import {
@@ -17,7 +15,7 @@ import {
   withCheckedResult,
   withHandlers,
 } from '../functions/steps.js';
-import { type AnyFunction, typeOf } from '../functions/workflow.js';
+import type { AnyFunction } from '../functions/workflow.js';
 import { Client } from '../node/client.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
@@ -53,8 +51,8 @@ export interface WorkerOptions extends ConnectionOptions {
   version?: string;
   /** Receives connection problems and the failures of steps. Default: `console`. */
   logger?: Logger;
-  /** Functions that the worker deploys and serves, with the handlers in their `uses` or `calls`. */
-  workflows?: readonly (AnyWorkflow | AnyFunction)[];
+  /** Functions that the worker deploys and serves, with the handlers in their `calls`. */
+  workflows?: readonly AnyFunction[];
   /** Declared steps whose handlers the worker serves, with those of their compensations. */
   steps?: readonly AnyStep[];
   /** The number of suspended functions that it keeps. Default: 2,000. */
@@ -95,8 +93,7 @@ export class Worker {
   readonly #options: WorkerOptions;
   readonly #handlers = new Map<string, WorkerHandler>();
   readonly #middleware: Middleware[] = [];
-  readonly #host: Host;
-  readonly #functions: AnyFunction[];
+  readonly #functions: readonly AnyFunction[];
   readonly #functionHost: FunctionHost;
   #deployment: AbortController | undefined;
   #runner: Runner | undefined;
@@ -112,14 +109,12 @@ export class Worker {
     if (!(toMs(turnTimeoutMs) >= 10)) throw invalid('turnTimeoutMs must be at least 10');
     const { workflows = [], steps = [], cacheSize = 2000, logger = console } = options;
     if (!(cacheSize >= 0)) throw invalid('cacheSize must not be negative');
+    if (!workflows.every(isFunction)) throw invalid('workflows must be the results of workflow()');
     this.#options = options;
-    const frozen = workflows.filter((each) => !isFunction(each)) as AnyWorkflow[];
-    this.#host = new Host(frozen, cacheSize, () => new Client(options), logger);
-    this.#functions = workflows.filter(isFunction) as AnyFunction[];
+    this.#functions = workflows;
     this.#functionHost = new FunctionHost(this.#functions, cacheSize, logger, this.#handlers);
     if (this.#functions.length > 0) this.#functionHost.marker = new TurnMarker();
 
-    for (const [type, handler] of this.#host.handlers()) this.step(type, handler);
     const calls = this.#functions.flatMap((each) => each['~function'].calls);
     for (const { '~step': each } of withHandlers([...steps, ...calls])) {
       this.step(each.handle, each.handler as WorkerHandler);
@@ -174,7 +169,7 @@ export class Worker {
     const stepType = declared?.handle ?? given;
     const type = typeof stepType === 'object' ? stepType.type : stepType;
     if (typeof type !== 'string') {
-      throw invalid("pass the name of a step type, or a step from 'pawl-sdk/functions'");
+      throw invalid('pass the name of a step type, or a declared step');
     }
     const handler = (second ?? first) as WorkerHandler | Schema<unknown>;
     if (typeof handler !== 'function') throw invalid(`the handler of ${type} is not a function`);
@@ -217,13 +212,12 @@ export class Worker {
       } finally {
         this.#deployment = undefined;
         unsubscribe();
-        this.#host.close();
       }
       if (deployment.signal.aborted) return;
     }
     const handlers = new Map(this.#handlers);
     for (const [type, each] of handlers) {
-      if (!this.#host.isCodeType(type)) handlers.set(type, withMiddleware(each, this.#middleware));
+      handlers.set(type, withMiddleware(each, this.#middleware));
     }
     const served = { handlers, functions: this.#functionHost, middleware: this.#middleware };
     const runner = (this.#runner = new Runner(options, served, this.#options.logger ?? console));
@@ -242,7 +236,6 @@ export class Worker {
     } finally {
       endChecks?.();
       this.#runner = undefined;
-      this.#host.close();
       unsubscribe();
     }
   }
@@ -276,19 +269,11 @@ export class Worker {
   }
 
   async #deployOnce(namespace: string, signal: AbortSignal): Promise<void> {
-    const isServed = (type: string): boolean =>
-      this.#host.isCodeType(type) || this.#functionHost.serves(type);
+    const isServed = (type: string): boolean => this.#functionHost.serves(type);
     const client = new Client(this.#options);
     try {
+      for (const each of this.#functions) await checkOlderVersions(client, each, signal);
       for (const each of this.#functions) await deploy(client, each, namespace, signal);
-      for (const each of this.#functions) {
-        for (const version of each['~function'].versions.slice(1)) {
-          const behaviour = await deployedBehaviour(client, each, version, signal);
-          this.#functionHost.olderBehaviours.set(typeOf(each.name, version), behaviour);
-        }
-      }
-
-      await this.#host.deploy(namespace, isServed, signal);
       for (const each of new Map(this.#functions.map((each) => [each.name, each])).values()) {
         await checkLatest(client, each, isServed, this.#options.logger ?? console, signal);
       }

@@ -5,7 +5,7 @@ import sys
 
 from conformance import peers
 from conformance.harness import Run
-from conformance.scenarios import BASIC, SMALL
+from conformance.scenarios import SMALL
 from conformance.sequential import scenario_in
 
 FOLDER = peers.FOLDER / 'histories'
@@ -31,8 +31,7 @@ def _record(tree, worker, scenarios):
 
 def main(release, tree):
     for language in peers.LANGUAGES:
-        scenarios = {name: scenario_in(language, name)
-                     for name in (BASIC if release == '0.5.0' else SMALL)}
+        scenarios = {name: scenario_in(language, name) for name in SMALL}
         with peers.interpreter(language, tree) as worker:
             found = dict(_record(tree, worker, scenarios))
         text = json.dumps({name: turns for name, turns in found.items() if turns})

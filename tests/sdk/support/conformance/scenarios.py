@@ -46,7 +46,6 @@ def numbered(label, count):
     return [f'{label} {index}' for index in range(count)]
 
 
-# Release 0.5.0 can run these too.
 BASIC = {
     'empty': Scenario([], Outcome()),
     'steps': Scenario(

@@ -4,7 +4,7 @@ import { ApiError, type Schemas } from '../../../api/client';
 import { useDocument, useVersions } from '../../../api/definitions';
 import { isOutage } from '../../../api/queries';
 import { buildGraph } from '../../../diagram/graph';
-import { isCode } from '../../../code/code';
+import { isFunction } from '../../../code/code';
 import { ActionDialog } from '../../../forms/ActionDialog';
 import { JsonField } from '../../../forms/JsonField';
 import { capitalize, taskName, taskSelector } from '../../../lib/format';
@@ -463,7 +463,7 @@ export default function ControlDialog({
             workflow={live.workflow}
             result={result}
             target={target}
-            isFunction={isCode(document)}
+            isFunction={isFunction(document)}
           />
         )}
         {dryRun?.error && <p className="muted">The change is not possible like this.</p>}

@@ -6,8 +6,6 @@ import { DETAIL } from '../../../api/details';
 export type HistoryEvent = Schemas['HistoryEvent'] & {
   /** Identifies the event in this tab; it does not change when earlier events are loaded. */
   key: number;
-  /** The operation that the event starts, in a workflow written as code. */
-  code?: { line?: string; arguments: unknown };
   /** The words for the branch that a block has chosen, in place of `detail`. */
   chosen?: string;
 };

@@ -1,1 +1,1 @@
-"""What both kinds of function share: declarations, operations and checks of values."""
+"""What functions await: declarations, operations and checks of values."""

@@ -83,8 +83,7 @@ class DeclaredStep[Input, Output](Declaration, Invariant[Input, Output]):
 
     def __call__(self, arguments: Input, /) -> Operation[Output]:
         if not callable(arguments):
-            return Operation(self.name, arguments, self._read, self._use, (), self._input_type,
-                             self)
+            return Operation(self.name, arguments, self._read, self._use, self._input_type, self)
         if self.handler:
             raise ValueError(f"the step {self.name!r} already has a handler")
         self.handler = arguments
@@ -483,7 +482,7 @@ class DeclaredChild[Input, Output](Declaration):
 
     def __call__(self, input: Input, /) -> Operation[Output]:
         target = types_of(self._workflow)[0]
-        return Operation(self.name, input, self._read, self._use, (), target, self)
+        return Operation(self.name, input, self._read, self._use, target, self)
 
 
 @overload
@@ -506,8 +505,8 @@ def child(
 ) -> DeclaredChild[Any, Any]:
     """Declare a child workflow. Without `wait`, it is independent.
 
-    Starting an independent child returns its workflow ID, or None in a `pawl.workflow`. `id`
-    chooses that ID; if an open run has it, the call raises StepFailed with the status 409.
+    Starting an independent child returns its workflow ID. `id` chooses that ID; if an open run has
+    it, the call raises StepFailed with the status 409.
 
     With `commit="workflow"`, the child's point of no return is that of its parent too.
     """

@@ -34,7 +34,7 @@ class Warnings:
             showwarning(raised, RuntimeWarning, __file__, 0)
 
 
-def warn_of_secret(value: Any, written: Any, subject: str, warnings: Warnings) -> None:
+def _warn_of_secret(value: Any, written: Any, subject: str, warnings: Warnings) -> None:
     """Warn if `written`, the JSON of a value, has asterisks in place of a secret."""
     if path := next(masked_secrets(value, written, "value"), None):
         warnings.add(subject, f"{path} arrives with another value, because a secret is sent as "
@@ -64,6 +64,6 @@ def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
             raise ValueError(f"cannot be delivered: {change}; give each class of the union a field "
                              "of its own Literal type")
     if found:
-        warn_of_secret(value, data, subject, warnings)  # A subject gets only its first warning.
+        _warn_of_secret(value, data, subject, warnings)  # A subject gets only its first warning.
         warnings.add(subject, f"{found[0]}; declare a type that restores it, or send JSON data")
     return data

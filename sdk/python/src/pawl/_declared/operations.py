@@ -6,7 +6,7 @@ import functools
 import math
 import re
 import sys
-from collections.abc import Callable, Coroutine, Generator, Sequence
+from collections.abc import Callable, Coroutine, Generator
 from typing import Any, Protocol
 
 from pawl._declared.guards import source_line
@@ -21,14 +21,8 @@ _STANDARD_TYPE = re.compile(
     r"|pawl\.dev/errors/(?=outcome-unknown$|breaker-open$|quota-exceeded$))"
 )
 
-created: contextvars.ContextVar[list[Operation[Any]]] = contextvars.ContextVar("pawl.created")
-"""The operations that the running function has created since it was resumed."""
-
 converter: contextvars.ContextVar[Callable[[Any, Any], Any]] = contextvars.ContextVar("pawl.read")
 """While an operation reads its result, returns JSON as a value of the given type."""
-
-USE_FUNCTION = ("works only with @pawl.function; @pawl.workflow is deprecated, so import "
-                "`function` from pawl instead, and omit uses=")
 
 
 class StepFailed(Exception):
@@ -86,13 +80,12 @@ performer: contextvars.ContextVar[Performer] = contextvars.ContextVar("pawl.perf
 class Operation[Result](Coroutine[Any, Any, Result]):
     """A step, a wait or a child workflow. It starts when it is awaited, or when its task starts."""
 
-    __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "name", "parts", "read",
-                 "source", "target", "use", "value")
+    __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "name", "read", "source",
+                 "target", "use", "value")
 
     def __init__(
-        self, name: str, arguments: Any, read: Callable[[Any], Result],
-        use: Json | None = None, parts: Sequence[Operation[Any]] = (), target: Any = Any,
-        declaration: Any = None,
+        self, name: str, arguments: Any, read: Callable[[Any], Result], use: Json | None = None,
+        target: Any = Any, declaration: Any = None,
     ) -> None:
         self._performer: Performer | None = None
         self._coroutine: Coroutine[Any, Any, Result] | None = None
@@ -103,21 +96,14 @@ class Operation[Result](Coroutine[Any, Any, Result]):
         self.target = target  # the type that their receiver declares
         self.read = read
         self.use = use
-        self.parts = parts
         self.declaration = declaration
         self.source = source_line(caller.f_code.co_filename, caller.f_lineno)
-        if (operations := created.get(None)) is not None:
-            operations.append(self)
-        elif found := performer.get(None):
-            self._performer = found
-        elif not sys.is_finalizing():
+        self._performer = performer.get(None)
+        if not (self._performer or sys.is_finalizing()):
             raise RuntimeError(f"{name} can be called only by a workflow function")
 
     def __await__(self) -> Generator[Any, Any, Result]:
-        if self._performer:
-            return (yield from self._started().__await__())
-        result: Result = yield self
-        return result
+        return (yield from self._started().__await__())
 
     def send(self, value: Any, /) -> Any:
         return self._started().send(value)
@@ -135,6 +121,6 @@ class Operation[Result](Coroutine[Any, Any, Result]):
 
     def _started(self) -> Coroutine[Any, Any, Result]:
         if not self._performer:
-            raise TypeError(f"running {self.name} as a task {USE_FUNCTION}")
+            raise RuntimeError(f"{self.name} cannot start while the interpreter exits")
         self._coroutine = self._coroutine or self._performer.perform(self)
         return self._coroutine

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from pawl._declared.declarations import check_supported
-from pawl._declared.delivery import Warnings, warn_of_secret
+from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Operation
 from pawl._function.inline import Inline
 from pawl._function.losers import Work
@@ -67,9 +67,6 @@ class Checks:
     def check_declaration(self, operation: Operation[Any]) -> None:
         _check_result(operation.declaration._result_type, operation.name)
         self._check_served(operation.declaration)
-        if not isinstance(operation.declaration, Inline):  # A closure receives the value itself.
-            warn_of_secret(operation.value, operation.arguments, f"the input of {operation.name}",
-                           self._warnings)
 
     def warn_of_twins(self, operation: Operation[Any]) -> None:
         self._warnings.add(

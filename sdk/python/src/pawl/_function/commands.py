@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from pawl._declared.operations import Json, Operation, given
-from pawl._function.rules import Rules
 from pawl._values.differences import Difference, Origin, differences, excerpt
 from pawl._values.renames import Rename, renames
 
@@ -26,18 +25,15 @@ class Command:
     """The type that the receiver declares for that data."""
     wait_for_depth: int = 0
 
-    def compare(self, recorded: Json, rules: Rules) -> list[Difference] | None:
+    def compare(self, recorded: Json) -> list[Difference] | None:
         """Return the differences in the data, or None if `recorded` is another command."""
         now = self.members
-        data: tuple[str, ...] = _DATA
-        if rules >= Rules.SECOND:
-            if now.get("command") in _ANSWERS and recorded.get("command") in _ANSWERS:
-                return [] if now["signal"] == recorded["signal"] else None
-            data = () if now.get("command") == "human" else ("arguments", "correlate")
-
+        if now.get("command") in _ANSWERS and recorded.get("command") in _ANSWERS:
+            return [] if now["signal"] == recorded["signal"] else None
         if any(now.get(key) != recorded.get(key) for key in _IDENTIFYING):
             return None
 
+        data = () if now.get("command") == "human" else ("arguments", "correlate")
         origin = Origin(self.passed, self.target)
         return [each for key in data
                 for each in differences(now.get(key), recorded.get(key), origin)]
@@ -57,7 +53,7 @@ def shown(command: Json, other: Json | None = None) -> str:
     return f"{name}({excerpt(_data(command), _data(other or {}))})"
 
 
-def _step(operation: Operation[Any], use: Json, calls: Container[str], rules: Rules) -> Json:
+def _step(operation: Operation[Any], use: Json, calls: Container[str]) -> Json:
     retry = {"retries": use["retries"]} if "retries" in use else use.get("retry")
     command = given(command="step", timeoutMs=use.get("timeoutMs"), retry=retry,
                     attemptTimeoutMs=use.get("attemptTimeoutMs"))
@@ -71,26 +67,21 @@ def _step(operation: Operation[Any], use: Json, calls: Container[str], rules: Ru
                          "it with pawl.step, and list it in calls= of a new version")
     if is_declared:
         command |= {"type": use["type"], "arguments": operation.arguments}
-    elif operation.declaration.has_input and rules >= Rules.SECOND:
+    elif operation.declaration.has_input:
         command["arguments"] = operation.arguments
     return command | given(atMostOnce=use.get("atMostOnce"), compensate=compensation.get("type"),
                            compensateUnknown=use.get("compensateUnknown"),
                            harmless=use.get("harmless"), commit=use.get("commit"))
 
 
-def describe(
-    operation: Operation[Any], calls: Container[str], started_by: str, rules: Rules
-) -> Json:
+def describe(operation: Operation[Any], calls: Container[str], started_by: str) -> Json:
     """Return the members of an operation's command, without `id`. Raises ValueError."""
     use, arguments = operation.use or {}, operation.arguments
     command: Json
     match use.get("kind"), operation.name:
         case "step" | "inline", _:
-            command = _step(operation, use, calls, rules)
+            command = _step(operation, use, calls)
         case "child", _:
-            if "workflowId" in use and rules < Rules.SECOND:
-                raise ValueError("a run that has started under pawl 0.5.0 cannot choose the ID of "
-                                 "a child; upgrade the cluster, and use id= in a new version")
             version = None if use["version"] == "latest" else use["version"]
             command = {"command": "child", "workflow": use["workflow"], "arguments": arguments}
             command |= given(version=version, detach=not use["wait"] or None,
@@ -107,9 +98,7 @@ def describe(
         case None, "signal":
             command = {"command": "signal", "workflowId": arguments["workflowId"],
                        "type": arguments["type"], "arguments": arguments.get("data")}
-        case None, "compensate":
-            command = {"command": "compensate"}
         case _:
-            raise ValueError(f"ctx.{operation.name} is only for @pawl.workflow; use asyncio.gather "
-                             "or asyncio.wait")
+            assert operation.name == "compensate"
+            command = {"command": "compensate"}
     return command | {"name": operation.name, "source": operation.source}

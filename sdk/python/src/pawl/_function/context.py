@@ -11,10 +11,9 @@ from typing import Any, NoReturn, Unpack, overload
 from uuid import UUID
 
 from pawl._baggage import read_baggage
-from pawl._code.context import Combinators
 from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, InlineOptions, signal_of
 from pawl._declared.guards import caller
-from pawl._declared.operations import USE_FUNCTION, Duration, Operation, milliseconds
+from pawl._declared.operations import Duration, Operation, milliseconds
 from pawl._function.inline import NO_INPUT, Inline
 from pawl._function.logger import FunctionLogger
 from pawl._step import Step
@@ -29,11 +28,8 @@ def _nothing(_value: Any) -> None:
     return None
 
 
-class Context(Combinators):
-    """Gives a function steps, timers, handlers and values that are the same in every replay.
-
-    `all` and `race` are only for `pawl.workflow`, which in turn lacks the methods from `step` on.
-    """
+class Context:
+    """Gives a function steps, timers, handlers and values that are the same in every replay."""
 
     _program: Program | None = None
     _pawl_baggage: str | None = None
@@ -221,7 +217,7 @@ class Context(Combinators):
 
     def _own_program(self, method: str) -> Program:
         if self._program is None:
-            raise RuntimeError(f"ctx.{method} {USE_FUNCTION}")
+            raise RuntimeError(f"ctx.{method} needs the context of a running function")
         return self._program
 
     def _running(self, method: str) -> Program:

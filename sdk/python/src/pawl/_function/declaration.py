@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from typing import Any, Literal, Protocol
 
 from pawl._annotations import hint, signature
-from pawl._code.definition import call_task
 from pawl._declared.declarations import DeclaredStep, check_supported
 from pawl._declared.guards import source_line
 from pawl._declared.operations import Duration, Json, given, milliseconds
@@ -20,6 +19,28 @@ from pawl._values import to_json
 
 def _duration(duration: Duration | None) -> Json | None:
     return None if duration is None else {"milliseconds": milliseconds(duration)}
+
+
+def _call_task(use: Json) -> Json:
+    """Return a step as a member of `calls`. Its commands have its timeouts and retries."""
+    options = given(atMostOnce=use.get("atMostOnce"), harmless=use.get("harmless"),
+                    commit=use.get("commit"))
+    if "repeatable" in use:
+        options["atMostOnce"] = False
+    if other := use.get("compensate"):
+        arguments = other.get("arguments", {"input": "${ $input }", "output": "${ $output }"})
+        options["compensate"] = {"call": other["type"], "with": arguments}
+        if "retries" in other:
+            options["compensate"]["retry"] = {
+                "delay": "PT0.5S",
+                "backoff": {"exponential": {"factor": 2, "maxDelay": "PT1M"}},
+                "limit": {"attempt": {"count": other["retries"]}},
+            }
+    if "compensateUnknown" in use:
+        options["compensateOn"] = ["completed", "unknown"]
+
+    task = {"call": use["type"]} | ({"with": use["arguments"]} if "arguments" in use else {})
+    return task | ({"metadata": {"pawl": options}} if options else {})
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -90,7 +111,6 @@ class Function[Input, Output](Definition[Input, Output]):
         self._calls = {step.name: step for step in calls}
         self._secrets = sorted(secrets)
         self._clean_up = clean_up
-        self._defaults = defaults
         self._may_fail = may_fail
         self._source = source_line(inner.__code__.co_filename, inner.__code__.co_firstlineno)
         if len(self._calls) < len(calls):
@@ -104,11 +124,9 @@ class Function[Input, Output](Definition[Input, Output]):
 
     def definition(self, namespace: str = "default") -> str:
         """Return the definition as JSON, for `Client.deploy` or `pawl def deploy`."""
-        calls = {name: call_task(step._use) for name, step in sorted(self._calls.items())}
-        for call in calls.values():
-            call.pop("timeout", None)  # Each command has its own.
+        calls = {name: _call_task(step._use) for name, step in sorted(self._calls.items())}
         clean_up_ms = None if self._clean_up is None else milliseconds(self._clean_up)
-        arguments = given(calls=calls or None, cleanUpMs=clean_up_ms, defaults=self._defaults,
+        arguments = given(calls=calls or None, cleanUpMs=clean_up_ms, defaults="safe",
                           mayFail=self._may_fail or None)
 
         settings: Json = {"defaults": "safe"}
@@ -130,7 +148,7 @@ class Function[Input, Output](Definition[Input, Output]):
                       "version": self.version, "metadata": {"pawl": settings}},
             use={"secrets": self._secrets} if self._secrets else None,
             schedule=timing,
-            do=[{"function": {"call": "pawl.code"} | ({"with": arguments} if arguments else {})}],
+            do=[{"function": {"call": "pawl.code", "with": arguments}}],
         )
         return json.dumps(document, separators=(",", ":"))
 
@@ -150,8 +168,6 @@ def function(
 ) -> _Decorator:
     """Declare an `async def` function as a workflow.
 
-    Pass `defaults="safe"`. A function that is deployed without it needs a new version for that.
-
     `may_fail` makes it a job that needs no operator: a failed step fails the run, and an unknown
     outcome is only a note. Steps with `compensate`, `at_most_once` or `commit` are excepted.
 
@@ -159,7 +175,7 @@ def function(
     fail the run, as StepError does; any other pauses it with an incident. `calls` lists the steps
     that the deployed definition must describe, such as those of connectors, and `secrets` names the
     secrets in their `arguments`. After a cancel, the function can run for the time `clean_up`, five
-    minutes by default.
+    minutes by default. `defaults` has no effect.
     """
     return functools.partial(
         Function, name=name, version=version, also=also, schedule=schedule, fail_on=fail_on,

@@ -1,15 +1,25 @@
-"""Deploys a function, and reads what the cluster has recorded about its versions."""
+"""Deploys a function, and checks the versions that the cluster already has."""
 
 import json
 from typing import Any
 
 from pawl._client import Client
+from pawl._declared.operations import Json
 from pawl._declared.versions import fetch
 from pawl._errors import PawlError
-from pawl._function.behaviour import Behaviour, behaviour_of, stored_defaults
 from pawl._function.declaration import Function
 
-_OPTION = 'defaults="safe"'
+_OLD_WORKER = "let a worker with the SDK of 0.8.0 finish its open runs"
+
+
+def _has_uses(definition: Json) -> bool:
+    return "pawl-code" in definition["document"].get("metadata", {})
+
+
+def _is_unsafe_function(definition: Json) -> bool:
+    first: Json = next(iter(definition.get("do", ())), {})
+    task: Json = first.get("function", {})
+    return task.get("call") == "pawl.code" and task.get("with", {}).get("defaults") != "safe"
 
 
 def deploy(client: Client, function: Function[Any, Any]) -> None:
@@ -18,38 +28,22 @@ def deploy(client: Client, function: Function[Any, Any]) -> None:
     text = function.definition(client.namespace)
     deployed = fetch(client, name, version)
     if deployed is None:
-        try:
-            client.deploy(text)
-        except PawlError as error:
-            if remedy := _remedy(error, function):
-                error.detail += f"; {remedy}"
-            raise
+        client.deploy(text)
     elif deployed["definition"] != json.loads(text):
-        difference = "with other options, or as another kind of workflow"
-        if stored_defaults(deployed["definition"]) != function._defaults:
-            difference = f"{'without' if function._defaults else 'with'} {_OPTION}"
+        difference, remedy = "with other options, or as another kind of workflow", ""
+        if _is_unsafe_function(deployed["definition"]):
+            difference, remedy = "without safe defaults", f", and list {version} in also="
+        elif _has_uses(deployed["definition"]):
+            difference, remedy = "with uses", f", and {_OLD_WORKER}"
         raise PawlError(f"{name} {version} is already deployed {difference}; nothing was changed; "
-                        "raise the version", code="CONFLICT")
+                        f"raise the version{remedy}", code="CONFLICT")
 
 
-def _remedy(error: PawlError, function: Function[Any, Any]) -> str | None:
-    if error.reason == "safe-defaults-required":
-        return f"in Python, pass {_OPTION} to pawl.function"
-    if not function._defaults:
-        return None
-
-    # A release before 0.8.0 rejects the option as an unknown key.
-    is_unknown = any(
-        each.get("reason") == "unknown-key" and each.get("values", {}).get("key") == "defaults"
-        for each in error.response.get("findings", ())
-    )
-    if error.code == "VERSION" or is_unknown:
-        return f"note that {_OPTION} needs pawl 0.8.0 at cluster version 16"
-    return None
-
-
-def deployed_behaviour(client: Client, function: Function[Any, Any], version: str) -> Behaviour:
-    """Return the behaviour of a served version. One that is not deployed has that of the code."""
-    is_own = version.partition("+")[0] == function.version.partition("+")[0]
-    deployed = None if is_own else fetch(client, function.name, version)
-    return behaviour_of(stored_defaults(deployed["definition"]) if deployed else function._defaults)
+def check_older_versions(client: Client, function: Function[Any, Any]) -> None:
+    """Raise PawlError if `also` has a version whose runs no function can serve."""
+    for version in function._versions[1:]:
+        deployed = fetch(client, function.name, version)
+        if deployed and _has_uses(deployed["definition"]):
+            raise PawlError(f"{function.name} {version} is deployed with uses, which this SDK "
+                            f"cannot serve; remove it from also=, and {_OLD_WORKER}",
+                            code="CONFLICT")

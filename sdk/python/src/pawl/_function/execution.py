@@ -8,7 +8,6 @@ from typing import Any, NamedTuple
 
 from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Json, WorkflowCodeError, given
-from pawl._function.behaviour import Behaviour, behaviour_of
 from pawl._function.changes import Changes, rename_digest
 from pawl._function.commands import shown
 from pawl._function.declaration import Function
@@ -16,10 +15,12 @@ from pawl._function.errors import Uncaught, defect
 from pawl._function.excess import oversized_state
 from pawl._function.inline import Inline
 from pawl._function.program import Program
-from pawl._function.rules import LATEST, Rules
 from pawl._function.runtime import RUNTIME, find_reordering
 from pawl._values import encode, to_json
 from pawl._values.renames import Rename
+
+RULES = 2
+"""The version of the protocol's rules that this SDK follows."""
 
 _COMMANDS_MAX = 512
 _TURN_BYTES_MAX = 900_000
@@ -42,16 +43,13 @@ class Execution:
     def __init__(
         self, function: Function[Any, Any], version: str, warnings: Warnings,
         check_served: Callable[[Any], None] = lambda _step: None,
-        behaviour: Behaviour | None = None,
     ) -> None:
         self.is_usable = True
         self.activity: Activity | None = None
         self._workflow_id = ""
         self._name = function.name
         self._source = function._source
-        self._warnings = warnings
-        self._new_program = functools.partial(Program, function, version, warnings, check_served,
-                                              behaviour or behaviour_of(function._defaults))
+        self._new_program = functools.partial(Program, function, version, warnings, check_served)
         self._begin()
 
     def _begin(self) -> None:
@@ -92,24 +90,19 @@ class Execution:
         declaration = entry and entry.operation and entry.operation.declaration
         return declaration if isinstance(declaration, Inline) else None
 
-    def take_turn(
-        self, offered_at: int, inputs: Sequence[Json], fence: str, rules: int = Rules.FIRST
-    ) -> Json | None:
+    def take_turn(self, offered_at: int, inputs: Sequence[Json], fence: str) -> Json | None:
         """Deliver the inputs that were pending after turn `offered_at`. None means that none is.
 
-        `rules` are the latest that the cluster offers to a new run. Raises WorkflowCodeError.
+        Raises WorkflowCodeError.
         """
-        if self.number == 0:
-            self._program.rules = Rules(min(rules, LATEST))
         if self._gained_at > offered_at:
             return None  # An older signal may now have to come first.
         turn = _Turn(self.number + 1, self.fence)
         members = None
-        if self._operations.outbox and not any(map(self._discards_commands, inputs)):
-            self._add_commands(turn)
+        self._add_commands(turn)
 
         for input in inputs:
-            if turn.is_full and not self._discards_commands(input):
+            if turn.is_full:
                 break
             if not self._program.accepts(input):
                 continue
@@ -133,16 +126,13 @@ class Execution:
             self.unrecorded.check()
         return self._close_turn(turn, members, fence)
 
-    def _discards_commands(self, input: Json) -> bool:
-        return input["input"] == "cancel" and self._program.rules is Rules.FIRST
-
     def _close_turn(self, turn: _Turn, members: Json | None, fence: str) -> Json:
         if members is None:
             members = self._members() | ({"more": True} if self._operations.outbox else {})
         members["memo"] = given(defaults=self._program.defaults.take_unrecorded() or None,
                                 extraMembers=turn.extra_members or None, runtime=RUNTIME)
-        if turn.number == 1 and self._program.rules > Rules.FIRST:
-            members["rules"] = int(self._program.rules)
+        if turn.number == 1:
+            members["rules"] = RULES
         if "oversizedState" in members:
             self._recorded.pop("state", None)
         for key in members.keys() & {"signals", "state"}:
@@ -189,7 +179,7 @@ class Execution:
             raise defect(error, self._source, " (in ctx.expose)") from error
 
         size = len(encode(members["state"]))
-        if size > _STATE_BYTES_MAX and self._program.rules >= Rules.SECOND:
+        if size > _STATE_BYTES_MAX:
             del members["state"]
             members["oversizedState"] = size
             if not self._is_state_oversized:
@@ -243,7 +233,7 @@ class Execution:
             self.number, self.fence = turn["number"], turn["fence"]
             self._took_last_turn = False
             if self.number == 1:
-                self._follow_rules(turn.get("rules", Rules.FIRST))
+                self._check_rules(turn.get("rules", 1))
                 self._program.has_accepted_input = not any(
                     event.get("command") == "fail" for event in turn["events"][1:2])
             self._known_renames.update((turn.get("memo") or {}).get("extraMembers", ()))
@@ -260,15 +250,14 @@ class Execution:
             self._recorded = {}
         self._program.is_replaying = False
 
-    def _follow_rules(self, rules: int) -> None:
-        if rules > LATEST:
+    def _check_rules(self, rules: int) -> None:
+        if rules != RULES:
+            needed = "the SDK of 0.8.0" if rules < RULES else "a newer SDK"
             raise WorkflowCodeError(f"{self._source}: the run follows rules {rules}, which this "
-                                    "SDK does not know; upgrade the SDK, and retry")
-        self._program.rules = Rules(rules)
+                                    f"SDK cannot replay; start a worker with {needed}, and retry")
 
     def _repeat_input(self, input: Json, changes: Changes) -> None:
-        if not self._discards_commands(input):
-            self._check_sent()
+        self._check_sent()
         if not self._program.accepts(input):
             subject = input.get("type") or f"operation {input.get('id')}"
             raise self._mismatch(None, f"no longer waits for {subject}")
@@ -306,19 +295,14 @@ class Execution:
         for rename in found:
             lost, gained = ", ".join(rename.lost), ", ".join(rename.gained)
             title = f"{self._name} has probably renamed {lost} to {gained}"
-            if not self._program.behaviour.pauses_at_rename:
-                self._warnings.add_suspicion(
-                    title, f"{source}: {subject} in workflow {self._workflow_id!r}: {rename}; the "
-                    "run continues without that value; keep the old field until its runs have "
-                    "finished")
-            elif (digest := rename_digest(subject, rename)) not in self._known_renames:
+            if (digest := rename_digest(subject, rename)) not in self._known_renames:
                 self._known_renames.add(digest)
                 changes.add_rename(subject, rename, f"{source}: {title} in {subject}: {rename}, "
                                    "and accepting continues the run without that value")
 
     def _repeat_command(self, recorded: Json, changes: Changes) -> None:
         issued = self._operations.outbox.popleft() if self._operations.outbox else None
-        found = issued.compare(recorded, self._program.rules) if issued else None
+        found = issued.compare(recorded) if issued else None
         if issued and found is not None and "arguments" in issued.members:
             subject = f"the arguments of {issued.members['name']}"
             self._note_renames(issued.renames(recorded), issued.members["source"], subject, changes)

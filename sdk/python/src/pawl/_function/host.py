@@ -339,7 +339,7 @@ class Host:
             return turn
 
         execution = self._catch_up(run, job, offer["turn"], offer["fence"]).execution
-        return execution.take_turn(offer["turn"], offer["inputs"], job.step.fence, job.step._rules)
+        return execution.take_turn(offer["turn"], offer["inputs"], job.step.fence)
 
     def _prepare_inline(self, run: _Run, job: Job) -> None:
         current_step.set(job.step)

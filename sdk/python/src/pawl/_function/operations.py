@@ -74,15 +74,6 @@ class Operations:
                    "source": operation.source}
         self.start(command, Open(finish, operation))
 
-    def forget_all(self) -> list[Open]:
-        """Return the open operations, which the cluster has ended. The timers start again."""
-        ended = [entry for entry in self.open.values() if entry.operation]
-        self.open.clear()
-        self.outbox.clear()
-        self._armed.clear()
-        self._have_timers_changed = True
-        return ended
-
     def start_timer(
         self, until_ms: int, action: Callable[[], None], source: str
     ) -> Callable[[], None]:

@@ -25,7 +25,6 @@ from pawl._declared.operations import (
 )
 from pawl._errors import Rejected, StepError
 from pawl._function.asyncio_support import Shieldable
-from pawl._function.behaviour import Behaviour
 from pawl._function.checks import Checks, check_losses, check_secrets
 from pawl._function.commands import describe
 from pawl._function.context import Context
@@ -42,7 +41,6 @@ from pawl._function.late_work import LateWork, is_reversible
 from pawl._function.loop import Loop
 from pawl._function.losers import Losers, Work
 from pawl._function.operations import Open, Operations
-from pawl._function.rules import Rules
 from pawl._function.tasks import Task, count_wait, current_lineage, outlast_cancels
 from pawl._problems import data_members
 from pawl._values import convert, to_json
@@ -85,10 +83,8 @@ class Program:
 
     def __init__(
         self, function: Function[Any, Any], version: str, warnings: Warnings,
-        check_served: Callable[[Any], None], behaviour: Behaviour,
+        check_served: Callable[[Any], None],
     ) -> None:
-        self.rules = Rules.FIRST
-        self.behaviour = behaviour
         self.checks = Checks(function.name, warnings, check_served)
         self.operations = Operations()
         self.defaults = Defaults()
@@ -147,7 +143,7 @@ class Program:
             case "start":
                 return self._root is None
             case "cancel":
-                return not (self._is_cancelled or (self.is_finished and self.rules >= Rules.SECOND))
+                return not (self._is_cancelled or self.is_finished)
             case "signal":
                 return input["type"] in self.wanted_signals()
         return input["id"] in self.operations.open and not self.is_finished
@@ -177,8 +173,6 @@ class Program:
         match input["input"]:
             case "start":
                 self._start(input)
-            case "cancel" if self.rules is Rules.FIRST:
-                self._cancel_after_drain()
             case "cancel":
                 self._cancel()
             case "signal":
@@ -231,22 +225,6 @@ class Program:
             if not (task.done() or task.has_met_cancel or task.is_protected or is_part_of_clean_up):
                 task.cancel_once()
                 self._run_until_idle()
-
-    def _cancel_after_drain(self) -> None:
-        """Under the first rules, the cluster has already ended all operations."""
-        assert self._root
-        self._is_cancelled, self.is_finished = True, False
-        ended = self.operations.forget_all()
-        waiters = [future for queue in self._waiters.values() for future, *_ in queue]
-
-        # A task that got the error twice, here and from its parent, could not clean up.
-        for task in (self._root, *self._running_handlers):
-            task.cancel()
-        self._run_until_idle()
-        for entry in ended:
-            entry.finish({"input": "cancel"})
-        for future in waiters:
-            future.cancel()
 
     def _receive(self, input: Json) -> None:
         queue = self._waiters.get(input["type"])
@@ -343,7 +321,7 @@ class Program:
         is_interrupted = self._is_cancelled or not self._root.done()
 
         def is_spared(task: Task) -> bool:
-            return is_interrupted and self.rules >= Rules.SECOND and task.is_protected
+            return is_interrupted and task.is_protected
 
         if is_interrupted:  # As in asyncio.run, the remaining tasks may clean up.
             for task in self._tasks_to_cancel():
@@ -361,8 +339,6 @@ class Program:
 
     def _tasks_to_cancel(self) -> list[Task]:
         tasks = self.loop.tasks()
-        if self.rules is Rules.FIRST:
-            return tasks
 
         # The tasks that a clean-up starts are part of that clean-up.
         cleaning = {task.branch for task in tasks if task.cancelling()}
@@ -389,7 +365,7 @@ class Program:
         for error in self.loop.unread_errors.values():
             described = defect(error, self._function._source, "; nothing has awaited the task "
                                "that raised this; await it before the end")
-            if self.rules is Rules.FIRST or not self._is_cancelled or self._may_fail(error):
+            if not self._is_cancelled or self._may_fail(error):
                 self.checks.warn(f"ends with an unread error: {described}")
             elif self._delivered_error and self._delivered_error[0] is error:
                 raise Uncaught(self._delivered_error[1])
@@ -398,7 +374,7 @@ class Program:
 
     def _unread_members(self) -> Json:
         """Name the first unread error, for the cluster to list."""
-        if self.rules is Rules.FIRST or not self.loop.unread_errors:
+        if not self.loop.unread_errors:
             return {}
         error = leaves(next(iter(self.loop.unread_errors.values())))[0]
         return {"unread": error.step if isinstance(error, StepFailed) else "branch"}
@@ -407,7 +383,7 @@ class Program:
         assert self._root
         function = self._function
         has_failed = error and not isinstance(error, _Continuation) and not self._may_fail(error)
-        if self._is_cancelled and not (has_failed and self.rules >= Rules.SECOND):
+        if self._is_cancelled and not has_failed:
             self.operations.send({"command": "return", "value": None})
         elif isinstance(error, _Continuation):
             input = error.input() if callable(error.input) else error.input
@@ -503,7 +479,7 @@ class Program:
         try:
             return await self._wait(future, timeout_ms, operation.source)
         except asyncio.CancelledError:
-            if "waitForStopMs" in use and self.rules >= Rules.SECOND and id in self.operations.open:
+            if "waitForStopMs" in use and id in self.operations.open:
                 stopped = self.loop.create_future()
                 finish = self._late_work.bind(stopped.set_result)
                 self.operations.stop(id, use["waitForStopMs"], finish)
@@ -518,19 +494,17 @@ class Program:
     def _check_shielded(self, source: str) -> None:
         """Check a wait. Only one that follows a cancel is known to be part of a clean-up."""
         is_live = not (self.is_replaying or self.loop.is_evicted)
-        if self._is_cancelled and is_live and self.rules >= Rules.SECOND:
+        if self._is_cancelled and is_live:
             task = asyncio.current_task()
             if isinstance(task, Task) and not task.is_protected:
                 self.checks.warn_of_unshielded(source)
 
     def _checked_command(self, operation: Operation[Any]) -> Json:
         try:
-            command = describe(operation, self._function._calls, self._started_by, self.rules)
+            command = describe(operation, self._function._calls, self._started_by)
             if operation.declaration and not self.is_replaying:
-                if self.rules >= Rules.SECOND:
-                    check_losses(operation)
-                if self.behaviour.rejects_masked_secrets:
-                    check_secrets(operation)
+                check_losses(operation)
+                check_secrets(operation)
                 self.checks.check_declaration(operation)
                 if operation.target not in (Any, object):
                     self._sent(operation.value, operation.target, f"the input of {operation.name}")
@@ -542,9 +516,7 @@ class Program:
     def _complete(
         self, operation: Operation[Any], future: asyncio.Future[Any], input: Json
     ) -> None:
-        if input["input"] == "cancel":
-            future.cancel()
-        elif input["input"] == "error":
+        if input["input"] == "error":
             error = StepFailed(operation.name, input["error"])
             if error.type == "timeout" and not self.is_replaying:
                 self.checks.check_timeout(operation)
@@ -639,9 +611,6 @@ class Program:
     # The other methods of Context
 
     async def shield(self, work: Awaitable[Any]) -> Any:
-        if self.rules is Rules.FIRST and not self.is_replaying:
-            self._warnings.add(f"ctx.shield in {self._function.name}", "a cancel still ends the "
-                               "open operations of a run that has started under pawl 0.5.0")
         inner = asyncio.ensure_future(work)
         if isinstance(inner, Shieldable):
             inner.shield()
@@ -690,10 +659,8 @@ class Program:
             return value
         read = functools.partial(convert, target=target, path="value")
         result = self.defaults.read(value, read, self._place)
-        if self.is_replaying or self.behaviour.pauses_at_rename:
-            self.renames += renames(None, value, Origin(result, target))
-        is_sorted = self.rules >= Rules.SECOND and has_sets(target)
-        return with_sorted_sets(result) if is_sorted else result
+        self.renames += renames(None, value, Origin(result, target))
+        return with_sorted_sets(result) if has_sets(target) else result
 
     def _sent(self, value: Any, target: Any, subject: str) -> Any:
         try:

@@ -9,9 +9,8 @@ from pawl._client import Client
 from pawl._declared.declarations import DeclaredStep, check_supported
 from pawl._declared.delivery import Warnings, delivered
 from pawl._declared.versions import check_latest
-from pawl._function.behaviour import Behaviour
 from pawl._function.declaration import Function
-from pawl._function.deployment import deploy, deployed_behaviour
+from pawl._function.deployment import check_older_versions, deploy
 from pawl._function.execution import Execution
 from pawl._handlers import Handler
 from pawl._logs import log
@@ -29,7 +28,6 @@ class Registry:
         self.warnings = warnings or Warnings(functools.partial(log.warning, "%s"))
         self.functions: dict[str, tuple[Function[Any, Any], str]] = {}
         """The function and its version for each step type."""
-        self._behaviours: dict[str, Behaviour] = {}  # by step type
         self._handlers = handlers
         for step in steps:
             if not isinstance(step, DeclaredStep) or not (step.handler or step._compensation):
@@ -41,6 +39,8 @@ class Registry:
             self._add_step(step)
 
         for function in functions:
+            if not isinstance(function, Function):
+                raise TypeError(f"workflows has {function!r}, which is no pawl.function")
             for step in function._calls.values():
                 self._add_step(step)
             for version in function._versions:
@@ -71,8 +71,7 @@ class Registry:
         return delivered(result, declared._result_type, subject, self.warnings)
 
     def execution(self, type: str) -> Execution:
-        return Execution(*self.functions[type], self.warnings, self._check_served,
-                         self._behaviours.get(type))
+        return Execution(*self.functions[type], self.warnings, self._check_served)
 
     def _check_served(self, step: object) -> None:
         if not isinstance(step, DeclaredStep):
@@ -91,8 +90,8 @@ class Registry:
             return
         with connect() as client:
             for function in self.own_functions():
+                check_older_versions(client, function)
+            for function in self.own_functions():
                 deploy(client, function)
-            for type, (function, version) in self.functions.items():
-                self._behaviours[type] = deployed_behaviour(client, function, version)
             for function in {each.name: each for each in self.own_functions()}.values():
                 check_latest(client, function.name, function.version, self.functions)

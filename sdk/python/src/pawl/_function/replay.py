@@ -6,19 +6,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from pawl._client import Client
-from pawl._code.testing import replay as replay_with_uses
-from pawl._code.workflow import WorkflowFunction
 from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Json, WorkflowCodeError
-from pawl._function.behaviour import Behaviour
 from pawl._function.declaration import Function
-from pawl._function.deployment import deployed_behaviour
 from pawl._function.execution import Execution
 from pawl._function.testing import runtime_warnings
 
 _OPEN_RUNS = "definition = {} and status in (running, waiting, paused)"
 _SHOWN_PROBLEMS_MAX = 20
-_AnyFunction = Function[Any, Any] | WorkflowFunction[Any, Any]
 
 
 def turns_of(history: Iterable[Mapping[str, Any]]) -> list[Json]:
@@ -27,42 +22,34 @@ def turns_of(history: Iterable[Mapping[str, Any]]) -> list[Json]:
 
 def replay_turns(
     function: Function[Any, Any], version: str, turns: Sequence[Json], accepted: Sequence[str] = (),
-    warnings: Warnings | None = None, behaviour: Behaviour | None = None,
+    warnings: Warnings | None = None,
 ) -> None:
-    execution = Execution(function, version, warnings or runtime_warnings(), behaviour=behaviour)
+    execution = Execution(function, version, warnings or runtime_warnings())
     with contextlib.closing(execution):
         execution.replay(turns, accepted)
 
 
 def _replay_run(
-    client: Client, function: _AnyFunction, found: Mapping[str, Any], warnings: Warnings,
-    behaviours: dict[str, Behaviour],
+    client: Client, function: Function[Any, Any], found: Mapping[str, Any], warnings: Warnings
 ) -> None:
     handle = client.workflow(found["workflowId"], run=found["run"])
     history = handle.history()
-    if not isinstance(function, Function):
-        return replay_with_uses(function, history)
 
     # Such a run has no turns, so it would pass without being checked.
     if any((event.get("task") or "").endswith("/pawl-code") for event in history):
-        raise WorkflowCodeError(f"version {found['version']} is of the other kind; keep its "
-                                "pawl.workflow registered, and do not list it in also=")
+        raise WorkflowCodeError(f"version {found['version']} is deployed with uses, which this SDK "
+                                "cannot serve; let a worker with the SDK of 0.8.0 finish the run")
 
     turns = turns_of(history)
     shown: Mapping[str, Any] = handle.show() if turns else {}
-    accepted = shown.get("acceptedArguments", ())
-
-    version = found["version"]
-    if version not in behaviours:
-        behaviours[version] = deployed_behaviour(client, function, version)
-    return replay_turns(function, version, turns, accepted, warnings, behaviours[version])
+    replay_turns(function, found["version"], turns, shown.get("acceptedArguments", ()), warnings)
 
 
-def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
+def replay_open_runs(client: Client, *functions: Function[Any, Any]) -> int:
     """Replay every open run of these functions, and return their number. Changes nothing.
 
     Raises WorkflowCodeError if the code does not repeat a history, or if none of the functions
-    serves the version of a run. They can be declared with `pawl.function` or `pawl.workflow`.
+    serves the version of a run.
     """
     # A worker ignores the build metadata of a version.
     served = {(each.name, version.partition("+")[0]): each
@@ -70,7 +57,6 @@ def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
 
     count, problems, warnings = 0, [], runtime_warnings()
     for name in dict.fromkeys(each.name for each in functions):
-        behaviours: dict[str, Behaviour] = {}  # by version
         for found in client.search(_OPEN_RUNS.format(json.dumps(name))):
             count += 1
             version = found["version"]
@@ -78,7 +64,7 @@ def replay_open_runs(client: Client, *functions: _AnyFunction) -> int:
                 if not (function := served.get((name, version.partition("+")[0]))):
                     raise WorkflowCodeError(f"no function serves {name} {version}; list that "
                                             "version in also=, or keep its function")
-                _replay_run(client, function, found, warnings, behaviours)
+                _replay_run(client, function, found, warnings)
             except WorkflowCodeError as error:
                 problems.append(f"workflow {found['workflowId']!r}: {error}")
 

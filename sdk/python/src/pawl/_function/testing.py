@@ -26,9 +26,8 @@ from pawl._declared.operations import Duration, Json, WorkflowCodeError, given, 
 from pawl._errors import PawlError, WorkflowFailed
 from pawl._function.declaration import Function
 from pawl._function.errors import incident
-from pawl._function.execution import Execution, read_turns
+from pawl._function.execution import RULES, Execution, read_turns
 from pawl._function.registry import Registry
-from pawl._function.rules import known_rules
 from pawl._handlers import Handler, completed, failed
 from pawl._held import HeldSteps, Job
 from pawl._problems import problem
@@ -271,7 +270,7 @@ class Sandbox:
         if not execution:
             replayed.unrecorded.on_defect = functools.partial(self._defects.__setitem__, step.run)
             read = functools.partial(self._ask, "turns", fence=step.fence, run=step.run,
-                                     step=job.number, **known_rules(step._rules))
+                                     step=job.number, rules=RULES)
             replayed.replay(*read_turns(lambda after: read(after=after), 0))
         return replayed
 
@@ -280,8 +279,7 @@ class Sandbox:
         try:
             if noted := self._defects.get(job.step.run):
                 raise noted
-            turn = self._replayed(job).take_turn(offer["turn"], offer["inputs"], job.step.fence,
-                                                 job.step._rules)
+            turn = self._replayed(job).take_turn(offer["turn"], offer["inputs"], job.step.fence)
         except WorkflowCodeError as error:  # The test can then retry or cancel the paused run.
             spent = self._executions.pop(job.step.run)
             spent.unrecorded.on_defect = None

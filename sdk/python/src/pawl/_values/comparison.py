@@ -1,16 +1,15 @@
-"""Compares a value with what arrives, and arguments with those that a history has recorded."""
+"""Compares a value with what arrives."""
 
 import collections
 import datetime
 import enum
-import json
 import types
 import typing
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from pawl._values.records import fields, is_model, is_record, parts, unwrapped
+from pawl._values.records import fields, is_model, is_record, parts
 
 SEQUENCES = (list, tuple, collections.deque)
 
@@ -73,45 +72,3 @@ def changes(sent: Any, arrived: Any, path: str, is_exact: bool = False) -> Itera
             yield from changes(*pair, f"{path}[{i}]", is_exact)
     elif sent != arrived or (isinstance(sent, enum.Enum) and sent is not arrived):
         yield Change(path, kind, type(arrived))
-
-
-def _has_same_members(now: dict[str, Any], recorded: dict[str, Any], source: Any) -> bool:
-    declared = fields(type(source)) if is_record(type(source)) else None
-    optional = {field.written_key for field in declared or () if not field.is_required}
-    if any(now[key] is not None for key in now.keys() - recorded.keys() - optional):
-        return False
-    # After a rollback, the history has fields that the class no longer declares.
-    if declared is None and any(recorded[key] is not None for key in recorded.keys() - now.keys()):
-        return False
-
-    sources = source if isinstance(source, Mapping) else {
-        field.written_key: getattr(source, field.name, None) for field in declared or ()
-    }
-    if len(sources) == len(now) and declared is None:  # JSON has turned the keys into strings.
-        sources = dict(zip(now, sources.values(), strict=True))
-    return all(is_compatible(now[key], recorded[key], sources.get(key))
-               for key in now.keys() & recorded.keys())
-
-
-def _sorted(items: list[Any]) -> list[Any]:
-    return sorted(items, key=json.dumps)
-
-
-def is_compatible(now: Any, recorded: Any, source: Any) -> bool:
-    """Whether the JSON `now`, which was written from `source`, repeats the JSON `recorded`.
-
-    A record may have gained an optional field or lost a field, and null equals a missing member.
-    This is the frozen rule of `pawl.workflow`; functions use `differences`.
-    """
-    if now == recorded:
-        return True
-    source = unwrapped(source)
-    if isinstance(now, dict) and isinstance(recorded, dict):
-        return _has_same_members(now, recorded, source)
-    if isinstance(now, list) and isinstance(recorded, list) and len(now) == len(recorded):
-        if isinstance(source, Set) and _sorted(now) == _sorted(recorded):
-            return True  # Pydantic writes a set in the order of its process.
-        is_ordered = isinstance(source, SEQUENCES) and len(source) == len(now)
-        sources = source if is_ordered else [None] * len(now)
-        return all(map(is_compatible, now, recorded, sources, strict=True))
-    return False

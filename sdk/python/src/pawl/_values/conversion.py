@@ -19,7 +19,7 @@ from collections import abc
 from typing import Any
 
 from pawl._shapes import as_integer, check_record
-from pawl._values.encoding import encode, to_json
+from pawl._values.encoding import to_json
 from pawl._values.models import is_pydantic_type, to_model, to_pydantic_type
 from pawl._values.records import (
     aliased,
@@ -139,164 +139,154 @@ def _warn_of_tie(first: str, second: str) -> None:
     )
 
 
-@dataclasses.dataclass(frozen=True)
-class _Converter:
-    is_legacy: bool
-
-    def convert(self, value: Any, target: Any, path: str) -> Any:
-        if target is Any or target is object or type(value) is target:
-            return value
-        if is_model(target):
-            if self.is_legacy:
-                return target.model_validate_json(encode(value))
-            return to_model(value, target)
-
-        kind, arguments = typing.get_origin(target) or target, typing.get_args(target)
-        if kind is types.UnionType:
-            return self._to_union(value, arguments, path)
-        if inner := aliased(target):
-            return self.convert(value, inner, path)
-        if dataclasses.is_dataclass(kind):
-            if isinstance(value, dict):
-                return self._to_dataclass(value, target, path)
-        elif typing.is_typeddict(kind):
-            return self._to_typed_dict(self.convert(value, dict, path), target, path)
-        elif kind in _FROM_OBJECT:
-            if isinstance(value, dict):
-                return _FROM_OBJECT[kind](self._to_dict(value, arguments, path))
-        elif kind in _FROM_ARRAY:
-            if isinstance(value, list):
-                return _FROM_ARRAY[kind](self._to_items(value, kind, arguments, path))
-        elif is_named_tuple(kind):
-            if isinstance(value, list):
-                return self._to_named_tuple(value, target, path)
-        elif kind is typing.Literal:
-            for choice in arguments:
-                if isinstance(choice, enum.Enum) and choice.value == value and not self.is_legacy:
-                    return choice
-            if value in arguments:
-                return value
-        elif kind in _FROM_STRING or isinstance(kind, enum.EnumType):
-            with contextlib.suppress(ValueError, ArithmeticError):
-                return _FROM_STRING[kind](str(value)) if kind in _FROM_STRING else kind(value)
-        elif kind in (bytes, bytearray):
-            try:
-                return kind(base64.b64decode(value, validate=True))
-            except (TypeError, ValueError):
-                raise ValueError(f"{path} must be base64, not {reprlib.repr(value)}") from None
-        elif kind is float and type(value) is int:
-            return float(value)
-        elif kind is int and type(value) is float and value.is_integer():
-            return as_integer(value)
-        elif is_pydantic_type(target):
-            return to_pydantic_type(value, target)
-        elif kind is typing.Annotated:
-            return self.convert(value, arguments[0], path)
-        elif isinstance(target, typing.ForwardRef):
-            raise TypeError(f"cannot convert {path}; import {target.__forward_arg__} at run time")
-        elif kind not in _SCALARS:
-            raise TypeError(f"cannot convert {path} to {target!r}; use a Pydantic model")
-        raise ValueError(f"{path} must be {_name(target)}, not {reprlib.repr(value)}")
-
-    def _to_union(self, value: Any, choices: tuple[Any, ...], path: str) -> Any:
-        """Return the value as the choice that fits it best, or as the first of several."""
-        errors: list[str] = []
-        fits: list[tuple[Any, Any]] = []
-        for choice in choices:
-            if choice is types.NoneType and value is not None:
-                continue
-            try:
-                fits.append((self.convert(value, choice, path), choice))
-            except Exception as error:
-                if not (fits or isinstance(error, ValueError)):
-                    raise
-                errors.append(str(error))
-            if fits and self.is_legacy:
-                break
-        if not fits:
-            raise ValueError(", or ".join(errors))
-        if len(fits) == 1:
-            return fits[0][0]
-
-        misfits = [_misfit(value, *fit) for fit in fits]
-        if any(type(result) is dict and not is_typed_dict(choice) for result, choice in fits):
-            misfits = [(dropped, 0) for dropped, _ in misfits]  # A class may still use defaults.
-        best = [fit[0] for fit, each in zip(fits, misfits, strict=True) if each == min(misfits)]
-        if len(best) > 1 and is_record(type(best[0])) and is_record(type(best[1])):
-            _warn_of_tie(type(best[0]).__name__, type(best[1]).__name__)
-        return best[0]
-
-    def _to_dataclass(self, value: dict[str, Any], target: Any, path: str) -> Any:
-        kind, members = typing.get_origin(target) or target, hints(target)
-        arguments: dict[str, Any] = {}
-        generated: dict[str, Any] = {}
-        for field in fields(kind):
-            name, hint = field.name, members[field.name]
-            if name not in value:
-                if field.is_required:
-                    raise ValueError(f"{path}.{name} is missing")
-            elif field.is_argument:
-                arguments[name] = self.convert(value[name], hint, f"{path}.{name}")
-            elif field.has_factory and not self.is_legacy and not unsupported(hint):
-                generated[name] = self.convert(value[name], hint, f"{path}.{name}")
-
-        result = kind(**arguments)
-        for name, member in generated.items():  # The constructor has generated another value.
-            object.__setattr__(result, name, member)
-        return result
-
-    def _to_typed_dict(self, value: dict[str, Any], target: Any, path: str) -> dict[str, Any]:
-        result = check_record(value, target, path)
-        if not self.is_legacy:
-            named, extra = _converted_items(target)
-            for name, item in result.items():
-                if item is not None and (hint := named.get(name, extra)) is not Any:
-                    result[name] = self.convert(item, hint, f"{path}.{name}")
-        return result
-
-    def _to_named_tuple(self, value: list[Any], target: Any, path: str) -> Any:
-        kind, members = typing.get_origin(target) or target, hints(target)
-        names = kind._fields
-        if not len(names) - len(kind._field_defaults) <= len(value) <= len(names):
-            raise ValueError(f"{path} must have {len(names)} items, not {len(value)}")
-        return kind(*(self.convert(item, members.get(name, Any), f"{path}.{name}")
-                      for name, item in zip(names, value, strict=False)))
-
-    def _to_key(self, key: str, target: Any, path: str) -> Any:
-        """JSON writes a number or a boolean as a string if it is a key."""
-        try:
-            return self.convert(key, target, path)
-        except ValueError:
-            with contextlib.suppress(ValueError):
-                return self.convert(json.loads(key), target, path)
-            raise
-
-    def _to_dict(self, value: dict[str, Any], arguments: tuple[Any, ...], path: str) -> Any:
-        key_type, item_type = arguments or (Any, Any)
-        return {
-            self._to_key(key, key_type, f"a key of {path}"):
-                self.convert(item, item_type, f"{path}.{key}")
-            for key, item in value.items()
-        }
-
-    def _to_items(
-        self, value: list[Any], kind: Any, arguments: tuple[Any, ...], path: str
-    ) -> list[Any]:
-        if kind is not tuple or not arguments or arguments[-1] is ...:
-            arguments = (arguments or (Any,))[:1] * len(value)
-        if len(arguments) != len(value):
-            raise ValueError(f"{path} must have {len(arguments)} items, not {len(value)}")
-        return [self.convert(item, arguments[i], f"{path}[{i}]") for i, item in enumerate(value)]
-
-
-_CURRENT, _LEGACY = _Converter(is_legacy=False), _Converter(is_legacy=True)
-
-
-def convert(value: Any, target: Any, path: str, *, is_legacy: bool = False) -> Any:
+def convert(value: Any, target: Any, path: str) -> Any:
     """Return a JSON value as a `target`, ignoring members that a dataclass does not declare.
 
     Raises ValueError, naming `path`, if the value does not match, and TypeError if `target` is not
-    a supported type. `is_legacy` repeats what release 0.4.0 did, for the replay of its runs: a
-    union takes the first choice that fits, and TypedDicts and serialization aliases are not read.
+    a supported type.
     """
-    return (_LEGACY if is_legacy else _CURRENT).convert(value, target, path)
+    if target is Any or target is object or type(value) is target:
+        return value
+    if is_model(target):
+        return to_model(value, target)
+
+    kind, arguments = typing.get_origin(target) or target, typing.get_args(target)
+    if kind is types.UnionType:
+        return _to_union(value, arguments, path)
+    if inner := aliased(target):
+        return convert(value, inner, path)
+    if dataclasses.is_dataclass(kind):
+        if isinstance(value, dict):
+            return _to_dataclass(value, target, path)
+    elif typing.is_typeddict(kind):
+        return _to_typed_dict(convert(value, dict, path), target, path)
+    elif kind in _FROM_OBJECT:
+        if isinstance(value, dict):
+            return _FROM_OBJECT[kind](_to_dict(value, arguments, path))
+    elif kind in _FROM_ARRAY:
+        if isinstance(value, list):
+            return _FROM_ARRAY[kind](_to_items(value, kind, arguments, path))
+    elif is_named_tuple(kind):
+        if isinstance(value, list):
+            return _to_named_tuple(value, target, path)
+    elif kind is typing.Literal:
+        for choice in arguments:
+            if isinstance(choice, enum.Enum) and choice.value == value:
+                return choice
+        if value in arguments:
+            return value
+    elif kind in _FROM_STRING or isinstance(kind, enum.EnumType):
+        with contextlib.suppress(ValueError, ArithmeticError):
+            return _FROM_STRING[kind](str(value)) if kind in _FROM_STRING else kind(value)
+    elif kind in (bytes, bytearray):
+        try:
+            return kind(base64.b64decode(value, validate=True))
+        except (TypeError, ValueError):
+            raise ValueError(f"{path} must be base64, not {reprlib.repr(value)}") from None
+    elif kind is float and type(value) is int:
+        return float(value)
+    elif kind is int and type(value) is float and value.is_integer():
+        return as_integer(value)
+    elif is_pydantic_type(target):
+        return to_pydantic_type(value, target)
+    elif kind is typing.Annotated:
+        return convert(value, arguments[0], path)
+    elif isinstance(target, typing.ForwardRef):
+        raise TypeError(f"cannot convert {path}; import {target.__forward_arg__} at run time")
+    elif kind not in _SCALARS:
+        raise TypeError(f"cannot convert {path} to {target!r}; use a Pydantic model")
+    raise ValueError(f"{path} must be {_name(target)}, not {reprlib.repr(value)}")
+
+
+def _to_union(value: Any, choices: tuple[Any, ...], path: str) -> Any:
+    """Return the value as the choice that fits it best, or as the first of several."""
+    errors: list[str] = []
+    fits: list[tuple[Any, Any]] = []
+    for choice in choices:
+        if choice is types.NoneType and value is not None:
+            continue
+        try:
+            fits.append((convert(value, choice, path), choice))
+        except Exception as error:
+            if not (fits or isinstance(error, ValueError)):
+                raise
+            errors.append(str(error))
+    if not fits:
+        raise ValueError(", or ".join(errors))
+    if len(fits) == 1:
+        return fits[0][0]
+
+    misfits = [_misfit(value, *fit) for fit in fits]
+    if any(type(result) is dict and not is_typed_dict(choice) for result, choice in fits):
+        misfits = [(dropped, 0) for dropped, _ in misfits]  # A class may still use defaults.
+    best = [fit[0] for fit, each in zip(fits, misfits, strict=True) if each == min(misfits)]
+    if len(best) > 1 and is_record(type(best[0])) and is_record(type(best[1])):
+        _warn_of_tie(type(best[0]).__name__, type(best[1]).__name__)
+    return best[0]
+
+
+def _to_dataclass(value: dict[str, Any], target: Any, path: str) -> Any:
+    kind, members = typing.get_origin(target) or target, hints(target)
+    arguments: dict[str, Any] = {}
+    generated: dict[str, Any] = {}
+    for field in fields(kind):
+        name, hint = field.name, members[field.name]
+        if name not in value:
+            if field.is_required:
+                raise ValueError(f"{path}.{name} is missing")
+        elif field.is_argument:
+            arguments[name] = convert(value[name], hint, f"{path}.{name}")
+        elif field.has_factory and not unsupported(hint):
+            generated[name] = convert(value[name], hint, f"{path}.{name}")
+
+    result = kind(**arguments)
+    for name, member in generated.items():  # The constructor has generated another value.
+        object.__setattr__(result, name, member)
+    return result
+
+
+def _to_typed_dict(value: dict[str, Any], target: Any, path: str) -> dict[str, Any]:
+    result = check_record(value, target, path)
+    named, extra = _converted_items(target)
+    for name, item in result.items():
+        if item is not None and (hint := named.get(name, extra)) is not Any:
+            result[name] = convert(item, hint, f"{path}.{name}")
+    return result
+
+
+def _to_named_tuple(value: list[Any], target: Any, path: str) -> Any:
+    kind, members = typing.get_origin(target) or target, hints(target)
+    names = kind._fields
+    if not len(names) - len(kind._field_defaults) <= len(value) <= len(names):
+        raise ValueError(f"{path} must have {len(names)} items, not {len(value)}")
+    return kind(*(convert(item, members.get(name, Any), f"{path}.{name}")
+                  for name, item in zip(names, value, strict=False)))
+
+
+def _to_key(key: str, target: Any, path: str) -> Any:
+    """JSON writes a number or a boolean as a string if it is a key."""
+    try:
+        return convert(key, target, path)
+    except ValueError:
+        with contextlib.suppress(ValueError):
+            return convert(json.loads(key), target, path)
+        raise
+
+
+def _to_dict(value: dict[str, Any], arguments: tuple[Any, ...], path: str) -> Any:
+    key_type, item_type = arguments or (Any, Any)
+    return {
+        _to_key(key, key_type, f"a key of {path}"):
+            convert(item, item_type, f"{path}.{key}")
+        for key, item in value.items()
+    }
+
+
+def _to_items(
+    value: list[Any], kind: Any, arguments: tuple[Any, ...], path: str
+) -> list[Any]:
+    if kind is not tuple or not arguments or arguments[-1] is ...:
+        arguments = (arguments or (Any,))[:1] * len(value)
+    if len(arguments) != len(value):
+        raise ValueError(f"{path} must have {len(arguments)} items, not {len(value)}")
+    return [convert(item, arguments[i], f"{path}[{i}]") for i, item in enumerate(value)]

@@ -71,7 +71,6 @@ class Defaults:
 
     def __init__(self) -> None:
         self._recorded: dict[str, Any] = {}
-        self._adopted: dict[str, Any] = {}
         self._fresh: dict[str, Any] = {}
 
     def load(self, recorded: Mapping[str, Any]) -> None:
@@ -79,8 +78,8 @@ class Defaults:
 
     def take_unrecorded(self) -> dict[str, Any]:
         """Return the defaults that the history lacks. The caller must record them."""
-        unrecorded = self._fresh | self._adopted
-        self._recorded, self._adopted, self._fresh = {}, {}, {}
+        unrecorded = self._fresh
+        self._recorded, self._fresh = {}, {}
         return unrecorded
 
     def read(self, value: Any, read: Callable[[Any], Any], path: str) -> Any:
@@ -92,30 +91,14 @@ class Defaults:
         result = read(copy)
         omissions = list(_omissions(copy, result, path))
         generated = _generated(omissions)
-        known = {each.path: source[each.path] for each in omissions
-                 for source in (self._adopted, self._recorded) if each.path in source}
+        known = {each.path: self._recorded[each.path] for each in omissions
+                 if each.path in self._recorded}
 
         fresh = {key: default for key, default in generated.items() if key not in known}
         if fresh and self._survives(value, read, result, path, generated):
             self._fresh |= fresh
             known |= fresh if known else {}
         return _with_defaults(value, read, result, path, known) if known else result
-
-    def adopt(self, now: Any, recorded: Any) -> bool:
-        """Take unrecorded defaults from the arguments in the history. Return whether any was."""
-        if now == recorded:
-            return False
-        if paths := [path for path, default in self._fresh.items() if default == now]:
-            del self._fresh[paths[0]]
-            self._adopted[paths[0]] = recorded
-            return True
-
-        pairs: list[tuple[Any, Any]] = []
-        if isinstance(now, dict) and isinstance(recorded, dict):
-            pairs = [(item, recorded[key]) for key, item in now.items() if key in recorded]
-        elif isinstance(now, list) and isinstance(recorded, list):
-            pairs = list(zip(now, recorded, strict=False))
-        return sum(self.adopt(*pair) for pair in pairs) > 0
 
     @staticmethod
     def _survives(

@@ -18,7 +18,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 
 @PawlTest
 @Timeout(120)
-@SpringBootTest(properties = "spring.jackson.deserialization.fail-on-unknown-properties=true")
+@SpringBootTest
 class NotificationsTest {
   private static final Definition<Object, Object> NOTIFY = Definition.untyped("notify");
 
@@ -35,12 +35,8 @@ class NotificationsTest {
         .isEqualTo(Map.of("messageId", "message-o-1"));
   }
 
-  record Ready(String absent) {}
-
   @Test
-  void theClientUsesTheApplicationsMapper() {
-    assertThatThrownBy(() -> client.request("GET", "definitions", null, Ready.class))
-        .hasMessageContaining("Unrecognized property");
+  void theClientRejectsWhatJsonCannotHold() {
     assertThatThrownBy(() -> client.start(NOTIFY, Map.of("a", Double.NaN)))
         .hasMessageContaining("JSON cannot hold NaN");
   }

@@ -1,11 +1,9 @@
 package app;
 
-import example.pawl.Connection;
 import example.pawl.Step;
 import example.pawl.StepType;
 import example.pawl.Worker;
 import example.pawl.function.Completed;
-import example.pawl.function.FunctionOptions;
 import example.pawl.function.SignalType;
 import example.pawl.function.StepOptions;
 import example.pawl.function.WorkflowContext;
@@ -37,9 +35,8 @@ public final class Orders {
   static final SignalType<Void> APPROVED = new SignalType<>("approved") {};
 
   // Amounts and dates arrive unchanged, and no catch block can defeat a cancel.
-  static final FunctionOptions OPTIONS = new FunctionOptions().defaults("safe");
   static final WorkflowFunction<Cart, Shipment> ORDER =
-      new WorkflowFunction<>("order", "1.0.0", Orders::order, OPTIONS) {};
+      new WorkflowFunction<>("order", "1.0.0", Orders::order) {};
 
   /** Stands in for the bank, which charges once for each key. */
   static final Map<String, BigDecimal> payments = new ConcurrentHashMap<>();
@@ -92,8 +89,7 @@ public final class Orders {
   public static void main(String[] args) {
     System.out.println("serving; press Ctrl-C to stop");
 
-    // The connection reads PAWL_URL and PAWL_TOKEN. Pass it to your clients too.
-    Connection connection = Connection.builder().defaults("safe").build();
-    register(Worker.builder().connection(connection).build()).run();
+    // The worker reads PAWL_URL and PAWL_TOKEN.
+    register(Worker.builder().build()).run();
   }
 }

@@ -11,7 +11,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-@PawlTest(defaults = "safe")
+@PawlTest
 class OrdersTest {
   static Orders.Cart cart(int amount) {
     return new Orders.Cart("book", BigDecimal.valueOf(amount), "1 Main St");

@@ -2,7 +2,6 @@ package example.pawl;
 
 import example.pawl.internal.Defaults;
 import example.pawl.internal.Json;
-import example.pawl.internal.codec.MappedCodec;
 import java.net.http.HttpClient;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,17 +46,12 @@ public record Connection(
     private final Map<String, String> headers = new HashMap<>();
     private @Nullable HttpClient httpClient;
     private JsonCodec codec = Json.CODEC;
-    private boolean hasSafeDefaults;
 
     private Builder() {}
 
-    /**
-     * Pass "safe". Handlers and clients then keep offsets, private fields, type IDs and the order
-     * of sets. They send a BigDecimal to a function with its scale, and to YAML as a number.
-     */
+    /** Accepts "safe", and has no effect. */
     public Builder defaults(String value) {
       Defaults.requireSafe(value);
-      hasSafeDefaults = true;
       return this;
     }
 
@@ -128,7 +122,7 @@ public record Connection(
           sslContext,
           Map.copyOf(headers),
           httpClient,
-          hasSafeDefaults ? MappedCodec.inMode(codec, MappedCodec.Mode.SAFE) : codec);
+          codec);
     }
   }
 }

@@ -1,6 +1,5 @@
 package example.pawl;
 
-import example.pawl.internal.Json;
 import example.pawl.internal.codec.Leftovers;
 import example.pawl.internal.codec.MappedCodec;
 import example.pawl.internal.codec.Mapper;
@@ -12,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A codec that uses a mapper of Jackson, but never truncates or rounds a number. It logs a warning
- * when the mapper loses something that {@link #exact(JsonMapper)} would keep.
+ * A codec that uses a copy of a mapper of Jackson. It keeps offsets, private fields, type IDs and
+ * the order of sets, and never truncates or rounds a number. It sends a BigDecimal to a function
+ * with its scale, and to YAML as a number.
  */
 public final class JacksonCodec implements JsonCodec {
   static {
@@ -37,22 +37,6 @@ public final class JacksonCodec implements JsonCodec {
    */
   public static JsonMapper.Builder useJackson2Formats(JsonMapper.Builder builder) {
     return WireFormat.applyTo(builder);
-  }
-
-  /** Returns the {@linkplain #exact(JsonMapper) exact} variant of the default codec. */
-  public static JsonCodec exact() {
-    return MappedCodec.inMode(Json.CODEC, MappedCodec.Mode.EXACT);
-  }
-
-  /**
-   * Returns a codec that keeps offsets, time zones, private fields, type IDs and the order of sets,
-   * and writes a BigDecimal as a string to keep its scale. It uses a copy of the mapper. It applies
-   * to clients and handlers; a function needs {@link
-   * example.pawl.function.FunctionOptions#exactValues}. Do not use it for handlers that YAML calls,
-   * because an expression compares such a string as text.
-   */
-  public static JsonCodec exact(JsonMapper mapper) {
-    return MappedCodec.inMode(new JacksonCodec(mapper), MappedCodec.Mode.EXACT);
   }
 
   @Override

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import example.pawl.internal.JpaWork;
 import example.pawl.internal.Json;
 import example.pawl.internal.RunningStep;
-import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.file.Files;
@@ -153,7 +152,7 @@ public final class Once {
         injectRollback();
         store(new String(json, UTF_8));
 
-        Object result = Json.decode(MappedCodec.tolerant(codec), json, type);
+        Object result = Json.decode(codec, json, type);
         connection.releaseSavepoint(savepoint);
         return result;
       }
@@ -174,7 +173,7 @@ public final class Once {
     if (claim == Claim.LOCKED) {
       throw locked();
     }
-    return Json.decode(MappedCodec.tolerant(codec), storedResult().getBytes(UTF_8), type);
+    return Json.decode(codec, storedResult().getBytes(UTF_8), type);
   }
 
   private Claim insertKey() throws SQLException {

@@ -31,7 +31,7 @@ class BackgroundJobTest {
   void aJobSleepsUntilATimeAndMayFail(Sandbox box) {
     var job =
         function(
-            new FunctionOptions().mayFail().defaults("safe"),
+            new FunctionOptions().mayFail(),
             (ctx, input) -> {
               ctx.sleepUntil(Instant.parse("2026-01-03T00:00:00Z"));
               ctx.sleepUntil(Instant.EPOCH);

@@ -17,7 +17,6 @@ import example.pawl.function.StepFailedException;
 import example.pawl.function.StepOptions;
 import example.pawl.function.WorkflowContext;
 import example.pawl.function.WorkflowFunction;
-import example.pawl.test.ExactValues;
 import example.pawl.test.PawlTest;
 import example.pawl.test.Sandbox;
 import example.pawl.test.TestNamespace;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** What passes between callers, functions and steps besides their values. */
 @PawlTest
-@ExactValues
 @Timeout(300)
 class FunctionContextTest {
   private static final Map<String, String> BAGGAGE =
@@ -193,10 +191,7 @@ class FunctionContextTest {
     StepType<BigDecimal, BigDecimal> echo = new StepType<>("echo") {};
     var main =
         new WorkflowFunction<BigDecimal, BigDecimal>(
-            "main",
-            "1.0.0",
-            (ctx, amount) -> ctx.start(echo, amount).get(),
-            new FunctionOptions().exactValues()) {};
+            "main", "1.0.0", (ctx, amount) -> ctx.start(echo, amount).get()) {};
     worker.register(main).handle(echo, (amount, step) -> amount).start();
     box.register(main).handle(echo, (amount, step) -> amount);
 

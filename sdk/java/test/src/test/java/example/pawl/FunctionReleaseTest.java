@@ -3,13 +3,11 @@ package example.pawl;
 import static example.pawl.FunctionTest.A;
 import static example.pawl.FunctionTest.ADD;
 import static example.pawl.FunctionTest.ECHO;
-import static example.pawl.FunctionTest.HOUR;
 import static example.pawl.FunctionTest.function;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import example.pawl.function.FunctionOptions;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.test.PawlTest;
@@ -37,52 +35,6 @@ class FunctionReleaseTest {
         .register(function)
         .handle(ECHO, (input, step) -> inputs.add(input))
         .start();
-  }
-
-  private static WorkflowFunction<Integer, Object> billing(
-      String version, FunctionOptions options) {
-    return new WorkflowFunction<>(
-        "bill",
-        version,
-        (ctx, input) -> {
-          try {
-            ctx.next(ADD).get().reply(0);
-            ctx.sleep(HOUR);
-          } catch (Exception e) {
-            ctx.start(ECHO, ctx.version()).get();
-          }
-          return null;
-        },
-        options) {};
-  }
-
-  @Test
-  void onlyTheNewVersionHasALastingCancel(TestNamespace namespace, Client client) {
-    List<Object> inputs = new CopyOnWriteArrayList<>();
-    FunctionOptions lasting = new FunctionOptions().lastingCancel();
-    var old = billing("1.0.0", new FunctionOptions());
-    var next = billing("2.0.0", lasting);
-    serve(namespace, old, inputs).close();
-    serve(namespace, next, inputs).close();
-    assertEquals(
-        "CONFLICT",
-        assertThrows(PawlException.class, () -> serve(namespace, billing("1.0.0", lasting), inputs))
-            .code());
-
-    Worker worker = serve(namespace, billing("3.0.0", lasting.also("1.0.0", "2.0.0")), inputs);
-    try (worker) {
-      for (var run : List.of(client.start(old, 0), client.start(next, 0))) {
-        run.update(ADD, 0);
-        run.cancel();
-        assertThrows(PawlException.class, run::result);
-        assertEquals("cancelled", run.show().status());
-        assertEquals(
-            "2.0.0".equals(run.show().version()),
-            run.why().toString().contains("clean-up"),
-            run.why()::toString);
-      }
-    }
-    assertEquals(List.of("1.0.0"), inputs);
   }
 
   private static WorkflowFunction<Integer, Object> mailing(String subject) {

@@ -195,7 +195,7 @@ class FunctionTest {
                 ctx.shield(() -> ctx.start(OTHER, "shielded"));
                 return ctx.start(ECHO, "never").get();
               } finally {
-                ctx.expose(ctx.start(ECHO, ctx.isCancelled()).get());
+                ctx.expose(ctx.shield(() -> ctx.start(ECHO, ctx.isCancelled()).get()));
               }
             });
     run.cancel();

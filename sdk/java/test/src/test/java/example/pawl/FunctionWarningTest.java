@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import example.pawl.function.CancelledException;
 import example.pawl.function.EventType;
-import example.pawl.function.FunctionOptions;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.function.WorkflowContext;
 import example.pawl.test.PawlTest;
@@ -152,29 +151,6 @@ class FunctionWarningTest {
   }
 
   @Test
-  void aLoopThatSwallowsItsCancelIsLogged(Sandbox box) {
-    var options = new FunctionOptions().cleanUp(Duration.ofDays(1));
-    start(box, function(options, (ctx, input) -> billAll(ctx, 9))).cancel();
-    box.skip(HOUR.multipliedBy(2));
-    assertNotEquals(0, count("lastingCancel"));
-  }
-
-  @Test
-  void aReturnAfterWorkThatFollowsACancelIsLogged(Sandbox box) {
-    start(
-            box,
-            (ctx, input) -> {
-              try {
-                return ctx.next(A).get();
-              } catch (Exception e) {
-                return ctx.start(ECHO, 1).get();
-              }
-            })
-        .cancel();
-    assertEquals(1, count("lastingCancel"));
-  }
-
-  @Test
   void aCleanUpThatRethrowsIsNotLogged(Sandbox box) {
     start(
             box,
@@ -182,7 +158,7 @@ class FunctionWarningTest {
               try {
                 return ctx.next(A).get();
               } catch (CancelledException e) {
-                Stream.of(1, 2).forEach(item -> ctx.start(ECHO, item).get());
+                Stream.of(1, 2).forEach(item -> ctx.shield(() -> ctx.start(ECHO, item).get()));
                 throw e;
               }
             })
@@ -193,9 +169,7 @@ class FunctionWarningTest {
 
   @Test
   void aLastingCancelStartsOnlyShieldedWork(Sandbox box) {
-    var run =
-        start(
-            box, function(new FunctionOptions().lastingCancel(), (ctx, input) -> billAll(ctx, 20)));
+    var run = start(box, function((ctx, input) -> billAll(ctx, 20)));
     run.cancel();
 
     assertEquals("cancelled", run.status());
@@ -205,12 +179,8 @@ class FunctionWarningTest {
 
   @Test
   void anEndlessLoopAroundALastingCancelIsAnIncident(Sandbox box) {
-    var run =
-        start(
-            box,
-            function(
-                new FunctionOptions().lastingCancel(),
-                (ctx, input) -> billAll(ctx, Integer.MAX_VALUE)));
+    var run = start(box, function((ctx, input) -> billAll(ctx, Integer.MAX_VALUE)));
+
     assertTrue(
         assertThrows(WorkflowCodeException.class, run::cancel)
             .getMessage()

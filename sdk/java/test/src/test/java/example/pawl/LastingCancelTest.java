@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import example.pawl.function.FunctionOptions;
 import example.pawl.function.WorkflowContext;
 import example.pawl.test.PawlTest;
 import example.pawl.test.TestNamespace;
@@ -31,7 +30,6 @@ class LastingCancelTest {
   private final List<Object> inputs = new CopyOnWriteArrayList<>();
   private final Queue<Exception> caught = new ConcurrentLinkedQueue<>();
   private final CountDownLatch parked = new CountDownLatch(1);
-  private FunctionOptions options = new FunctionOptions().defaults("safe");
   private TestNamespace namespace;
 
   @BeforeEach
@@ -56,12 +54,10 @@ class LastingCancelTest {
   /** Cancels the function once it is parked, and returns whether the run lists its clean-up. */
   private boolean listsCleanUp(Consumer<WorkflowContext> body) throws InterruptedException {
     var main =
-        function(
-            options,
-            (ctx, input) -> {
-              body.accept(ctx);
-              return null;
-            });
+        function((ctx, input) -> {
+          body.accept(ctx);
+          return null;
+        });
     try (Worker worker = Worker.builder().connection(namespace.connection()).build()) {
       worker.register(main).handle(ECHO, (input, step) -> inputs.add(input)).start();
 
@@ -147,30 +143,6 @@ class LastingCancelTest {
         };
     assertFalse(listsCleanUp(body));
     assertEquals(List.of("poll", "clean-up"), inputs);
-  }
-
-  @Test
-  void withTheReleasedOptionADayOfPollsReachesTheShield() throws InterruptedException {
-    options = new FunctionOptions().lastingCancel();
-    Consumer<WorkflowContext> body =
-        ctx -> {
-          for (int seconds = 0; seconds < 24 * HOUR.toSeconds(); seconds++) {
-            swallow(() -> {
-              ctx.start(ECHO, "poll").get();
-              park(ctx);
-            });
-          }
-          ctx.shield(() -> ctx.start(ECHO, "clean-up").get());
-        };
-    assertFalse(listsCleanUp(body));
-    assertEquals(List.of("poll", "clean-up"), inputs);
-  }
-
-  @Test
-  void withTheReleasedOptionAnEndlessLoopNeedsNoOperator() throws InterruptedException {
-    options = new FunctionOptions().lastingCancel();
-    assertFalse(listsCleanUp(this::pollForever));
-    assertTrue(caught.stream().filter(each -> each.getStackTrace().length > 0).count() < 20);
   }
 
   private static void setPower(WorkflowContext ctx, String state) {

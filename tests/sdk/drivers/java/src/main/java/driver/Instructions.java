@@ -172,10 +172,19 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
       }
       run(it.get("failed"));
     } catch (CancelledException e) {
-      run(it.path("cancelled"));
+      cleanUp(it.path("cancelled"));
       throw e;
     } finally {
-      run(it.path("finally"));
+      cleanUp(it.path("finally"));
+    }
+  }
+
+  /** After a cancel, operations start only in a shield. */
+  private void cleanUp(JsonNode block) {
+    if (ctx.isCancelled()) {
+      ctx.shield(() -> run(block));
+    } else {
+      run(block);
     }
   }
 

@@ -3,12 +3,10 @@ package example.pawl.function;
 import example.pawl.JsonCodec;
 import example.pawl.StepType;
 import example.pawl.internal.Defaults;
-import example.pawl.internal.function.Behaviour;
 import example.pawl.internal.function.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -23,8 +21,6 @@ public final class FunctionOptions {
   private List<Class<? extends Exception>> failures = List.of();
   private Map<String, JsonNode> calls = Map.of();
   private List<String> secrets = List.of();
-  private List<Behaviour> behaviours = List.of();
-  private boolean hasSafeDefaults;
   private boolean mayFail;
   private @Nullable Schedule schedule;
   private @Nullable RunLimit runLimit;
@@ -38,8 +34,6 @@ public final class FunctionOptions {
     copy.failures = failures;
     copy.calls = calls;
     copy.secrets = secrets;
-    copy.behaviours = behaviours;
-    copy.hasSafeDefaults = hasSafeDefaults;
     copy.mayFail = mayFail;
     copy.schedule = schedule;
     copy.runLimit = runLimit;
@@ -53,13 +47,10 @@ public final class FunctionOptions {
     return Stream.<T>concat(first.stream(), second.stream()).toList();
   }
 
-  /**
-   * Pass "safe" in every function. It includes {@link #exactValues} and {@link #lastingCancel}. It
-   * needs a new version; those in {@link #also} are not affected.
-   */
+  /** Accepts "safe", and has no effect. */
   public FunctionOptions defaults(String value) {
     Defaults.requireSafe(value);
-    return with(copy -> copy.hasSafeDefaults = true);
+    return this;
   }
 
   /** Adds older versions whose runs the same code serves. See {@link WorkflowContext#version}. */
@@ -114,27 +105,6 @@ public final class FunctionOptions {
     return with(copy -> copy.cleanUpMs = Values.positiveMs("cleanUp", value));
   }
 
-  /**
-   * Converts the function's values with the {@linkplain example.pawl.JacksonCodec#exact() exact}
-   * variant of the worker's codec. It needs a new version; those in {@link #also} are not affected.
-   */
-  public FunctionOptions exactValues() {
-    return with(copy -> copy.behaviours = joined(behaviours, List.of(Behaviour.EXACT_VALUES)));
-  }
-
-  /**
-   * Makes a cancel last, even if the function catches it: an operation then starts only inside
-   * {@link WorkflowContext#shield}. It needs a new version; those in {@link #also} are not
-   * affected.
-   */
-  public FunctionOptions lastingCancel() {
-    return with(copy -> copy.behaviours = joined(behaviours, List.of(Behaviour.LASTING_CANCEL)));
-  }
-
-  Set<Behaviour> behaviours() {
-    return hasSafeDefaults ? Behaviour.SAFE : Set.copyOf(behaviours);
-  }
-
   List<String> versions(String own) {
     return joined(List.of(own), also);
   }
@@ -170,9 +140,7 @@ public final class FunctionOptions {
 
     ObjectNode task =
         root.putArray("do").addObject().putObject("function").put("call", "pawl.code");
-    if (hasSafeDefaults) {
-      task.withObject("/with").put("defaults", Defaults.SAFE);
-    }
+    task.withObject("/with").put("defaults", Defaults.SAFE);
     if (mayFail) {
       task.withObject("/with").put("mayFail", true);
     }

@@ -136,7 +136,7 @@ public final class WorkflowContext {
 
   private Operation.Decoder decoder(JsonNode command, Type type) {
     String subject = "the result of " + command.path("name").asString();
-    return value -> program.receive(subject, program.codec(), value, type);
+    return value -> program.receive(subject, value, type);
   }
 
   /** Takes the oldest signal of this type, or else the next one that arrives. */
@@ -205,7 +205,7 @@ public final class WorkflowContext {
       throws IOException {
     String subject =
         input.has("signal") ? "the message " + input.path("type").asString() : "an event";
-    Object data = program.receive(subject, program.codecOf(input), json, type);
+    Object data = program.receive(subject, json, type);
     if (data == null && type != Void.class && type != Object.class) {
       throw new IOException("it has no data");
     }
@@ -227,11 +227,7 @@ public final class WorkflowContext {
     Operation.Decoder decoder =
         json ->
             new Decision<>(
-                program.receive(
-                    "the result of " + task.name(),
-                    program.codec(),
-                    json.get("value"),
-                    task.valueType),
+                program.receive("the result of " + task.name(), json.get("value"), task.valueType),
                 json.path("by").stringValue(null),
                 Values.decode(Json.CODEC, json.get("at"), Instant.class));
     return future(program.operations().start(command, passed, Operation.Policy.WAIT, decoder));

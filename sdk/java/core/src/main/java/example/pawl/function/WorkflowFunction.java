@@ -47,7 +47,6 @@ public abstract class WorkflowFunction<I extends @Nullable Object, O extends @Nu
             Defects.caller(),
             inputType,
             options.failures(),
-            options.behaviours(),
             options::document,
             program ->
                 body.run(new WorkflowContext(program, options), program.input(options.isJob())));

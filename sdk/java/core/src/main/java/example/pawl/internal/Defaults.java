@@ -1,9 +1,6 @@
 package example.pawl.internal;
 
-/**
- * The setting {@code defaults}. {@link example.pawl.internal.function.Behaviour} has its meaning
- * for a function, and {@link example.pawl.internal.codec.MappedCodec.Mode#SAFE} for a connection.
- */
+/** The option {@code defaults}, which has no effect because everything is safe. */
 public final class Defaults {
   public static final String SAFE = "safe";
 

@@ -6,10 +6,8 @@ import example.pawl.PawlException;
 import example.pawl.Step;
 import example.pawl.StepEffect;
 import example.pawl.StepException;
-import example.pawl.function.Completed;
 import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.Map;
@@ -121,15 +119,8 @@ public final class RunningStep implements Step {
 
   @Override
   public @Nullable Object input(Type type) {
-    // An earlier release of the function may have recorded the input, with other fields.
-    boolean isOfFunction =
-        task.step.operation != 0
-            || type instanceof ParameterizedType generic && generic.getRawType() == Completed.class;
-    JsonCodec codec =
-        isOfFunction ? MappedCodec.tolerant(session.gateways.codec) : session.gateways.codec;
-
     try {
-      return type == Void.class ? null : Json.decode(codec, input, type);
+      return type == Void.class ? null : Json.decode(session.gateways.codec, input, type);
     } catch (IOException | RuntimeException e) {
       throw new StepException(
               "validation", "the input does not match the handler's type: " + e.getMessage(), e)

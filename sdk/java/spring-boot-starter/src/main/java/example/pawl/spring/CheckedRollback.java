@@ -4,8 +4,6 @@ import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
@@ -14,19 +12,15 @@ import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
- * Spring commits after a checked exception, but the step fails, so a retry would write again. With
- * safe defaults this advice rolls back instead. Otherwise it only warns, because an application may
- * rely on that commit.
+ * Spring commits after a checked exception, but the step fails, so a retry would write again. This
+ * advice rolls back instead.
  */
-record CheckedRollback(Class<?> target, Method method, TransactionAttribute rules, boolean isSafe)
+record CheckedRollback(Class<?> target, Method method, TransactionAttribute rules)
     implements MethodInterceptor {
-  private static final Logger LOG = LoggerFactory.getLogger(CheckedRollback.class);
-
   /** Adds the advice as the innermost one, so that it runs inside the transaction. */
-  static void install(Object bean, Class<?> target, Method method, boolean isSafe) {
+  static void install(Object bean, Class<?> target, Method method) {
     if (!(bean instanceof Advised proxy) || proxy.isFrozen()) {
       return;
     }
@@ -38,7 +32,7 @@ record CheckedRollback(Class<?> target, Method method, TransactionAttribute rule
       TransactionAttribute rules =
           source == null ? null : source.getTransactionAttribute(method, target);
       if (rules != null && !rules.isReadOnly()) {
-        proxy.addAdvice(new CheckedRollback(target, method, rules, isSafe));
+        proxy.addAdvice(new CheckedRollback(target, method, rules));
         return;
       }
     }
@@ -51,7 +45,7 @@ record CheckedRollback(Class<?> target, Method method, TransactionAttribute rule
     } catch (Exception error) {
       if (AopUtils.getMostSpecificMethod(call.getMethod(), target).equals(method)
           && commitsByDefault(error)) {
-        preventOrWarn(error);
+        TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
       }
       throw error;
     }
@@ -65,18 +59,5 @@ record CheckedRollback(Class<?> target, Method method, TransactionAttribute rule
         && !rules.rollbackOn(error)
         && TransactionSynchronizationManager.isActualTransactionActive()
         && !TransactionAspectSupport.currentTransactionStatus().isRollbackOnly();
-  }
-
-  private void preventOrWarn(Exception error) {
-    if (isSafe) {
-      TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
-      return;
-    }
-    LOG.warn(
-        "{} failed with the checked {}, so Spring commits its writes, and a retry of the step can"
-            + " repeat them; set pawl.defaults=safe, or name the exception in rollbackFor or"
-            + " noRollbackFor",
-        ClassUtils.getQualifiedMethodName(method),
-        error.getClass().getName());
   }
 }

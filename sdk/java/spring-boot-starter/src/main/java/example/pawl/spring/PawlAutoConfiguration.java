@@ -8,7 +8,6 @@ import example.pawl.Middleware;
 import example.pawl.Worker;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Json;
-import example.pawl.internal.codec.MappedCodec;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnNotWebApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -58,6 +58,11 @@ public class PawlAutoConfiguration {
           "pawl needs Spring Boot 4, but the application has %s; upgrade it, and %s"
               .formatted(SpringBootVersion.getVersion(), KEEP_JSON));
     }
+    if (Binder.get(context.getEnvironment()).bind("pawl.exact-values", String.class).isBound()) {
+      throw new IllegalStateException(
+          "pawl.exact-values was removed; delete it, because values are always exact, except that"
+              + " YAML receives a BigDecimal as a number, and a time without the name of its zone");
+    }
     this.properties = properties;
     this.context = context;
   }
@@ -87,14 +92,6 @@ public class PawlAutoConfiguration {
       throw new IllegalStateException(
           "pawl cannot use the application's ObjectMapper of Jackson 2; declare a JsonMapper of"
               + " Jackson 3 with the same settings, after JacksonCodec.useJackson2Formats");
-    }
-
-    ValueProperties values = context.getBean(ValueProperties.class);
-    String defaults = values.defaults();
-    if (StringUtils.hasText(defaults)) {
-      builder.defaults(defaults);
-    } else if (values.exactValues()) {
-      builder.codec(MappedCodec.inMode(builder.build().codec(), MappedCodec.Mode.EXACT));
     }
     return builder.build();
   }
@@ -155,9 +152,8 @@ public class PawlAutoConfiguration {
               .use(Instrumentation.steps(observations()));
           beans.getBeanProvider(Middleware.class).orderedStream().forEach(worker::use);
           beans.getBeanProvider(WorkflowFunction.class).orderedStream().forEach(worker::register);
-          boolean isSafe = StringUtils.hasText(context.getBean(ValueProperties.class).defaults());
           return properties.worker().enabled()
-              && StepMethods.register(beans, properties.worker().disabledSteps(), isSafe, worker);
+              && StepMethods.register(beans, properties.worker().disabledSteps(), worker);
         });
   }
 

@@ -38,7 +38,7 @@ final class StepMethods {
 
   /** Returns whether the worker has a handler, which a bean may also have registered itself. */
   static boolean register(
-      ConfigurableListableBeanFactory beans, Set<String> disabled, boolean isSafe, Worker worker) {
+      ConfigurableListableBeanFactory beans, Set<String> disabled, Worker worker) {
     Map<String, Method> found = new TreeMap<>();
     for (String name : beans.getBeanNamesForType(Object.class)) {
       Class<?> target =
@@ -59,7 +59,7 @@ final class StepMethods {
               Object bean = beans.getBean(name);
               worker.handle(type, handler(bean, target, method));
               if (HAS_TRANSACTIONS) {
-                CheckedRollback.install(bean, target, method, isSafe);
+                CheckedRollback.install(bean, target, method);
               }
             }
           });

@@ -1,5 +1,6 @@
 package example.pawl.spring;
 
+import example.pawl.internal.Defaults;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -8,12 +9,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Further properties under "pawl". The released record {@link PawlProperties} cannot grow.
  *
- * @param defaults Set it to "safe", which keeps values exact, and rolls a failed step back.
- * @param exactValues Whether clients and handlers keep offsets, scales and private fields.
+ * @param defaults Can be "safe", and has no effect.
  * @param mdcBaggage The keys of the baggage that a step puts into the MDC.
  */
 @ConfigurationProperties("pawl")
-record ValueProperties(
-    @Nullable String defaults,
-    @DefaultValue("false") boolean exactValues,
-    @DefaultValue Set<String> mdcBaggage) {}
+record ValueProperties(@Nullable String defaults, @DefaultValue Set<String> mdcBaggage) {
+  ValueProperties {
+    if (defaults != null && !defaults.isBlank()) {
+      Defaults.requireSafe(defaults);
+    }
+  }
+}

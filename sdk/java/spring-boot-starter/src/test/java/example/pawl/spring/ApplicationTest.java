@@ -191,7 +191,7 @@ class ApplicationTest {
   void editorsKnowTheProperties() throws Exception {
     assertThat(
             Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")))
-        .contains("pawl.worker.drain-timeout", "The credential.", "pawl.exact-values");
+        .contains("pawl.worker.drain-timeout", "The credential.", "pawl.mdc-baggage");
   }
 
   @Nested

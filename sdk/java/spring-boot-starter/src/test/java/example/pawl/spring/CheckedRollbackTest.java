@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,8 +22,6 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
@@ -32,7 +29,6 @@ import org.springframework.transaction.annotation.Transactional;
 /** A transactional step that writes, and then throws a checked exception. */
 @PawlTest
 @Timeout(120)
-@ExtendWith(OutputCaptureExtension.class)
 class CheckedRollbackTest {
   static class Payments {
     @Autowired private JdbcTemplate database;
@@ -48,14 +44,8 @@ class CheckedRollbackTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @CsvSource({"safe, false, 0, false", "safe, true, 1, false", "'', false, 1, true"})
-  void itIsRolledBackOrWarnedOfUnlessARuleNamesIt(
-      String defaults,
-      boolean isNamed,
-      int rows,
-      boolean warns,
-      TestNamespace namespace,
-      CapturedOutput log)
+  @CsvSource({"false, 0", "true, 1"})
+  void itIsRolledBackUnlessARuleNamesIt(boolean isNamed, int rows, TestNamespace namespace)
       throws IOException {
     String text = Files.readString(Path.of("src/test/resources/workflows/pay.yaml"));
     Path definition =
@@ -74,8 +64,7 @@ class CheckedRollbackTest {
             "pawl.url=" + namespace.connection().url(),
             "pawl.token=" + namespace.connection().token(),
             "pawl.namespace=" + namespace.name(),
-            "pawl.deploy=file:" + definition,
-            "pawl.defaults=" + defaults)
+            "pawl.deploy=file:" + definition)
         .run(context -> {
           JdbcTemplate database = context.getBean(JdbcTemplate.class);
           Client client = context.getBean(Client.class);
@@ -85,7 +74,6 @@ class CheckedRollbackTest {
               PawlException.class,
               () -> client.execute(ApplicationTest.PAY, Map.of("named", isNamed)));
           assertThat(database.queryForList("select id from charges")).hasSize(rows);
-          assertThat(log.getAll().contains("so Spring commits")).isEqualTo(warns);
         });
   }
 }

@@ -19,13 +19,12 @@ import example.pawl.JsonCodec;
 import example.pawl.StepType;
 import example.pawl.UpdateOptions;
 import example.pawl.Worker;
-import example.pawl.function.FunctionOptions;
 import example.pawl.function.SignalType;
 import example.pawl.function.UpdateType;
 import example.pawl.function.WorkflowContext;
 import example.pawl.function.WorkflowFunction;
+import example.pawl.internal.codec.MappedCodec;
 import example.pawl.test.PawlTest;
-import example.pawl.test.Replay;
 import example.pawl.test.TestNamespace;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -63,7 +62,6 @@ import tools.jackson.databind.json.JsonMapper;
 class ValuesTest {
   private static final Logger LOG = Logger.getLogger("example.pawl");
   private static final UpdateType<Void, Void> PING = new UpdateType<>("ping") {};
-  private static final SignalType<Void> GO = new SignalType<>("go") {};
   private static final StepType<Invoice, Invoice> LOAD = new StepType<>("load") {};
   private static final StepType<List<Payment>, List<Payment>> PAY = new StepType<>("pay") {};
   private static final List<Payment> PAYMENTS = List.of(new Card("1"), new Cash(2));
@@ -120,7 +118,7 @@ class ValuesTest {
     public BigDecimal round = new BigDecimal("100");
     public OffsetDateTime issued = OffsetDateTime.parse("2027-03-31T21:30Z");
     public List<Payment> payments = PAYMENTS;
-    private final Object lock = new Object();
+    private final transient Object lock = new Object();
     @JsonIgnore private int ignored;
     private boolean isActive;
 
@@ -136,7 +134,7 @@ class ValuesTest {
 
   record Before(String id, int age) {}
 
-  record After(String id, boolean gift, String phone) {
+  record After(String id, int age, boolean gift, String phone) {
     public boolean isValid() {
       return true;
     }
@@ -182,35 +180,39 @@ class ValuesTest {
         .handle(PAY, (input, step) -> input);
   }
 
-  private static WorkflowFunction<Invoice, String> billing(
-      String version, FunctionOptions options) {
-    return new WorkflowFunction<>(
-        "bill",
-        version,
-        (ctx, input) -> {
-          ctx.start(LOAD, INVOICE).get();
-          Invoice loaded = ctx.start(LOAD, input).get();
-          ctx.next(PING).get().reply(null);
-          ctx.next(GO).get();
-          return "1.0.0".equals(ctx.version())
-              ? loaded.total() + " " + loaded.issued()
-              : loaded + " " + ctx.start(PAY, PAYMENTS).get();
-        },
-        options) {};
+  @Test
+  void aFunctionHasExactValues() {
+    var bill =
+        new WorkflowFunction<Invoice, String>(
+            "bill",
+            "1.0.0",
+            (ctx, input) -> ctx.start(LOAD, input).get() + " " + ctx.start(PAY, PAYMENTS).get()) {};
+
+    Connection connection = connect();
+    try (Worker worker = workerOf(connection);
+        Client client = new Client(connection)) {
+      worker.register(bill).start();
+      assertThat(client.execute(bill, INVOICE)).isEqualTo(INVOICE + " " + PAYMENTS);
+    }
+    assertThat(lines).noneMatch(line -> line.contains("loses"));
   }
 
   @Test
-  void aNewVersionHasExactValuesWhileAnOldRunReplays() {
-    checkNewVersion("pawl.exact-values=true", new FunctionOptions().exactValues());
+  void theRemovedPropertyAndOtherDefaultsAreRejected() {
+    assertThat(connect("pawl.defaults=safe")).isNotNull();
+    Map.of(
+            "pawl.exact-values=true", "pawl.exact-values was removed",
+            "pawl.exactValues=false", "pawl.exact-values was removed",
+            "pawl.defaults=save", "must be \"safe\"")
+        .forEach((property, message) ->
+            application
+                .withPropertyValues(property)
+                .run(context ->
+                    assertThat(context).getFailure().rootCause().hasMessageContaining(message)));
   }
 
   @Test
-  void safeDefaultsIncludeExactValues() {
-    checkNewVersion("pawl.defaults=safe", new FunctionOptions().defaults("safe"));
-  }
-
-  @Test
-  void safeDefaultsSendNumbersAndOffsetsToYaml(TestNamespace namespace) {
+  void yamlReceivesNumbersAndOffsets(TestNamespace namespace) {
     namespace.deploy(
         """
         document: { dsl: 1.0.3, namespace: default, name: types, version: 1.0.0 }
@@ -221,7 +223,7 @@ class ValuesTest {
                 as: '[($workflow.input.total | type), (.total | type), .issued, .account.cents]'
         """);
 
-    Connection safe = connect("pawl.defaults=safe");
+    Connection safe = connect();
     try (Worker worker = workerOf(safe);
         Client client = new Client(safe)) {
       worker.start();
@@ -230,44 +232,9 @@ class ValuesTest {
     }
   }
 
-  private void checkNewVersion(String property, FunctionOptions options) {
-    Connection plain = connect();
-    var old = billing("1.0.0", new FunctionOptions());
-    try (Worker worker = workerOf(plain);
-        Client client = new Client(plain)) {
-      worker.register(old).start();
-      client.workflow("old").updateWithStart(old, INVOICE, PING, null);
-    }
-    for (String loss :
-        List.of(
-            "total loses the scale",
-            "issued loses its offset",
-            "due loses its offset",
-            "cents is not sent",
-            "slots loses the order")) {
-      assertThat(lines).filteredOn(line -> line.contains(loss)).as(loss).hasSize(1);
-    }
-    assertThat(lines).anyMatch(line -> line.contains("pawl.defaults=safe"));
-
-    Connection exact = connect(property);
-    var next = billing("2.0.0", options.also("1.0.0"));
-    assertThat(Replay.openRuns(exact, next)).isEqualTo(1);
-    try (Worker worker = workerOf(exact);
-        Client client = new Client(exact)) {
-      worker.register(next).start();
-      client.workflow("old").signal(GO);
-      assertThat(client.workflow("old").result()).isEqualTo("100 2027-04-01T01:30Z");
-
-      var run = client.start(next, INVOICE);
-      run.update(PING, null);
-      run.signal(GO);
-      assertThat(run.result()).isEqualTo(INVOICE + " " + PAYMENTS);
-    }
-  }
-
   @Test
   void anExplicitNullIsStillNoPrimitive() {
-    JsonCodec codec = connect("pawl.exact-values=true").codec();
+    JsonCodec codec = MappedCodec.forFunction(connect().codec());
     assertThatIOException()
         .isThrownBy(() -> codec.read("{\"age\":null}".getBytes(UTF_8), Before.class));
   }
@@ -331,10 +298,13 @@ class ValuesTest {
   }
 
   @Test
-  void aListThatTheMapperCannotSetIsLogged() throws IOException {
-    new JacksonCodec(new JsonMapper())
-        .read("{\"lines\":[\"a\"],\"derived\":[\"b\"]}".getBytes(UTF_8), Label.class);
-    assertThat(lines).singleElement().asString().contains("lines arrives empty");
+  void aFinalListIsFilled() throws IOException {
+    Label label =
+        (Label)
+            new JacksonCodec(new JsonMapper())
+                .read("{\"lines\":[\"a\"],\"derived\":[\"b\"]}".getBytes(UTF_8), Label.class);
+    assertThat(label.getLines()).containsExactly("a");
+    assertThat(label.derived).isEmpty();
   }
 
   record Unported(@com.fasterxml.jackson.databind.annotation.JsonSerialize String orderId) {}
@@ -364,26 +334,22 @@ class ValuesTest {
     Intact intact = new Intact();
     intact.setActive(true);
     codec.read(codec.write(intact), Intact.class);
-    connect("pawl.exact-values=true").codec().write(INVOICE);
+    codec.write(PAYMENTS);
+    MappedCodec.forFunction(codec).write(INVOICE);
     assertThat(lines).isEmpty();
 
-    codec.write(PAYMENTS);
-    assertThat(lines).hasSize(2).allMatch(line -> line.contains("loses its type ID"));
-  }
-
-  @Test
-  void aValueThatYamlMayReadGetsAnotherRemedyThanTheExactCodec() throws IOException {
-    connect().codec().write(INVOICE);
+    codec.write(INVOICE);
     assertThat(lines)
-        .anyMatch(line -> line.contains("let its reader set the scale"))
-        .noneMatch(line -> line.contains("JacksonCodec.exact") || line.contains("exact-values"));
+        .satisfiesExactly(
+            line -> assertThat(line).contains("total loses the scale", "let its reader set"),
+            line -> assertThat(line).contains("due loses its offset or time zone"));
   }
 
   record Page<T>(T first, @JsonFormat(shape = JsonFormat.Shape.NUMBER) BigDecimal sum) {}
 
   @Test
-  void theExactCodecCoversGenericTypesAndFollowsAnnotations() throws IOException {
-    JsonCodec codec = connect("pawl.exact-values=true").codec();
+  void theCodecOfFunctionsCoversGenericTypesAndFollowsAnnotations() throws IOException {
+    JsonCodec codec = MappedCodec.forFunction(connect().codec());
     assertThat(codec.write(new Page<>(new Cash(2), BigDecimal.ONE)))
         .asString(UTF_8)
         .isEqualTo("{\"first\":{\"@type\":\"cash\",\"coins\":2},\"sum\":1}");
@@ -426,11 +392,12 @@ class ValuesTest {
           Client client = new Client(connection)) {
         worker
             .register(release)
-            .handle(step, (input, unused) -> new After(input.id(), true, "555"))
+            .handle(step, (input, unused) -> new After(input.id(), input.age(), true, "555"))
             .start();
         var run = client.workflow("customer");
-        Object invalid = Map.of("unknown", 1); // A replay must reject it again.
-        Object valid = release == old ? new Before("b", 1) : Map.of("id", "b", "gift", true);
+        Object invalid = Map.of("age", "many"); // A replay must reject it again.
+        Object valid =
+            release == old ? new Before("b", 1) : Map.of("id", "b", "age", 1, "gift", true);
 
         Stream.of(invalid, valid)
             .forEach(data ->

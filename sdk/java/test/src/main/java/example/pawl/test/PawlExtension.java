@@ -1,23 +1,22 @@
 package example.pawl.test;
 
 import example.pawl.Client;
-import example.pawl.Connection;
-import example.pawl.JacksonCodec;
-import example.pawl.JsonCodec;
 import example.pawl.Worker;
-import example.pawl.internal.Json;
+import example.pawl.internal.Defaults;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Supplies the parameters of a {@link PawlTest}, and closes them. */
-final class PawlExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
+final class PawlExtension
+    implements ParameterResolver, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   /** The namespaces of the test classes that have a Spring context. */
   static final Map<Class<?>, TestNamespace> OF_CLASS = new ConcurrentHashMap<>();
 
@@ -35,7 +34,7 @@ final class PawlExtension implements ParameterResolver, AfterEachCallback, After
     Class<?> type = parameter.getParameter().getType();
     if (type == Sandbox.class) { // It needs no cluster.
       if (store.get(Sandbox.class) == null) {
-        store.put(Sandbox.class, new Sandbox(codecOf(context.getRequiredTestClass())));
+        store.put(Sandbox.class, new Sandbox());
       }
       return store.get(Sandbox.class);
     }
@@ -58,21 +57,15 @@ final class PawlExtension implements ParameterResolver, AfterEachCallback, After
         return OF_CLASS.get(type);
       }
     }
-    return new TestNamespace(codecOf(testClass));
+    return new TestNamespace();
   }
 
-  static JsonCodec codecOf(Class<?> testClass) {
-    for (Class<?> type = testClass; type != null; type = type.getEnclosingClass()) {
-      String defaults =
-          AnnotationSupport.findAnnotation(type, PawlTest.class).map(PawlTest::defaults).orElse("");
-      if (!defaults.isEmpty()) {
-        return Connection.builder().defaults(defaults).build().codec();
-      }
-      if (AnnotationSupport.isAnnotated(type, ExactValues.class)) {
-        return JacksonCodec.exact();
-      }
-    }
-    return Json.CODEC;
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    AnnotationSupport.findAnnotation(context.getRequiredTestClass(), PawlTest.class)
+        .map(PawlTest::defaults)
+        .filter(defaults -> !defaults.isEmpty())
+        .ifPresent(Defaults::requireSafe);
   }
 
   /** A test also sees what the constructor or a BeforeAll method of its class has received. */

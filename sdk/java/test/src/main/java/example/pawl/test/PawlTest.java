@@ -19,6 +19,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(PawlExtension.class)
 public @interface PawlTest {
-  /** Pass "safe", which gives the parameters {@link example.pawl.Connection.Builder#defaults}. */
+  /** Can be "safe", and has no effect. */
   String defaults() default "";
 }

@@ -35,6 +35,7 @@ public final class Replay {
    *
    * @throws WorkflowCodeException if the code does not repeat a history, or is missing the version
    *     of a run
+   * @throws example.pawl.PawlException if a worker would reject one of the versions
    */
   public static int openRuns(Connection connection, WorkflowFunction<?, ?>... functions) {
     if (functions.length == 0) {
@@ -46,7 +47,7 @@ public final class Replay {
     int count = 0;
     List<String> problems = new ArrayList<>();
     try (Client client = new Client(connection)) {
-      Deployment.readOlderVersions(client, registry);
+      Deployment.rejectUnsafeVersions(client, registry);
       for (String name : Stream.of(functions).map(WorkflowFunction::name).distinct().toList()) {
         for (Api.WorkflowSummary run :
             client.search(OPEN_RUNS.formatted(Values.tree(name))).toList()) {

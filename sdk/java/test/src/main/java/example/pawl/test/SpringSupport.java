@@ -31,8 +31,7 @@ final class SpringSupport implements ContextCustomizerFactory, TestExecutionList
       owner = owner.getEnclosingClass();
     }
     return new Customizer(
-        PawlExtension.OF_CLASS.computeIfAbsent(
-            owner, key -> new TestNamespace(PawlExtension.codecOf(key))));
+        PawlExtension.OF_CLASS.computeIfAbsent(owner, key -> new TestNamespace()));
   }
 
   /** No other class can use the context, so its worker must not stay in Spring's cache. */

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
+import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
 import java.sql.Date;
 import java.time.Month;
@@ -32,7 +33,7 @@ class SpellingsTest {
   private static final JsonMapper MAPPER = new JsonMapper();
   private static final JsonCodec OWN = new JacksonCodec(MAPPER);
   private static final List<JsonCodec> CODECS =
-      List.of(Json.CODEC, OWN, JacksonCodec.exact(), JacksonCodec.exact(MAPPER));
+      List.of(Json.CODEC, OWN, MappedCodec.forFunction(Json.CODEC), MappedCodec.forFunction(OWN));
 
   enum Size {
     SMALL("LARGE"),

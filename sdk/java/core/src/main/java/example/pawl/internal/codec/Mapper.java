@@ -61,7 +61,7 @@ public record Mapper(JsonMapper mapper) {
   }
 
   /** A class that the mapper writes property by property. Extras come from an any-getter. */
-  record Bean(List<Property> properties, boolean keepsExtras, boolean hasTypeId) {}
+  record Bean(List<Property> properties, boolean keepsExtras) {}
 
   /** The receiver of a value. An expression would compare the string of a number as text. */
   enum Reader {
@@ -97,21 +97,9 @@ public record Mapper(JsonMapper mapper) {
     return Optional.ofNullable(inspection.result);
   }
 
-  /** Returns a variant that also reads an object with an unknown member, or without a field. */
-  Mapper tolerant() {
-    return new Mapper(tolerantBuilder().build());
-  }
-
-  private JsonMapper.Builder tolerantBuilder() {
-    return mapper
-        .rebuild()
-        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        .addModule(new SimpleModule("pawl-tolerant").setDeserializerModifier(new Primitives()));
-  }
-
   /**
-   * Returns a tolerant variant that keeps offsets, fields, type IDs and order. For a function, it
-   * also keeps zones and scales.
+   * Returns a variant that keeps offsets, fields, type IDs and order, and for a function also zones
+   * and scales. It reads an object with an unknown member, or without a field.
    */
   Mapper exact(Reader reader) {
     SimpleModule module =
@@ -119,7 +107,10 @@ public record Mapper(JsonMapper mapper) {
             .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
             .setSerializerModifier(new TypeIds());
     JsonMapper.Builder builder =
-        tolerantBuilder()
+        mapper
+            .rebuild()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .addModule(new SimpleModule("pawl-tolerant").setDeserializerModifier(new Primitives()))
             .addModule(module)
             .changeDefaultVisibility(
                 rules -> rules.withFieldVisibility(JsonAutoDetect.Visibility.ANY))
@@ -166,11 +157,7 @@ public record Mapper(JsonMapper mapper) {
                       each.getAnnotation(JsonUnwrapped.class))));
       BeanDescription bean =
           context.lazyIntrospectBeanDescription(context.constructType(type)).get();
-      result =
-          new Bean(
-              properties,
-              bean.findAnyGetter() != null,
-              bean.getClassAnnotations().has(JsonTypeInfo.class));
+      result = new Bean(properties, bean.findAnyGetter() != null);
     }
 
     @Override

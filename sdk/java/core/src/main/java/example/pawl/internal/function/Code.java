@@ -2,9 +2,9 @@ package example.pawl.internal.function;
 
 import example.pawl.JsonCodec;
 import example.pawl.function.WorkflowFunction;
+import example.pawl.internal.codec.MappedCodec;
 import java.lang.reflect.Type;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -17,7 +17,6 @@ public record Code(
     String source,
     Type inputType,
     List<Class<? extends Exception>> failures,
-    Set<Behaviour> behaviours,
     Function<JsonCodec, ObjectNode> document,
     Entry entry) {
   private static Function<WorkflowFunction<?, ?>, Code> provider;
@@ -41,10 +40,7 @@ public record Code(
   }
 
   public JsonNode definition(String namespace, String version, JsonCodec codec) {
-    ObjectNode root = document.apply(Behaviour.codecOf(behaviours, codec));
-    if (!Behaviour.isSafe(root)) {
-      behaviours.stream().sorted().forEach(each -> each.addTo(root));
-    }
+    ObjectNode root = document.apply(MappedCodec.forFunction(codec));
     root.withObject("/document")
         .put("namespace", namespace)
         .put("name", name)

@@ -66,9 +66,6 @@ final class Ending {
     Throwable failure = isOrderly ? program.waits().lasting.skippedCleanUp() : error;
     JsonNode problem = failure == null ? null : problemOf(failure);
 
-    if (error == null || continues) {
-      program.waits().checkSwallowedCancel();
-    }
     program.mailbox().stopListening();
     program.waits().awaitStops();
     if (isOrderly && !program.isSilent()) {

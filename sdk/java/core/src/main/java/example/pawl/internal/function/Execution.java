@@ -303,17 +303,12 @@ public final class Execution implements AutoCloseable {
     }
   }
 
-  /**
-   * An invalid signal is followed by its rejection, an invalid event by another wait, and the
-   * invalid input of a job by its failure.
-   */
+  /** The invalid input of a job is followed by its failure. */
   private static JsonNode marked(ObjectNode input, JsonNode next) {
-    String sequel = "start".equals(input.path("input").asString()) ? "fail" : "listen";
-    boolean mayBeInvalid =
-        input.has("signal")
-            ? Mailbox.rejectsAsInvalid(next, input)
-            : sequel.equals(next.path("command").asString());
-    return Values.object().put(WAS_VALID, !mayBeInvalid).setAll(input);
+    boolean isAcceptedStart =
+        "start".equals(input.path("input").asString())
+            && !"fail".equals(next.path("command").asString());
+    return isAcceptedStart ? Values.object().put(WAS_VALID, true).setAll(input) : input;
   }
 
   static void requireRules(int rules) {

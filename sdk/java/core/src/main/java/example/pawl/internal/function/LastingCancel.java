@@ -21,14 +21,11 @@ import tools.jackson.databind.JsonNode;
  * repeats its operations is taken for endless, and is left as if it had rethrown the cancel.
  */
 final class LastingCancel {
-  /** Released functions rely on a shorter loop reaching the shield that follows it. */
-  private static final int REPETITIONS_MAX = 100_000;
-
   /** A bounded loop usually has fewer: a poll every five seconds for an hour has 720. */
-  private static final int EARLY_REPETITIONS_MAX = 900;
+  private static final int REPETITIONS_MAX = 900;
 
-  /** No list of items is this long. The margin lets a repeating loop be left first. */
-  private static final int REJECTIONS_MAX = REPETITIONS_MAX + 10_000;
+  /** No list of items is this long. */
+  private static final int REJECTIONS_MAX = 110_000;
 
   /** Later exceptions have no stack trace, which the function would log for each item. */
   private static final int TRACED_REJECTIONS_MAX = 10;
@@ -78,8 +75,7 @@ final class LastingCancel {
 
     boolean isNew = rejectedOperations.add(chain ^ Arrays.hashCode(Json.write(command)));
     repetitions = isNew ? 0 : repetitions + 1;
-    boolean leavesEarly = program.has(Behaviour.EARLY_LOOP_EXIT);
-    if (repetitions >= (leavesEarly ? EARLY_REPETITIONS_MAX : REPETITIONS_MAX)) {
+    if (repetitions >= REPETITIONS_MAX) {
       throw leaveLoop();
     }
 

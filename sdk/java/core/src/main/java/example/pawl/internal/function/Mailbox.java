@@ -71,17 +71,6 @@ public final class Mailbox {
     return polls.computeIfAbsent(type, key -> new PolledWaits<>());
   }
 
-  /** Returns whether a recorded command rejects this input because it did not fit its type. */
-  static boolean rejectsAsInvalid(JsonNode command, JsonNode input) {
-    return command.path("signal").equals(input.path("signal"))
-        && command.path("message").asString().startsWith(invalid(input.path("type").asString()));
-  }
-
-  /** Histories have only this text to tell such a rejection from the function's own. */
-  private static String invalid(String type) {
-    return "the message " + type + " is invalid: ";
-  }
-
   Set<String> wanted() {
     return Set.copyOf(listening.keySet());
   }
@@ -161,7 +150,7 @@ public final class Mailbox {
       } catch (IOException e) {
         unread.remove(message.order());
         unanswered.remove(signal);
-        sendRejection(signal, invalid(name) + e.getMessage(), null);
+        sendRejection(signal, "the message " + name + " is invalid: " + e.getMessage(), null);
         program.warn(source, "rejected a message " + name + ": " + e.getMessage());
         return;
       }

@@ -69,7 +69,6 @@ public final class Operations {
     }
     Started started = new Started(command, policy, decoder);
     started.issue(command, passed);
-    program.waits().noteStart(started);
 
     // Only an operation that follows a cancel is known to be part of a clean-up.
     if (program.waits().isCancelled()

@@ -56,7 +56,6 @@ public final class Program {
 
   private final Registry.Served served;
   private final JsonCodec codec;
-  private final JsonCodec messageCodec;
   private final Coroutine coroutine = new Coroutine(this::callAsCurrent);
   private final Operations operations = new Operations(this);
   private final Mailbox mailbox = new Mailbox(this);
@@ -71,7 +70,7 @@ public final class Program {
   private boolean isReplaying;
   private boolean isFinished;
 
-  /** The renames that the execution has yet to take, if a rename pauses the run. */
+  /** The renames that the execution has yet to take. */
   final List<Renames.Found> foundRenames = new ArrayList<>();
 
   private boolean hasExposed;
@@ -91,8 +90,7 @@ public final class Program {
 
   Program(Registry.Served served, JsonCodec codec) {
     this.served = served;
-    this.messageCodec = Behaviour.codecOf(served.behaviours, codec);
-    this.codec = MappedCodec.tolerant(messageCodec);
+    this.codec = MappedCodec.forFunction(codec);
   }
 
   // The host's side
@@ -283,7 +281,7 @@ public final class Program {
 
   public <T extends @Nullable Object> T input(boolean mayFail) {
     try {
-      return receive("the input", codec, start.get("value"), code().inputType());
+      return receive("the input", start.get("value"), code().inputType());
     } catch (IOException e) {
       String problem = "the input is invalid: " + e.getMessage();
 
@@ -296,13 +294,12 @@ public final class Program {
   }
 
   /** Decodes the input, a result or a message for the function. The subject names it. */
-  public <T extends @Nullable Object> T receive(
-      String subject, JsonCodec reader, @Nullable JsonNode json, Type type) throws IOException {
-    T value = Values.decode(reader, json, type);
+  public <T extends @Nullable Object> T receive(String subject, @Nullable JsonNode json, Type type)
+      throws IOException {
+    T value = Values.decode(codec, json, type);
 
-    // Outside a replay, a finding is a sender's extra member, which only an incident must exclude.
-    if ((isReplaying || has(Behaviour.PAUSE_AT_RENAME)) && json != null && type != Object.class) {
-      List<Renames.Rename> found = Renames.inReceived(reader, Values.parsed(json), value);
+    if (json != null && type != Object.class) {
+      List<Renames.Rename> found = Renames.inReceived(codec, Values.parsed(json), value);
       if (!found.isEmpty()) {
         String caller = Defects.caller();
         noteRenames(found, caller.isEmpty() ? code().source() : caller, subject);
@@ -320,17 +317,10 @@ public final class Program {
                   code().name(),
                   String.join(", ", rename.lost()),
                   String.join(", ", rename.gained()));
-      if (has(Behaviour.PAUSE_AT_RENAME)) {
-        String description =
-            "%s: %s in %s: %s, and accepting continues the run without that value"
-                .formatted(source, title, subject, rename.describe());
-        foundRenames.add(new Renames.Found(subject, rename, description));
-      } else if (served.isNewWarning("rename", title)) {
-        Failures.LOG.log(
-            Level.WARNING,
-            "%s: %s: %s in workflow %s: %s; the run continues without that value; keep the old field until its runs have finished"
-                .formatted(title, source, subject, start.path("workflowId"), rename.describe()));
-      }
+      String description =
+          "%s: %s in %s: %s, and accepting continues the run without that value"
+              .formatted(source, title, subject, rename.describe());
+      foundRenames.add(new Renames.Found(subject, rename, description));
     }
   }
 
@@ -401,21 +391,9 @@ public final class Program {
     return codec;
   }
 
-  /**
-   * Returns the codec for the input of a signal or an event. A strict mapper can reject a new
-   * message, but not one that an earlier release, with other fields, has already accepted.
-   */
-  public JsonCodec codecOf(JsonNode input) {
-    return input.path(Execution.WAS_VALID).asBoolean() ? codec : messageCodec;
-  }
-
   /** Returns the input that the function is handling. */
   public JsonNode currentInput() {
     return current;
-  }
-
-  boolean has(Behaviour behaviour) {
-    return served.behaviours.contains(behaviour);
   }
 
   public Operations operations() {

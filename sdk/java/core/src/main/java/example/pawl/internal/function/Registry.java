@@ -18,9 +18,6 @@ public final class Registry {
     final Code code;
     final String version;
 
-    /** Those of the deployed definition, or of the code if the version is not deployed. */
-    volatile Set<Behaviour> behaviours;
-
     /** Set once the code has kept the thread of an evicted run. No further run then gets one. */
     volatile @Nullable WorkflowCodeException leak;
 
@@ -29,7 +26,6 @@ public final class Registry {
     Served(Code code, String version) {
       this.code = code;
       this.version = version;
-      this.behaviours = code.behaviours();
     }
 
     /** Returns true only once for each kind of warning and source line. */

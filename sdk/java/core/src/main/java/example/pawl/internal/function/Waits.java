@@ -3,7 +3,6 @@ package example.pawl.internal.function;
 import example.pawl.function.CancelledException;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -22,16 +21,7 @@ public final class Waits {
     THROWN
   }
 
-  /** A line that starts work. */
-  private record Start(String source, String name) {}
-
   private final Program program;
-
-  /** The lines that have started work before the cancel. */
-  private final Set<Start> earlierStarts = new HashSet<>();
-
-  /** The lines that have started work after the cancel, outside of a shield. */
-  private final Set<Start> lateStarts = new LinkedHashSet<>();
 
   final LastingCancel lasting;
 
@@ -151,7 +141,7 @@ public final class Waits {
     return cancel == Cancel.PENDING && shield == 0;
   }
 
-  /** Throws the run's cancel once, outside of all shields. Later operations are its clean-up. */
+  /** Throws the run's cancel once, outside of all shields. */
   void throwPendingCancel() {
     if (isCancelDue()) {
       cancel = Cancel.THROWN;
@@ -164,46 +154,12 @@ public final class Waits {
   /** Throws the run's cancel if it prevents an operation from starting. */
   void admit(boolean isWork, String name, JsonNode command) {
     throwPendingCancel();
-    if (isWork && !isCancelled() && program.has(Behaviour.LASTING_CANCEL)) {
+    if (isWork && !isCancelled()) {
       lasting.noteWork();
     }
-    if (!isCancelled() || shield != 0) {
-      return;
-    }
-
-    if (program.has(Behaviour.LASTING_CANCEL)) {
+    if (isCancelled() && shield == 0) {
       lasting.reject(isWork, name, command);
-    } else if (isWork) {
-      Start start = new Start(Defects.caller(), name);
-
-      // A clean-up can share a helper method with the other code, but a loop keeps calling it.
-      if (!lateStarts.add(start) && earlierStarts.contains(start)) {
-        warnOfSwallowedCancel(start);
-      }
     }
-  }
-
-  void noteStart(Operation operation) {
-    if (!isCancelled()) {
-      earlierStarts.add(new Start(operation.source, operation.name));
-    }
-  }
-
-  /** Warns if the function, which has ended without an exception, did work after its cancel. */
-  void checkSwallowedCancel() {
-    if (!lateStarts.isEmpty()) {
-      warnOfSwallowedCancel(lateStarts.iterator().next());
-    }
-  }
-
-  private void warnOfSwallowedCancel(Start start) {
-    program.warnOnce(
-        "cancel",
-        start.source(),
-        "the function has caught its cancel, and still starts "
-            + start.name()
-            + "; set FunctionOptions.defaults(\"safe\"), which includes lastingCancel, in a new"
-            + " version, and wrap any clean-up in ctx.shield");
   }
 
   public boolean isCancelled() {

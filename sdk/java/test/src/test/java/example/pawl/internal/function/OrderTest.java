@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import example.pawl.JacksonCodec;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
+import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -67,7 +67,9 @@ class OrderTest {
       JsonNode sent = Values.tree(each.wrap.apply(NAMES.descendingSet()));
       JavaType type = each.typeOf.apply(TYPES.constructParametricType(Set.class, STRING));
       assertEquals(
-          sent, Values.tree(Values.decode(JacksonCodec.exact(), sent, type)), type::toString);
+          sent,
+          Values.tree(Values.decode(MappedCodec.forFunction(Json.CODEC), sent, type)),
+          type::toString);
     }
   }
 

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import example.pawl.JacksonCodec;
 import example.pawl.JsonCodec;
 import example.pawl.internal.Json;
+import example.pawl.internal.codec.MappedCodec;
 import example.pawl.internal.function.ComparisonTest.Item;
 import example.pawl.internal.function.ComparisonTest.Order;
 import example.pawl.internal.function.ComparisonTest.Sparse;
@@ -59,7 +59,7 @@ class RenamesTest {
     assertFalse(cases.isEmpty());
 
     for (JsonNode each : cases) {
-      for (JsonCodec codec : List.of(Json.CODEC, JacksonCodec.exact())) {
+      for (JsonCodec codec : List.of(Json.CODEC, MappedCodec.forFunction(Json.CODEC))) {
         Object value =
             Values.decode(codec, each.get("value"), types.get(each.get("type").asString()));
         JsonNode recorded = each.get("recorded");
@@ -82,7 +82,7 @@ class RenamesTest {
   @Test
   void aRenameIsFoundUnderEachCodec() {
     JsonCodec own = new OwnCodec();
-    for (JsonCodec codec : List.of(Json.CODEC, JacksonCodec.exact(), own)) {
+    for (JsonCodec codec : List.of(Json.CODEC, MappedCodec.forFunction(Json.CODEC), own)) {
       assertEquals("sum > total", passed(codec, new Price(BigDecimal.ZERO), Map.of("sum", 49)));
     }
   }

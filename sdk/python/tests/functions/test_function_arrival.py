@@ -1,5 +1,8 @@
 """The values of workflow functions: what arrives, and which changes of a class still replay."""
+import asyncio
 import collections.abc
+import contextlib
+import copy
 import dataclasses
 import datetime
 import decimal
@@ -11,12 +14,12 @@ from typing import Annotated, Any, Literal, NamedTuple, NotRequired, TypedDict
 
 import pydantic
 import pytest
+from test_function_turns import Run as Turns
+from test_function_turns import execution_of
 
 import pawl
-from pawl._declared.delivery import Warnings
-from pawl._code.execution import Execution
 from pawl._values import conversion, convert, to_json
-from pawl.testing import run
+from pawl.testing import Sandbox
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
 DAY = datetime.date(2030, 1, 31)
@@ -73,10 +76,6 @@ class Cart(pydantic.BaseModel, extra="forbid"):
         return len(self.lines)
 
 
-class Login(pydantic.BaseModel):
-    password: pydantic.SecretStr
-
-
 PaidModel = pydantic.create_model("PaidModel", reference=(str, ...))
 DeclinedModel = pydantic.create_model("DeclinedModel", reference=(str, ...), reason=(str, ...))
 LINE = Line(quantity=4, unitName="kg")
@@ -84,13 +83,14 @@ LINE = Line(quantity=4, unitName="kg")
 
 def arrival(target, value):
     """Return what a function receives from a step that declares `target` and returns `value`."""
-    load, seen = pawl.step(pawl.StepType[None, target]("load")), []
+    load, seen = pawl.step(pawl.StepType[None, target]("load"))(lambda step: value), []
 
-    @pawl.workflow("flow", "1.0.0", uses=[load])
+    @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):
         seen.append(await load(None))
 
-    run(flow, None, {load: lambda _: value})
+    with Sandbox(flow, steps=[load]) as box:
+        box.start(flow, None).result()
     return seen[0]
 
 
@@ -126,14 +126,14 @@ def arrival(target, value):
 ], ids=lambda each: str(each)[:20].partition("(")[0])
 def test_a_value_arrives_as_it_was_returned(target, value):
     arrived = arrival(target, value)
-    assert (arrived, type(arrived)) == (value, type(value))
+    assert arrived == value
+    assert type(arrived) is type(value) or isinstance(value, collections.abc.Set)
 
 
 @pytest.mark.parametrize(("target", "value", "message"), [
     (Any, {"a": 1, "b": [DAY]}, r"value.b\[0\] is of type date, but arrives as str"),
     (Any, {1: "a"}, "a key of value is of type int, but arrives as str"),
     (Paid, Declined("r"), "is of type Declined, but arrives as Paid"),
-    (Login, Login(password="sesame"), "value.password arrives with another value"),
 ])
 def test_a_value_that_changes_is_reported(target, value, message):
     with pytest.warns(RuntimeWarning, match=message):
@@ -144,22 +144,23 @@ def test_classes_that_json_cannot_tell_apart_are_rejected(caplog):
     conversion._warn_of_tie.cache_clear()  # It warns once in each process.
     assert arrival(Paid | Refunded, Paid("r")) == Paid("r")
     assert "a value fits both Paid and Refunded" in caplog.text
-    with pytest.raises(ValueError, match=r"value\[1\] is of type Refunded, but arrives as Paid"):
+    with pytest.raises(pawl.PawlError, match=r"\[1\] is of type Refunded, but arrives as Paid"):
         arrival(list[Paid | Refunded], [Paid("r"), Refunded("r"), Paid("r")])
 
     book = pawl.step(pawl.StepType[Paid | Refunded, None]("book"))
 
-    @pawl.workflow("flow", "1.0.0", uses=[book])
+    @pawl.function("flow", "1.0.0")
     async def flow(ctx, is_output) -> Paid | Refunded:
         return Refunded("r") if is_output else await book(Refunded("r"))
 
     for is_output, subject in ((False, "input of book"), (True, "output of flow")):
-        with pytest.raises(pawl.WorkflowCodeError, match=f"the {subject} cannot be delivered"):
-            run(flow, is_output)
+        message = f"the {subject} cannot be delivered"
+        with Sandbox(flow) as box, pytest.raises(pawl.WorkflowCodeError, match=message):
+            box.start(flow, is_output).result()
 
 
 def test_an_unsupported_type_is_reported_before_any_step():
-    with pytest.raises(RuntimeWarning, match="the result of load: .* converted to Path"):
+    with pytest.raises(TypeError, match="the result of load has the type Path"):
         arrival(dict[str, pathlib.Path], {})
 
 
@@ -180,27 +181,24 @@ def test_the_durations_of_pydantic_are_read():
 
 
 class Run:
-    """A run whose every operation is served by a new worker, which may have other classes."""
+    """A run whose every turn is taken by a new worker, which may have other classes."""
 
     def __init__(self):
-        self.entries, self.warnings = [], []
+        self.turns = None
 
     def advance(self, target, value=None, passed=lambda given: given):
-        @pawl.workflow("flow", "1.0.0", uses=[save])
         async def flow(ctx, given: target):
             while True:
                 await save(passed(given))
 
-        execution = Execution(flow, "1.0.0", Warnings(self.warnings.append))
-        execution.replay(self.entries)
-        received = {"completed": "save", "value": value, "time": 1, "workflowId": "w", "seed": "s"}
-        self.entries.append(execution.advance(received, "fence"))
-        return self.entries[-1]["arguments"]
-
-    def make_legacy(self, **changes):
-        (entry,) = self.entries
-        self.entries = [{k: v for k, v in entry.items() if k not in ("revision", "defaults")}
-                        | changes]
+        if self.turns is None:
+            self.turns = Turns(flow, value)
+            self.turns.execution.close()
+        else:
+            with contextlib.closing(execution_of(flow)) as self.turns.execution:
+                self.turns.execution.replay(copy.deepcopy(self.turns.turns))
+                self.turns.finish(len(self.turns.turns))
+        return self.turns.commands[0]["arguments"]
 
 
 def as_dataclass(**fields):
@@ -228,34 +226,13 @@ def test_an_optional_field_is_added_and_rolled_back(make, value):
 
 
 @each_kind
-@pytest.mark.parametrize("position", range(3))
-def test_a_real_change_of_arguments_is_noticed(make, position):
-    old, new = make(), make(note=(str, {"default": ""}))
-    required = make(note=(str, {}))
-    for before, after in [
-        (old(id="a"), new(id="b")), (old(id="a"), required(id="a", note="x")),
-        (new(id="a", note="x"), new(id="a")), ({"id": "a"}, {"id": "a", "note": ""}),
-        ({"id": "a", "note": ""}, {"id": "a"}), ([1], [1, None]),
-    ]:
-        def passing(item, other):
-            return lambda _: [item if i == position else other for i in range(3)]
-
-        history = Run()
-        history.advance(Any, passed=passing(before, old(id="c")))
-        with pytest.raises(pawl.WorkflowCodeError, match="operation 1 is now"):
-            history.advance(Any, passed=passing(after, new(id="c")))
-
-
-@each_kind
-@pytest.mark.parametrize("start", ["current", "added later", "release 0.4.0"])
+@pytest.mark.parametrize("start", ["current", "added later"])
 def test_a_generated_default_stays_the_same(make, start):
     history, target = Run(), list[make(key=GENERATED)]
     value = [{"id": "a"}, {"id": "b", "key": str(uuid.UUID(int=1))}, {"id": "c"}]
     first = history.advance(list[make()] if start == "added later" else target, value)
     if start == "added later":
         first = history.advance(target)
-    elif start == "release 0.4.0":
-        history.make_legacy()
 
     assert len({item["key"] for item in first}) == 3 and first[1] == value[1]
     assert [history.advance(target) for _ in range(2)] == [first, first]
@@ -266,8 +243,7 @@ def test_a_generated_default_stays_the_same(make, start):
 def test_a_generated_default_hides_no_other_change():
     history, target = Run(), as_dataclass(key=GENERATED)
     history.advance(target, {"id": "a"})
-    history.make_legacy()
-    with pytest.raises(pawl.WorkflowCodeError, match="operation 1 is now"):
+    with pytest.raises(pawl.WorkflowCodeError, match="now issues save"):
         history.advance(target, passed=lambda given: dataclasses.replace(given, id="b"))
 
 
@@ -278,26 +254,16 @@ def test_a_generated_default_remains_unset_for_pydantic():
         assert passed == {"id": "a"}
 
 
-def test_the_results_of_all_and_signals_keep_their_generated_defaults():
+def test_concurrent_results_and_signals_keep_their_generated_defaults():
     receipt = as_dataclass(key=GENERATED)
     load, go = pawl.step(pawl.StepType[int, receipt]("load")), pawl.signal("go", receipt)
 
-    @pawl.workflow("flow", "1.0.0", uses=[load, go])
+    @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):
-        return [each.key for each in (*await ctx.all(load(1), load(2)), await go(), await go())]
+        return [str(each.key) for each in await asyncio.gather(load(1), load(2), go(), go())]
 
-    mocks = dict.fromkeys([load, go], lambda _: {"id": "a"})
-    assert len(set(run(flow, None, mocks).output)) == 4
-
-
-@pytest.mark.parametrize(("target", "value", "passed", "recorded"), [
-    (Paid | Declined, {"reference": "r", "reason": "x"}, lambda v: type(v).__name__, "Paid"),
-    (Price, {"amount": "1"}, lambda v: type(v["amount"]).__name__, "str"),
-    (Line, {"qty": 4}, lambda v: v.quantity, 0),
-])
-def test_a_history_of_0_4_0_keeps_its_conversions(target, value, passed, recorded):
-    history = Run()
-    assert history.advance(target, value, passed) != recorded
-    history.make_legacy(arguments=recorded)
-    assert history.advance(target, passed=passed) == recorded
-    assert ("arrives as Paid" in str(history.warnings)) == (recorded == "Paid")
+    with Sandbox(flow, mocks={load: lambda _: {"id": "a"}}) as box:
+        run = box.start(flow, None)
+        for _ in range(2):
+            run.signal("go", {"id": "a"})
+        assert len(set(run.result())) == 4
