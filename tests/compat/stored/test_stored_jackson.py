@@ -95,7 +95,8 @@ def _class_path(test: Any) -> str:
 def _resume(test: Any, name: str) -> Programs:
     """Starts the node, and leaves the stored program only one of its functions."""
     source = Path(test.path('Parcels.java'))
-    source.write_text(re.sub(rf'.*new Parcels\(ledger, "(?!{name}").*', '', source.read_text()))
+    other = rf'new Parcels\(ledger, "(?!{name}")[^;]*;'
+    source.write_text(re.sub(other, '', source.read_text()))
     stored_node(test).start()
     return Programs(test, itertools.count(1000))  # for unused idempotency keys
 
