@@ -67,8 +67,7 @@ def pytest_collection_modifyitems(config, items):
 
 def _jobs_of(item):
     markers = frozenset(marker.name for marker in item.iter_markers())
-    part = item.get_closest_marker('part')
-    return selection.jobs_of(selection.Case(item.nodeid, markers, part and part.args[0]))
+    return selection.jobs_of(selection.Case(item.nodeid, markers))
 
 
 def _start_order(item):

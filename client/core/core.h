@@ -106,7 +106,6 @@ struct client_output {
     enum pawl_error error;
     struct bytes detail, answer;
     struct reason reason;
-    bool predates_reasons; /* the error is from a release that states no reasons */
     uint64_t index;
     struct msg_handout handout;
     uint64_t late_at_ms; /* its time is up then, on the clock of now_ms; UINT64_MAX: never */

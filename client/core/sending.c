@@ -16,7 +16,6 @@ void request_answer(struct client_core *core, struct request *request, enum pawl
         output->answer = response->answer;
         output->index = response->index;
         output->reason = (struct reason){response->reason, response->values};
-        output->predates_reasons = response->error != PAWL_OK && !response->states_reasons;
     }
     /* A report that was given up may still be on its way: its fence stays held, for the step was
      * run. */

@@ -174,21 +174,13 @@ enum pawl_error pawl_result_async(struct pawl *pawl, const struct pawl_target *t
     return target_by(pawl, REQUEST_RESULT, target, async_way(answered, user), diag);
 }
 
-/* A wait that ends without a result is followed by a request that does not wait. An older node does
- * not know AWAIT, so RESULT does the waiting and SHOW the answering. All have the same body. */
+/* A wait that ends without a result is followed by a request that does not wait. */
 static bool await_follow_up(struct user_call *call, struct pawl_answer *answer)
 {
     struct client_request *request = &call->call.request;
     const enum pawl_error error = pawl_answer_error(answer);
     const bool is_expired = error != PAWL_E_CANCELLED && pawl_error_is_retryable(error);
-    if (request->kind == REQUEST_AWAIT && error == PAWL_E_UNSUPPORTED) {
-        request->kind = request->is_patient ? REQUEST_RESULT : REQUEST_SHOW;
-        return true;
-    }
-    if (request->kind == REQUEST_RESULT &&
-        (is_expired || error == PAWL_OK || error == PAWL_E_WORKFLOW_FAILED))
-        request->kind = REQUEST_SHOW;
-    else if (!request->is_patient || !is_expired)
+    if (!request->is_patient || !is_expired)
         return false;
     request->is_patient = false;
     call->call.timeout_ms = call->follow_up_timeout_ms;

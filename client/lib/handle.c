@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "client/pawl.h"
-#include "proto/reasons/legacy.h"
 
 enum {
     DIAL_MS = 2000,
@@ -142,10 +141,7 @@ static void answer_give(struct pawl *pawl, const struct client_output *output)
     struct call *call = (struct call *)(uintptr_t)output->token;
     LIST_REMOVE(&pawl->calls, call, link);
     answer_set(&pawl->answer, output->error, output->detail, output->answer, output->index);
-    if (output->predates_reasons)
-        answer_set_reason(&pawl->answer,
-                          legacy_reason(output->error, output->detail, &pawl->answer.texts));
-    else if (output->error != PAWL_OK)
+    if (output->error != PAWL_OK)
         answer_set_reason(&pawl->answer, output->reason);
     call->answered(pawl, call, &pawl->answer);
 }

@@ -342,29 +342,6 @@ enum pawl_error pawl_join(struct pawl *pawl, const char *token, struct pawl_answ
     return question_wait(pawl, &question, answer_out, diag);
 }
 
-/* A leader of an older release ignores the field, and reports success. */
-static bool standby_confirm(struct user_call *call, struct pawl_answer *answer)
-{
-    size_t size;
-    struct value_head head;
-    struct bytes member;
-    (void)call;
-    if (pawl_answer_error(answer) != PAWL_OK)
-        return false;
-    const void *data = pawl_answer_msgpack(answer, &size);
-    struct value_cursor cursor =
-        value_cursor_of(value_map_part(bytes_of(data, size), BYTES_LITERAL("members")));
-    const bool is_list = value_next(&cursor, &head) == PAWL_OK;
-    while (is_list && value_take(&cursor, &member) == PAWL_OK)
-        if (bytes_equal(value_map_string(member, BYTES_LITERAL("role")), BYTES_LITERAL("standby")))
-            return false;
-    answer_set(answer, PAWL_E_VERSION,
-               BYTES_LITERAL(
-                   "the leader's release has no standbys. Nothing was changed; upgrade all nodes"),
-               bytes_of(NULL, 0), 0);
-    return false;
-}
-
 enum pawl_error pawl_change_members(struct pawl *pawl, const struct pawl_members *members,
                                     struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
@@ -391,7 +368,6 @@ enum pawl_error pawl_change_members(struct pawl *pawl, const struct pawl_members
         message.standby.size + message.end_standby.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "the name of the standby is empty");
     const struct question question = {.kind = REQUEST_MEMBERS,
-                                      .follow_up = given.standby != NULL ? standby_confirm : NULL,
                                       .message = &message,
                                       .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);

@@ -128,7 +128,7 @@ static void stream_answered(struct task_stream *stream, enum pawl_error error, u
     if (error == PAWL_OK)
         stream->next = next;
     else if (!pawl_error_is_retryable(error))
-        stream->rejection = error == PAWL_E_UNSUPPORTED ? PAWL_E_VERSION : error;
+        stream->rejection = error;
 
     const bool is_behind = stream->next < stream->chunks.count;
     if (stream->is_ending && (error != PAWL_OK || (had_last && !is_behind)))

@@ -18,7 +18,6 @@ enum {
     INTERVAL_MS = 1000,
     RETENTION_S = 3600,
     TEXT_BYTES = 512,
-    UPGRADE_WAIT_MS = 30000,
 };
 
 /* The build embeds the definitions, in the order of their deployment. NULL ends the list. */
@@ -250,16 +249,11 @@ static void *traffic_run(void *pawl)
 
 /* ---- set-up ---- */
 
-/* A directory of an earlier release keeps its definitions, and its cluster version rises only once
- * all nodes have started. */
+/* A directory of an earlier release keeps its definitions. */
 static enum pawl_error demo_deploy(struct pawl *pawl, const char *source, struct pawl_diag *diag)
 {
-    for (uint32_t waited_ms = 0;; waited_ms += INTERVAL_MS) {
-        const enum pawl_error error = pawl_deploy(pawl, source, NULL, diag);
-        if (error != PAWL_E_VERSION || waited_ms >= UPGRADE_WAIT_MS)
-            return error == PAWL_E_EXISTS ? PAWL_OK : error;
-        pause_ms(INTERVAL_MS);
-    }
+    const enum pawl_error error = pawl_deploy(pawl, source, NULL, diag);
+    return error == PAWL_E_EXISTS ? PAWL_OK : error;
 }
 
 static enum pawl_error namespace_prepare(struct pawl *pawl, struct pawl_diag *diag)

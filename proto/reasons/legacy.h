@@ -1,18 +1,9 @@
-/* Recovers reasons from the messages of releases up to 0.4.0, which sent none. This is the only
- * place that may match pawl's own wording. Those messages no longer change, so its table never
- * needs another row. */
+/* Reads the facts that are stored or sent only as text. This is the only place that may match
+ * pawl's own wording. */
 #ifndef PAWL_PROTO_REASONS_LEGACY_H
 #define PAWL_PROTO_REASONS_LEGACY_H
 
 #include "proto/reasons/reasons.h"
-
-/* Returns the reason of an error, or with PAWL_OK that of a deployment's warning. It knows only the
- * reasons and values by which pawl's own programs decide. The values are in the arena. */
-struct reason legacy_reason(enum pawl_error error, struct bytes message, struct arena *arena);
-/* Returns the values of one wait in an answer of `why`. */
-struct bytes legacy_wait_values(struct bytes message, struct arena *arena);
-/* Returns whether the message of a wait for events names this event type. */
-bool legacy_wait_names_type(struct bytes message, struct bytes type);
 
 /* Released interfaces return the cause and the remedy of an error as one string. The remedy is
  * NULL if there is none. */

@@ -156,22 +156,11 @@ func (c *Client) FailStep(
 	if cause == nil {
 		cause = &StepError{}
 	}
-	send := func(problem json.RawMessage) (*api.FinishedStep, error) {
-		return do[api.FinishedStep](ctx, c, call{
-			operation: "failStep", method: http.MethodPost, path: "steps/fail",
-			members: finishedMembers, body: map[string]any{"key": key, "error": problem},
-		}, opts...)
-	}
-
-	for problem := problemOf(cause); ; {
-		finished, err := send(problem)
-		if failure, ok := errors.AsType[*Error](err); !ok || failure.Code != "INVALID" {
-			return finished, err
-		}
-		if problem = forOlderGateway(problem); problem == nil {
-			return nil, err
-		}
-	}
+	return do[api.FinishedStep](ctx, c, call{
+		operation: "failStep", method: http.MethodPost, path: "steps/fail",
+		members: finishedMembers,
+		body:    map[string]any{"key": key, "error": json.RawMessage(problemOf(cause))},
+	}, opts...)
 }
 
 // SearchOptions selects workflows.

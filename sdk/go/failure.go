@@ -165,25 +165,6 @@ func retryableOf(failure *StepError) *bool {
 	return &isRetryable
 }
 
-// forOlderGateway returns a problem without its newest members, which an older gateway rejects:
-// first those of release 0.7.0, and then that of 0.5.0. It returns nil if the problem has none.
-func forOlderGateway(problem []byte) []byte {
-	var members map[string]json.RawMessage
-	_ = json.Unmarshal(problem, &members) // It is the output of problemOf.
-
-	count := len(members)
-	for _, names := range [][]string{{"data", "dataOmitted", "message"}, {"effect"}} {
-		for _, name := range names {
-			delete(members, name)
-		}
-		if len(members) < count {
-			text, _ := json.Marshal(members)
-			return text
-		}
-	}
-	return nil
-}
-
 // problemOf returns the JSON text of the problem that reports a failure.
 func problemOf(err error) []byte {
 	failure, message := describeError(err)

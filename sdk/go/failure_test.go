@@ -8,20 +8,6 @@ import (
 	"testing"
 )
 
-func TestAnOlderGatewayKeepsTheEffectIfItCan(t *testing.T) {
-	var got []string
-	problem := problemOf((&StepError{Effect: EffectNone}).WithData(1))
-	for ; problem != nil; problem = forOlderGateway(problem) {
-		got = append(got, string(problem))
-	}
-
-	const want = `{"type":"runtime","effect":"none","data":1} {"effect":"none","type":"runtime"} ` +
-		`{"type":"runtime"}`
-	if strings.Join(got, " ") != want {
-		t.Fatal(got)
-	}
-}
-
 // translated is reported as one StepError, and wraps another.
 type translated struct {
 	reported *StepError

@@ -110,8 +110,7 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 	var response reportsResponse
 	request.isValid = func() bool { return response.answers(batch) }
 	if failure := s.gateways.send(ctx, request, &response); failure != nil {
-		if isRejection(failure) && len(batch) == 1 &&
-			(s.dropTurn(batch[0], failure) || s.dropNewMembers(batch[0])) {
+		if isRejection(failure) && len(batch) == 1 && s.dropTurn(batch[0], failure) {
 			return s.sendReports(ctx, batch)
 		}
 		s.noteReportFailure(ctx, batch, failure)
@@ -132,20 +131,6 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 		return again, &Error{Retryable: true}
 	}
 	return nil, nil
-}
-
-// dropNewMembers removes the newest members from a task's error, and reports whether it had any.
-func (ts *tasks) dropNewMembers(t *task) bool {
-	ts.mu.Lock()
-	defer ts.mu.Unlock()
-	if t.outcome != failed {
-		return false
-	}
-	problem := forOlderGateway(t.value)
-	if problem != nil {
-		t.value = problem
-	}
-	return problem != nil
 }
 
 // noteReportFailure logs the first failure while reports are delayed. If the gateway has rejected a

@@ -204,14 +204,13 @@ static void test_refused_start_says_why(void **state)
     bed_close(&bed);
 }
 
-static void test_only_the_message_of_an_old_leader_is_matched(void **state)
+static void test_a_reason_is_passed_on_and_never_guessed(void **state)
 {
     const struct bytes claimed = BYTES_LITERAL("the task is claimed by \"a\"; nothing was changed");
     const struct {
         struct msg_response response;
         const char *reason, *values;
     } cases[] = {
-        {{.detail = claimed}, "task-claimed", "{\"user\":\"a\"}"},
         {{.detail = claimed, .states_reasons = true}, "", "{}"},
         {{.detail = claimed,
           .states_reasons = true,
@@ -741,7 +740,7 @@ int main(void)
         cmocka_unit_test(test_every_plain_call_is_answered),
         cmocka_unit_test(test_call_is_never_slept_on),
         cmocka_unit_test(test_refused_start_says_why),
-        cmocka_unit_test(test_only_the_message_of_an_old_leader_is_matched),
+        cmocka_unit_test(test_a_reason_is_passed_on_and_never_guessed),
         cmocka_unit_test(test_bad_arguments_are_refused_before_they_travel),
         cmocka_unit_test(test_a_request_beyond_one_frame_names_the_limit),
         cmocka_unit_test(test_options_of_other_versions_are_taken),

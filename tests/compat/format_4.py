@@ -5,7 +5,6 @@ import json
 from pathlib import Path
 
 from cluster import Node, wait_until
-from releases import FORMAT_4
 from scenario import ask, serve, wait_for_event, write_definitions
 
 BIG = {'item': 'x' * 400_000}  # a few of these make a backup of several chunks
@@ -22,11 +21,6 @@ def serve_common(test):
         serve(test, 'fail', 'exit 1'),
         serve(test, 'second.try', 'test "$PAWL_ATTEMPT" = 2 && echo 1'),
     ]
-
-
-def old_cluster(test, count=1):
-    FORMAT_4.programs().use(test)
-    return form(test, count)
 
 
 def form(test, count=1):

@@ -1,12 +1,11 @@
-"""The released versions of pawl, and a cached build of each from this repository's history.
+"""The released versions of pawl, and a cached build of the last from this repository's history.
 
-Run this file to build releases, and today's SDKs. The tests also build a release when they first
-need it.
+Run this file to build that release, and today's SDKs. The tests also build the release when they
+first need it.
 """
 
 import argparse
 import fcntl
-import itertools
 import os
 import re
 import shutil
@@ -17,8 +16,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-EXAMPLES = ('payment', 'inventory', 'shipping', 'review', 'feed', 'audit')
-TARGETS = ('pawld', 'pawl_command', 'pawl_shared', *(f'order-{name}' for name in EXAMPLES))
 GO_DRIVER = 'build/sdk/go-driver'
 GO_INTERPRETER = 'build/sdk/go-functions'
 JAVA_DRIVER = 'tests/sdk/drivers/java/target/driver.jar'  # its manifest adds the SDK and libraries
@@ -81,13 +78,11 @@ class Release:
     def __str__(self):
         return self.commit[:8]
 
-    @property
-    def part(self) -> str | None:
-        """The part of the release tier that builds this release, or None if the gate builds it."""
-        return None if self == LAST else f'compat-{self.name.rpartition(".")[0]}'
-
     def build(self):
         """Returns the source tree of the release, with its programs under build/."""
+        if self != LAST:
+            raise BuildError(f'only the last release is built; use a sample of {self.name}')
+
         tree = _cache() / self.commit
         with tree.with_suffix('.lock').open('w') as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -95,11 +90,9 @@ class Release:
                 partial = tree.with_suffix('.partial')
                 shutil.rmtree(partial, ignore_errors=True)
                 _extract(self.commit, partial)
-                _compile(partial, ('programs', 'pawl_shared') if self.has_gateway else TARGETS)
-                if self.has_gateway:
-                    _build_sdks(partial)
-                if self.has_services:
-                    _build_java(partial)
+                _compile(partial, ('programs', 'pawl_shared'))
+                _build_sdks(partial)
+                _build_java(partial)
                 partial.rename(tree)
         return tree
 
@@ -143,7 +136,7 @@ class Release:
         return Programs(tree, tree / 'build')
 
 
-# To add a release, add its commit here. The tests of this folder then cover it.
+# Every release has stored samples. Only the programs of the last one are run.
 RELEASES = (
     Release('0.1.0', '337e0ff21ae357f78d8e7eba3844b5b0eb219275'),
     Release('0.2.0', '6eebd39e3938a2457c19b9318ecccb6f55dec44b', has_gateway=True),
@@ -170,21 +163,14 @@ WITH_FILES = tuple(release for release in RELEASES if release.has_files)
 WITH_KEYED_SCHEDULES = tuple(release for release in RELEASES if release.has_keyed_schedules)
 WITH_INDEXED_ARCHIVES = tuple(release for release in RELEASES if release.has_indexed_archives)
 WITH_RUN_LIMITS = tuple(release for release in RELEASES if release.has_run_limits)
-VERSION_9, VERSION_11, VERSION_12 = RELEASES[1:4]
-WITH_ROLLBACK = RELEASES[2:]  # to which max-cluster-version can return
-# The releases that have an SDK in each language.
-WITH_SDK = {**dict.fromkeys(('python', 'typescript', 'go'), WITH_GATEWAY), 'java': WITH_SERVICES}
+VERSION_11 = RELEASES[2]
 WITH_FUNCTIONS = {**dict.fromkeys(('python', 'typescript'), WITH_FILES),
                   **dict.fromkeys(('go', 'java'), WITH_KEYED_SCHEDULES)}
-SDKS = [(release, language) for language, releases in WITH_SDK.items() for release in releases]
-
-# The last release that limits the number of kept events.
-VERSION_8 = Release('0.1.0', 'c6e4df82c388720c8ff306427a673a337a3ec412')
+LANGUAGES = ('python', 'typescript', 'go', 'java')
+SDKS = [(LAST, language) for language in LANGUAGES]
 
 # The release with store format 4 and no keys. Its data is imported, not opened in place.
 FORMAT_4 = Release('0.1.0', '7008bf8892afddfafe55053939ecd6d644edd82f')
-
-ALL_BUILDS = (*RELEASES, VERSION_8, FORMAT_4)
 
 
 def _cache():
@@ -236,7 +222,7 @@ def _union_option() -> str:
     return option if probe.returncode == 0 else ''
 
 
-def _compile(tree, targets=TARGETS, build_type=''):
+def _compile(tree, targets, build_type=''):
     # -w: a newer compiler must not fail an old release. $ORIGIN lets the tree be renamed.
     # The launcher replaces ccache, which only slows down a build that is never repeated.
     options = (f'-DCMAKE_BUILD_TYPE={build_type}',
@@ -258,8 +244,8 @@ def _build_sdks(tree):
     build_typescript(tree)
     driver = tree / 'tests' / 'sdk' / 'drivers' / 'go'
     _run('go', 'build', '-buildvcs=false', '-o', str(tree / GO_DRIVER), cwd=driver)
-    if (interpreter := tree / 'tests/sdk/functions/go').exists():
-        _run('go', 'build', '-buildvcs=false', '-o', str(tree / GO_INTERPRETER), cwd=interpreter)
+    _run('go', 'build', '-buildvcs=false', '-o', str(tree / GO_INTERPRETER),
+         cwd=tree / 'tests/sdk/functions/go')
 
 
 def _build_java(tree):
@@ -276,18 +262,8 @@ def compile_java(output, class_path, *sources):
          cwd=ROOT)
 
 
-def _named(name: str) -> list[Release]:
-    found = [LAST] if name == 'last' else [each for each in ALL_BUILDS if each.name == name]
-    if not found:
-        names = ', '.join(release.name for release in RELEASES)
-        raise argparse.ArgumentTypeError(f'unknown release {name}; choose {names} or last')
-    return found
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('groups', metavar='NAME', nargs='*', type=_named, default=[ALL_BUILDS],
-                        help='a version such as 0.1.0, or last (default: all releases)')
     parser.add_argument('--baseline', action='store_true',
                         help='build only the optimised programs that scripts/bench compares with')
     parser.add_argument('--serve-baseline', action='store_true',
@@ -301,8 +277,7 @@ def main():
         if options.serve_baseline:
             print(LAST.optimised(), LAST.build(), sep='\n')
             return
-        for release in itertools.chain(*options.groups):
-            print(f'{release}: {release.build()}', flush=True)
+        print(f'{LAST}: {LAST.build()}', flush=True)
         _build_sdks(ROOT)
         _run('scripts/build-java', cwd=ROOT)
     except BuildError as error:

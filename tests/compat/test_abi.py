@@ -1,11 +1,11 @@
-"""Today's pawl.h and libpawl keep the interface of every release."""
+"""Today's pawl.h and libpawl keep the interface of the last release."""
 
 import re
 import subprocess
 
 import abi
 import pytest
-from releases import FORMAT_4, RELEASES, ROOT
+from releases import LAST, RELEASES, ROOT
 
 HEADER = ROOT / 'client' / 'pawl.h'
 REMOVED = {'pawl_schedules'}  # the changelog has the upgrade step
@@ -16,27 +16,17 @@ def _interface(release, scratch):
     return abi.read_header(tree / 'client' / 'pawl.h', tree, scratch)
 
 
-@pytest.mark.parametrize('release', RELEASES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_header_is_compatible(release, tmp_path):
     today = abi.read_header(HEADER, ROOT, tmp_path)
     assert abi.header_breaks(_interface(release, tmp_path), today).keys() == {
         f'{name}()' for name in REMOVED}
 
 
-@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
-def test_format_4_header_differs_only_where_the_library_detects_it(tmp_path, release):
-    today = abi.read_header(HEADER, ROOT, tmp_path)
-    breaks = abi.header_breaks(_interface(release, tmp_path), today)
-    assert {name.split('.')[0] for name in breaks} == {
-        'pawl_options', 'pawl_init()', *(f'{name}()' for name in REMOVED)}
-
-
-@pytest.mark.parametrize('release', [*RELEASES, FORMAT_4], ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_symbols_keep_their_versions(release, today):
     old, new = abi.read_symbols(release.programs().library), abi.read_symbols(today.library)
     breaks = abi.symbol_breaks(old, new)
-    if release == FORMAT_4:  # the next release added to the same node
-        breaks = {name: text for name, text in breaks.items() if name in old}
     assert old
     assert breaks.keys() == REMOVED
 
@@ -76,14 +66,15 @@ def test_version_is_the_same_everywhere(today, tmp_path):
         (r'uint32_t voters, ', r'uint64_t voters, ', {'pawl_init()'}),
     ],
 )
-@pytest.mark.parametrize('release', [RELEASES[0]], ids=str)
-def test_check_detects_a_changed_header(pattern, replacement, broken, tmp_path, release):
-    tree = release.build()
+def test_check_detects_a_changed_header(pattern, replacement, broken, tmp_path):
+    tree = tmp_path / 'release'
+    RELEASES[0].extract(tree, 'client', 'proto')  # whose header is a single file
+    released = abi.read_header(tree / 'client' / 'pawl.h', tree, tmp_path)
     text, count = re.subn(pattern, replacement, (tree / 'client' / 'pawl.h').read_text())
     assert count == 1
     (tmp_path / 'pawl.h').write_text(text)
     changed = abi.read_header(tmp_path / 'pawl.h', tree, tmp_path)
-    assert abi.header_breaks(_interface(release, tmp_path), changed).keys() == broken
+    assert abi.header_breaks(released, changed).keys() == broken
 
 
 def test_check_detects_changed_symbols():

@@ -1,4 +1,4 @@
-"""The same commands give the same exit codes and JSON fields as in every release."""
+"""The same commands give the same exit codes and JSON fields as in the last release."""
 
 import json
 import os
@@ -15,7 +15,7 @@ from contract import Api
 from gateway import Gateway
 from http_worker import detach_new, offer_form, open_task
 from machines import Site
-from releases import FORMAT_4, RELEASES
+from releases import LAST
 from scenario import ask, serve, wait_for_event, write_definitions
 from sso import Provider, Sso
 from stats import Stats, current
@@ -389,21 +389,14 @@ def _play(test, release, nodes, client):
     cluster.enter(cluster.nodes[0])
     for part in (_definitions, _workflows, _batches, _rules):
         part(session, test)
-    if release.has_gateway:
-        _added_in_0_2(session, test)
-    if release.has_services:
-        _added_in_0_3(session, test)
-    if release.has_serve:
-        _added_in_0_4(session, test)
-    if release.has_files:
-        _added_in_0_5(session, test)
-        _file_commands(session, test)
-    if release.has_keyed_schedules:
-        _added_in_0_6(session, test)
-    if release.has_indexed_archives:
-        _added_in_0_7(session, cluster.nodes[0])
-    if release.has_run_limits:
-        _added_in_0_8(session, test)
+    _added_in_0_2(session, test)
+    _added_in_0_3(session, test)
+    _added_in_0_4(session, test)
+    _added_in_0_5(session, test)
+    _file_commands(session, test)
+    _added_in_0_6(session, test)
+    _added_in_0_7(session, cluster.nodes[0])
+    _added_in_0_8(session, test)
     nodes.use(test)  # the query of an older pawl archive has words that are now rejected
     session.run('archive {} --older-than 1d', test.path('archive'))
     client.use(test)
@@ -413,7 +406,7 @@ def _play(test, release, nodes, client):
     return session
 
 
-@pytest.mark.parametrize('release', RELEASES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_answers_remain(test, today, release):
     old = release.programs()
     released = _play(test, release, old, old)
@@ -425,41 +418,6 @@ def test_answers_remain(test, today, release):
     assert untried <= SERVERS | {'node compact'}  # which has been removed
     assert sorted(released.facts - _play(test, release, today, today).facts) == []
     assert sorted(released.facts - _play(test, release, today, old).facts) == []
-
-
-def _first_answers(test, node):
-    session = Session(test)
-    session.run('def deploy {}', ' '.join(write_definitions(test, 'shop.yaml')[:4]))
-    serve(test, 'echo', 'cat')
-    session.run('wf start quick --id quick -i [1] --wait')
-    session.run('wf start hold --id hold')
-    wait_for_event(test, 'hold', 'compensation-captured')
-    session.run('wf start bad --id bad --wait', code=7)
-    session.run('wf show missing', code=3)
-    session.run('wf start hold --id hold', code=4)
-    session.run_all("""
-        def ls
-        def show sleep
-        wf ls
-        wf show hold
-        wf show bad
-        wf history quick
-        cluster status""")
-    node.kill()
-    return session.facts
-
-
-@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
-def test_format_4_answers_differ_only_as_documented(test, today, release):
-    release.programs().use(test)
-    node = test.cluster(1).start().nodes[0]
-    test.environment['PAWL_NODES'] = node.client
-    test.pawl_ok('cluster', 'init', '--peers', node.peer)
-    released = _first_answers(test, node)
-    del test.environment['PAWL_NODES']
-    today.use(test)
-    lost = released - _first_answers(test, test.cluster(1).form().nodes[0])
-    assert sorted(fact.partition('. ')[2] for fact in lost) == ['cluster status: .leader: number']
 
 
 def test_check_detects_a_changed_answer():

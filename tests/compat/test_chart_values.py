@@ -9,7 +9,7 @@ from answers import fields, lost_values
 from cluster import Failed
 from images import run, tool
 from interfaces.schemas import Comparison
-from releases import ROOT, WITH_GATEWAY
+from releases import LAST, ROOT
 
 CHART = 'packaging/helm/pawl'
 # Kubernetes rejects an upgrade that changes one of these.
@@ -50,7 +50,7 @@ def _breaks(tree, chart):
     return found
 
 
-@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_values_remain(release):
     assert _breaks(release.build(), ROOT / CHART) == []
 
@@ -64,7 +64,7 @@ def test_values_remain(release):
         ('templates/node.yaml', 'Parallel', 'OrderedReady', 'podManagementPolicy: was'),
     ],
 )
-@pytest.mark.parametrize('release', [WITH_GATEWAY[0]], ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_check_detects_a_changed_chart(path, before, after, expected, tmp_path, release):
     tree = release.build()
     chart = shutil.copytree(tree / CHART, tmp_path / 'chart')

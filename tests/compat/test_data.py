@@ -1,4 +1,4 @@
-"""Data directories, backups, archives and credentials of every release open whole."""
+"""Data directories, backups, archives and credentials of the last release open whole."""
 
 import json
 from pathlib import Path
@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 from answers import fields, lost_values
 from population import archive, assert_whole, populate, read_everything, restore
-from releases import RELEASES, WITH_ROLLBACK
+from releases import LAST
 from scenario import ask, write_definitions
 
-each_release = pytest.mark.parametrize('release', RELEASES, ids=str)
+each_release = pytest.mark.parametrize('release', [LAST], ids=str)
 
 BACKOFF = """
 document: { dsl: '1.0.3', namespace: shop, name: backoff, version: '1.0.0' }
@@ -48,7 +48,7 @@ def test_backup_is_restored(test, today, release):
     assert_whole(test, before)
 
 
-@pytest.mark.parametrize('release', WITH_ROLLBACK, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_held_directory_and_backup_open_in_the_release(test, today, release):
     held = release.programs().cluster_version
     today.use(test)
@@ -69,8 +69,7 @@ def test_held_directory_and_backup_open_in_the_release(test, today, release):
         after = read_everything(test)
         assert after.keys() == before.keys()
         assert lost_values(after, before) == []  # today's answers have further fields
-        # The release must recognise the request. 0.3.0 skips `repeat`, and has no such flag.
-        ask(test, retry if held == 11 else f'{retry} --repeat')
+        ask(test, f'{retry} --repeat')  # the release must recognise the request
         if each is node:
             node.kill()
     assert_whole(test, after)

@@ -1,11 +1,11 @@
-"""Today's programs accept the commands, flags and configuration files of every release."""
+"""Today's programs accept the commands, flags and configuration files of the last release."""
 
 import re
 import subprocess
 
 import command_line
 import pytest
-from releases import FORMAT_4, RELEASES
+from releases import LAST
 
 # The changelog has the upgrade step of each.
 REMOVED = {'node compact', 'worker drain --over', 'auth create --kind person'}
@@ -25,14 +25,9 @@ def _rejected_today(test, today, release):
     ]
 
 
-@pytest.mark.parametrize('release', RELEASES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_commands_and_flags_remain(test, today, release):
     assert _rejected_today(test, today, release) == []
-
-
-@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
-def test_format_4_lost_only_the_documented_flag(test, today, release):
-    assert _rejected_today(test, today, release) == ['cluster init --peers 127.0.0.1:1']
 
 
 def test_check_detects_a_lost_command_flag_or_choice(test):
@@ -49,7 +44,7 @@ def _settings(programs, *words):
     return text, set(re.findall(r'(?m)^([a-z-]+): ("[^"]*"|\S+)', text))
 
 
-@pytest.mark.parametrize('release', RELEASES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_settings_of_pawld_remain(today, release, tmp_path):
     old = release.programs()
     _, defaults = _settings(old, '--data', tmp_path)
@@ -57,8 +52,7 @@ def test_settings_of_pawld_remain(today, release, tmp_path):
 
     # A setting without a default is an address, except for the cluster version.
     values = {name: value.strip('"') or '127.0.0.1:1' for name, value in defaults}
-    if 'max-cluster-version' in values:
-        values['max-cluster-version'] = str(old.cluster_version)
+    values['max-cluster-version'] = str(old.cluster_version)
     words = [f'--{key}' if text == 'false' else f'--{key}={text}' for key, text in values.items()]
     text, settings = _settings(old, *words)
     assert len(settings) == len(values) > 1

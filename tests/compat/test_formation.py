@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 from cluster import Failed, wait_until
 from gateway import Gateway
-from releases import WITH_GATEWAY
+from releases import LAST
 from scenario import ask
 
-pytestmark = pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+pytestmark = pytest.mark.parametrize('release', [LAST], ids=str)
 
 
 def _prepare(test, release, count):

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from releases import JAVA_DRIVER, JVM_QUICK_START, ROOT, WITH_SERVICES, Release, compile_java
+from releases import JAVA_DRIVER, JVM_QUICK_START, LAST, ROOT, WITH_SERVICES, Release, compile_java
 
 API = 'sdk/java/core/src/main/java/example/pawl/Api.java'
 DOCUMENT = 'docs/reference/openapi.json'
@@ -54,10 +54,10 @@ def add_field(tree: Path, position: int, name: str, kind: str, *required: str) -
     (tree / DOCUMENT).write_text(json.dumps(document))
 
 
-@pytest.mark.parametrize('release', [WITH_SERVICES[0]], ids=str)
-def test_callers_of_two_releases_survive_new_fields(tree: Path, release: Release) -> None:
+def test_callers_of_two_releases_survive_new_fields(tree: Path) -> None:
     # The first release's document and records, so that no real new field changes this case.
-    released = release.build()
+    released = tree / 'released'
+    WITH_SERVICES[0].extract(released, DOCUMENT, 'sdk/java')
     shutil.copy(released / DOCUMENT, tree / DOCUMENT)
     shutil.rmtree((tree / API).parent)
     shutil.copytree((released / API).parent, (tree / API).parent)
@@ -65,7 +65,8 @@ def test_callers_of_two_releases_survive_new_fields(tree: Path, release: Release
     generate(tree, '--freeze')
     first, second, libraries = tree / 'First.java', tree / 'Second.java', ROOT / JAVA_DRIVER
     first.write_text(CALLER % ('First', ''))
-    compile_java(tree / 'First', released / JAVA_DRIVER, first)
+    compile_java(tree / 'First', libraries, tree / API, first)
+    shutil.rmtree(tree / 'First/example')
 
     add_field(tree, 0, 'count', 'integer', 'count', 'status')
     add_field(tree, 3, 'note', 'string')
@@ -92,7 +93,7 @@ def test_records_are_current(tree: Path) -> None:
     assert (tree / API).read_text() == (ROOT / API).read_text(), 'run scripts/generate'
 
 
-@pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_released_records_are_frozen(release: Release) -> None:
     frozen = set()
     for name, record in json.loads((ROOT / 'sdk/java/released_api.json').read_text()).items():

@@ -3,7 +3,7 @@
 import pytest
 from answers import metric_series, metric_types
 from cluster import Failed, wait_until
-from releases import RELEASES
+from releases import LAST
 from scenario import ask, hold_version, serve, wait_for_event, write_definitions
 
 TROUBLED = """
@@ -35,7 +35,7 @@ def _need_attention(test):
     ask(test, 'wf terminate unknown')
 
 
-def _busy_nodes(test, programs, release):
+def _busy_nodes(test, programs):
     """Returns leaders that together have a sample of every metric of the release."""
     programs.use(test)
     cluster = test.watched(2).start()
@@ -50,17 +50,13 @@ def _busy_nodes(test, programs, release):
     serve(test, 'echo', 'cat')
     ask(test, 'wf start quick --wait')
     assert test.pawl('wf', 'start', 'missing').code == 3
-    if release.has_files:
-        _need_attention(test)
-    if release.has_run_limits:
-        ask(test, 'wf start ask')  # which keeps an incident open
-    if not release.has_serve:
-        return [leader]
+    _need_attention(test)
+    ask(test, 'wf start ask')  # which keeps an incident open
 
     ask(test, f'auth create expiring --can read --ttl 1d --out {leader.data}.pawl')
     wait_until('the standby', lambda: test.pawl_ok('cluster', 'standby', learner.name))
-    held = test.watched(1)  # a cluster that is held at version 11 can have no standby
-    hold_version(held.nodes[0], 11)
+    held = test.watched(1)
+    hold_version(held.nodes[0], programs.cluster_version - 1)
     return [leader, *held.form().nodes]
 
 
@@ -83,10 +79,10 @@ def _complete_scrape(nodes):
     return wait_until('a sample of every metric', look, every_s=0.2)
 
 
-@pytest.mark.parametrize('release', RELEASES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_metrics_remain(test, today, release):
-    old_nodes = _busy_nodes(test, release.programs(), release)
-    new_nodes = _busy_nodes(test, today, release)
+    old_nodes = _busy_nodes(test, release.programs())
+    new_nodes = _busy_nodes(test, today)
     released = _complete_scrape(old_nodes)
     assert metric_types(released)
     assert metric_types(released) - metric_types(_scrape(new_nodes)) == set()

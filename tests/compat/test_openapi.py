@@ -15,8 +15,9 @@ def _read(tree):
 
 
 @pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
-def test_document_is_compatible(release):
-    assert openapi.breaks(_read(release.build()), _read(ROOT)) == []
+def test_document_is_compatible(release, tmp_path):
+    release.extract(tmp_path / 'release', DOCUMENT)
+    assert openapi.breaks(_read(tmp_path / 'release'), _read(ROOT)) == []
 
 
 def _parts(root):
@@ -67,9 +68,9 @@ CHANGES = [
 ]
 
 
-@pytest.mark.parametrize('release', [WITH_GATEWAY[0]], ids=str)
-def test_check_detects_a_changed_document(release):
-    tree = release.build()
+def test_check_detects_a_changed_document(tmp_path):
+    tree = tmp_path / 'release'
+    WITH_GATEWAY[0].extract(tree, DOCUMENT)
     old = _read(tree)
     for part, change, expected in CHANGES:
         new = _read(tree)

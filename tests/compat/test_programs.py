@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from cluster import SUPPORT
-from releases import FORMAT_4, RELEASES
+from releases import LAST
 from stranger import HELLO, LEADER, STATUS, WELCOME, Gone, Stranger
 
 SOURCE = Path(__file__).with_name('program.c')
@@ -31,21 +31,21 @@ def _assert_workflow_ran(done):
     assert [row['run'] for row in listed['instances']] == [started['run']]
 
 
-@pytest.mark.parametrize('release', [*RELEASES, FORMAT_4], ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_released_program_runs_with_todays_library(test, today, release, tmp_path):
     program = release.programs().compile(SOURCE, tmp_path)
     cluster = test.cluster(1).form()
     _assert_workflow_ran(_run(test, program, today, 'run', cluster.addresses))
 
 
-@pytest.mark.parametrize('release', RELEASES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_released_library_talks_to_todays_cluster(test, release, tmp_path):
     old = release.programs()
     test.cluster(1).form()
     _assert_workflow_ran(_run(test, old.compile(SOURCE, tmp_path), old, 'run'))
 
 
-@pytest.mark.parametrize('release', RELEASES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_todays_library_talks_to_a_released_cluster(test, today, release, tmp_path):
     program = today.compile(SOURCE.with_name('await.c'), tmp_path)
     release.programs().use(test)
@@ -53,10 +53,7 @@ def test_todays_library_talks_to_a_released_cluster(test, today, release, tmp_pa
     test.pawl_path = test.options.pawl
     test.pawl_ok('def', 'deploy', Path(SUPPORT, 'hold.yaml'))
     source = test.pawl('def', 'show', 'hold', '--source', namespace='shop')
-    if release == RELEASES[0]:
-        assert (source.out, 'did not store' in source.err) == ('', True)
-    else:
-        assert source.out == Path(SUPPORT, 'hold.yaml').read_text()
+    assert source.out == Path(SUPPORT, 'hold.yaml').read_text()
 
     def awaited(wait_ms):
         done = _run(test, program, today, 'one', str(wait_ms))
@@ -69,33 +66,6 @@ def test_todays_library_talks_to_a_released_cluster(test, today, release, tmp_pa
         'worker', test.words('run', '--type', 'payment.charge', '--', 'echo', 7, namespace='shop')
     )
     assert awaited(600_000)['output'] == 7
-
-
-@pytest.mark.parametrize('has_options', [True, False])
-@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
-def test_format_4_init_fails_without_touching_its_arguments(test, today, has_options, tmp_path,
-                                                            release):
-    program = release.programs().compile(SOURCE, tmp_path)
-    cluster = test.cluster(1).form()
-    done = _run(test, program, today, 'init', *([cluster.addresses] if has_options else []))
-    assert (done.returncode, done.stdout) == (0, 'UNSUPPORTED\n')
-
-
-@pytest.mark.parametrize('release', [FORMAT_4], ids=str)
-def test_format_4_client_is_told_why_it_is_rejected(test, today, tmp_path, release):
-    old = release.programs()
-    node = test.cluster(1).form().nodes[0]
-    done = _run(test, old.compile(SOURCE, tmp_path), old, 'run', node.client)
-    assert done.stdout.startswith('VERSION: ')
-    assert 'credential' in done.stdout
-    old.use(test)
-    for command in (('wf', 'ls'), ('wf', 'start', 'echo'), ('cluster', 'status')):
-        outcome = test.pawl(*command, nodes=node.client)
-        assert (outcome.code, outcome.out) == (1, '')
-        assert 'PAWL_VERSION' in outcome.err
-        assert 'credential' in outcome.err
-    today.use(test)
-    assert test.pawl_ok('-o', 'json', 'def', 'ls').json['definitions'] == []
 
 
 def test_plaintext_connection_learns_nothing_and_is_closed(test):

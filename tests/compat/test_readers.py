@@ -4,7 +4,6 @@ import ctypes
 import datetime
 import json
 import os
-import re
 import shutil
 
 import brokers
@@ -13,12 +12,12 @@ from answers import fields, lost_values
 from bridge import Bridge, kafka_start
 from cluster import wait_until
 from gateway import Gateway
-from releases import WITH_GATEWAY
+from releases import LAST
 from scenario import ask, metrics_at, serve, upgrade, wait_for_event, write_definitions
 from stats import Stats
 from traces import ROOT_SPAN, Receiver, Traces
 
-pytestmark = pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+pytestmark = pytest.mark.parametrize('release', [LAST], ids=str)
 
 MAPPING = """
 in:
@@ -179,14 +178,11 @@ def test_trace_of_an_open_run_is_completed(test, today, release):
 def test_mappings_remain_valid(test, today, release):
     tree = release.build()
     test.write('client', 'shop')
-    paths = [test.write('every.yaml', EVERY_KEY)]
-    if not release.has_serve:  # later guides show a pawl.yaml, which test_serve_upgrade.py checks
-        guide = (tree / 'docs/guides/kafka.md').read_text()
-        paths.append(test.write('guide.yaml', re.search(r'```yaml\n(.*?)```', guide, re.S)[1]))
+    every = test.write('every.yaml', EVERY_KEY)
     test.environment['KAFKA_BROKERS'] = '127.0.0.1:1'
     for programs in (release.programs(), today):
         programs.use(test)
-        for path in (*paths, tree / 'examples/pipeline/kafka.yaml'):
+        for path in (every, tree / 'examples/pipeline/kafka.yaml'):
             test.pawl_ok('kafka', '--check', path)
     renamed = test.write('renamed.yaml', EVERY_KEY.replace('cursorTopic', 'positionTopic'))
     assert test.pawl('kafka', '--check', renamed).code == 2

@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 from interfaces import names
-from releases import JAVA_DRIVER, ROOT, SDKS, WITH_SDK, build_typescript, compile_java
+from releases import JAVA_DRIVER, LAST, ROOT, SDKS, build_typescript, compile_java
 
 JAVA = 'core/src/main/java/example/pawl'
 JACKSON_2 = 'com.fasterxml.jackson.databind.ObjectMapper'
@@ -30,15 +30,15 @@ REMOVED = {
     'java': (r'JacksonCodec\.exact\b|function\.FunctionOptions\.(exactValues|lastingCancel)\b'
              r'|test\.ExactValues\b'),
 }
-# A file of the oldest SDK, a pattern, its replacement, and the break that must be reported.
+# A file of the released SDK, a pattern, its replacement, and the break that must be reported.
 CHANGES = {
     'python': [
         ('pawl/__init__.py', r'    "FeedGap",\n', '', 'no longer has pawl.FeedGap'),
         ('pawl/_client.py', r'def count\(', 'def total(', 'no longer has pawl.Client.count'),
         ('pawl/_client.py', r'id: str, \*, run', '*, id: str, run',
          'no longer has pawl.Client.workflow(id): position 1'),
-        ('pawl/_worker.py', r'self, type: str\) ->', 'self, type: str, added: int) ->',
-         'now needs pawl.Worker.step: added'),
+        ('pawl/_client.py', r'def close\(self', r'\g<0>, added: int',
+         'now needs pawl.Client.close: added'),
         ('pawl/_client.py', r'(?s)(def result\(.*?-> )Any', r'\1_T',
          'now needs pawl.Workflow.result: a caller that expects T'),
         ('pawl/_errors.py', r'self\.title = ', 'self.name = ',
@@ -53,11 +53,11 @@ CHANGES = {
         ('pawl/types.py', r'WorkflowStatus = Literal\[', r'\g<0>"added",', None),
     ],
     'typescript': [
-        ('index.d.ts', r'parse as parseJson, ', '', 'no longer has index.parseJson'),
+        ('common.d.ts', r'parse as parseJson, ', '', 'no longer has index.parseJson'),
         ('client.d.ts', r'close\(\)', 'end()', 'no longer has index.Client.close'),
         ('client.d.ts', r'deploy\(source: string', 'deploy(source: number',
          'no longer has index.Client.deploy(0): string'),
-        ('worker.d.ts', r'stop\(\)', 'stop(added: number)',
+        ('worker/worker.d.ts', r'stop\(\)', 'stop(added: number)',
          'now needs index.Worker.stop: argument 0'),
         ('feed.d.ts', r'interface FeedOptions .*\{', r'\g<0> added: number;',
          'now needs index.Client.events(0): added'),
@@ -66,7 +66,7 @@ CHANGES = {
          'now needs index.Client.start(1): added'),
         ('errors.d.ts', r'readonly code: string', r'\g<0> | undefined',
          'now needs index.PawlError.code: a check for undefined'),
-        ('client.d.ts', r'interface ClientOptions .*\{', r'\g<0> added?: number;', None),
+        ('client.d.ts', r'interface BaseClientOptions .*\{', r'\g<0> added?: number;', None),
         ('testing.d.ts', r'program\?: string', r'\g<0> | URL, added?: number', None),
     ],
     'go': [
@@ -111,7 +111,7 @@ def test_names_remain(language, release):
     assert [line for line in names.breaks(old, new) if not removed.match(line)] == sorted(intended)
 
 
-@pytest.mark.parametrize(('release', 'language'), [(WITH_SDK['go'][-1], 'go')], ids=str)
+@pytest.mark.parametrize(('release', 'language'), [(LAST, 'go')], ids=str)
 def test_literals_without_field_names_remain(language, release):
     """Only the generated bodies of the HTTP API gain fields."""
     old, new = (names.read(language, names.folder(language, it)) for it in (release.build(), ROOT))
@@ -121,8 +121,7 @@ def test_literals_without_field_names_remain(language, release):
     assert literals - new == set()
 
 
-@pytest.mark.parametrize(('release', 'language'),
-                         [(WITH_SDK[language][0], language) for language in CHANGES], ids=str)
+@pytest.mark.parametrize(('release', 'language'), SDKS, ids=str)
 def test_check_detects_a_changed_interface(release, language, tmp_path):
     tree = release.build()
     copy = shutil.copytree(names.folder(language, tree), tmp_path / 'sdk')
@@ -143,8 +142,7 @@ def test_check_detects_a_changed_interface(release, language, tmp_path):
     assert {change[3] for change in breaking} - set(apply(breaking)) == set()
 
 
-@pytest.mark.parametrize(('release', 'language'), [(WITH_SDK['typescript'][-1], 'typescript')],
-                         ids=str)
+@pytest.mark.parametrize(('release', 'language'), [(LAST, 'typescript')], ids=str)
 def test_check_detects_an_error_that_takes_no_cause(release, language, tmp_path):
     old = names.read(language, names.folder(language, release.build()))
     copy = shutil.copytree(names.folder(language, ROOT), tmp_path / 'sdk')

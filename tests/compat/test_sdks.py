@@ -10,16 +10,7 @@ import drivers
 import pytest
 from cluster import Failed
 from gateway import Gateway
-from releases import (
-    GO_DRIVER,
-    JAVA_DRIVER,
-    JVM_QUICK_START,
-    ROOT,
-    SDKS,
-    WITH_GATEWAY,
-    WITH_KEYED_SCHEDULES,
-    WITH_SDK,
-)
+from releases import GO_DRIVER, JAVA_DRIVER, JVM_QUICK_START, LANGUAGES, LAST, ROOT, SDKS
 from tenants import PROGRAMS, Tenants
 
 DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'No', 'detail': '0 €'}
@@ -37,31 +28,6 @@ with pawl.Client() as client, pawl.Worker(workflows=[flow]):
     while run.show()['run'] == run.run:
         time.sleep(0.05)
     assert run.terminate()['run'] != run.run
-'''
-FAILING_FUNCTION = '''
-import pawl, pytest, time
-ask, go = pawl.update('ask'), pawl.signal('go')
-
-def reject(_):
-    raise pawl.Rejected('not now', data=[1])
-
-@pawl.function('flow', '1.0.0')
-async def flow(ctx, _):
-    ctx.on(ask, reject)
-    await go()
-    raise pawl.StepError('declined', data=[2])
-
-with pawl.Client() as client, pawl.Worker(workflows=[flow]):
-    run = client.start(flow, None)
-    run.signal(go)
-    with pytest.raises(pawl.WorkflowFailed, match='declined'):
-        run.result()
-
-    run = client.start(flow, None)
-    run.signal('ask')
-    while not (incidents := run.show()['incidents']):
-        time.sleep(0.05)
-    assert 'unknown member' in str(incidents), incidents
 '''
 
 
@@ -172,7 +138,7 @@ def test_released_program_works_with_todays_gateway(test, monkeypatch, release, 
 
 
 @pytest.mark.parametrize(('language', 'folder'), [('python', 'src'), ('typescript', 'dist')])
-@pytest.mark.parametrize('release', [WITH_GATEWAY[0]], ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_check_detects_a_removed_route(test, monkeypatch, language, folder, release):
     """The released SDK is changed to call a route that the gateway does not have."""
     released, tree = release.build(), Path(test.path('tree'))
@@ -187,7 +153,7 @@ def test_check_detects_a_removed_route(test, monkeypatch, language, folder, rele
         _use_client(client)
 
 
-@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 @pytest.mark.parametrize('program', PROGRAMS)
 def test_several_namespaces_in_one_process_work_with_a_released_gateway(test, program, release):
     release.programs().use(test)
@@ -198,8 +164,8 @@ def test_several_namespaces_in_one_process_work_with_a_released_gateway(test, pr
     tenants.stop_and_check()
 
 
-@pytest.mark.parametrize('language', WITH_SDK)
-@pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
+@pytest.mark.parametrize('language', LANGUAGES)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_todays_sdk_works_with_a_released_gateway(test, release, language):
     release.programs().use(test)
     test.cluster(1).form()
@@ -214,7 +180,6 @@ def test_todays_sdk_works_with_a_released_gateway(test, release, language):
     # Any other route is recognised by its headers alone.
     assert len(client.call('request', method='GET', path='definitions')['definitions']) == 5
 
-    # The gateway may reject the members `effect` and `data`, but the errors must still arrive.
     for effect in ('done', 'none'):
         error = {**DECLINED, 'retryable': True, 'effect': effect, 'data': 'AAAA'}
         client.start('caught', effect, error)
@@ -222,34 +187,19 @@ def test_todays_sdk_works_with_a_released_gateway(test, release, language):
     for workflow, attempts in (('done', 1), ('none', 3)):
         assert DECLINED.items() <= client.result(workflow).items()
         assert len(sdk.begins(workflow)) == attempts
-        if release.has_files:  # From 0.5.0 on, a gateway knows `effect`.
-            events = client.call('history', workflowId=workflow)
-            failure = next(each for each in events if each['event'] == 'step-failed')
-            assert failure['effect'] == workflow
-            assert not failure.get('inferred')
+        events = client.call('history', workflowId=workflow)
+        failure = next(each for each in events if each['event'] == 'step-failed')
+        assert failure['effect'] == workflow
+        assert not failure.get('inferred')
 
-    if release != WITH_GATEWAY[0]:  # which cannot finish a step by its key
-        client.start('hold', 'by-key', {'until': test.path('never')})
-        key = sdk.wait_begin('by-key')['idempotencyKey']
-        client.call('failStep', key=key, type=DECLINED['type'], detail='late')
-        assert client.problem('by-key')['detail'] == 'late'
-
-
-@pytest.mark.parametrize('release', WITH_KEYED_SCHEDULES[:1], ids=str)
-def test_the_errors_of_a_function_on_a_cluster_without_their_data(test, release):
-    """A failure arrives without its data. A rejection with data opens an incident."""
-    release.programs().use(test)
-    test.cluster(1).form()
-    gateway = Gateway(test).start()
-    sdk = drivers.Sdk(test, 'python', gateway.url, gateway.token)
-
-    words = [sys.executable, test.write('flow.py', FAILING_FUNCTION)]
-    program = test.spawn('function', words, sdk.environment)
-    assert program.wait() == 0, program.log()
+    client.start('hold', 'by-key', {'until': test.path('never')})
+    key = sdk.wait_begin('by-key')['idempotencyKey']
+    client.call('failStep', key=key, type=DECLINED['type'], detail='late')
+    assert client.problem('by-key')['detail'] == 'late'
 
 
 @pytest.mark.parametrize('gateway_of', ['release', 'today'])
-@pytest.mark.parametrize('release', WITH_KEYED_SCHEDULES[-1:], ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_a_handle_follows_its_continuation_on_a_released_cluster(test, release, gateway_of):
     todays_command = test.pawl_path
     release.programs().use(test)

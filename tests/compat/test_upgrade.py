@@ -1,19 +1,18 @@
-"""A cluster of an earlier release becomes one of today's, one node at a time, and works all the
+"""A cluster of the last release becomes one of today's, one node at a time, and works all the
 while."""
 import os
 
 import pytest
 
-from cluster import SHIPPED, SUPPORT, Cluster, Failed, wait_until
-from gateway import Gateway
-from releases import RELEASES, VERSION_11, WITH_ROLLBACK
+from cluster import SHIPPED, SUPPORT, Failed, wait_until
+from releases import LAST
 from scenario import hold_version
 from shop import SERVICES, Shop
 
 HOLD = os.path.join(SUPPORT, 'hold.yaml')
 
 
-@pytest.fixture(params=RELEASES, ids=str)
+@pytest.fixture(params=[LAST], ids=str)
 def old(request):
     return request.param.programs()
 
@@ -50,34 +49,6 @@ def _restart_with(node, release, kill=False):
     node.start()
 
 
-def case_older_nodes_serve_operations_that_have_a_key(test, old, new):
-    _begin(test, old, new, 1)
-    gateway = Gateway(test).start()
-    for path, body in (('cluster/members', {'voters': 1}), ('cluster/transfer', {'node': 'n1'}),
-                       ('nodes/n1/resume', None)):
-        response = gateway.post(f'/v1/{path}', body, headers={'Idempotency-Key': 'k'})
-        assert response.status == 200, response
-
-
-@pytest.mark.parametrize('old', RELEASES[2:3], ids=str, indirect=True)
-def case_an_older_node_misreads_no_option_of_skip_and_retention(test, old, new):
-    (node,) = _begin(test, old, new, 1).nodes
-    test.pawl_ok('def', 'deploy', HOLD, namespace='shop')
-    test.pawl_ok('wf', 'start', 'hold', '--id', 'h', namespace='shop')
-    test.pawl_ok('wf', 'signal', 'h', 'usage', namespace='shop')
-    commands = ('wf', 'skip', 'h', '--signals', 'usage'), ('retention', 'set', '1d', '--failed=9d')
-    for words in commands:
-        assert test.pawl(*words, namespace='shop').code != 0
-    assert 'no retention rules' in test.pawl_ok('retention', 'ls').out
-    _restart_with(node, new)
-    wait_until('the new cluster version', lambda: _is_risen(node, new))
-    for words in commands:
-        test.pawl_ok(*words, namespace='shop')
-    old.use(test)
-    assert '1d' in test.pawl_ok('retention', 'ls').out
-    assert 'event-dropped' in test.pawl_ok('wf', 'history', 'h', namespace='shop').out
-
-
 @pytest.mark.slow
 def case_node_by_node(test, old, new):
     """As upgrading.md has it: whoever `cluster status` names is next. Orders never stop."""
@@ -108,7 +79,6 @@ def case_node_by_node(test, old, new):
     test.note('every node is level again')
 
 
-@pytest.mark.parametrize('old', RELEASES[-1:], ids=str, indirect=True)
 @pytest.mark.slow
 def case_services_of_both(test, old, new):
     """Services of either release take steps from nodes of either, and are replaced under load."""
@@ -181,7 +151,6 @@ def _wait_version(test, version, holders):
     wait_until(f'cluster version {version}, held by {holders}', look)
 
 
-@pytest.mark.parametrize('old', WITH_ROLLBACK, ids=str, indirect=True)
 def case_held_upgrade_goes_back_and_forward(test, old, new):
     """The procedure of upgrading.md, under load. The audit compares the acknowledged orders with
     the workers' ledgers."""
@@ -202,7 +171,7 @@ def case_held_upgrade_goes_back_and_forward(test, old, new):
     shop.wait_more(30)
     for node in cluster.nodes:
         restart(node, old, kill=node is cluster.nodes[1])
-    _wait_version(test, None if held == 11 else held, {})  # 0.3.0 reports no version
+    _wait_version(test, held, {})
     shop.wait_more(30)
     for node in cluster.nodes:
         restart(node, new)
@@ -213,22 +182,6 @@ def case_held_upgrade_goes_back_and_forward(test, old, new):
         del holders[node.name]
     _wait_version(test, new.cluster_version, {})
     shop.finish()
-
-
-@pytest.mark.parametrize('release', [VERSION_11], ids=str)
-def case_a_standby_needs_the_new_version(test, new, release):
-    """0.3.0 would ignore the request, or drop the flag later."""
-    cluster = _begin(test, release.programs(), new)
-    far = Cluster(test, 1).nodes[0]
-    far.pawld = cluster.nodes[0].pawld
-    test.pawl_ok('cluster', 'join', cluster.nodes[0].token(), at=far.start())
-    assert 'has no standbys' in test.pawl('cluster', 'standby', far.name).err
-    for node in cluster.nodes:
-        _restart_with(node, new)
-    assert 'needs cluster version 12' in test.pawl('cluster', 'standby', far.name).err
-    _restart_with(far, new)
-    _wait_version(test, new.cluster_version, {})
-    test.pawl_ok('cluster', 'standby', far.name)
 
 
 def _let_lead(test, cluster, nodes):

@@ -180,8 +180,7 @@ static void test_reference_reasons_page_is_current(void **state)
               "```\n"
               "\n"
               "The names of reasons and values are stable. Later releases add more, so expect\n"
-              "unknown ones. A value that does not apply is absent. During an upgrade, a leader\n"
-              "of an older release provides only some reasons and values. This page is generated\n"
+              "unknown ones. A value that does not apply is absent. This page is generated\n"
               "from `proto/reasons/reasons.def` by `scripts/generate`.\n");
     reasons_print(
         page.stream, "ERROR",

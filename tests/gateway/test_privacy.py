@@ -220,11 +220,8 @@ def test_only_read_reveals_payloads(test: Any, has_services: bool) -> None:
     assert marked.send_webhooks('--payloads').log().count('zqrejected') >= 2
 
 
-def test_observe_needs_the_cluster_version_and_the_log_is_optional(test: Any) -> None:
-    [node] = test.cluster(1, max_cluster_version=14).form().nodes
-    outcome = test.pawl('auth', 'create', 'ada', '--can', 'observe', '--out', test.path('ada.pawl'))
-    assert 'observe needs cluster version 15' in outcome.err
-
+def test_the_log_of_reads_is_optional(test: Any) -> None:
+    [node] = test.cluster(1).form().nodes
     test.deploy(REST.replace('shop', 'default'))
     test.pawl_ok('wf', 'start', 'rest', '--id', 'a', '-i', '{"a": "zqinput"}')
     token_of(test, 'bob', 'control')

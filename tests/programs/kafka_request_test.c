@@ -358,8 +358,6 @@ static void only_a_fault_of_the_record_makes_a_dead_letter(void **state)
     }
     assert_int_equal(request_outcome(&request, PAWL_E_CONFLICT, REASON(REQUEST_ID_REUSED)),
                      OUTCOME_ACKNOWLEDGED);
-    assert_int_equal(request_outcome(&request, PAWL_E_LIMIT, REASON(EVENT_BUDGET_FULL)),
-                     OUTCOME_RETRY);
 }
 
 static void a_missing_definition_pauses_unless_the_record_chose_it(void **state)

@@ -24,7 +24,6 @@ INTEGRATION = {
 class Case:
     id: str
     markers: frozenset[str]
-    part: str | None = None  # the argument of the marker `part`
 
 
 def home(case: Case) -> str:
@@ -33,8 +32,6 @@ def home(case: Case) -> str:
         return 'manual-cases'
     if 'integration' in case.markers:
         return next(job for start, job in INTEGRATION.items() if case.id.startswith(start))
-    if case.part is not None:
-        return case.part
     if 'release' in case.markers:
         return 'release-cases'
     if case.id.startswith('tests/compat/'):

@@ -28,9 +28,9 @@ def test_the_core_the_build_and_unknown_files_outdate_every_part(path):
 
 @pytest.mark.parametrize('path, affected, unaffected', [
     ('docs/operating/upgrading.md', {'manual'}, ALL - {'manual'}),
-    ('sdk/java/pom.xml', {'orm', 'chaos-seeds', 'compat-0.5'}, {'explore', 'analyzer-1'}),
+    ('sdk/java/pom.xml', {'orm', 'chaos-seeds', 'slow-compat'}, {'explore', 'analyzer-1'}),
     ('sdk/typescript/test/jobs.test.ts', {'slow-sdk-cases', 'debian-12'}, {'containers', 'orm'}),
-    ('examples/jobs/src/jobs.ts', {'orm', 'manual'}, {'kubernetes', 'compat-0.5'}),
+    ('examples/jobs/src/jobs.ts', {'orm', 'manual'}, {'kubernetes', 'slow-compat'}),
     ('examples/starter/java/pom.xml', {'packages', 'containers'}, ENGINE),
     ('tests/runner/reach.py', {'slow-cases', 'debian-12'}, {'containers', 'explore'}),
     ('tests/bench/driver/harness.py', {'slow-cases', 'budget', 'long-cases'}, {'kafka', 'orm'}),

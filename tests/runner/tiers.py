@@ -8,7 +8,6 @@ PROCESSORS = len(os.sched_getaffinity(0))
 WORKERS = 4 * PROCESSORS  # of pytest; its cases mostly wait
 REPORT = '"$PAWL_REPORTS/cases.xml"'
 CASE_FOLDERS = ('tests/process', 'tests/gateway', 'tests/containers', 'tests/runner')
-OLDER_RELEASES = ('0.1', '0.2', '0.3', '0.4', '0.5', '0.6', '0.7')
 # nng counts references with atomics that TSan cannot see, so its frees would look like races.
 TSAN = 'TSAN_OPTIONS=ignore_noninstrumented_modules=1 '
 WITHOUT_FAILPOINTS = 'needs a build with failpoints'
@@ -44,17 +43,6 @@ def _browser(name: str, *arguments: str) -> Job:
                suite=Suite.BROWSER)
 
 
-def _build_release(name: str, release: str) -> Job:
-    return Job(f'build-{name}', Lane.SERIAL, f'nice python3 tests/compat/releases.py {release}',
-               ('build-sdks',))
-
-
-def _older_compat(release: str) -> Job:
-    successor = ('build-0.5',) if release == '0.4' else ()  # one case compares these two
-    return _pytest(f'compat-{release}', 'sim', 'tests/compat',
-                   needs=(f'build-{release}', *successor, 'build-last'))
-
-
 _CONSOLE = 'NO_COLOR=1 npm --prefix console run -s'
 _WEB = ('build-console', 'build-manual', 'build-typescript')
 _SDKS = ('sdk-libraries', 'pack-sdks')
@@ -79,8 +67,7 @@ JOBS = {job.name: job for job in (
     Job('build-sdks', Lane.SERIAL, 'scripts/build-sdks', ('build-typescript',),
         ('sdk-unit', 'sdk-libraries')),
     Job('pack-sdks', Lane.SERIAL, 'scripts/pack-sdks', ('build-typescript',), ('sdk-unit',)),
-    _build_release('last', 'last'),
-    *(_build_release(release, f'{release}.0') for release in OLDER_RELEASES),
+    Job('build-last', Lane.SERIAL, 'nice python3 tests/compat/releases.py', ('build-sdks',)),
     Job('install-integration', Lane.WAITING, 'scripts/install --integration', needs_terminal=True),
 
     # Compiles the cases once. Otherwise all workers would, at the same time.
@@ -110,7 +97,6 @@ JOBS = {job.name: job for job in (
     _pytest('slow-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
     _pytest('chaos-seeds', 'sim', 'tests/sdk/chaos', needs=_SDKS),
     _pytest('slow-compat', 'sim', 'tests/compat', needs=('build-last', 'sdk-libraries')),
-    *(_older_compat(release) for release in OLDER_RELEASES),
     _browser('more-browser', '--grep-invert', '@first|@manual'),
     _ctest('asan-ctest', 'dev', "-LE 'seeds|search|plain'"),
     _pytest('asan-gateway', 'dev', 'tests/gateway', needs=_WEB),
@@ -163,9 +149,8 @@ def _alone(*names: str) -> dict[str, tuple[str, ...]]:
 
 
 # A release also passes each part. Keep a part and its builds within 20 minutes on two cores.
-_OLDER = tuple(f'compat-{release}' for release in OLDER_RELEASES)
 _THOROUGH = {
-    **_alone('slow-cases', 'slow-sdk-cases', 'slow-compat', *_OLDER, 'more-browser', 'asan-ctest',
+    **_alone('slow-cases', 'slow-sdk-cases', 'slow-compat', 'more-browser', 'asan-ctest',
              'asan-gateway', 'asan-connectors', 'mutants', 'more-seeds', 'random', 'build-fuzz',
              'analyzer-1', 'analyzer-2', 'analyzer-3', 'chaos-seeds', 'explore'),
     'tsan': ('tsan-ctest', 'tsan-cases'),
@@ -194,7 +179,7 @@ STAGES: dict[str, tuple[str, ...]] = {
     'cases': ('first-cases', 'more-cases', 'slow-cases'),
     'sdk-cases': ('first-sdk-cases', 'more-sdk-cases', 'slow-sdk-cases'),
     'browser': ('first-browser', 'more-browser', 'manual-browser'),
-    'compat': ('last-compat', 'slow-compat', *_OLDER),
+    'compat': ('last-compat', 'slow-compat'),
     'lint': ('style-rules', 'linters'),
 }
 STAGES |= {

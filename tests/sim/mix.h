@@ -27,6 +27,7 @@ enum workload_need {
     X(has_gatherings, "gathering", NEEDS_MENDER)                                                   \
     X(has_human_tasks, "human-tasks", NEEDS_ONE_LOG)                                               \
     X(has_lost_machines, "lost-machines", NEEDS_NOTHING)                                           \
+    X(has_outdated_nodes, "outdated-nodes", NEEDS_ONE_LOG)                                         \
     X(has_processes, "designed-processes", NEEDS_MENDER | NEEDS_ONE_LOG)                           \
     X(has_queued_starts, "queued-starts", NEEDS_MENDER)                                            \
     X(has_requester, "requests", NEEDS_MENDER | NEEDS_ONE_LOG)                                     \

@@ -1,8 +1,10 @@
 import { useMutation } from '@tanstack/react-query';
 import { useContext, useMemo, useState } from 'react';
 import { Link } from 'react-router';
+import type { Schemas } from '../api/client';
 import { useVersions } from '../api/definitions';
 import { refresh } from '../api/queries';
+import { request } from '../api/request';
 import { stringAt } from '../diagram/graph';
 import { plural } from '../lib/format';
 import { useDebounced } from '../lib/hooks';
@@ -18,10 +20,9 @@ import { Prerequisites } from './blocks/Prerequisites';
 import { useDesigner } from './context';
 import DefinitionDiff from './DefinitionDiff';
 import { sourceOf, useDeployed } from './deployed';
-import { deployText, mayNeedUpgrade } from './deployment';
 import { applyChanges, isEqual, type Change } from './edit/changes';
+import { encodeLike } from './edit/encoding';
 import { EditError, type Source } from './edit/source';
-import { recentSettings } from './model/recent';
 import { TYPING_PAUSE_MS, type Problem } from './useLint';
 import { overwriteWarning, proposeVersion } from './versions';
 
@@ -62,7 +63,6 @@ function Deployed(
   props: Pick<DeployProps, 'namespace' | 'name' | 'onClose'> & {
     version: string;
     isNew: boolean;
-    lacksUpdates?: boolean;
     findings: string[];
   },
 ) {
@@ -94,12 +94,6 @@ function Deployed(
           ? `Deployed ${name} ${version} to the namespace ${namespace}.`
           : `This draft is already deployed as ${name} ${version}.`}
       </Notice>
-      {props.lacksUpdates && (
-        <Notice tone="warning" title="Deploy again after the cluster’s upgrade">
-          New requests run as designed. A request that you migrate to this version keeps its
-          computed values and gets no new fields, because that needs cluster version 15.
-        </Notice>
-      )}
       <Findings findings={props.findings} />
       {hasEndings && <Endings onLeave={onClose} />}
     </Dialog>
@@ -131,7 +125,11 @@ export function DeployDialog({
   const compared = useDebounced(candidate.text, TYPING_PAUSE_MS);
 
   const deploy = useMutation({
-    mutationFn: (text: string) => deployText(namespace, file, text),
+    mutationFn: async (text: string) =>
+      (await request('POST', '/v1/namespaces/{namespace}/definitions', {
+        path: { namespace },
+        yaml: encodeLike(file, text),
+      })) as Schemas['Deployment'],
     // After an unknown outcome, the same version is sent again instead of the one after it.
     onMutate: () => setTyped(version),
     onSuccess(deployment) {
@@ -152,7 +150,6 @@ export function DeployDialog({
         name={name}
         version={deploy.data?.version ?? own}
         isNew={deploy.isSuccess}
-        lacksUpdates={deploy.data?.lacksUpdates}
         findings={deploy.data ? findingsOf(deploy.data, replacing) : worded}
         onClose={onClose}
       />
@@ -165,7 +162,6 @@ export function DeployDialog({
   const isLoading = !versions.isFetchedAfterMount || same.isLoading;
   const isOlder = highest !== undefined && compareVersions(version, highest) < 0;
   const warning = isOlder ? undefined : overwriteWarning(`${namespace}/${name}`, highest, basedOn);
-  const tooRecent = process && mayNeedUpgrade(deploy.error) ? recentSettings(process) : [];
   const readError = versions.error ?? base.error;
   const footer = (
     <>
@@ -193,14 +189,6 @@ export function DeployDialog({
     >
       {deploy.error && (
         <ErrorState error={deploy.error} title="The deployment failed. Your draft is unchanged." />
-      )}
-      {tooRecent.length > 0 && (
-        <Notice tone="warning" title="These settings need cluster version 15">
-          {tooRecent.map((setting, index) => (
-            <p key={index}>{setting}</p>
-          ))}
-          <p>Turn them off, or deploy after the upgrade.</p>
-        </Notice>
       )}
       {warning && (
         <Notice tone="warning" title={`This may revert changes of ${highest}`}>

@@ -409,7 +409,7 @@ void changes_due(struct partition *partition)
 {
     const struct configuration *latest = &partition->members.latest.is;
     struct member_seen seen[MEMBERS_MAX];
-    if (partition->role.kind == RAFT_LEADER && latest->level < OLDEST_LEVEL)
+    if (partition->role.kind == RAFT_LEADER && latest->level < cluster_version_oldest(partition))
         old_version_raise(partition);
     if (!is_settled(partition))
         return;

@@ -39,6 +39,7 @@ enum node_mutant {
     NODE_MUTANT_ID_GIVEN_TWICE,     /* to who joins: that of a member that has left */
     NODE_MUTANT_MOVED_VOTES,        /* a node votes wherever it was started */
     NODE_MUTANT_LEVEL_OF_LEADER,    /* what it understands is taken for what all do */
+    NODE_MUTANT_OUTDATED_IGNORED,   /* the version rises although an outdated member answers */
     NODE_MUTANT_READ_BY_ANYBODY,    /* reads need no right */
     NODE_MUTANT_SERVE_BY_ANYBODY,   /* nor does a worker */
     NODE_MUTANT_SESSION_OF_ANYBODY, /* who knows a session's id may speak for it */

@@ -54,16 +54,23 @@ static uint64_t silence_us(const struct partition *partition)
     return (DIAL_MS + 2 * (uint64_t)partition->replica->options.election_timeout_ms_max) * 1000;
 }
 
+uint32_t cluster_version_oldest(const struct partition *partition)
+{
+    const uint32_t level = partition->replica->options.level;
+    return level < OLDEST_LEVEL ? level : OLDEST_LEVEL;
+}
+
 static bool is_below_oldest(const struct partition *partition)
 {
-    return partition->members.latest.is.level < OLDEST_LEVEL;
+    return partition->members.latest.is.level < cluster_version_oldest(partition);
 }
 
 bool cluster_version_hear(struct partition *partition, const struct msg_raft *message)
 {
     const struct ceiling ceiling = announced(message->level, message->level_max);
-    const bool is_too_old = message->level < OLDEST_LEVEL;
-    if (ceiling.version < OLDEST_LEVEL)
+    const uint32_t oldest = cluster_version_oldest(partition);
+    const bool is_too_old = message->level < oldest;
+    if (ceiling.version < oldest && !NODE_MUTANT(OUTDATED_IGNORED))
         partition->outdated =
             (struct outdated){.node = message->from,
                               .is_held = !is_too_old,
@@ -98,7 +105,8 @@ bool cluster_version_is_supported(const struct partition *partition)
 {
     const struct members *members = &partition->members;
     const bool is_committed = members->latest.is.index <= raft_commit_index(partition->raft);
-    return (is_committed ? members->latest : members->before).is.level >= OLDEST_LEVEL;
+    return (is_committed ? members->latest : members->before).is.level >=
+           cluster_version_oldest(partition);
 }
 
 void replica_version_obstacle(const struct replica *replica, char text_out[VERSION_OBSTACLE_BYTES])
@@ -129,7 +137,8 @@ uint32_t cluster_version_target(const struct partition *partition)
         const uint32_t version = ceiling_of(partition, i).version;
         target = version < target ? version : target;
     }
-    const uint32_t least = options->level_min > OLDEST_LEVEL ? options->level_min : OLDEST_LEVEL;
+    const uint32_t oldest = cluster_version_oldest(partition);
+    const uint32_t least = options->level_min > oldest ? options->level_min : oldest;
     return target > least ? target : least;
 }
 

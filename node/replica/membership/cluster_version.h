@@ -22,6 +22,8 @@
 struct msg_raft;
 struct partition;
 
+/* Returns OLDEST_LEVEL, except on a simulated node of an older release. */
+uint32_t cluster_version_oldest(const struct partition *partition);
 /* Notes an outdated sender. Returns false if the message must be ignored. */
 bool cluster_version_hear(struct partition *partition, const struct msg_raft *message);
 bool cluster_version_is_blocked(const struct partition *partition);

@@ -86,11 +86,8 @@ static enum pawl_error glance(struct top *top, enum pawl_error error)
     struct pawl_answer *answers[ASKS] = {NULL};
     const char *what = error == PAWL_OK ? "cannot read the queues" : "no node responds";
     char trouble[sizeof top->session.diag.text + 32] = "";
-    for (size_t i = 0; i < ASKS && error == PAWL_OK; i++) {
+    for (size_t i = 0; i < ASKS && error == PAWL_OK; i++)
         error = asks[i](top->session.pawl, &answers[i], &top->session.diag);
-        if (error == PAWL_E_UNSUPPORTED) /* by a leader of an earlier release */
-            error = PAWL_OK;
-    }
     if (error != PAWL_OK)
         snprintf(trouble, sizeof trouble, "%s: %s", what, top->session.diag.text);
     const struct glance_sources sources = {.report = buffer_bytes(&top->now.report),

@@ -192,9 +192,8 @@ static void command_print(struct bytes why, struct bytes wait, struct bytes repa
 {
     const bool is_give_up = has_member(repair, "operation", "give-up");
     if (is_give_up) {
-        /* An older node does not report the cause. */
         const struct bytes cause = value_map_string(repair, BYTES_LITERAL("cause"));
-        part_print("pawl incident resolve ", cause.size > 0 ? cause : BYTES_LITERAL("CAUSE"), "");
+        part_print("pawl incident resolve ", cause, "");
         word_print(" give-up --id", value_map_string(why, BYTES_LITERAL("workflowId")));
     } else {
         part_print("pawl wf ", value_map_string(repair, BYTES_LITERAL("operation")), " ");

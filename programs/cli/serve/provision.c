@@ -111,8 +111,7 @@ static enum pawl_error shared_replace(struct provision *provision, const char *l
         const enum pawl_error error =
             credential_extend_ask(provision->admin, &credential, &provision->diag);
         /* After any other error, such as a misspelt permission, no new issuer could be created. */
-        const bool needs_replacing = error == PAWL_E_CONFLICT || error == PAWL_E_NOT_FOUND ||
-                                     error == PAWL_E_VERSION || error == PAWL_E_UNSUPPORTED;
+        const bool needs_replacing = error == PAWL_E_CONFLICT || error == PAWL_E_NOT_FOUND;
         if (!needs_replacing)
             return error;
     }

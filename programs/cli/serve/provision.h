@@ -15,7 +15,7 @@ struct provision {
     struct arena arena;
     struct texts names; /* of the credentials that pawl serve manages */
     struct record record;
-    bool has_record;  /* false under pawl dev, and below cluster version 13 */
+    bool has_record;  /* false under pawl dev */
     bool is_outdated; /* this machine's file is not the revision in force */
     struct pawl_diag diag;
 };

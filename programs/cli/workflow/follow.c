@@ -132,9 +132,6 @@ static enum pawl_error page_ask(struct session *session, const struct pawl_targe
     struct pawl_answer *answer = NULL;
     const enum pawl_error error = pawl_follow(session->pawl, &follow, &answer, &session->diag);
     session_answer_take(session, answer);
-    if (error == PAWL_E_UNSUPPORTED)
-        return diag_fail(&session->diag, PAWL_E_VERSION,
-                         "the leader is too old to follow a workflow; upgrade pawld on all nodes");
     return error;
 }
 

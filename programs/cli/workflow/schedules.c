@@ -78,9 +78,6 @@ static void schedules_print(struct bytes answer)
     table_print(schedules, columns);
     EACH_ELEMENT (schedule, schedules)
         backfill_print(schedule);
-    if (value_map_is_true(answer, BYTES_LITERAL("areMore")) &&
-        value_map_string(answer, BYTES_LITERAL("next")).size == 0) /* an older leader */
-        puts("(more results: select a namespace with -n)");
 }
 
 static void trigger_print(struct bytes answer)

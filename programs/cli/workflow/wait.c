@@ -8,7 +8,7 @@
 #include "client/lib/answer.h"
 #include "programs/cli/code/turns.h"
 #include "programs/common/vocabulary/hints.h"
-#include "proto/reasons/legacy.h"
+#include "proto/reasons/reasons.h"
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
 
@@ -148,9 +148,6 @@ static void look(struct session *session, const struct pawl_target *target, stru
 static bool wait_has_type(struct bytes wait, struct bytes type)
 {
     const struct bytes events = value_map_part(reason_unpack(wait).values, BYTES_LITERAL("events"));
-    if (events.size == 0)
-        return legacy_wait_names_type(value_map_string(wait, BYTES_LITERAL("says")), type);
-
     struct node_elements filters = node_elements_of(events);
     for (struct bytes filter; node_element_next(&filters, &filter);)
         if (bytes_equal(value_map_string(filter, BYTES_LITERAL("type")), type))

@@ -76,8 +76,7 @@ static enum pawl_error mark_find(const struct file_store *store, char key_out[OB
     const ssize_t size = readlink(store->identity_link, identity, sizeof identity);
     if (size <= 0)
         return diag_fail(diag, PAWL_E_NOT_READY,
-                         "the cluster has not recorded its file store yet; that needs a leader and "
-                         "cluster version 13");
+                         "the cluster has not recorded its file store yet; that needs a leader");
 
     snprintf(key_out, OBJECT_KEY_BYTES, MARK_PREFIX "%.*s", (int)size, identity);
     return PAWL_OK;

@@ -344,9 +344,7 @@ enum request_outcome request_outcome(const struct request *request, enum pawl_er
     if (error == PAWL_E_NOT_FOUND && request->rule->action == ACTION_SIGNAL &&
         request->publish.definition == NULL)
         return OUTCOME_WAIT;
-    /* Earlier releases report a namespace that is full of events, and a full mailbox, like this. */
-    if (error == PAWL_E_LIMIT &&
-        (reason_is(reason, REASON_EVENT_BUDGET_FULL) || reason_is(reason, REASON_MAILBOX_FULL)))
+    if (error == PAWL_E_LIMIT && reason_is(reason, REASON_MAILBOX_FULL))
         return OUTCOME_RETRY;
     const bool is_about_message =
         error == PAWL_E_INVALID || error == PAWL_E_LIMIT || error == PAWL_E_UNSUPPORTED ||

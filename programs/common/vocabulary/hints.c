@@ -1,6 +1,6 @@
 #include "programs/common/vocabulary/hints.h"
 
-#include "proto/reasons/legacy.h"
+#include "proto/reasons/reasons.h"
 
 static const char lift[] = "pawl wf retry lifts the quarantine; pawl wf terminate ends the run";
 static const char why[] = "run pawl wf why ID first, which lists the repairs that apply";
@@ -128,24 +128,10 @@ static const char *hint_for_wait_values(struct reason wait)
 
 const char *hint_for_wait(struct bytes wait)
 {
-    struct arena arena = {0};
-    struct reason reason = reason_unpack(wait);
-    if (reason.values.size == 0)
-        reason.values = legacy_wait_values(value_map_string(wait, BYTES_LITERAL("says")), &arena);
-
-    const char *hint = hint_for_wait_values(reason);
-    arena_done(&arena);
-    return hint;
+    return hint_for_wait_values(reason_unpack(wait));
 }
 
 const char *hint_for_warning(struct bytes warning)
 {
-    struct arena arena = {0};
-    struct reason reason = reason_unpack(warning);
-    if (reason.name.size == 0)
-        reason = legacy_reason(PAWL_OK, value_map_string(warning, BYTES_LITERAL("text")), &arena);
-
-    const char *hint = hint_for_reason(reason);
-    arena_done(&arena);
-    return hint;
+    return hint_for_reason(reason_unpack(warning));
 }

@@ -79,5 +79,5 @@ bool login_problem_publish(struct connector *connector, const char *type, const 
     buffer_done(&text);
     buffer_done(&value);
     buffer_done(&record.value);
-    return error == PAWL_OK || error == PAWL_E_UNSUPPORTED;
+    return error == PAWL_OK;
 }

@@ -155,7 +155,7 @@ enum pawl_error shared_login_open(struct shared_login *login, struct bytes secre
         const enum pawl_error error =
             lease_try(login, policy, spent_access, poll_count >= GRACE_POLLS);
         if (!can_try_again(error))
-            return error == PAWL_E_UNSUPPORTED ? PAWL_OK : error;
+            return error;
         poll_count = error == PAWL_E_CONFLICT ? poll_count + 1 : 0;
     }
     return PAWL_E_CANCELLED;

@@ -165,7 +165,7 @@ components:
         nodes: {type: array, items: {$ref: '#/components/schemas/ClusterNode'}}
         clusterVersion:
           type: integer
-          description: Determines the available features. Absent if all nodes run 0.3.0 or older.
+          description: Determines the available features.
         versionHeldBy:
           type: array
           description: The nodes that keep the cluster version below that of the newest node.

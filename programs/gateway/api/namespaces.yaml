@@ -98,7 +98,7 @@ paths:
       operationId: suspendRetention
       tags: [namespaces]
       summary: Suspend the retention rules of a namespace that is archived
-      description: Explicit deletions still work. This needs cluster version 15.
+      description: Explicit deletions still work.
       x-permission: control
       parameters: &suspension
         - $ref: '#/components/parameters/Namespace'

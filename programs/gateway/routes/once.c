@@ -18,11 +18,10 @@ struct once {
 
 static const struct call_options leader_wait = {.timeout_ms = LEADER_WAIT_MS};
 
-/* Older nodes do not know the request. A missing permission is for the operation to name. */
+/* A missing permission is for the operation to name. */
 static bool proceeds_without_receipt(const struct once *once, enum pawl_error error)
 {
-    return error == PAWL_E_VERSION || error == PAWL_E_UNSUPPORTED || error == PAWL_E_INVALID ||
-           error == PAWL_E_FORBIDDEN ||
+    return error == PAWL_E_INVALID || error == PAWL_E_FORBIDDEN ||
            (pawl_error_is_retryable(error) && once->mode == ONCE_LEADER_OPTIONAL);
 }
 

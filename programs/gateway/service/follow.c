@@ -27,25 +27,6 @@ struct follower {
     struct timer keep_alive, retry, expiry;
 };
 
-static struct problem problem_of(const struct pawl_answer *answer)
-{
-    if (pawl_answer_error(answer) == PAWL_E_UNSUPPORTED)
-        return (struct problem){
-            .error = PAWL_E_VERSION,
-            .detail = "the leader is too old to follow a workflow; upgrade pawld on all nodes"};
-    return (struct problem){.error = pawl_answer_error(answer),
-                            .detail = pawl_answer_detail(answer)};
-}
-
-static void answer_reject(struct request *request, struct pawl_answer *answer)
-{
-    const struct problem problem = problem_of(answer);
-    if (problem.error == PAWL_E_VERSION)
-        request_fail_with(request, &problem);
-    else
-        (void)request_relay_error(request, answer);
-}
-
 /* ---- the stream ---- */
 
 /* The ID goes into its own line. JSON has no line break, so the data is one line too. */
@@ -137,9 +118,10 @@ static void page_answered(struct request *request, struct pawl_answer *answer)
         stream_flush(exchange, NULL);
         loop_timer_start(request->loop, &follower->retry, EVENT_STREAM_RETRY_MS);
     } else if (exchange->phase == PHASE_HANDLING) {
-        answer_reject(request, answer);
+        (void)request_relay_error(request, answer);
     } else {
-        const struct problem problem = problem_of(answer);
+        const struct problem problem = {.error = pawl_answer_error(answer),
+                                        .detail = pawl_answer_detail(answer)};
         event_stream_problem(request, &problem);
         stream_finish(request);
     }
@@ -255,7 +237,7 @@ static void token_reply(struct request *request, const char *token, uint64_t exp
 static void token_issue(struct request *request, struct pawl_answer *answer)
 {
     if (pawl_answer_error(answer) != PAWL_OK) {
-        answer_reject(request, answer);
+        (void)request_relay_error(request, answer);
         return;
     }
 

@@ -21,7 +21,7 @@ import {
 } from './caller.js';
 import { type BaseConnectionOptions, segment } from './connection.js';
 import { type Duration, toMs } from './duration.js';
-import { dataMembers, forOlderGateway } from './error-data.js';
+import { dataMembers } from './error-data.js';
 import { invalid, PawlError, statedFacts, type StepError } from './errors.js';
 import { explained } from './explanation.js';
 import { Feed, type FeedOptions } from './feed.js';
@@ -222,19 +222,10 @@ export class BaseClient {
     const { type, status, title, message: detail } = thrown;
     const retryAfterMs = thrown.retryAfterMs && Math.ceil(thrown.retryAfterMs);
     const problem = { type, status, title, detail, retryAfterMs, ...statedFacts(thrown) };
-    const send = (error: object): Promise<Schemas['FinishedStep']> =>
-      this.#caller
-        .call<Schemas['FinishedStep']>(FAIL_STEP, 'steps/fail', {
-          ...options,
-          body: { key, error },
-        })
-        .catch((cause: unknown) => {
-          const older = forOlderGateway(error);
-          if (!(older && cause instanceof PawlError && cause.code === 'INVALID')) throw cause;
-          return send(older);
-        });
-
-    return send({ ...problem, ...dataMembers(thrown) });
+    return this.#caller.call<Schemas['FinishedStep']>(FAIL_STEP, 'steps/fail', {
+      ...options,
+      body: { key, error: { ...problem, ...dataMembers(thrown) } },
+    });
   }
 
   /** Yields the caller's open human tasks by due time, without `show` and `form`. */

@@ -25,13 +25,3 @@ export function dataMembers(error: StepError | RejectedError): {
   console.warn('pawl: the data of an error is omitted: %s', reason);
   return { dataOmitted: true };
 }
-
-/** Returns an error without the newest members that it has, which an older gateway rejects. */
-export function forOlderGateway(error: object): object | undefined {
-  const members = Object.entries(error).filter(([, value]) => value !== undefined);
-  for (const names of [['data', 'dataOmitted', 'message'], ['effect']]) {
-    const known = members.filter(([name]) => !names.includes(name));
-    if (known.length < members.length) return Object.fromEntries(known);
-  }
-  return undefined;
-}

@@ -19,7 +19,6 @@ import {
   workflow,
 } from '../dist/index.js';
 import { replayOpenRuns, Sandbox, testNamespace } from '../dist/testing.js';
-import { failed } from '../dist/worker/step.js';
 
 const [go, ask] = [signal('go'), update('ask')];
 const baggage = { tenant: 'acme', user: ' Zoë, a=b;c+100% ', empty: '' };
@@ -204,10 +203,4 @@ test.each([
   }
   const ended = await handle.result().catch((error) => error);
   expect([ended.summary, ended.data, ended.problem.dataOmitted]).toEqual(['no', data, isOmitted]);
-});
-
-test('an older gateway gets as much of an error as it knows', () => {
-  const { fallback } = failed(new StepError('', { effect: 'none', data: 1 }));
-  expect(fallback?.members).toBe(',"error":{"type":"runtime","effect":"none"}');
-  expect(fallback?.fallback).toEqual({ outcome: 'failed', members: ',"error":{"type":"runtime"}' });
 });

@@ -1,6 +1,5 @@
 """A project that a release's `pawl init` wrote ships an order with today's SDK and `pawl dev`."""
 
-import itertools
 import os
 import re
 import shutil
@@ -10,15 +9,7 @@ from pathlib import Path
 
 import pytest
 from cluster import wait_until
-from releases import (
-    JAVA_DRIVER,
-    JVM_QUICK_START,
-    LAST,
-    ROOT,
-    WITH_SDK,
-    WITH_SERVE,
-    compile_java,
-)
+from releases import JAVA_DRIVER, JVM_QUICK_START, LANGUAGES, LAST, ROOT, compile_java
 
 ORDER = '{"item": "book", "amount": 20, "address": "1 Main St"}'
 
@@ -26,7 +17,7 @@ ORDER = '{"item": "book", "amount": 20, "address": "1 Main St"}'
 def _init(test, release, words):
     """Returns the project, without its copy of the released SDK."""
     prefix, project = Path(test.path('release')), Path(test.path('orders'))
-    for language in WITH_SDK:
+    for language in LANGUAGES:
         folder = prefix / 'share/pawl/sdk' / language
         folder.mkdir(parents=True)
         (folder / 'placeholder').touch()
@@ -70,9 +61,8 @@ def _build_java(project):
 BUILDS = {'python': _build_python, 'ts': _build_typescript, 'go': _build_go, 'java': _build_java}
 
 
-@pytest.mark.parametrize(('release', 'starter'), [
-    *itertools.product(WITH_SERVE, BUILDS), *((LAST, f'{language} --code') for language in BUILDS),
-], ids=str)
+@pytest.mark.parametrize('starter', [*BUILDS, *(f'{language} --code' for language in BUILDS)])
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_an_order_ships(test, release, starter):
     words = starter.split()
     project = _init(test, release, words)

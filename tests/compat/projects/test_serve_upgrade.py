@@ -6,10 +6,10 @@ import pytest
 from cluster import wait_until
 from interfaces.schemas import Comparison
 from machines import Site, check_manual_examples, webhook
-from releases import ROOT, WITH_SERVE
+from releases import LAST, ROOT
 from stub import Stub
 
-pytestmark = pytest.mark.parametrize('release', WITH_SERVE, ids=str)
+pytestmark = pytest.mark.parametrize('release', [LAST], ids=str)
 
 SCHEMA = 'packaging/pawl.schema.json'
 TOKEN = 'shop-0123456789abcdef'

@@ -5,11 +5,11 @@ import json
 import pytest
 from cluster import Test, wait_until
 from hooks import Hooks, Signer
-from releases import WITH_SERVICES, Programs, Release
+from releases import LAST, Programs, Release
 from scenario import ask, metrics_at, upgrade, write_definitions
 from stub import Stub
 
-pytestmark = pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+pytestmark = pytest.mark.parametrize('release', [LAST], ids=str)
 
 SECRET = 'whsec_c2VjcmV0LXNlY3JldC1zZWNyZXQtc2VjcmV0'
 SCHEMES = ('standard', 'stripe', 'github', 'token')

@@ -9,7 +9,7 @@ from cluster import Test
 from mail_server import MailServer, make_certificate
 from model_provider import ModelProvider, text
 from name_server import NameServer
-from releases import WITH_SERVICES, Programs, Release
+from releases import LAST, Programs, Release
 from scenario import ask
 from stub import Stub, basic
 from tunnel_proxy import TunnelProxy
@@ -39,7 +39,7 @@ do:
 '''
 
 
-@pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_every_setting_keeps_its_effect(test: Test, today: Programs, release: Release) -> None:
     certificate = Path(test.path('tls.pem'))
     tls = make_certificate(certificate)

@@ -9,7 +9,7 @@ from answers import lost_values
 from cluster import Test, wait_until
 from gateway import Gateway, Response
 from mail_server import make_certificate
-from releases import VERSION_11, WITH_SERVICES, Programs, Release
+from releases import LAST, Programs, Release
 from scenario import ask, metrics_at, upgrade
 from sso import Provider, Sso
 
@@ -36,7 +36,7 @@ def cookies_of(response: Response) -> dict[str, str]:
     return {'Cookie': '; '.join(pairs)}
 
 
-@pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_identities_survive_an_upgrade(test: Test, today: Programs, release: Release) -> None:
     release.programs().use(test)
     node = test.cluster(1).form().nodes[0]
@@ -92,7 +92,7 @@ def test_identities_survive_an_upgrade(test: Test, today: Programs, release: Rel
                lambda: new.get('/v1/whoami', token=None, headers=session).status == 401)
 
 
-@pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 def test_tokens_work_before_the_nodes_are_upgraded(test: Test, today: Programs,
                                                    release: Release) -> None:
     release.programs().use(test)
@@ -106,6 +106,6 @@ def test_tokens_work_before_the_nodes_are_upgraded(test: Test, today: Programs,
         token = provider.token('ada', groups=[f'team-{number}' for number in range(40)])
         return len(gateway.get('/v1/whoami', token=token).json.get('groups', []))
 
-    assert group_count() == (32 if release == VERSION_11 else 40)
+    assert group_count() == 40
     upgrade(test, node, today)
     wait_until('all groups to be kept', lambda: group_count() == 40)

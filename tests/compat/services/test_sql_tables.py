@@ -3,7 +3,7 @@
 import pytest
 from cluster import Outcome, Test, wait_until
 from databases import SERVERS, CommitCutter, SqlService, server_start, sql_task
-from releases import VERSION_11, WITH_SERVICES, Programs, Release
+from releases import LAST, Programs, Release
 from scenario import ask, metrics_at, upgrade
 
 TABLES = '''create table effects (name varchar(20));
@@ -25,7 +25,7 @@ def effect(name: str, **options: object) -> dict[str, object]:
 
 
 @pytest.mark.parametrize('dialect', SERVERS)
-@pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 @pytest.mark.shared
 def test_no_effect_is_repeated(test: Test, today: Programs, release: Release, dialect: str) -> None:
     release.programs().use(test)
@@ -94,7 +94,7 @@ def test_no_effect_is_repeated(test: Test, today: Programs, release: Release, di
 
 
 @pytest.mark.parametrize('dialect', SERVERS)
-@pytest.mark.parametrize('release', WITH_SERVICES, ids=str)
+@pytest.mark.parametrize('release', [LAST], ids=str)
 @pytest.mark.shared
 def test_connectors_share_a_table(test: Test, today: Programs, release: Release,
                                   dialect: str) -> None:
@@ -130,18 +130,12 @@ def test_connectors_share_a_table(test: Test, today: Programs, release: Release,
         return sql.outcome(workflow)
 
     result, old = sql.result(effect('first')), commit_and_pause('old')
-    named, has_digests = sql.begin(effect('named', businessKey='k')), release != VERSION_11
-    if has_digests:
-        assert sql.outcome(named).json == result
-    else:
-        assert "unknown key 'businessKey'" in sql.outcome(named).json['detail']
+    named = sql.begin(effect('named', businessKey='k'))
+    assert sql.outcome(named).json == result
 
     switch_to(today)
-    if has_digests:
-        assert repeat(old, 'other').code == 8
-        assert 'committed with other values' in test.pawl_ok('wf', 'why', old).out
-    else:
-        test.pawl_ok('wf', 'retry', named)
+    assert repeat(old, 'other').code == 8
+    assert 'committed with other values' in test.pawl_ok('wf', 'why', old).out
     assert repeat(old, 'old').json == result
     assert sql.outcome(named).json == sql.result(effect('named', businessKey='k')) == result
     new, changed = commit_and_pause('new'), commit_and_pause('before')

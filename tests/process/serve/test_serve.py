@@ -301,8 +301,8 @@ def test_dev_takes_the_same_file(test: Any) -> None:
 
 
 def test_a_variable_holds_the_cluster_version(test: Any) -> None:
-    test.environment['PAWLD_MAX_CLUSTER_VERSION'] = '11'
+    test.environment['PAWLD_MAX_CLUSTER_VERSION'] = '16'
     [machine] = Site(test).start()
     status = test.pawl_ok('--connection', machine.data / 'pawl.sock', '-o', 'json', 'cluster',
                           'status').json
-    assert status['clusterVersion'] == 11
+    assert status['clusterVersion'] == 16

@@ -141,23 +141,6 @@ def test_every_node_selects_the_names_even_without_a_leader(test):
     assert has_standard_names(first)
 
 
-def test_it_waits_for_a_held_upgrade(test):
-    site = Site(test, node={'maxClusterVersion': 15})
-    [machine] = site.start()
-    held = switch(machine, True)
-    assert held.code != 0 and 'needs cluster version 16' in held.err
-    assert 'n1 sets max-cluster-version' in machine.expect(503, 'monitor', '/readyz/defaults')
-    machine.wait_log('the cluster does not require safe defaults yet')
-    assert deploy(machine, 'order', '1.0.0', {}).code == 0
-
-    del site.settings['node']
-    site.write()
-    machine.reload()
-    wait_until('the requirement', lambda: 'defaults' not in machine.parts())
-    machine.wait_ready()
-    assert 'requires safe defaults' in deploy(machine, 'order', '2.0.0', {}).err
-
-
 def test_only_safe_is_a_value(test):
     checked = test.pawl('serve', test.write('pawl.yaml', 'defaults: true\n'), '--check')
     assert checked.code == 2 and 'pawl.yaml:1:' in checked.err and 'safe' in checked.err

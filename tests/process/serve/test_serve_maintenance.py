@@ -91,7 +91,7 @@ def manual_commands(machine: Machine) -> list[list[str]]:
 
 @pytest.mark.parametrize('duration_s', [0, pytest.param(35, marks=pytest.mark.slow)])
 def test_a_rolling_maintenance_interrupts_no_step(test: Any, duration_s: int) -> None:
-    bank, machines = open_site(test, 3, node={'workerLease': '2m', 'maxClusterVersion': 14})
+    bank, machines = open_site(test, 3, node={'workerLease': '2m', 'maxClusterVersion': 16})
     admin = machines[0]
     for machine in machines:
         before, after = manual_commands(machine)
@@ -121,7 +121,7 @@ def test_a_rolling_maintenance_interrupts_no_step(test: Any, duration_s: int) ->
         bank.release()
 
     bank.check_books(admin)
-    assert status(admin)['clusterVersion'] == 14
+    assert status(admin)['clusterVersion'] == 16
     assert admin.pawl('node', 'defragment', 'n2')['name'] == 'n2'
 
 

@@ -379,7 +379,7 @@ def case_every_command_works(test):
     _rules_and_rights(story, test)
     _backups_and_what_is_left(story, test, cluster)
     _alone(story, test)
-    story.told.add('offline import')  # needs an old release: see tests/compat/test_import.py
+    story.told.add('offline import')  # see tests/compat/stored/test_stored_import.py
     story.told.add('chaos wait')  # needs a chaos test: see chaos/test_unfinished.py
     story.told.add('init')  # needs a packed SDK: see tests/sdk/test_starters.py
     test.check('no command is missing', story.told == story.commands, story.commands - story.told)

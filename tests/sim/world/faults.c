@@ -481,6 +481,8 @@ void faults_heal(struct sim *sim)
         sim_node_heal(&sim->nodes[i]);
         sim_node_resume(&sim->nodes[i]);
         host_clock_set_drift(&sim->nodes[i].clock, 0);
+        if (sim->nodes[i].level < OLDEST_LEVEL) /* the operator upgrades the rest */
+            sim_node_kill(&sim->nodes[i], 1000);
     }
     for (uint32_t i = 0; i < SIM_HOSTS_MAX; i++) {
         if (i >= host_count(sim) && i < SIM_PROGRAMS_MAX)

@@ -417,7 +417,10 @@ static enum pawl_error new_replica(struct sim_node *node, const struct replica_r
     const bool is_earlier = node->index < plan->founder_count && !node->has_begun;
     const bool is_mixed = !node->sim->restoration.is_done && !plan->has_mender &&
                           (plan->workloads & mix_needing(NEEDS_NEW_NODES)) == 0;
-    node->level = is_earlier && is_mixed ? OLDEST_LEVEL : RELEASE_LEVEL;
+    const bool is_outdated =
+        plan->has_outdated_nodes && plan->change == CHANGE_NONE && !plan->is_calm;
+    node->level = is_earlier && is_mixed ? OLDEST_LEVEL - is_outdated : RELEASE_LEVEL;
+    node->outdated_heard_us = 0;
     struct replica_options options = {
         .cluster = node->sim->chain.cluster,
         .node = node->index + 1,
@@ -649,6 +652,33 @@ void sim_node_connection_closed(struct sim *sim, uint32_t index, uint64_t connec
               &(struct replica_input){.kind = REPLICA_CLIENT_CLOSED, .source = connection}, NULL);
 }
 
+static uint32_t cluster_level(const struct sim_node *node)
+{
+    return replica_version(node->replica).current;
+}
+
+/* A new node neither serves in an outdated cluster, nor raises it past a member that answers. */
+static void upgrade_check(struct sim_node *node, uint32_t level_before,
+                          const struct replica_input *inputs, size_t count)
+{
+    enum { ANSWERS_US = 1000000 };
+    struct sim *sim = node->sim;
+    if (node->level < OLDEST_LEVEL || level_before >= OLDEST_LEVEL)
+        return;
+    for (size_t i = 0; i < count; i++)
+        if (inputs[i].kind == REPLICA_PEER_FRAME && inputs[i].type == FRAME_PEER_RAFT &&
+            sim->nodes[inputs[i].source - 1].level < OLDEST_LEVEL)
+            node->outdated_heard_us = sim->events.now_us;
+
+    const struct replica_status status = replica_status(node->replica);
+    if (cluster_level(node) < OLDEST_LEVEL && status.is_active)
+        sim_fail(sim, "level", "node %u serves in an outdated cluster", (unsigned)node->index + 1);
+    if (cluster_level(node) >= OLDEST_LEVEL && status.role == RAFT_LEADER &&
+        node->outdated_heard_us != 0 && sim->events.now_us - node->outdated_heard_us < ANSWERS_US)
+        sim_fail(sim, "level", "node %u has raised the level although an outdated node answers",
+                 (unsigned)node->index + 1);
+}
+
 void sim_node_turn(struct sim *sim, const struct event *event)
 {
     enum { INPUT_US = 2 };
@@ -665,7 +695,9 @@ void sim_node_turn(struct sim *sim, const struct event *event)
         inputs[i] = taken[i].input;
     node->inbox = NULL;
     node->inbox_count = node->inbox_capacity = 0;
+    const uint32_t level_before = cluster_level(node);
     replica_turn(node->replica, inputs, count);
+    upgrade_check(node, level_before, inputs, count);
     for (size_t i = 0; i < count; i++)
         free(taken[i].frame);
     free(taken);

@@ -57,6 +57,7 @@ struct sim_node {
     uint32_t index; /* node id minus 1 */
     uint32_t life;
     uint32_t level; /* that its release understands */
+    uint64_t outdated_heard_us; /* when this process last read a message of an outdated node */
     bool is_up, is_paused;
     bool is_leaving;                 /* its removal was asked for */
     bool is_lost;                    /* for ever */

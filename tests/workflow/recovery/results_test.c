@@ -192,8 +192,9 @@ static void test_a_compensation_of_an_older_cluster_takes_a_result(void **state)
 {
     (void)state;
     /* Version 13 has cancelled CHARGE("a", "$output") after an unknown outcome. */
+    for (int i = 0; i < 10; i++) /* uses up the request IDs that the stored rows remember */
+        (void)CONTROL(CONTROL_CANCEL);
     steps_resume("undecided-compensation");
-    driver_advance_ms(48 * 3600 * 1000); /* its request IDs expire, which the driver uses again */
     ACCEPTED(SEVEN);
     REFUNDS("7");
 }

@@ -35,7 +35,7 @@ function Attention({ namespace }: { namespace: string }) {
   const limits = useLimits(namespace);
   const concerns = useConcerns(namespace);
   const unreachable = useUnreachableTasks(namespace);
-  // Older nodes reject these searches, which must not hide the other items.
+  // A failure of these searches must not hide the other items.
   const runs: Item[] | undefined = concerns.error
     ? [
         {

@@ -35,7 +35,7 @@ from pawl._following import EventReader, follow_request
 from pawl._gateways import Attempt, Gateways, Request, Settings, segment
 from pawl._logs import log
 from pawl._middleware import Call, Middleware, around_async, check
-from pawl._problems import drop_newest_members, problem
+from pawl._problems import problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
 from pawl._typed import Definition, name_of, types_of
@@ -317,17 +317,11 @@ class AsyncClient:
         self, key: str, error: StepError, *, idempotency_key: str | None = None
     ) -> api.FinishedStep:
         """Fail a detached step, as if its handler had raised `error`."""
-        members = problem(error)
-        while True:
-            try:
-                answer: api.FinishedStep = await self._request(
-                    "fail_step", "POST", "steps/fail", {"key": key, "error": members},
-                    idempotency_key=idempotency_key,
-                )
-                return answer
-            except PawlError as rejection:
-                if rejection.code != "INVALID" or not drop_newest_members(members):
-                    raise
+        answer: api.FinishedStep = await self._request(
+            "fail_step", "POST", "steps/fail", {"key": key, "error": problem(error)},
+            idempotency_key=idempotency_key,
+        )
+        return answer
 
     async def human_tasks(
         self, *, workflow_id: str | None = None, page_size: int = 200

@@ -76,16 +76,6 @@ def data_members(data: Any) -> dict[str, Any]:
     return {"dataOmitted": True}
 
 
-def drop_newest_members(error: dict[str, Any]) -> bool:
-    """Remove the members that an older gateway may have rejected. Return whether there were any."""
-    for names in ({"data", "dataOmitted", "message"}, {"effect"}):
-        if found := names & error.keys():
-            for name in found:
-                del error[name]
-            return True
-    return False
-
-
 def problem(error: BaseException) -> dict[str, Any]:
     """Return the `error` of a report."""
     if not isinstance(error, StepError):

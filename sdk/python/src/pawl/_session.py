@@ -5,7 +5,6 @@ Polls and reports have threads of their own, so that busy handlers do not delay 
 
 import contextlib
 import functools
-import json
 import math
 import os
 import socket
@@ -22,7 +21,6 @@ from pawl._gateways import Attempt, Gateways, Request, segment
 from pawl._handlers import invalid_result
 from pawl._held import HeldSteps, Job
 from pawl._logs import log
-from pawl._problems import drop_newest_members
 from pawl._progress import SEND_INTERVAL, STEPS_MAX
 from pawl._responses import Form, having
 from pawl._retries import Backoff, Retries
@@ -352,12 +350,6 @@ class Session:
         if job.report_alone:  # The turn may be at fault, and the result must count in any case.
             job.report, job.report_alone = job.report_alone, b""
             return self._send_reports(batch)
-
-        if not job.has_succeeded or job.is_rejected:
-            report = json.loads(job.report)
-            if drop_newest_members(report.get("error", {})):
-                job.report = encode(report)
-                return self._send_reports(batch)
 
         if job.is_rejected:
             raise error

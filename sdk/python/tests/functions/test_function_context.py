@@ -8,7 +8,7 @@ import pytest
 
 import pawl
 from pawl._baggage import read_baggage
-from pawl._problems import drop_newest_members, problem
+from pawl._problems import problem
 from pawl.testing import Sandbox, make_step, replay_open_runs
 
 go, ask = pawl.signal("go"), pawl.update("ask")
@@ -211,12 +211,6 @@ def test_the_data_of_a_subclass_stays_its_own() -> None:
             super().__init__("no")
 
     assert Declined().data == "a card number" and "data" not in problem(Declined())
-
-
-def test_an_older_gateway_gets_as_much_of_an_error_as_it_knows() -> None:
-    error = problem(pawl.StepError(effect="none", data=1))
-    assert drop_newest_members(error) and error == {"type": "runtime", "effect": "none"}
-    assert drop_newest_members(error) and not drop_newest_members(error)
 
 
 def test_a_signal_beyond_the_mailbox_can_be_repeated(client: pawl.Client) -> None:

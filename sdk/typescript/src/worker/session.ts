@@ -82,8 +82,8 @@ function isRejection(error: PawlError | undefined): boolean {
 }
 
 /** Returns a rejected report without a part that may be at fault, if its result needs none. */
-function withoutExtras({ outcome, members, turn, fallback }: Ending): Ending | undefined {
-  if (turn === undefined) return fallback;
+function withoutExtras({ outcome, members, turn }: Ending): Ending | undefined {
+  if (turn === undefined) return undefined;
 
   // A turn step has no other result than its turn, so it must fail instead.
   const hasOwnResult = members !== '';

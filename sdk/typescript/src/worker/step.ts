@@ -1,6 +1,6 @@
 /** What a handler receives, and how its result or exception becomes a report. */
 import type { Baggage } from '../baggage.js';
-import { dataMembers, forOlderGateway } from '../error-data.js';
+import { dataMembers } from '../error-data.js';
 import { type Effect, isError, messageOf, nameOf, statedFacts, StepError } from '../errors.js';
 import { stringify } from '../json.js';
 
@@ -179,8 +179,6 @@ export function invalidInput(detail: string): StepError {
 export interface Ending {
   outcome: 'completed' | 'failed' | 'returned' | 'handed-over' | 'detached' | 'revoked';
   members: string;
-  /** For an older gateway, which rejects the newer members of a failure. */
-  fallback?: Ending | undefined;
   /** The JSON of a turn of a function, whose host waits for the cluster's verdict. */
   turn?: string;
 }
@@ -239,12 +237,7 @@ function failure(problem: { data?: unknown; [member: string]: unknown }): Ending
   // Only `stringify` writes the large integers of data, but it would throw on a status of NaN.
   const data = problem.data === undefined ? '' : `,"data":${stringify(problem.data)}`;
   const others = JSON.stringify({ ...problem, data: undefined }).slice(1, -1);
-  const older = forOlderGateway(problem);
-  return {
-    outcome: 'failed',
-    members: `,"error":{${others ? others + data : data.slice(1)}}`,
-    fallback: older && failure({ ...older }),
-  };
+  return { outcome: 'failed', members: `,"error":{${others ? others + data : data.slice(1)}}` };
 }
 
 export function failed(thrown: unknown): Ending {

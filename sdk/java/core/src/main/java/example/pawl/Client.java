@@ -19,7 +19,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Starts, inspects and repairs the workflows of one namespace. It is safe for concurrent use. A
@@ -178,19 +177,7 @@ public final class Client implements AutoCloseable {
 
   /** Fails a detached step, as if its handler had thrown the error. */
   public Api.FinishedStep failStep(String key, Throwable error) {
-    ObjectNode problem = (ObjectNode) Values.tree(Failures.problemOf(error, caller.codec()));
-    while (true) {
-      try {
-        return sendFailure(key, problem);
-      } catch (PawlException e) {
-        if (!"INVALID".equals(e.code()) || !Failures.dropNewestMembers(problem)) {
-          throw e;
-        }
-      }
-    }
-  }
-
-  private Api.FinishedStep sendFailure(String key, JsonNode problem) {
+    JsonNode problem = Values.tree(Failures.problemOf(error, caller.codec()));
     return caller.call(
         new Request("fail-step", "POST", "steps/fail", FINISHED)
             .json(Map.of("key", key, "error", problem)),

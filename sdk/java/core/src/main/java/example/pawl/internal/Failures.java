@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Builds errors, and the problems that report them to the cluster. */
 public final class Failures {
@@ -174,12 +173,5 @@ public final class Failures {
       LOG.log(Logger.Level.WARNING, e.getMessage());
     }
     return Map.of("dataOmitted", true);
-  }
-
-  /** Removes the newest members, which an older gateway rejects. Returns whether there were any. */
-  public static boolean dropNewestMembers(ObjectNode problem) {
-    int size = problem.size();
-    return problem.remove(List.of("data", "dataOmitted", "message")).size() < size // From 0.7.0.
-        || problem.remove("effect") != null; // From 0.5.0.
   }
 }

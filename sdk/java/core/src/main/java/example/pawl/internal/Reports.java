@@ -17,7 +17,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Delivers the results of one session. Only an acknowledgement releases a fence. */
 final class Reports {
@@ -153,9 +152,7 @@ final class Reports {
               session.post("reports", encode(batch), TIMEOUT_MS, 0),
               (headers, status, body) -> resultsOf(body, batch));
     } catch (AttemptException e) {
-      if (isRejection(e)
-          && batch.size() == 1
-          && (dropNewestMembers(batch.get(0)) || dropCarriedTurn(batch.get(0)))) {
+      if (isRejection(e) && batch.size() == 1 && dropCarriedTurn(batch.get(0))) {
         send(batch);
         return;
       }
@@ -180,17 +177,6 @@ final class Reports {
       throw new AttemptException(
           "BUSY", "the cluster has not taken every report", Outcome.UNKNOWN, true, null);
     }
-  }
-
-  /** Adapts an error to an older gateway. Returns whether that has changed it. */
-  private boolean dropNewestMembers(Task task) {
-    if (task.end == End.FAILED
-        && Json.object(task.value) instanceof ObjectNode problem
-        && Failures.dropNewestMembers(problem)) {
-      tasks.change(() -> task.value = Json.write(problem));
-      return true;
-    }
-    return false;
   }
 
   /** An invalid turn must not cost the result of its step. Returns whether there was one. */

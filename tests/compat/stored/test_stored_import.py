@@ -4,28 +4,22 @@ from pathlib import Path
 
 import format_4
 import pytest
-from answers import lost_values
-from cluster import wait_until
-from releases import FORMAT_4
 from scenario import ask, events_of, serve, write_definitions
+from stored.test_stored_node import IMPORT
 
-pytestmark = pytest.mark.part(FORMAT_4.part)
+KINDS = ()
 
 
-def test_runs_continue_after_import(test, today):
-    cluster = format_4.old_cluster(test)
-    workers = format_4.make_runs(test)
-    runs = ask(test, 'wf ls', None)['instances']
-    before, definitions = format_4.read_runs(test, runs), ask(test, 'def ls', None)
-    format_4.start(test, 'sleep', 'dozing', {'duration': 'PT1S'})
-    for process in (*cluster.nodes, *workers):
-        process.kill()
+@pytest.fixture
+def cluster(test):
+    """A stopped cluster whose only node has the sample's directory."""
+    IMPORT.samples[0].unpack(test)
+    return test.cluster(1)
 
-    today.use(test)
+
+def test_the_imported_cluster_takes_new_work(test, cluster):
     format_4.restore(test, cluster, format_4.import_node(test, cluster.nodes[0]))
-    assert lost_values(definitions, ask(test, 'def ls', None)) == []
-    assert lost_values(before, format_4.read_runs(test, runs)) == []
-    format_4.finish_runs(test)
+    format_4.serve_common(test)
     ask(test, 'wf start plain --id new --wait -i {}')
     faulted = ask(test, 'wf ls --status faulted')['instances']
     assert [row['workflowId'] for row in faulted] == ['bad']
@@ -36,10 +30,7 @@ def test_runs_continue_after_import(test, today):
     test.pawl_ok('backup', 'verify', test.path('later.pawl'))
 
 
-def test_only_imported_definitions_keep_the_old_rules(test, today):
-    cluster = format_4.old_cluster(test)
-    cluster.nodes[0].stop()
-    today.use(test)
+def test_only_imported_definitions_keep_the_old_rules(test, cluster):
     format_4.restore(test, cluster, format_4.import_node(test, cluster.nodes[0]))
     format_4.serve_common(test)
     serve(test, 'later', 'cat')
@@ -63,28 +54,9 @@ def test_only_imported_definitions_keep_the_old_rules(test, today):
         assert outcome(version) == expected
 
 
-def test_answer_identifies_the_node_with_the_newest_data(test, today):
-    cluster = format_4.old_cluster(test, 3)
-    cluster.nodes[0].kill()
-    format_4.start(test, 'ready', 'late')
-    for node in cluster.nodes[1:]:
-        node.kill()
-    today.use(test)
-    imports = []
-    for node in cluster.nodes:
-        backup = test.path(f'{node.name}.pawl')
-        outcome = test.pawl('-o', 'json', 'offline', 'import', backup, '--data', node.data)
-        if node is not cluster.nodes[0] or outcome.code != 3:  # it may have received nothing yet
-            imports.append((outcome.json['lastTerm'], outcome.json['lastEntry'], backup))
-    format_4.restore(test, cluster, max(imports)[2])
-    assert ask(test, 'wf show late')['status'] == 'running'
-
-
-def test_format_4_directory_is_rejected_with_the_remedy(test, today):
-    node = format_4.old_cluster(test).nodes[0]
-    node.stop()
+def test_format_4_directory_is_rejected_with_the_remedy(cluster):
+    (node,) = cluster.nodes
     before = format_4.digests(node.data)
-    node.pawld = today.pawld
     assert node.start(wait=False).wait() == 1
     assert 'pawl offline import' in node.said()
     assert format_4.digests(node.data) == before
@@ -93,7 +65,6 @@ def test_format_4_directory_is_rejected_with_the_remedy(test, today):
 @pytest.mark.parametrize(
     ('fault', 'error'),
     [
-        ('running', 'LOCKED'),
         ('existing file', 'EXISTS'),
         ('current format', 'VERSION'),
         ('empty directory', 'NOT_FOUND'),
@@ -101,14 +72,13 @@ def test_format_4_directory_is_rejected_with_the_remedy(test, today):
         ('changed row', 'CORRUPT'),
     ],
 )
-def test_import_fails_without_writing_a_file(test, today, fault, error, tmp_path):
-    cluster = test.cluster(1).form() if fault == 'current format' else format_4.old_cluster(test)
-    (node,) = cluster.nodes
-    data, backup, store = node.data, tmp_path / 'backup', Path(node.path('store', 'data.mdb'))
-    if fault == 'changed row':
-        wait_until('a flush', lambda: b'compensated' in store.read_bytes())
-    if fault != 'running':
+def test_import_fails_without_writing_a_file(test, request, fault, error, tmp_path):
+    if fault == 'current format':
+        (node,) = test.cluster(1).form().nodes
         node.stop()
+    else:
+        (node,) = request.getfixturevalue('cluster').nodes
+    data, backup, store = node.data, tmp_path / 'backup', Path(node.path('store', 'data.mdb'))
     if fault == 'existing file':
         backup.write_text('keep')
     elif fault == 'empty directory':
@@ -119,7 +89,6 @@ def test_import_fails_without_writing_a_file(test, today, fault, error, tmp_path
     elif fault == 'changed row':
         store.write_bytes(store.read_bytes().replace(b'compensated', b'compensatee'))
     before = format_4.digests(tmp_path)
-    today.use(test)
     outcome = test.pawl('offline', 'import', backup, '--data', data)
     assert outcome.code != 0
     assert f'PAWL_{error}' in outcome.err
