@@ -278,6 +278,16 @@ static void test_a_fork_replays_the_stop_and_its_absence(void **state)
     }
 }
 
+static void test_a_fork_replays_a_stop_that_no_catch_saw(void **state)
+{
+    (void)state;
+    start(SAFE DO(GUARD(PAY(POST) WORK("next"), "do: [ " WORK("caught") " ]")));
+    pay_fail(502, EFFECT_UNKNOWN);
+    ACCEPTED(CONTROL_RETRY, .repeats = true);
+    pay_report((struct msg_report){.outcome = REPORT_COMPLETED, RESULT});
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("next"), .new_id = BYTES_LITERAL("copy"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -290,6 +300,7 @@ int main(void)
         CASE(test_an_acceptance_applies_to_one_repetition),
         CASE(test_an_older_cluster_version_repeats),
         AT_EACH_POSITION(test_a_fork_replays_the_stop_and_its_absence),
+        CASE(test_a_fork_replays_a_stop_that_no_catch_saw),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

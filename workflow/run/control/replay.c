@@ -129,7 +129,8 @@ static struct bytes retried_by(const struct lived *lived)
     return bytes_of(NULL, 0);
 }
 
-/* A doubt about a `catch` has postponed the choice, and its event says what was possible. */
+/* A doubt about a `catch` or a write has postponed the choice, and its event says what was
+ * possible. */
 static bool was_final(const struct lived *lived)
 {
     for (const struct journal_event *event = lived->event + 1; event < lived->record_end; event++)

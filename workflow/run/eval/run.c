@@ -368,6 +368,13 @@ static struct bytes listed_key(struct decide *decide, const struct run *run, uin
     return key_stopped(decide->arena, run->row.namespace_name, &stopped);
 }
 
+static bool stops_reported_write(const struct decide *decide, const struct incident_row *incident)
+{
+    return doubt_unpack(incident->doubt).check == DOUBT_REPEATED_WRITE &&
+           decide->command->kind == CMD_STEP_REPORT &&
+           decide->command->report.step == incident->step;
+}
+
 static enum pawl_error incident_put(struct decide *decide, struct run *run, struct token *token,
                                     struct incident_row *incident)
 {
@@ -377,9 +384,11 @@ static enum pawl_error incident_put(struct decide *decide, struct run *run, stru
                                   .step = incident->step,
                                   .value = incident->doubt,
                                   .detail = incident->detail};
-    /* A replay cannot tell from the next events whether the error of a stopped `catch` is final. */
+    /* A replay cannot tell from the next events whether the error of a stopped `catch` is final.
+     * A write stops only where it would have been retried. */
     event.is_retryable =
-        branch_kept_error(&token->row).doubted == DOUBTED_HANDLER && !decide->fault.is_final;
+        (branch_kept_error(&token->row).doubted == DOUBTED_HANDLER && !decide->fault.is_final) ||
+        stops_reported_write(decide, incident);
     run->stopped_by = incident->detail;
     TRY(wf_journal_at(decide, run, token, &event));
     incident->original_task = run->events[run->event_count - 1].original_task;

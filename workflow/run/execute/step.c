@@ -516,8 +516,10 @@ enum pawl_error wf_step_repeat(struct decide *decide, struct run *run, struct to
 {
     if (step_state_of(&token->row.awaited) == STEP_SHELVED)
         TRY(wf_step_reopen(decide, run, token));
-    if (token->row.awaited.write == WRITE_SENT) /* only an operator's retry gets here */
+    if (token->row.awaited.write == WRITE_SENT) {
+        token->may_have_run = true; /* only an operator's retry gets here, and it needs consent */
         TRY(wf_write_release(decide, run, &token->row.awaited));
+    }
 
     bool is_stopped = false;
     if (is_held_back(run, token, &token->row.awaited))

@@ -9,12 +9,11 @@
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/state/visit.h"
 
-static bool is_in_try(const struct run *run, const struct token *token, uint32_t retries_min)
+static bool is_in_try(const struct run *run, const struct token *token)
 {
     /* A quarantined run has no definition. */
     for (uint32_t i = 1; i + 1 < token->frame_count && run->definition != NULL; i++)
-        if (wf_run_task(run, &token->frames[i])->catch_spec != NULL &&
-            token->frames[i].retries >= retries_min)
+        if (wf_run_task(run, &token->frames[i])->catch_spec != NULL)
             return true;
     return false;
 }
@@ -50,14 +49,15 @@ enum pawl_error wf_write_guard(struct decide *decide, const struct run *run,
     const struct task *task = wf_run_task(run, wf_token_top(token));
     const bool is_of_service = step_is_of_service(step->type);
     if (decide->context->level < LEVEL_GUARDED_WRITES ||
-        (is_of_service ? !is_in_try(run, token, 1) : !step_may_write_twice(step->type, arguments)))
+        (is_of_service ? !is_in_try(run, token) : !step_may_write_twice(step->type, arguments)))
         return PAWL_OK;
     if (task_states_repetition(run->definition->tasks, task) ||
         task_accepts_repetition(run->definition, task) || request_has_key(step->type, arguments))
         return PAWL_OK;
 
     step->write = is_of_service ? WRITE_UNGUARDED : WRITE_UNSENT;
-    return is_in_try(run, token, 1) ? earlier_write_find(decide, run, step) : PAWL_OK;
+    /* The retry of a failed run can start a `try` again without counting an attempt. */
+    return is_in_try(run, token) ? earlier_write_find(decide, run, step) : PAWL_OK;
 }
 
 void wf_write_report(const struct decide *decide, const struct run *run, struct step_row *step)
@@ -79,7 +79,7 @@ enum pawl_error wf_write_remember(struct decide *decide, const struct run *run,
 {
     assert(step->write == WRITE_SENT);
     struct bytes key;
-    if (!is_in_try(run, token, 0))
+    if (!is_in_try(run, token))
         return PAWL_OK;
 
     const bool has_happened =
