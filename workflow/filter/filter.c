@@ -273,7 +273,7 @@ bool filter_wants(const struct filter *filter, const struct filtered *run)
     return false;
 }
 
-bool filter_has_subject(const struct filter *filter, enum filter_subject subject)
+static bool filter_has_subject(const struct filter *filter, enum filter_subject subject)
 {
     if (filter->kind == FILTER_COMPARE)
         return filter->subject == subject;

@@ -87,7 +87,6 @@ struct filtered {
     struct list causes;     /* for OF_CAUSE: uint64_t */
 };
 bool filter_wants(const struct filter *filter, const struct filtered *run);
-bool filter_has_subject(const struct filter *filter, enum filter_subject subject);
 /* It asks for attributes. */
 bool filter_has_attributes(const struct filter *filter);
 /* Returns true if filter_wants needs the definition of the run. */

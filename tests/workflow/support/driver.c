@@ -75,7 +75,7 @@ static void assert_accepted(enum pawl_error error)
         fail_msg("%s", driven.decision.diag.text);
 }
 
-enum pawl_error driver_try_deploy(const char *source)
+static enum pawl_error driver_try_deploy(const char *source)
 {
     return driver_decide(
         (struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});

@@ -16,7 +16,6 @@ int driver_setup(void **state);
 int driver_teardown(void **state);
 
 enum pawl_error driver_decide(struct command command);
-enum pawl_error driver_try_deploy(const char *source);
 void driver_deploy(const char *source);
 /* Asserts that a deployment is rejected with a message that contains `part`. */
 void driver_assert_rejected(const char *source, const char *part);

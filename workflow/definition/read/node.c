@@ -69,13 +69,6 @@ enum pawl_error compile_go_on(const struct compile *compile, enum pawl_error err
     return compile->findings != NULL && is_noted ? PAWL_OK : error;
 }
 
-void compile_need_level(const struct compile *compile, uint32_t level)
-{
-    struct definition *definition = compile->definition;
-    if (definition != NULL && definition->level < level)
-        definition->level = level;
-}
-
 bool compile_is_new(const struct compile *compile)
 {
     return compile->places != NULL;

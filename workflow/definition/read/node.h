@@ -30,8 +30,6 @@ enum pawl_error compile_fail(const struct compile *compile, struct bytes node,
 enum pawl_error compile_go_on(const struct compile *compile, enum pawl_error error);
 /* What an earlier release has deployed is not refused by checks that came later: it must run on. */
 bool compile_is_new(const struct compile *compile);
-/* What is being read is not known to nodes below this level (proto/messages/peer_messages.h). */
-void compile_need_level(const struct compile *compile, uint32_t level);
 /* Note something that is allowed and probably not meant. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error compile_warn(struct compile *compile, struct bytes node,
                                       struct reason reason, const char *format, ...)
