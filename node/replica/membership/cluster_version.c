@@ -93,7 +93,7 @@ bool cluster_version_is_unopposed(const struct partition *partition)
     const uint64_t now_ms = replica_now_ms(partition->replica);
     for (size_t i = 0; i < partition->members.count; i++) {
         struct raft_progress progress;
-        if (ceiling_of(partition, i).version < OLDEST_LEVEL &&
+        if (ceiling_of(partition, i).version < cluster_version_oldest(partition) &&
             raft_progress_of(partition->raft, partition->members.at[i].who.node, &progress) &&
             (now_ms - progress.last_heard_ms) * 1000 < silence_us(partition))
             return false;

@@ -99,8 +99,8 @@ void members_init(struct partition *partition, const struct replica_restored *re
     struct members *members = &partition->members;
     members->latest.is =
         configuration_first(options->members, options->member_count, options->voters_wanted);
-    if (options->level < OLDEST_LEVEL) /* a simulated node of an older release */
-        members->latest.is.level = options->level;
+    if (options->level < OLDEST_LEVEL) /* a simulated older release records its version */
+        members->latest.is.level = 0;
     members->latest.is.is_paused = restored->is_paused;
     if (restored->configuration.size > 0)
         hold(&members->latest, restored->configuration, configuration_decode);
