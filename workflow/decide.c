@@ -86,6 +86,13 @@ static enum pawl_error task_decide(struct decide *decide)
                : wf_task_act(decide);
 }
 
+static enum pawl_error control_decide(struct decide *decide)
+{
+    decide->check_data = migrated_run_check;
+    decide->release_runs = wf_batch_release;
+    return decide->command->control.act == CONTROL_FORK ? wf_fork(decide) : wf_control(decide);
+}
+
 static enum pawl_error command_decide(struct decide *decide)
 {
     switch (decide->command->kind) {
@@ -115,9 +122,7 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_CLOCK_JUMP:
         return wf_clock(decide);
     case CMD_CONTROL:
-        decide->check_data = migrated_run_check;
-        decide->release_runs = wf_batch_release;
-        return decide->command->control.act == CONTROL_FORK ? wf_fork(decide) : wf_control(decide);
+        return control_decide(decide);
     case CMD_CREDENTIAL:
         return decide->command->verb == VERB_ISSUE ? wf_issue(decide) : wf_credential(decide);
     case CMD_REVOKE:

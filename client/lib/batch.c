@@ -6,6 +6,7 @@
 #include "client/lib/question.h"
 #include "client/lib/receipts.h"
 #include "proto/text/json.h"
+#include "proto/text/json_quoting.h"
 
 /* What it gives in JSON, as values. */
 struct batch_values {
@@ -93,7 +94,7 @@ static enum pawl_error values_read(const struct pawl_batch *batch, struct batch_
     if (batch->event != NULL)
         TRY(published_pack(batch->event, &values->event, diag));
     if (batch->input_json != NULL)
-        TRY(json_read(bytes_string(batch->input_json), NULL, &values->input, diag));
+        TRY(json_read_input(bytes_string(batch->input_json), NULL, &values->input, diag));
     if (batch->map_json != NULL)
         TRY(json_read(bytes_string(batch->map_json), NULL, &values->map, diag));
     if (batch->output_json != NULL)

@@ -4,6 +4,7 @@
 #include "client/lib/question.h"
 #include "proto/messages/traceparent.h"
 #include "proto/text/json.h"
+#include "proto/text/json_quoting.h"
 
 /* start */
 
@@ -11,7 +12,7 @@ static enum pawl_error input_read(const struct pawl_start *start, struct buffer 
                                   struct pawl_diag *diag)
 {
     if (start->input_json != NULL)
-        return json_read(bytes_string(start->input_json), NULL, input, diag);
+        return json_read_input(bytes_string(start->input_json), NULL, input, diag);
     if (start->input_msgpack == NULL)
         return PAWL_OK;
     struct bytes given = bytes_of(start->input_msgpack, start->input_msgpack_bytes);
@@ -283,7 +284,7 @@ static enum pawl_error control_read(const struct pawl_control *control,
     if (control->variables_json != NULL)
         TRY(json_read(bytes_string(control->variables_json), NULL, &values->variables, diag));
     if (control->input_json != NULL)
-        TRY(json_read(bytes_string(control->input_json), NULL, &values->input, diag));
+        TRY(json_read_input(bytes_string(control->input_json), NULL, &values->input, diag));
     if (control->map_json != NULL)
         TRY(json_read(bytes_string(control->map_json), NULL, &values->map, diag));
     return PAWL_OK;
@@ -432,7 +433,7 @@ static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *
         TRY(text_edges_check(publish.workflow_id, "the workflow id", diag));
     enum pawl_error error = published_pack(&publish, &event, diag);
     if (error == PAWL_OK && publish.input_json != NULL)
-        error = json_read(bytes_string(publish.input_json), NULL, &input, diag);
+        error = json_read_input(bytes_string(publish.input_json), NULL, &input, diag);
     if (error == PAWL_OK)
         error = publish_ask(pawl, &publish, buffer_bytes(&event), buffer_bytes(&input), way, diag);
     buffer_done(&input);

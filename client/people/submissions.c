@@ -2,6 +2,7 @@
 #include "client/lib/options.h"
 #include "client/lib/question.h"
 #include "proto/text/json.h"
+#include "proto/text/json_quoting.h"
 
 static enum pawl_error page_ask(struct pawl *pawl, enum request_kind kind,
                                 const struct pawl_list *list, struct pawl_answer **answer_out,
@@ -66,9 +67,10 @@ enum pawl_error pawl_request_submit(struct pawl *pawl, const struct pawl_request
     if (answer_out != NULL)
         *answer_out = NULL;
     TRY(options_take(&given, sizeof given, submit, diag));
-    enum pawl_error error = given.input_json != NULL
-                                ? json_read(bytes_string(given.input_json), NULL, &input, diag)
-                                : PAWL_OK;
+    enum pawl_error error =
+        given.input_json != NULL
+            ? json_read_input(bytes_string(given.input_json), NULL, &input, diag)
+            : PAWL_OK;
     const struct msg_start message = {.namespace_name = question_namespace(pawl),
                                       .definition = bytes_string(given.definition),
                                       .input = buffer_bytes(&input)};

@@ -82,11 +82,11 @@ void doubt_describe(const struct doubt *doubt, struct buffer *out)
     quote_append(out, has_subject ? " in " : ": ", doubt->expression);
     if (!bytes_equal(doubt->argument, doubt->expression))
         quote_append(out, ", for ", doubt->argument);
-    members_append(out, doubt->members);
 
     text_append(out, "; ");
     text_append(out, rule->remedy);
     quote_append(out, ", as in ", doubt->fix);
+    members_append(out, doubt->members); /* last, because a long message can be cut */
 }
 
 /* ---- the stored form ---- */

@@ -1,5 +1,5 @@
-/* A fact about a value that is joined into a connector's arguments. The compensations of a run store
- * these, and workflow/definition/calls/flaws.h finds and judges them. */
+/* A fact about a value that is joined into a connector's arguments. The compensations of a run
+ * store these, and workflow/definition/calls/flaws.h finds and judges them. */
 #ifndef PAWL_PROTO_REASONS_FLAW_H
 #define PAWL_PROTO_REASONS_FLAW_H
 

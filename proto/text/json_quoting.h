@@ -15,5 +15,9 @@ struct json_quoting {
 MUST_USE enum pawl_error json_read_quoting(struct bytes text, const struct value_limits *limits,
                                            struct json_quoting *quoting, struct buffer *value_out,
                                            struct pawl_diag *diag);
+/* Like json_read, but for the input of a workflow. Rejects a number with more than 17 significant
+ * digits, unless it is an integer that the value keeps exactly. */
+MUST_USE enum pawl_error json_read_input(struct bytes text, const struct value_limits *limits,
+                                         struct buffer *value_out, struct pawl_diag *diag);
 
 #endif

@@ -3,6 +3,8 @@
  * A string with escapes is walked twice: once to check it and to know its size, once to write it
  * behind its head.
  */
+#include <float.h>
+
 #include "proto/base/text_place.h"
 #include "proto/text/json.h"
 #include "proto/text/json_build.h"
@@ -33,6 +35,7 @@ struct reader {
     struct pawl_diag *diag;
     enum expect expect;
     struct json_quoting *quoting; /* may be NULL */
+    bool rejects_rounding;
 };
 
 static enum pawl_error fail_at(const struct reader *reader, size_t offset, enum pawl_error error,
@@ -257,6 +260,35 @@ static enum pawl_error number_scan(struct reader *reader)
     return PAWL_OK;
 }
 
+static size_t significant_digit_count(struct bytes literal)
+{
+    size_t count = 0, zero_count = 0;
+    for (size_t i = 0; i < literal.size && (literal.data[i] | 0x20) != 'e'; i++) {
+        if (literal.data[i] == '0') {
+            zero_count += count > 0;
+        } else if (is_digit(literal.data[i])) {
+            count += zero_count + 1;
+            zero_count = 0;
+        }
+    }
+    return count;
+}
+
+/* Seventeen digits identify any double, so no program that has printed one sends more. */
+static bool is_rounded(struct bytes literal)
+{
+    struct buffer value = {0}, text = {0};
+    if (significant_digit_count(literal) <= DBL_DECIMAL_DIG)
+        return false;
+
+    if (number_read(literal, &value) && !value.is_failed)
+        json_write(buffer_bytes(&value), JSON_COMPACT, &text);
+    const bool is_kept = bytes_equal(buffer_bytes(&text), literal);
+    buffer_done(&value);
+    buffer_done(&text);
+    return !is_kept;
+}
+
 static enum pawl_error number_take(struct reader *reader)
 {
     const size_t begin = reader->at;
@@ -271,6 +303,10 @@ static enum pawl_error number_take(struct reader *reader)
     } else if (reader->quoting != NULL && reader->quoting->is_quoted(literal)) {
         pack_string(reader->builder->out, literal);
         reader->quoting->count++;
+    } else if (reader->rejects_rounding && is_rounded(literal)) {
+        return fail_at(reader, begin, PAWL_E_INVALID,
+                       "this number has more than 17 significant digits, and would be rounded; "
+                       "send it as a string");
     } else if (!number_read(literal, reader->builder->out)) {
         return fail_at(reader, begin, PAWL_E_INVALID, "the number is too large");
     }
@@ -403,11 +439,12 @@ static enum pawl_error whole_read(struct reader *reader)
     return error == PAWL_OK ? PAWL_OK : builder_fail(reader, error);
 }
 
-static enum pawl_error text_build(struct bytes text, struct json_quoting *quoting,
-                                  struct value_builder *builder, struct pawl_diag *diag)
+static enum pawl_error text_build(struct reader reader)
 {
-    struct reader reader = {.text = text, .builder = builder, .diag = diag, .quoting = quoting};
-    const bool is_size_allowed = quoting != NULL && text.size <= builder->limits.bytes_max;
+    const struct bytes text = reader.text;
+    struct pawl_diag *diag = reader.diag;
+    const bool is_size_allowed =
+        reader.quoting != NULL && text.size <= reader.builder->limits.bytes_max;
     TRY(is_size_allowed ? text_check_encoding(text, diag) : text_check(text, diag));
     TRY(whole_read(&reader));
     return reader.at == text.size ? PAWL_OK : fail(&reader, "expected nothing more");
@@ -415,7 +452,7 @@ static enum pawl_error text_build(struct bytes text, struct json_quoting *quotin
 
 enum pawl_error json_build(struct bytes text, struct value_builder *builder, struct pawl_diag *diag)
 {
-    return text_build(text, NULL, builder, diag);
+    return text_build((struct reader){.text = text, .builder = builder, .diag = diag});
 }
 
 enum pawl_error json_read_next(struct bytes text, size_t *at, struct buffer *value_out,
@@ -437,7 +474,19 @@ enum pawl_error json_read_quoting(struct bytes text, const struct value_limits *
 {
     struct value_builder builder;
     value_builder_init(&builder, value_out, NULL, limits);
-    return value_builder_finish(&builder, text_build(text_unmarked(text), quoting, &builder, diag));
+    const struct reader reader = {
+        .text = text_unmarked(text), .builder = &builder, .diag = diag, .quoting = quoting};
+    return value_builder_finish(&builder, text_build(reader));
+}
+
+enum pawl_error json_read_input(struct bytes text, const struct value_limits *limits,
+                                struct buffer *value_out, struct pawl_diag *diag)
+{
+    struct value_builder builder;
+    value_builder_init(&builder, value_out, NULL, limits);
+    const struct reader reader = {
+        .text = text_unmarked(text), .builder = &builder, .diag = diag, .rejects_rounding = true};
+    return value_builder_finish(&builder, text_build(reader));
 }
 
 enum pawl_error json_read(struct bytes text, const struct value_limits *limits,

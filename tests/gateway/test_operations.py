@@ -67,6 +67,8 @@ UNSEEN_FIELDS = {
     'Batch.archiveNotSearched',
     # Checked in tests/compat/stored/test_stored_runtimes.py:
     'Wait.runtimeChange',
+    # Checked in tests/process/engine/test_connect_verdicts.py:
+    'Wait.doubt', 'ControlResult.batch',
 }
 
 

@@ -98,6 +98,9 @@ pawl_test(workflow_precondition_test SOURCES run/precondition_test.c ROOMS workf
   support_workflow)
 pawl_test(workflow_halt_test SOURCES recovery/halt_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_doubt_test SOURCES doubts/doubt_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_doubt_facts_test SOURCES doubts/facts_test.c ROOMS definition)
 pawl_test(workflow_drain_test SOURCES recovery/drain_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_commit_test SOURCES recovery/commit_test.c recovery/steps.c support/driver.c
@@ -280,10 +283,15 @@ math(EXPR shared_seeds "${options_seeds} / 8 + 1")
 add_test(NAME workflow_random_shared_test
          COMMAND workflow_random_test --shared --batches --migrating --seeds ${shared_seeds})
 set_tests_properties(workflow_random_shared_test PROPERTIES LABELS random TIMEOUT 1800)
+add_test(NAME workflow_random_doubts_test
+         COMMAND workflow_random_test --doubts --options --seeds ${options_seeds})
+add_test(NAME workflow_random_doubts_safe_test
+         COMMAND workflow_random_test --doubts --safe --batches --migrating
+                 --seeds ${options_seeds})
 add_test(NAME workflow_random_signals_test
          COMMAND workflow_random_test --signals --seeds ${options_seeds})
 set_tests_properties(workflow_random_test workflow_random_migrating_test
-  workflow_random_signals_test
+  workflow_random_signals_test workflow_random_doubts_test workflow_random_doubts_safe_test
   workflow_random_options_test workflow_random_options_migrating_test
   workflow_random_options_batches_test PROPERTIES LABELS random TIMEOUT 1800)
 pawl_failing_seeds(workflow_random_test)

@@ -83,7 +83,7 @@ struct expression_context {
     size_t arena_bytes_max;  /* by which it may grow; 0: EXPRESSION_ARENA_MAX */
     struct zone_uses *zones; /* NULL: it can name only UTC and offsets */
 
-    /* Receives the checks of proto/reasons/doubts.def that the evaluation fails, one entry for each,
+    /* Receives one entry for each check of proto/reasons/doubts.def that the evaluation fails,
      * with texts in `arena`. An error may follow from a doubt, so look at this list first. A caller
      * that wants every output gets no DOUBT_SECOND_OUTPUT. NULL: nothing is checked. */
     struct doubts *doubts;

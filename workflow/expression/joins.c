@@ -118,7 +118,7 @@ void part_explain_missing(const struct joined_part *part, struct doubt *doubt)
     }
 
     /* A default for the beginning of a longer path would be indexed. */
-    const bool needs_default = use->is_in_text && path == use->node;
+    const bool needs_default = use->is_in_text && path == use->node && part->is_null;
     absence_explain(splitter->work, splitter->expression,
                     found != NULL ? found : &(struct absence){.node = path}, needs_default, doubt);
 }

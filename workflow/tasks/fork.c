@@ -20,6 +20,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/run/warnings/kept_member.h"
 #include "workflow/run/warnings/lost_write.h"
+#include "workflow/run/warnings/watch.h"
 #include "workflow/tasks/specs.h"
 
 /* Of [what it was, [what each branch has made of it]]. What a branch left out of an object stays:
@@ -253,6 +254,17 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
     return PAWL_OK;
 }
 
+/* The doubts wait until the race is over, or a loser would win while the winner is stopped. */
+static enum pawl_error winner_merge(struct decide *decide, struct run *run, struct token *token,
+                                    const struct ends *ends)
+{
+    struct doubts doubts = {NULL, 0};
+    decide->watch.kept = &doubts;
+    const enum pawl_error error = context_merge(decide, run, token, ends);
+    decide->watch.kept = NULL;
+    return error == PAWL_OK ? wf_doubts_defer(decide, token, doubts) : error;
+}
+
 static bool can_win(const struct run *run, const struct token *token)
 {
     return !branch_is_background(wf_run_task(run, wf_token_top(token)), branch_of(run, token));
@@ -277,7 +289,7 @@ static enum pawl_error fork_resume(struct decide *decide, struct run *run, struc
         return PAWL_OK;
     }
     if (!task->shares_context)
-        TRY(context_merge(decide, run, token, &ends));
+        TRY((spec->is_competing ? winner_merge : context_merge)(decide, run, token, &ends));
     for (uint32_t i = 0; i < ends.count; i++)
         wf_reply_join(token, ends.branch[i]);
     if (!spec->is_competing) {

@@ -162,8 +162,12 @@ static const char *sentence_of(const struct played *played, char text[400])
             snprintf(text, 400, "the workflow is still open: %.*s", TEXT_OF(says));
         break;
     case PLAYED_ASKS:
-        snprintf(text, 400, "the workflow has an incident at '%.*s': %s", TEXT_OF(played->task),
-                 shown(played->result).text);
+        says = utf8_cut(says, 399);
+        if (played->has_doubt) /* whose explanation names the task, and needs the room */
+            snprintf(text, 400, "%.*s", (int)says.size, (const char *)says.data);
+        else
+            snprintf(text, 400, "the workflow has an incident at '%.*s': %s", TEXT_OF(played->task),
+                     shown(played->result).text);
         break;
     case PLAYED_UNANSWERED:
         snprintf(text, 400, "the scenario has no response for the call of '%.*s' at %.*s with %s",

@@ -504,6 +504,7 @@ static enum pawl_error child_incident_note(struct play *play, const struct view 
     } while (row.parent.step != 0 && !id128_equal(row.parent.run, play->run));
     const struct journal_event event = {.kind = EV_INCIDENT_RAISED,
                                         .task = step_find(play, play->run, row.parent.step)->task,
+                                        .value = incident.doubt,
                                         .detail = incident.detail};
     const struct trail trail = {play->definition, play->played, play->arena};
     return row.parent.step != 0 ? trail_note(&trail, &event) : PAWL_OK;

@@ -50,6 +50,7 @@ struct played {
     struct names incidents, causes; /* of the open incidents: pointers, and details as values */
     struct bytes response; /* PLAYED_REJECTED: the node of the mock that caused it, or empty */
     bool is_cancelled;
+    bool has_doubt; /* one of its incidents was about a doubtful value */
     uint64_t took_us;
     struct played_step *steps;
     size_t step_count, step_capacity;

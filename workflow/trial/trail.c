@@ -59,6 +59,7 @@ static bool is_default_retry(const struct trail *trail, const struct journal_eve
 static enum pawl_error incident_add(const struct trail *trail, const struct journal_event *event)
 {
     struct buffer detail = {.limit = 0};
+    trail->played->has_doubt |= event->value.size > 0;
     pack_string(&detail, event->detail);
     const enum pawl_error error =
         names_add(trail->arena, buffer_bytes(&detail), &trail->played->causes);

@@ -13,6 +13,7 @@
 #include "programs/common/shell/text_file.h"
 #include "proto/base/array.h"
 #include "proto/text/json.h"
+#include "proto/text/json_quoting.h"
 #include "proto/value/counted.h"
 #include "runtime/clock.h"
 
@@ -86,7 +87,7 @@ static enum pawl_error line_hash(struct line *line, const char *definition, stru
 {
     struct buffer value = {0}, content = {0};
     uint8_t hash[crypto_generichash_BYTES];
-    enum pawl_error error = json_read(line->text, NULL, &value, diag);
+    enum pawl_error error = json_read_input(line->text, NULL, &value, diag);
     if (error == PAWL_OK) {
         buffer_append(&content, definition, strlen(definition) + 1);
         json_write(buffer_bytes(&value), JSON_COMPACT, &content);

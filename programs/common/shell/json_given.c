@@ -6,6 +6,16 @@
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
 #include "proto/text/json_hint.h"
+#include "proto/text/json_quoting.h"
+
+static enum pawl_error digits_check(struct bytes json, struct pawl_diag *diag)
+{
+    struct buffer unused = {0};
+    const enum pawl_error error = json_read_input(json, NULL, &unused, diag);
+
+    buffer_done(&unused);
+    return error;
+}
 
 enum pawl_error json_given_read(const char *option, const char *given, struct buffer *value,
                                 struct pawl_diag *diag)
@@ -26,6 +36,8 @@ enum pawl_error json_given_read(const char *option, const char *given, struct bu
         error = json_read(json, NULL, value, diag);
     if (error == PAWL_E_INVALID && diag->line > 0)
         json_explain(json, diag);
+    if (error == PAWL_OK && strcmp(option, "--input") == 0)
+        error = digits_check(json, diag);
     diag_locate(name, diag);
     buffer_done(&text);
     return error;

@@ -8,6 +8,7 @@
 #include "proto/base/suggestion.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
+#include "proto/text/json_quoting.h"
 
 enum { NOT_ACCEPTABLE = 406, UNSUPPORTED_MEDIA_TYPE = 415 };
 
@@ -160,14 +161,28 @@ static enum pawl_error media_type_reject(const struct operation *operation, stru
                      input->media_type[0] != '\0' ? input->media_type : "missing");
 }
 
+/* An MCP client sends the body as the arguments of a tool. */
+static bool has_input(struct bytes body)
+{
+    const struct bytes arguments =
+        value_map_part(value_map_part(body, BYTES_LITERAL("params")), BYTES_LITERAL("arguments"));
+
+    return value_map_part(arguments.size > 0 ? arguments : body, BYTES_LITERAL("input")).size > 0;
+}
+
 enum pawl_error input_json_read(struct bytes text, struct input *input, struct pawl_diag *diag)
 {
     /* A number can be larger as a value than as text. */
     static const struct value_limits limits = {
         .bytes_max = 3 * BODY_BYTES_MAX, .depth_max = BODY_DEPTH_MAX, .nodes_max = BODY_NODES_MAX};
     struct pawl_diag why = {0};
-    const enum pawl_error error = json_read(text, &limits, &input->body, &why);
+    const enum pawl_error error = json_read_input(text, &limits, &input->body, &why);
     if (error == PAWL_OK)
+        return PAWL_OK;
+
+    /* A long number elsewhere, as in a result, reports what has happened already. */
+    if (error == PAWL_E_INVALID && json_read(text, &limits, &input->body, NULL) == PAWL_OK &&
+        !has_input(buffer_bytes(&input->body)))
         return PAWL_OK;
     return diag_fail(diag, error, "cannot read the JSON body at line %d, column %d: %s", why.line,
                      why.column, why.text);

@@ -106,6 +106,8 @@ type ControlResult struct {
 	AffectedChildren int64 `json:"affectedChildren,omitempty"`
 	// After a pause, the child workflows that keep running.
 	AwaitedChildren []ChildWorkflow `json:"awaitedChildren,omitempty"`
+	// With "always", the ID of the batch that continues the other runs.
+	Batch string `json:"batch,omitempty"`
 	// In a dry run of a migration, the results of each active batch loop.
 	Collected []CollectedResults `json:"collected,omitempty"`
 	// The cancel came too late for work that a commit has made final. While "draining" is present,
@@ -205,6 +207,24 @@ type Deployment struct {
 	Version   string    `json:"version"`
 	// The warnings of the cluster. Lint also checks for those that have a position.
 	Warnings []DefinitionWarning `json:"warnings"`
+}
+
+// Doubt is a schema of the HTTP API. The facts of a "doubtful-value" incident.
+type Doubt struct {
+	// The argument or header that would get the value.
+	Argument string `json:"argument,omitempty"`
+	// The check that has failed, such as "missing-value".
+	Check string `json:"check"`
+	// The expression, or its first 100 bytes.
+	Expression string `json:"expression,omitempty"`
+	// The expression as it should probably be written.
+	Fix string `json:"fix,omitempty"`
+	// Equal for incidents that one answer with "always" covers.
+	ID string `json:"id"`
+	// Up to 20 members that exist where one is missing.
+	Members []string `json:"members,omitempty"`
+	// The doubtful part, or the member of "$context".
+	Subject string `json:"subject,omitempty"`
 }
 
 // EventReceipt is a schema of the HTTP API.
@@ -607,8 +627,8 @@ type HumanTaskList struct {
 }
 
 // IncidentKind is a schema of the HTTP API. Such as "fault", "compensation-exhausted",
-// "compensation-limit", "compensation-arguments", "outcome-unknown", "run-too-large" or
-// "quarantine".
+// "compensation-limit", "compensation-arguments", "doubtful-value", "outcome-unknown",
+// "run-too-large" or "quarantine".
 type IncidentKind string
 
 // LastingWork is a schema of the HTTP API.
@@ -792,7 +812,7 @@ type Repair struct {
 	Request json.RawMessage `json:"request"`
 	// "always", "happened", "not-happened", or "corrected" if you have changed the data. Only in
 	// "choices": "reported", "repeatable", "wrong-data", "wrong-definition", "corrected-code",
-	// "earlier-runtime" and "intended-change".
+	// "earlier-runtime", "intended-change", "right-value" and "always-right".
 	When string `json:"when"`
 }
 
@@ -878,11 +898,16 @@ type RequestReturn struct {
 
 // RetryRequest is a schema of the HTTP API.
 type RetryRequest struct {
+	// Continue with the doubtful value that has stopped the run. Pass "incident" here too.
+	Accept bool `json:"accept,omitempty"`
 	// Keep the recorded arguments where the incident says that a function now computes others.
 	// Pass "incident" too, so that this accepts only what you have seen.
 	AcceptArguments bool `json:"acceptArguments,omitempty"`
 	// The user on whose behalf you act, recorded after your credential's name.
 	Actor string `json:"actor,omitempty"`
+	// With "accept", store the answer for that check and expression in the run's version, and
+	// start a batch that continues the other runs that it has stopped.
+	Always bool `json:"always,omitempty"`
 	// Return the result without changing anything.
 	DryRun bool `json:"dryRun,omitempty"`
 	// Apply the operation only to the incident with this number.
@@ -1161,6 +1186,7 @@ type Wait struct {
 	Choices []Repair `json:"choices,omitempty"`
 	// The last error, the reason for a pause, or the expected event types.
 	Detail string     `json:"detail,omitempty"`
+	Doubt  *Doubt     `json:"doubt,omitempty"`
 	DueAt  *time.Time `json:"dueAt,omitempty"`
 	// What all attempts of the step did: "none", "unknown" or "done".
 	Effect string `json:"effect,omitempty"`

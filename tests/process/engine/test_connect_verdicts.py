@@ -24,10 +24,39 @@ def warnings_of(shop):
     return [event['warning'] for event in events_of(shop) if 'warning' in event]
 
 
+def doubts_of(shop, tasks, given=None, use=None):
+    """Accepts each doubt of a run, which must then complete, and returns them."""
+    name, test, doubts = shop.deploy(tasks, use), shop.test, []
+    test.pawl_ok('wf', 'start', name, '--id', name, '-i', json.dumps(given or {}))
+
+    def has_completed():
+        why = test.pawl_ok('-o', 'json', 'wf', 'why', name).json
+        assert why['status'] != 'faulted', why
+        for wait in (each for each in why['waits'] if 'doubt' in each):
+            doubts.append(wait['doubt'])
+            test.pawl_ok('wf', 'retry', name, '--accept', '--incident', str(wait['incident']))
+        return why['status'] == 'completed'
+
+    wait_until('the run completes', has_completed)
+    return doubts
+
+
 def replying(test, services):
     """Each service answers with the status, headers and body that the request lists."""
     stub = serve(test, {'/reply': lambda asked: json.loads(asked.body)})
     return connect(test, {name: {**more, 'url': stub.at('')} for name, more in services.items()})
+
+
+def connect_operations(test):
+    stub = serve(test, {'/users': echo})
+    parameters = [{'name': 'If-Match', 'in': 'header'}]
+    test.write('crm.json', json.dumps({'openapi': '3.0.0', 'paths': {'/users': {
+        method: {'operationId': method, 'parameters': parameters} for method in ('get', 'put')}}}))
+    return connect(test, {'crm': {'url': stub.at(''), 'openapi': 'crm.json'}})
+
+
+def operation(name, tag):
+    return {'call': 'api.crm', 'with': {'operation': name, 'parameters': {'If-Match': tag}}}
 
 
 def assert_verdicts(shop, service, *rows, **more):
@@ -143,42 +172,51 @@ def case_error_if_warns_when_the_output_hides_a_failure(test):
 
 @pytest.mark.shared
 def case_a_run_announces_that_it_omits_further_warnings(test):
-    shop = replying(test, {'crm': {}})
+    shop = connect_operations(test)
 
     for count, notices in ((128, 0), (131, 1)):
-        shop.result([{f't{at}': {'set': {'x': '${ ($workflow.id | length | tostring) > 1 }'}}}
-                     for at in range(count)])
-        text = history(shop)
-        assert text.count('orders a numeric string') == 128
-        assert text.count('omits all further ones') == notices
+        shop.result([{f't{at}': operation('put', '${ $workflow.input.tag }')}
+                     for at in range(count)], {'tag': None})
+        assert sum('If-Match' in text for text in warnings_of(shop)) == 128
+        assert history(shop).count('omits all further ones') == notices
 
 
 @pytest.mark.shared
-def case_children_that_share_a_key_with_a_missing_value_are_stopped(test):
-    paid = []
-    stub = serve(test, {'/pay': lambda asked: paid.append(json.loads(asked.body)) or (200, {}, {})})
+def case_one_answer_releases_the_other_runs_of_a_version(test):
+    stub = serve(test, {'/pay': echo})
     shop = connect(test, {'bank': {'url': stub.at('')}})
-    pay = call('bank', 'post', '/pay', body='${ .seller }',
-               headers={'Idempotency-Key': '${ .order }-${ .id }'})
-    fails = {'fail': {'if': '$workflow.input.fails', 'set': '${ error("later") }'}}
-    child = {'namespace': test.namespace, 'name': shop.deploy([*pay, fails]), 'version': '1.0.0'}
+    name = shop.deploy(call('bank', 'post', '/pay', query={'note': '${ .note }'},
+                            headers={'Idempotency-Key': '${ .order }${ .line // "" }'}))
 
-    def run(*inputs):
-        paid.clear()
-        children = [{f'c{at}': {'catch': {}, 'try': [{'pay': {'run': {
-            'workflow': child | {'input': {'order': 'o', **given}}}}}]}}
-            for at, given in enumerate(inputs)]
-        shop.result(children)
-        return [each['name'] for each in paid]
+    def start(order, **more):
+        test.pawl_ok('wf', 'start', name, '--id', order, '-i', json.dumps({'order': order, **more}))
 
-    ann, bob = ({'seller': {'name': name}} for name in ('ann', 'bob'))
-    assert run(ann, bob) == ['ann']
-    assert 'sibling workflow' in history(shop)
+    for at in range(5):
+        start(f'o{at}', note='a')
+    start('other', line='1', notes='a')
+    why = test.pawl_ok('wf', 'why', 'o0').out
+    assert '.line? // ""' in why and '--accept --always' in why and not stub.asked
 
-    # These repeat a key on purpose, or have different ones.
-    assert run(ann, ann) == ['ann', 'ann']
-    assert run(ann | {'fails': True}, bob) == ['ann', 'bob']
-    assert run(ann, bob | {'order': 'p'}) == ['ann', 'bob']
+    assert 'the batch ' in test.pawl_ok('wf', 'retry', 'o0', '--accept', '--always').out
+    start('later', note='a')
+    wait_until('the payments', lambda: len(stub.asked) == 6)
+
+    [wait] = test.pawl_ok('-o', 'json', 'wf', 'why', 'other').json['waits']
+    assert wait['doubt']['members'] == ['order', 'line', 'notes']
+    assert wait['doubt']['fix'] == '.notes'
+    test.pawl_ok('batch', 'retry', '--query', f'definition = {name} and incident = true',
+                 '--accept', '--yes', '--wait')
+    wait_until('the last payment', lambda: len(stub.asked) == 7)
+
+
+@pytest.mark.shared
+def case_an_input_with_too_many_digits_is_rejected(test):
+    name = replying(test, {'crm': {}}).deploy(only({'set': '${ . }'}))
+
+    for number in ('0.123456789012345678', '123456789012345678901234'):
+        assert 'as a string' in test.pawl('wf', 'start', name, '-i', f'[{number}]').err
+    for number in ('19.989999999999998', '18446744073709551615', '0.50000000000000000000', '1e30'):
+        test.pawl_ok('wf', 'start', name, '-i', f'[{number}]')
 
 
 @pytest.mark.shared
@@ -242,28 +280,27 @@ def case_an_empty_id_deletes_nothing(test):
     assert not stub.asked
 
     for method, path, count in (
-            ('delete', '/users/', 0), ('delete', '/users/${ .rest }', 1),
-            ('delete', '${ .base }/${ .link }', 1), ('delete', '/users/${ .id }/tags', 1),
+            ('delete', '/users/', 0), ('delete', '/users/${ .rest }', 2),
+            ('delete', '${ .base }/${ .link }', 2), ('delete', '/users/${ .id }/tags', 1),
             ('delete', '${ .path }', 1), ('get', '${ .path }', 0), ('delete', '/users/${ 7 }/', 0),
             ('get', '/users/${ .id }', 1), ('delete', '/users/${ 7 }/${ .id }', 1),
             ('delete', '/users/${ 7 }/${ if .force then "?force=1" else "" end }', 0),
             ('delete', r'${ "/users/7/" + (if .rest then "?n=\(1)" else null end) }', 0)):
-        shop.result(call('crm', method, path), data)
-        assert len(warnings_of(shop)) == count, path
+        assert len(doubts_of(shop, call('crm', method, path), data)) == count, path
 
     for task, count in (({'call': 'api.crm'}, 1), (http('delete', stub.at('/users/')), 0),
                         (http('delete', {'uri': stub.at('/users/')}), 0),
                         (http('delete', '${ $secrets.base }/users/'), 0)):
-        shop.result(only(task), {'method': 'delete', 'path': '/users/'}, {'secrets': ['base']})
-        assert len(warnings_of(shop)) == count, task
+        given = {'method': 'delete', 'path': '/users/'}
+        assert len(doubts_of(shop, only(task), given, {'secrets': ['base']})) == count, task
 
     for value in (None, '', [], 'YQ=='):
-        shop.result(call('crm', 'delete', '/users/', query={'id': value}))
-        assert len(warnings_of(shop)) == (0 if value else 1), value
+        tasks = call('crm', 'delete', '/users/', query={'id': '${ .id }'})
+        assert len(doubts_of(shop, tasks, {'id': value})) == (0 if value else 1), value
 
 
 @pytest.mark.shared
-def case_a_write_warns_of_a_missing_value(test):
+def case_a_write_stops_at_a_missing_value(test):
     stub = serve(test, dict.fromkeys(
         ('/users', '/users/', '/users/null', '/users/u-null.json', '/users/a-null-b'), echo))
     test.write('crm.json', json.dumps({'openapi': '3.0.0', 'paths': {'/users': {'patch': {
@@ -279,51 +316,35 @@ def case_a_write_warns_of_a_missing_value(test):
     def block(**parameters):
         return {'call': 'api.crm', 'with': {'operation': 'block', 'parameters': parameters}}
 
-    def warnings(tasks, **more):
-        shop.result([{f't{at}': {**task, **more, 'input': {'from': '$workflow.input'}}}
-                     for at, task in enumerate(tasks)], data)
-        return warnings_of(shop)
+    def arguments(tasks, **more):
+        return [doubt['argument'] for doubt in doubts_of(shop, [
+            {f't{at}': {**task, **more, 'input': {'from': '$workflow.input'}}}
+            for at, task in enumerate(tasks)], data)]
 
     in_path = [patch('/users/${ .id | @uri }'), patch('/users/u-${ .id }.json', 'post'),
                patch('${ .joined }', 'delete'), patch('/users/${ .blank }'),
                http('put', stub.at('/users/${ .id }?a=1'))]
     in_query = [*(patch('/users', a='1', id=value) for value in (
                     '${ .id }', '${ .blank }', '${ [] }', 'eq.${ .id }', '${ "eq." + .id }')),
-                patch('/users?id=${ .id }&a=1'), patch('/users?a=1&id=${ .blank }', 'delete'),
+                patch('/users?id=${ .id | @uri }&a=1'),
+                patch('/users?a=1&id=${ .blank | @uri }', 'delete'),
                 http('put', stub.at('/users?id={id}')), block(id='${ .id }')]
-    meant = [patch('/users/${ .id }', 'get', id='${ .id }'), patch('/users/${ .slug }'),
+    meant = [patch('/users/${ .id? }', 'get', id='${ .id? }'), patch('/users/${ .slug }'),
              patch('/users/null?a=${ 1 }'), patch('/users?gone=is.null&uploads=&a=${ 1 }'),
              patch('/users', uploads='', a='${ 0 }', b='${ false }'), block(),
-             patch('/users?a=1${ .blank }')]
+             patch('/users?a=1${ .blank | @uri }')]
 
-    assert ['in the path' in text for text in warnings(in_path)] == [True] * len(in_path)
-    texts = warnings(in_query)
-    assert ['a query parameter' in text for text in texts] == [True] * len(in_query)
-    assert 'the value of id' in texts[0]
-    assert not warnings(meant)
-    assert not warnings(in_path + in_query, **accepted)
+    assert arguments(in_path) == ['path'] * 4 + ['endpoint']
+    assert arguments(in_query) == ['id'] * 5 + ['path'] * 2 + ['endpoint', 'id']
+    assert not arguments(meant)
+    assert not arguments(in_path + in_query, **accepted)
 
     deletion = only({**patch('/users/${ .blank }', 'delete'), **accepted})
     assert 'whole collection' in shop.error(deletion, data)['detail']
 
     for more, count in (({}, 1), (accepted['metadata'], 0)):
         undone = {**patch('/users'), 'metadata': {'pawl': {'compensate': in_path[0]}, **more}}
-        warnings([undone, {'call': 'pawl.compensate'}])
-        assert len(warnings_of(shop)) == count
-
-
-@pytest.mark.shared
-def case_the_first_report_has_the_warnings_about_values(test):
-    stub = serve(test, {'/users/null': echo, '/gone/null': lambda asked: (404, {}, '')})
-    shop = connect(test, {'crm': {'url': stub.at('')}})
-
-    for folder, kind in (('users', 'step-completed'), ('gone', 'step-failed')):
-        task = call('crm', 'put', f'/{folder}/${{ $item.id }}', query={'team': '${ $item.team }'})
-        shop.result(only({'for': {'in': '.'}, 'do': only({'try': task, 'catch': {}})}), [{}] * 3)
-
-        warned = [event for event in events_of(shop) if 'warning' in event]
-        assert [event['event'] for event in warned] == [kind]
-        assert len(warned[0]['warning'].splitlines()) == 2
+        assert len(arguments([undone, {'call': 'pawl.compensate'}])) == count
 
 
 @pytest.mark.parametrize('header', ['Idempotency-Key', 'PayPal-Request-Id'])
@@ -335,15 +356,13 @@ def case_a_key_without_an_identity_sends_nothing(test, header):
     def pay_all(key):
         return only({'for': {'in': '.'}, 'do': call('bank', 'post', '/pay', headers={header: key})})
 
-    error = shop.error(pay_all('pay-${ $item.id }'), [{}])
-    assert "'$item.id'" in error['detail'] and not stub.asked
+    error = shop.error(pay_all('pay-${ $item.id? }'), [{}])
+    assert "'$item.id?'" in error['detail'] and not stub.asked
 
-    tasks = pay_all('${ $item.order }-${ $item.line }')
-    shop.result(tasks, [{'order': order} for order in range(3)])
-    assert len(stub.asked) == 3 and len(warnings_of(shop)) == 1
-
-    assert "'$item.line'" in shop.error(tasks, [{'order': 'same'}] * 3)['detail']
-    assert [asked.headers[header.lower()] for asked in stub.asked[3:]] == ['same-null']
+    orders = [{'order': order} for order in range(3)]
+    assert len(doubts_of(shop, pay_all('${ $item.order }-${ $item.line }'), orders)) == 3
+    assert not doubts_of(shop, pay_all('${ $item.order }-${ $item.line? // "" }'), orders)
+    assert [asked.headers[header.lower()] for asked in stub.asked[3:]] == ['0-', '1-', '2-']
 
 
 @pytest.mark.shared
@@ -352,7 +371,7 @@ def case_a_null_key_is_replaced_by_that_of_the_step(test):
     shop = connect(test, {'bank': {'url': stub.at(''), 'idempotency': 'Request-Id'}},
                    '--allow', '127.0.0.1', types=('http',))
 
-    key = '${ $item.key }'
+    key = '${ $item.key? }'
     named = call('bank', 'post', '/pay', headers={'Request-Id': key})
     direct = only(http('post', stub.at('/pay'), headers={'Idempotency-Key': key}))
 
@@ -361,7 +380,6 @@ def case_a_null_key_is_replaced_by_that_of_the_step(test):
         shop.result(tasks, [{}, {}, {'key': 'own'}])
         first, second, third = (asked.headers[header] for asked in stub.asked[-3:])
         assert first != second and '/do/0/only' in first and third == 'own'
-        assert ["'$item.key'" in text for text in warnings_of(shop)] == [True]
 
         assert 'nothing was sent' in shop.error(tasks, [{'key': ''}])['detail']
     assert len(stub.asked) == 6
@@ -369,16 +387,11 @@ def case_a_null_key_is_replaced_by_that_of_the_step(test):
 
 @pytest.mark.shared
 def case_an_operation_warns_once_of_an_omitted_header(test):
-    stub = serve(test, {'/users': echo})
-    parameters = [{'name': 'If-Match', 'in': 'header'}]
-    test.write('crm.json', json.dumps({'openapi': '3.0.0', 'paths': {'/users': {
-        method: {'operationId': method, 'parameters': parameters} for method in ('get', 'put')}}}))
-    shop = connect(test, {'crm': {'url': stub.at(''), 'openapi': 'crm.json'}})
+    shop = connect_operations(test)
 
     for method, count in (('put', 1), ('get', 0)):
-        task = {'call': 'api.crm',
-                'with': {'operation': method, 'parameters': {'If-Match': '${ $item.tag }'}}}
-        shop.result(only({'for': {'in': '.'}, 'do': only(task)}), [{}] * 3)
+        task = operation(method, '${ $item.tag }')
+        shop.result(only({'for': {'in': '.'}, 'do': only(task)}), [{'tag': None}] * 3)
         assert ['If-Match' in text for text in warnings_of(shop)] == [True] * count
 
 
@@ -391,9 +404,9 @@ def case_a_scenario_shows_what_a_cluster_would(test):
             'suffix': {'input': {'order': 7}},
             'lost': {'input': {}, 'expect': {'error': 'configuration'}}}}))
 
-    lines = test.pawl_ok('def', 'test', scenarios).out.splitlines()
-    assert lines[0].endswith('suffix') and lines[-1] == '2 scenarios, 0 failed'
-    assert 'warning: /do/0/only: ' in lines[1] and "'.line'" in lines[1]
+    shown = test.pawl('def', 'test', scenarios).out
+    assert shown.splitlines()[-1] == '2 scenarios, 1 failed'
+    assert 'a part of the idempotency key is missing' in shown and '.line? // ""' in shown
 
 
 @pytest.mark.shared

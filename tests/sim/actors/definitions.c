@@ -11,12 +11,14 @@
 
 /* Its input as it is; in one run of eight, after more work than the loop does itself. */
 #define HEAVY "(select($workflow.id[-1:] < \"2\") | [] | .[250000] = 1 | empty), ."
+/* The task's input; in half of the runs, with a second output that the mender must accept. */
+#define DOUBTFUL "$input, select($workflow.id[-1:] < \"8\")"
 
 const char *const sim_versions[SIM_VERSIONS] = {"1.0.0", "2.0.0"};
 
 static const char later_chain[] =
     LATER("chain") "do:\n"
-                   "  - look: { call: a.one, with: { n: 0 }, output: { as: '$input' } }\n"
+                   "  - look: { call: a.one, with: { n: 0 }, output: { as: '" DOUBTFUL "' } }\n"
                    "  - one: { call: a.one, with: { n: '${ .n }' } }\n"
                    "  - two: { call: a.two, with: { n: 2 } }\n"
                    "  - three: { call: a.three, with: { before: '${ . }' } }\n";

@@ -129,6 +129,10 @@ static void resolve(struct mender *mender, size_t number)
         .run = incident->at.run,
         .incident = incident->at.incident,
         .act = (uint8_t)acts[random_below(random, sizeof acts / sizeof *acts)]};
+    if (incident->is_doubt) {
+        resolve->control.act = CONTROL_RETRY;
+        resolve->control.accepts_doubt = true;
+    }
     id128_format(resolve->request, resolve->reason); /* by which the log names it */
     resolve->control.reason = bytes_string(resolve->reason);
     if (resolve->control.act == CONTROL_SKIP && random_chance(random, 500000))

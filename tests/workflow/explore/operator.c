@@ -187,6 +187,21 @@ static void advice_add(struct actions *actions, enum action_kind kind, uint8_t r
     }
 }
 
+/* The missing operand of the content `doubt` is meant, so accepting it is no disturbance. */
+static void acceptance_add(struct actions *actions, uint8_t run, struct bytes why)
+{
+    struct node_elements waits = elements_of(why, "waits");
+    for (struct bytes wait; node_element_next(&waits, &wait);)
+        if (value_map_part(wait, BYTES_LITERAL("incident")).size > 0 &&
+            bytes_equal(value_map_string(value_map_part(wait, BYTES_LITERAL("doubt")),
+                                         BYTES_LITERAL("check")),
+                        BYTES_LITERAL("missing-operand"))) {
+            (void)command_add(actions_add(actions, ACTION_RESUME, "r%u.accept", run), run,
+                              (struct msg_control){.act = CONTROL_RETRY, .accepts_doubt = true});
+            return;
+        }
+}
+
 void operator_actions_add(struct actions *actions, uint8_t run, const struct run_row *row)
 {
     if (row->is_held && run_status_is_open(row->status))
@@ -210,6 +225,7 @@ void operator_actions_add(struct actions *actions, uint8_t run, const struct run
 
     const struct bytes why = state_ask(actions->state, REQUEST_WHY, run, &actions->arena);
     advice_add(actions, ACTION_REPAIR, run, why);
+    acceptance_add(actions, run, why);
     if ((actions->kinds >> ACTION_CHOICE & 1) != 0)
         advice_add(actions, ACTION_CHOICE, run, why);
     if (settles)

@@ -118,6 +118,7 @@ static const char *const final_script[] = {
 static const struct content {
     const char *name, *text, *use;
     bool has_signals, is_function, is_irrevocable;
+    bool has_doubt;            /* the run stops, even if nothing goes wrong */
     const char *const *script; /* of a function that catches errors */
     enum function_style style;
 } contents[] = {
@@ -130,6 +131,10 @@ static const struct content {
     {"result", .text =
         STEP("a", "compensable", "", UNDO("a", ", id: '${ $output.id }'"))
         PLAIN("b")},
+    {"doubt", .has_doubt = true, .text =
+        TASK("a", "call: work, " WITH("a", "compensable", "") OPTIONS(UNDO("a", ""))
+                  ", output: { as: 'if .absent > 0 then null else . end' }")
+        SAGA("b")},
     {"commit", .text = SAGA("a") STEP("b", "commits", "^a", "commit: true")},
     {"final", .is_irrevocable = true, .text =
         SAGA("a") STEP("b", "commits irrevocable", "!a", "commit: workflow")},
@@ -373,6 +378,7 @@ bool shape_init(struct shape *shape, const char *name)
     shape->is_safe = shape->survives_outage = prefix_take(&name, "safe");
     if ((!shape->is_safe && !prefix_take(&name, "plain")) || !layers_parse(name, &layers))
         return false;
+    shape->survives_outage &= !layers.content->has_doubt;
 
     for (unsigned i = 0; i < layers.count; i++) {
         if (shape->has_items && layers.wrappers[i]->item != NULL)

@@ -7,11 +7,16 @@
 
 static size_t checked_count;
 
-void steps_start(const char *source)
+void steps_start_with(const char *source, const char *input)
 {
     checked_count = 0;
     driver_deploy(source);
-    driver_start("w", "w", "{}");
+    driver_start("w", "w", input);
+}
+
+void steps_start(const char *source)
+{
+    steps_start_with(source, "{}");
 }
 
 void steps_resume(const char *name)

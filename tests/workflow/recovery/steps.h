@@ -55,6 +55,7 @@
 
 /* Deploys the definition `w`, and starts it. */
 void steps_start(const char *source);
+void steps_start_with(const char *source, const char *input);
 /* Continues from a file of tests/workflow/old_rows instead. */
 void steps_resume(const char *name);
 /* The same for a source with three `@`. `deciding` replaces the one at the case's position, and

@@ -35,6 +35,8 @@ static void play_once(struct play *play)
     uint64_t kind = play_draw(play, play->is_forked ? 26 : play->is_controlled ? 24 : 20);
     if (play->sizes != 0 && play->is_controlled && play_draw(play, 8) == 0)
         play_repair(play);
+    else if (author_adds_doubts && play_draw(play, 5) == 0)
+        play_accept(play);
     else if (play->is_migrating && play_draw(play, 4) == 0)
         play_migrate(play);
     else if (author_adds_replies && play_draw(play, 4) == 0)
@@ -187,6 +189,8 @@ static bool plan_read(struct plan *plan, int argc, char **argv)
             author_adds_defaults = true;
         else if (strcmp(argv[i], "--irrevocable") == 0)
             author_commit = "commit: workflow";
+        else if (strcmp(argv[i], "--doubts") == 0)
+            author_adds_doubts = true;
         else if (strcmp(argv[i], "--shared") == 0)
             author_shares_contexts = true;
         else if (strcmp(argv[i], "--seeds") == 0 && has_value)
@@ -208,7 +212,7 @@ int main(int argc, char **argv)
     if (!plan_read(&plan, argc, argv)) {
         fprintf(stderr,
                 "usage: %s [--seeds COUNT] [--seed SEED] [--mutant NAME] [--show] [--migrating] "
-                "[--batches] [--options] [--signals] [--safe]\n",
+                "[--batches] [--options] [--signals] [--safe] [--doubts]\n",
                 argv[0]);
         return 2;
     }
@@ -228,6 +232,12 @@ int main(int argc, char **argv)
            "%" PRIu64 " events taken, %" PRIu64 " replies, %" PRIu64 " signals forwarded\n",
            plan.seed_count, play.decisions, play.completed, play.faulted, play.paused,
            play.migrated, play.forked, play.taken_count, play.reply_count, play.forwarded_count);
+
+    if (author_adds_doubts) {
+        printf("%" PRIu64 " doubts were accepted\n", play.accepted_count);
+        if (play.accepted_count == 0 && plan.seed_count >= 10)
+            return 1;
+    }
 
     const uint64_t unaudited_max = 2 + plan.seed_count / 100;
     printf("%" PRIu64 " seeds had no final audit; the limit is %" PRIu64 "\n", play.unaudited_count,

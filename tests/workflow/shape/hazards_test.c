@@ -71,9 +71,10 @@ struct example {
     const char *scenario; /* must pass; may be NULL */
 };
 
-static void scenario_check(const struct staged *staged, const char *scenario,
+static void scenario_check(const struct staged *staged, const struct example *row,
                            struct findings *found)
 {
+    const char *scenario = row->scenario;
     char text[1000];
     struct scenarios scenarios;
     struct played played;
@@ -90,7 +91,9 @@ static void scenario_check(const struct staged *staged, const char *scenario,
     scenarios.echoes_unmocked = true;
     if (scenario_play(&scenarios, 0, found->arena, &played, &diag) != PAWL_OK)
         fail_msg("%s: %s", scenario, diag.text);
-    assert_int_equal(scenario_judge(&scenarios, 0, &played), PAWL_OK);
+    /* A run that stops at a doubt confirms a warning as well as its wrong result does. */
+    if (row->warning == NULL || !played.has_doubt)
+        assert_int_equal(scenario_judge(&scenarios, 0, &played), PAWL_OK);
 }
 
 /* The examples are short, and so get these warnings too. */
@@ -125,9 +128,9 @@ static bool is_as_expected(const struct example *row)
     }
     const size_t blocking_count = found.error_count;
     if (staged.definition != NULL && row->scenario != NULL)
-        scenario_check(&staged, row->scenario, &found);
-    const bool is_right =
-        staged.definition != NULL && found.error_count == blocking_count && count == matches && count == (row->warning != NULL);
+        scenario_check(&staged, row, &found);
+    const bool is_right = staged.definition != NULL && found.error_count == blocking_count &&
+                          count == matches && count == (row->warning != NULL);
     if (!is_right)
         print_error("%s\n", row->tasks);
     for (size_t i = 0; i < found.count && !is_right; i++)

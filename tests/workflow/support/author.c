@@ -6,7 +6,7 @@
 #include "proto/base/random.h"
 
 const char *author_commit = "commit: true";
-bool author_adds_options, author_adds_replies, author_adds_defaults;
+bool author_adds_options, author_adds_replies, author_adds_defaults, author_adds_doubts;
 
 struct author {
     struct buffer *out;
@@ -94,13 +94,21 @@ static void expression_write(struct author *author)
         "$workflow.id", ".a.b?",      "[., $context]", "error(\"no\")",
         "$task.name",   "empty",      "$runtime.name", "$item",
         "$index"};
+    if (author_adds_doubts && chance(author, 40)) {
+        say(author, "'${ %s }'", chance(author, 50) ? "., 1" : "if .absent > 1 then 1 else . end");
+        return;
+    }
     say(author, "'${ %s }'", expressions[pick(author, author->rounds > 0 ? 13 : 11)]);
 }
 
 static void condition_write(struct author *author)
 {
     static const char *const conditions[] = {"true",       "false",     ".n == 1",
-                                             "$context.c", ". != null", ".n < 2"};
+                                             "$context.c", ". != null", "(.n // null) < 2"};
+    if (author_adds_doubts && chance(author, 50)) {
+        say(author, "'%s'", chance(author, 50) ? ".n < 2" : "(.n? // 1 | tostring) > 1");
+        return;
+    }
     say(author, "'%s'", conditions[pick(author, 6)]);
 }
 
@@ -244,6 +252,8 @@ static void fork_write(struct author *author)
     if (author_shares_contexts && chance(author, 70))
         say(author, ", metadata: { pawl: { context: shared%s } }",
             competes && count % 2 == 0 ? ", background: [ t0 ]" : "");
+    else if (!author_adds_doubts)
+        say(author, ", metadata: { lint: { accept: { racing-export: a, kept-member: b } } }");
 }
 
 /* Whoever listens for it hears of it while it is kept, and that is not long. */

@@ -16,6 +16,8 @@ extern bool author_adds_replies;
 extern bool author_adds_defaults;
 /* Likewise: most forks share $context, and more tasks export. */
 extern bool author_shares_contexts;
+/* Likewise: many expressions and merges are doubtful. Otherwise none stops a run. */
+extern bool author_adds_doubts;
 
 /* Append the text of a definition of namespace "test", whose name is "d" and a digit. The same
  * random state gives the same text, but for a few changes that another one draws; changes NULL:

@@ -75,6 +75,7 @@ struct play {
     bool has_batches;   /* most loops have `concurrency`, `tolerate` or `collect` */
     bool is_mapped;     /* a person has said that one task is another: so it has that one's keys */
     uint64_t completed, faulted, paused, migrated, forked, decisions, taken_count;
+    uint64_t accepted_count;  /* commands that have accepted a doubt */
     uint64_t unaudited_count; /* scenarios that had too many messages for play_audit */
 };
 
@@ -123,6 +124,8 @@ void play_terminate_all(struct play *play);
 /* Sets the input of a failed run, and retries it. */
 void play_repair(struct play *play);
 /* Migrates a run, has it go on in some way, and looks at it. */
+/* Accepts the doubts of some run, sometimes for its whole version. */
+void play_accept(struct play *play);
 void play_migrate(struct play *play);
 void play_fork(struct play *play);
 void play_forget(struct play *play);

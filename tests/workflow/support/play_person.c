@@ -89,6 +89,21 @@ void play_control(struct play *play)
         control_ask(play, &command);
 }
 
+void play_accept(struct play *play)
+{
+    struct command command = {.kind = CMD_CONTROL,
+                              .request = world_id(++play->request_last),
+                              .control = {.namespace_name = BYTES_LITERAL("test"),
+                                          .act = CONTROL_RETRY,
+                                          .accepts_doubt = true,
+                                          .accepts_always = play_draw(play, 8) == 0}};
+    if (!play_run_choose(play, &command.control.run))
+        return;
+
+    const struct decision *decision = play_decide(play, &command);
+    play->accepted_count += decision->rejection == PAWL_OK;
+}
+
 void play_terminate_all(struct play *play)
 {
     /* A termination changes the rows, so the runs are listed first. */

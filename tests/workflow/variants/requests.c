@@ -1,12 +1,14 @@
 /* The verbs that run a definition against a worker that plays the connectors.
  *
  * That worker rejects a step as a connector would, and takes Request-Id for the key of `api.pay`.
- * It completes any other step with the result { id: 7 }. */
+ * It completes any other step with the result { id: 7 }. An operator accepts every doubt. */
 #include <stdlib.h>
 
 #include "proto/base/suggestion.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/argument_notes.h"
 #include "tests/workflow/variants/verbs.h"
+#include "workflow/definition/read/node.h"
 
 static void connectors_attach(void)
 {
@@ -56,22 +58,45 @@ static void step_answer(const struct world_handout *step, FILE *out)
         (struct command){.kind = CMD_STEP_REPORT, .session = step->session, .report = report});
 }
 
-static void steps_answer(size_t first, FILE *out)
+/* Prints a doubt of the run, and accepts it. Returns false if there is none. */
+static bool doubt_accept(const char *id, FILE *out)
 {
-    for (size_t i = first; i < driven.handout_count; i++) {
-        const struct world_handout step = driven.handouts[i];
-        step_answer(&step, out);
-    }
+    const struct bytes found = yaml_value(driver_why(
+        id, "first(.waits[] | select(.doubt) | [.incident, (.doubt | \"\\(.check)\" + "
+            "({ in: .argument, at: .subject, has: (.members // [] | join(\",\")), fix: .fix } | "
+            "map_values(select(. != null and . != \"\")) | to_entries | "
+            "map(\" \\(.key) \\(.value)\") | add))]) // null"));
+    struct node_elements parts = node_elements_of(found);
+    struct bytes number, text;
+    int64_t incident;
+    if (!node_element_next(&parts, &number) || !node_element_next(&parts, &text))
+        return false;
+
+    assert_true(value_integer(number, &incident) && value_string(text, &text));
+    fprintf(item_begin(out), "stops: %.*s", (int)text.size, (const char *)text.data);
+    assert_int_equal(driver_control(id, (struct msg_control){.act = CONTROL_RETRY,
+                                                             .accepts_doubt = true,
+                                                             .incident = (uint32_t)incident}),
+                     PAWL_OK);
+    return true;
+}
+
+static void steps_answer(const char *id, size_t next, FILE *out)
+{
+    do {
+        while (next < driven.handout_count) {
+            const struct world_handout step = driven.handouts[next++];
+            step_answer(&step, out);
+        }
+    } while (doubt_accept(id, out));
 }
 
 static void warnings_print(const char *id, FILE *out)
 {
     const char *json = driver_history(
         id,
-        "[.events[] | .event as $event | .warning // empty | split(\"\\n\")[] | \"\\($event): \" +"
-        " sub(\", or accept.*\"; \"\") | sub(\"^step-(completed|failed): (?=a |the |Idem)\"; \"\") "
-        "|"
-        " sub(\", (which|as it|so the|and every)[^;]*\"; \"\")] | join(\" | \")");
+        "[.events[] | .warning // empty | split(\"\\n\")[] | \"warns: \" + sub(\"[,:;].*\"; \"\")]"
+        " | join(\" | \")");
     struct bytes text;
 
     assert_true(value_string(yaml_value(json), &text));
@@ -90,16 +115,23 @@ static void run_play(const char *definition, const char *input, FILE *out)
                                     .workflow_id = BYTES_LITERAL("w"),
                                     .input = yaml_value(input)};
     assert_int_equal(driver_decide((struct command){.kind = CMD_START, .start = start}), PAWL_OK);
-    steps_answer(0, out);
+    steps_answer("w", 0, out);
     if (ftell(out) == 0)
         STATUS("completed");
 }
 
-/* DEFINITION => INPUT: prints the rejections, and the shortened warnings. */
+/* DEFINITION => INPUT: prints the doubts, the rejections, and the shortened warnings. */
 static void send_run(char *const *fields, FILE *out)
 {
     run_play(fields[0], fields[1], out);
     warnings_print("w", out);
+}
+
+/* The same before the upgrade to the cluster version of doubts is final. */
+static void send_before_run(char *const *fields, FILE *out)
+{
+    driven.level = LEVEL_DOUBTS - 1;
+    send_run(fields, out);
 }
 
 /* DEFINITION => INPUT => TASK: the same for the run, and then for its fork from that task. */
@@ -109,25 +141,24 @@ static void fork_run(char *const *fields, FILE *out)
     const size_t first = driven.handout_count;
 
     ACCEPTED(CONTROL_FORK, .task = bytes_string(fields[2]), .new_id = BYTES_LITERAL("copy"));
-    steps_answer(first, out);
+    steps_answer("copy", first, out);
     warnings_print("copy", out);
 }
 
-/* DEFINITION => INPUT: prints only which of the three checks objects. */
+/* DEFINITION => INPUT: prints only whether lint and the run object. */
 static void objections_run(char *const *fields, FILE *out)
 {
-    static const char *const checks[] = {"lint", "rejection", "warning"};
-    char *texts[3];
-    size_t sizes[3];
-    FILE *files[3];
-    for (size_t i = 0; i < 3; i++)
+    static const char *const checks[] = {"lint", "run"};
+    char *texts[2];
+    size_t sizes[2];
+    FILE *files[2];
+    for (size_t i = 0; i < 2; i++)
         files[i] = open_memstream(&texts[i], &sizes[i]);
 
     lint_print("unescaped-text", fields[0], files[0]);
     run_play(fields[0], fields[1], files[1]);
-    warnings_print("w", files[2]);
 
-    for (size_t i = 0; i < 3; i++) {
+    for (size_t i = 0; i < 2; i++) {
         fclose(files[i]);
         assert_true(strstr(texts[i], "error: ") == NULL || strstr(texts[i], "unescaped") != NULL);
         if (sizes[i] > 0)
@@ -136,5 +167,8 @@ static void objections_run(char *const *fields, FILE *out)
     }
 }
 
-const struct verb_row request_verbs[] = {
-    {"send", send_run}, {"fork", fork_run}, {"objections", objections_run}, {NULL, NULL}};
+const struct verb_row request_verbs[] = {{"send", send_run},
+                                         {"held", send_before_run},
+                                         {"fork", fork_run},
+                                         {"objections", objections_run},
+                                         {NULL, NULL}};

@@ -225,7 +225,8 @@ static void empty_part_note(struct flaw_search *search, const struct joined_part
         return;
 
     struct flaw empty = flaw_of(search, FLAW_EMPTY, part);
-    empty.is_marked |= string->site != SITE_PATH && part->origin != PART_VALUE;
+    empty.is_marked |= string->site != SITE_PATH && part->origin != PART_VALUE &&
+                       !is_uri_member(search->observer.expression);
     string->empty = explained(search, empty, part);
 }
 

@@ -206,12 +206,13 @@ static bool is_people_lookup(const struct journal_event *event)
            bytes_equal(event->detail, BYTES_LITERAL(DETAIL_PEOPLE));
 }
 
-/* Values of what only followed are not needed. */
+/* Values of what only followed are not needed. That of an incident identifies its doubt. */
 static enum pawl_error values_fill(struct search *search, struct journal_record *record)
 {
     struct journal_event *events = record->events.elements;
     for (size_t i = 0; i < record->events.count; i++) {
-        if (event_is_from_outside(&events[i]) || events[i].kind == EV_STEP_SKIPPED)
+        if (event_is_from_outside(&events[i]) || events[i].kind == EV_STEP_SKIPPED ||
+            events[i].kind == EV_INCIDENT_RAISED)
             TRY(query_event_value(search->query, search->run, &events[i]));
         else if (!is_refusal(&events[i]) && !is_people_lookup(&events[i]))
             events[i].value = bytes_of(NULL, 0);

@@ -6,8 +6,8 @@
  *     an idempotency key whose parts are all missing
  *     a DELETE whose last segment is empty
  *
- * The connector rejects those steps. The failure is then an ordinary report, which a replay finds in
- * the history, and after which an operator can set the arguments and retry. */
+ * The connector rejects those steps. The failure is then an ordinary report, which a replay finds
+ * in the history, and after which an operator can set the arguments and retry. */
 #ifndef PAWL_WORKFLOW_RUN_ARGUMENTS_ARGUMENT_CHECK_H
 #define PAWL_WORKFLOW_RUN_ARGUMENTS_ARGUMENT_CHECK_H
 

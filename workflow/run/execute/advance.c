@@ -497,9 +497,15 @@ static enum pawl_error workflow_enter(struct decide *decide, struct run *run, st
     return error == PAWL_OK ? wf_doubts_defer(decide, token, doubts) : error;
 }
 
+static bool leaves_fork(const struct run *run, const struct token *token)
+{
+    return token->move.kind == MOVE_LEAVE &&
+           wf_run_task(run, wf_token_top(token))->kind->has_branches;
+}
+
 static enum pawl_error move_watch(struct decide *decide, struct run *run, struct token *token)
 {
-    if (token->row.doubts.size > 0) {
+    if (token->row.doubts.size > 0 && !leaves_fork(run, token)) { /* a race ends first */
         TRY(wf_doubts_raise_kept(decide, run, token, token->row.doubts));
         token->row.doubts.size = 0;
     }

@@ -1,6 +1,6 @@
 /* The merge at the end of a fork keeps only the last branch's change of a member of $context. That
- * loses a write unless the branches agree. Equal numbers are no agreement, because two branches that
- * each add 1 to a counter also end with equal numbers. */
+ * loses a write unless the branches agree. Equal numbers are no agreement, because two branches
+ * that each add 1 to a counter also end with equal numbers. */
 #ifndef PAWL_WORKFLOW_RUN_WARNINGS_LOST_WRITE_H
 #define PAWL_WORKFLOW_RUN_WARNINGS_LOST_WRITE_H
 

@@ -834,16 +834,18 @@ class Workflow[Output = Any]:
     def retry(
         self, task: str | None = None, *, incident: int | None = None, repeat: bool | None = None,
         new_key: bool | None = None, accept_arguments: bool | None = None,
+        accept: bool | None = None, always: bool | None = None,
         **options: Unpack[_ControlOptions],
     ) -> api.ControlResult:
         """Retry a failed or blocked workflow now.
 
         `repeat` accepts that a step or a new child workflow repeats work that may have been done.
         `new_key` gives a corrected step a new idempotency key. `accept_arguments` lets a function
-        continue whose replay differs only in the arguments of its operations.
+        continue whose replay differs only in the arguments of its operations. `accept` continues
+        with a doubtful value, and `always` extends that to all runs of the version.
         """
         members = _given(task=task, incident=incident, repeat=repeat, newKey=new_key,
-                         acceptArguments=accept_arguments)
+                         acceptArguments=accept_arguments, accept=accept, always=always)
         return self._control("retry", members, **options)
 
     def skip(

@@ -90,6 +90,7 @@ class ControlResult(TypedDict):
     committed: NotRequired[bool]
     unknownOutcomes: NotRequired[int]
     warning: NotRequired[SetWarning]
+    batch: NotRequired[str]
     renewedCompensations: NotRequired[int]
     outdatedCompensations: NotRequired[int]
     noteCount: NotRequired[int]
@@ -168,6 +169,16 @@ class RuntimeChange(TypedDict):
     failed: NotRequired[str]
 
 
+class Doubt(TypedDict):
+    check: str
+    id: str
+    expression: NotRequired[str]
+    subject: NotRequired[str]
+    argument: NotRequired[str]
+    members: NotRequired[list[str]]
+    fix: NotRequired[str]
+
+
 class Wait(TypedDict):
     reason: Literal[
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
@@ -201,6 +212,7 @@ class Wait(TypedDict):
     choices: NotRequired[list[Repair]]
     notes: NotRequired[list[str]]
     runtimeChange: NotRequired[RuntimeChange]
+    doubt: NotRequired[Doubt]
 
 
 class LoopProgress(TypedDict):

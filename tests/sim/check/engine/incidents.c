@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "proto/reasons/doubts.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
@@ -143,7 +144,9 @@ size_t incidents_read(struct bytes answer, struct listed_incident *out, size_t m
         *read = (struct listed_incident){
             .at = {.cause = cause_read(value_map_string(line, BYTES_LITERAL("cause"))),
                    .incident = (uint32_t)number_at(line, "incident")},
-            .count = number_at(line, "count")};
+            .count = number_at(line, "count"),
+            .is_doubt = bytes_equal(value_map_string(line, BYTES_LITERAL("kind")),
+                                    BYTES_LITERAL(DOUBT_INCIDENT_KIND))};
         (void)id128_parse(value_map_string(line, BYTES_LITERAL("run")), &read->at.run);
     }
     return count;

@@ -10,6 +10,7 @@
 struct listed_incident { /* a line of a list */
     struct incident_place at;
     uint64_t count; /* of its cause; 0: the list is of one cause */
+    bool is_doubt;
 };
 
 struct resolved_incident { /* in the log */

@@ -44,7 +44,7 @@ public final class Api {
       @Nullable Long renewedCompensations, @Nullable Long outdatedCompensations, boolean committed,
       @Nullable Long noteCount, @Nullable List<Consequence> consequences,
       @Nullable List<OutdatedStep> outdatedSteps, @Nullable List<String> files,
-      @Nullable List<LastingWork> lastingWork, boolean lastingWorkPartial) {
+      @Nullable List<LastingWork> lastingWork, boolean lastingWorkPartial, @Nullable String batch) {
     /** Sets the components of later releases to null or false. */
     public ControlResult(String workflowId, String run, String status, long pendingCompensations,
         @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -55,7 +55,7 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, null, null, null, false, null, null, null, null, null, null,
-          false, null, null, null, null, null, false);
+          false, null, null, null, null, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -71,7 +71,7 @@ public final class Api {
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, null, null, null, null, false, null, null, null,
-          null, null, false);
+          null, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -89,7 +89,8 @@ public final class Api {
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
-          renewedCompensations, outdatedCompensations, false, null, null, null, null, null, false);
+          renewedCompensations, outdatedCompensations, false, null, null, null, null, null, false,
+          null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -110,7 +111,29 @@ public final class Api {
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
           renewedCompensations, outdatedCompensations, committed, noteCount, consequences,
-          outdatedSteps, files, null, false);
+          outdatedSteps, files, null, false, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public ControlResult(String workflowId, String run, String status, long pendingCompensations,
+        @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
+        @Nullable List<ChildWorkflow> awaitedChildren, @Nullable Long deletedChildCount,
+        @Nullable Long remainingChildCount, @Nullable List<RemainingChild> remainingChildren,
+        @Nullable String version, @Nullable ValueChange variables, @Nullable ValueChange input,
+        @Nullable List<TaskMigration> tasks, @Nullable Long discardedSignals,
+        @Nullable Long discardedCompensations, @Nullable List<CollectedResults> collected,
+        boolean dataUnchecked, @Nullable Long draining, @Nullable Long unknownOutcomes,
+        @Nullable Long unsettledChildCount, @Nullable SetWarning warning,
+        @Nullable Long renewedCompensations, @Nullable Long outdatedCompensations,
+        boolean committed, @Nullable Long noteCount, @Nullable List<Consequence> consequences,
+        @Nullable List<OutdatedStep> outdatedSteps, @Nullable List<String> files,
+        @Nullable List<LastingWork> lastingWork, boolean lastingWorkPartial) {
+      this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
+          awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
+          variables, input, tasks, discardedSignals, discardedCompensations, collected,
+          dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
+          renewedCompensations, outdatedCompensations, committed, noteCount, consequences,
+          outdatedSteps, files, lastingWork, lastingWorkPartial, null);
     }
   }
 
@@ -142,6 +165,11 @@ public final class Api {
       this(namespace, name, version, existing, warnings, null);
     }
   }
+
+  /** The schema Doubt. */
+  public record Doubt(String check, String id, @Nullable String expression,
+      @Nullable String subject, @Nullable String argument, @Nullable List<String> members,
+      @Nullable String fix) {}
 
   /** The schema EventReceipt. */
   public record EventReceipt(String id, String source, boolean duplicate,
@@ -580,7 +608,7 @@ public final class Api {
       @Nullable Map<String, Object> values, @Nullable String source, @Nullable String effect,
       @Nullable List<String> keys, @Nullable List<Repair> repairs, @Nullable String summary,
       @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless,
-      @Nullable RuntimeChange runtimeChange) {
+      @Nullable RuntimeChange runtimeChange, @Nullable Doubt doubt) {
     /** Sets the components of later releases to null or false. */
     public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
         @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
@@ -589,7 +617,7 @@ public final class Api {
         @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, null, null, null, null, null, null,
-          null, null, false, null);
+          null, null, false, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -602,7 +630,7 @@ public final class Api {
         @Nullable List<String> keys, @Nullable List<Repair> repairs) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, null, null, null, false, null);
+          repairs, null, null, null, false, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -616,7 +644,7 @@ public final class Api {
         @Nullable List<Repair> choices, @Nullable List<String> notes) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, summary, choices, notes, false, null);
+          repairs, summary, choices, notes, false, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -630,7 +658,7 @@ public final class Api {
         @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, summary, choices, notes, harmless, null);
+          repairs, summary, choices, notes, harmless, null, null);
     }
   }
 

@@ -1,0 +1,228 @@
+/* The incident about a doubtful value, and its repairs. */
+#include <string.h>
+
+#include "proto/messages/peer_messages.h"
+#include "tests/workflow/recovery/steps.h"
+
+/* Lint cannot know the members of an input or a result. */
+#define DOUBTFUL      "'$workflow.input.amount > 1'"
+#define CHECKED(name) TASK(name, "call: work, if: " DOUBTFUL)
+#define CATCH_ALL     "do: [ " WORK("caught") " ]"
+#define STOPPED()     INCIDENTS("doubtful-value")
+#define ACCEPT(...)   ACCEPTED(CONTROL_RETRY, .accepts_doubt = true, __VA_ARGS__)
+
+static void start(const char *source)
+{
+    steps_start_with(source, "{ \"amount\": \"5\", \"text\": \"a?b\" }");
+}
+
+static void no_catch_and_no_timeout_sees_it(void **state)
+{
+    (void)state;
+    start(PLAIN DO(
+        GUARD(TASK("slow", "timeout: { after: PT1S }, do: [ " CHECKED("a") " ]"), CATCH_ALL)));
+    driver_advance_ms(5000);
+    STOPPED();
+    DISPATCHED("");
+    REJECTED("would stop again", CONTROL_RETRY);
+    assert_string_equal(driver_why("w", ".waits[0] | [.doubt.check, .doubt.fix, (.choices[] | "
+                                        "select(.request.accept).when)] | join(\"; \")"),
+                        "\"mixed-types; ($workflow.input.amount | tonumber) > 1; right-value; "
+                        "always-right\"");
+
+    ACCEPT(.incident = 1);
+    DISPATCHED("a");
+    driver_advance_ms(1100); /* the timeout has restarted */
+    DISPATCHED("caught");
+}
+
+static void giving_up_fails_the_run_past_its_catch(void **state)
+{
+    (void)state;
+    start(PLAIN DO(GUARD(CHECKED("a"), CATCH_ALL)));
+    ACCEPTED(CONTROL_GIVE_UP);
+    STATUS("faulted");
+    DISPATCHED("");
+
+    ACCEPTED(CONTROL_RETRY);
+    ACCEPT();
+    DISPATCHED("a");
+}
+
+static void a_migration_corrects_it(void **state)
+{
+    (void)state;
+    start(SAFE DO(CHECKED("a")));
+    driver_deploy(SAFE_HEAD("w", "2.0.0") DO(
+        TASK("a", "call: work, if: '($workflow.input.amount | tonumber) > 10'") WORK("b")));
+    ACCEPTED(CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0"));
+    ACCEPTED(CONTROL_RETRY);
+    DISPATCHED("b~1");
+}
+
+static void always_covers_one_task_of_one_version(void **state)
+{
+    (void)state;
+    start(
+        PLAIN DO(TASK("each", "for: { in: '[1, 2, 3]' }, do: [ " CHECKED("a") " ]") CHECKED("b")));
+    ACCEPT();
+    step_complete("/a/");
+    STOPPED(); /* the second item */
+
+    assert_int_equal(CONTROL(CONTROL_RETRY, .accepts_always = true), PAWL_E_INVALID);
+    ACCEPT(.accepts_always = true);
+    assert_non_null(world_first(&driven, TABLE_BATCH_OPEN));
+    step_complete("/a/");
+    step_complete("/a/");
+    DISPATCHED("a a a");
+    STOPPED();
+
+    driver_start("w", "later", "{ \"amount\": \"5\" }");
+    DISPATCHED("a");
+    driver_deploy(DRIVER_HEAD("w", "2.0.0", "")
+                      DO(TASK("each", "for: { in: '[1]' }, do: [ " CHECKED("a") " ]")));
+    driver_start("w", "newer", "{ \"amount\": \"5\" }");
+    DISPATCHED("");
+}
+
+static void a_question_mark_in_a_url_is_accepted_only_once(void **state)
+{
+    (void)state;
+    start(PLAIN DO(TASK("a", "call: api.crm, with: { method: get, path: '/a/${ .text }' }")));
+    REJECTED("only for one run", CONTROL_RETRY, .accepts_doubt = true, .accepts_always = true);
+    ACCEPT();
+    INCIDENTS("");
+    REJECTED("no open incident", CONTROL_RETRY, .accepts_doubt = true);
+}
+
+#define DOUBTED_SAGA                                                                               \
+    TASK("a", "call: work, output: { as: " DOUBTFUL " }, metadata: { pawl: { compensate: "         \
+              "{ call: undo, with: { was: '${ $output }' } } } }")
+
+static void a_cancel_compensates_a_step_with_a_doubtful_output(void **state)
+{
+    (void)state;
+    start(SAFE DO(DOUBTED_SAGA));
+    step_complete("/a/");
+    ACCEPTED(CONTROL_CANCEL);
+    STOPPED(); /* the compensation reads that output */
+    SAYS("the compensation of 'a'");
+
+    ACCEPT();
+    DISPATCHED("a -a");
+}
+
+static void an_accepted_output_needs_no_second_answer(void **state)
+{
+    (void)state;
+    start(SAFE DO(DOUBTED_SAGA COMPENSATE));
+    step_complete("/a/");
+    ACCEPT();
+    DISPATCHED("a -a");
+    assert_true(value_map_is_true(step_find("/a/")->handout.input, BYTES_LITERAL("was")));
+}
+
+static void a_condition_of_a_catch_keeps_the_error(void **state)
+{
+    (void)state;
+    start(PLAIN DO(GUARD(WORK("a"), "when: " DOUBTFUL ", " CATCH_ALL) WORK("b")));
+    step_fail("/a/", 400);
+    STOPPED();
+    ACCEPT();
+    step_complete("/caught/");
+    DISPATCHED("a caught b");
+
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("b"), .new_id = BYTES_LITERAL("copy"));
+    DISPATCHED("b");
+}
+
+static void an_event_stops_only_the_run_that_takes_it(void **state)
+{
+    (void)state;
+    start(PLAIN DO(TASK("hear", "listen: { to: { one: { with: { type: paid, "
+                                "data: '${ .sum > 1 }' } } } }") WORK("a")));
+    driver_signal("w", "{ \"type\": \"paid\", \"id\": \"1\", \"data\": {} }");
+    INCIDENTS("");
+    driver_signal("w", "{ \"type\": \"paid\", \"id\": \"2\", \"data\": { \"sum\": \"0\" } }");
+    STOPPED();
+    ACCEPT();
+    DISPATCHED("a");
+}
+
+static void the_input_of_the_workflow_stops_its_first_task(void **state)
+{
+    (void)state;
+    start(PLAIN "input: { from: '.amount > 1' }\n" DO(WORK("a")));
+    STOPPED();
+    ACCEPT();
+    DISPATCHED("a");
+}
+
+static void a_replay_stops_only_where_the_run_did(void **state)
+{
+    (void)state;
+    driven.level = LEVEL_DOUBTS - 1;
+    start(PLAIN DO(CHECKED("a") CHECKED("b") WORK("c")));
+    assert_string_equal(driver_history("w", "any(.events[].warning | values; test(\"types\"))"),
+                        "true");
+
+    driven.level = LEVEL_DOUBTS;
+    step_complete("/a/");
+    ACCEPT();
+    step_complete("/b/");
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("c"), .new_id = BYTES_LITERAL("copy"));
+    DISPATCHED("a b c c");
+}
+
+static void a_drain_ends_the_incident_of_a_losing_branch(void **state)
+{
+    (void)state;
+    start(SAFE DO(RACE(CHECKED("a") SAGA("b") WORK("c")) WORK("d")));
+    step_complete("/c/");
+    INCIDENTS("");
+    step_complete("/b/");
+    DISPATCHED("b c d");
+}
+
+static void a_winner_ends_its_race_before_its_merge_stops_it(void **state)
+{
+    (void)state;
+    start(PLAIN DO(TASK("first", "set: { n: 1 }, export: { as: . }") RACE(
+        TASK("a", "call: work, export: { as: '$context | del(.[$input | keys[0]])' }")
+            TASK("late", "wait: PT1S")) WORK("b")));
+    step_complete("/a/");
+    driver_advance_ms(2000);
+    STOPPED();
+    ACCEPT();
+    DISPATCHED("a b");
+}
+
+static void a_design_does_not_stop_for_an_optional_field(void **state)
+{
+    (void)state;
+    start(DRIVER_HEAD("w", "1.0.0", ", metadata: { designer: { fields: [] } }")
+              DO(TASK("a", "call: work, if: '$workflow.input.optional < 1'") CHECKED("b")));
+    step_complete("/a/");
+    STOPPED();
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(no_catch_and_no_timeout_sees_it),
+        CASE(giving_up_fails_the_run_past_its_catch),
+        CASE(a_migration_corrects_it),
+        CASE(always_covers_one_task_of_one_version),
+        CASE(a_question_mark_in_a_url_is_accepted_only_once),
+        CASE(a_cancel_compensates_a_step_with_a_doubtful_output),
+        CASE(an_accepted_output_needs_no_second_answer),
+        CASE(a_condition_of_a_catch_keeps_the_error),
+        CASE(an_event_stops_only_the_run_that_takes_it),
+        CASE(the_input_of_the_workflow_stops_its_first_task),
+        CASE(a_replay_stops_only_where_the_run_did),
+        CASE(a_drain_ends_the_incident_of_a_losing_branch),
+        CASE(a_winner_ends_its_race_before_its_merge_stops_it),
+        CASE(a_design_does_not_stop_for_an_optional_field),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
