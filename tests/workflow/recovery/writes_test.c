@@ -9,8 +9,9 @@
 #define HTTP(with)    "call: http, with: { endpoint: 'https://bank.example', " with " }"
 #define POST          HTTP("method: post")
 #define PAY(body)     TASK("pay", body)
-#define OPENAPI       "call: openapi, with: { document: { endpoint: 'https://a.example' }, operationId: o }"
-#define MCP(method)   "call: mcp, with: { method: " method ", parameters: { name: t }, "            \
+#define OPENAPI       "call: openapi, with: { document: { endpoint: 'https://a.example' }, "       \
+                      "operationId: o }"
+#define MCP(method)   "call: mcp, with: { method: " method ", parameters: { name: t }, "           \
                       "transport: { http: { endpoint: 'https://a.example' } } }"
 #define POLICY        "retry: { delay: PT1S, limit: { attempt: { count: 9 } } }"
 #define RETRIED(body) GUARD(PAY(body) WORK("next"), POLICY ", do: [ " WORK("caught") " ]")

@@ -281,6 +281,17 @@ static enum pawl_error inline_step_halt(struct decide *decide, struct run *run, 
     return wf_halt_with_incident(decide, run, token, summary);
 }
 
+static void failed_write_judge(const struct decide *decide, const struct run *run,
+                               struct step_row *step, enum work_outcome outcome)
+{
+    wf_write_report(decide, run, step);
+
+    /* A service answers 503 instead of doing the work, although a proxy can answer it later. */
+    if (wf_outcome_rule(outcome)->effect == EFFECT_NONE ||
+        (outcome == OUTCOME_UNKNOWN && decide->fault.problem.status == 503))
+        wf_write_rule_out(step);
+}
+
 static enum pawl_error report_failed(struct decide *decide, struct run *run, struct token *token,
                                      struct step_row *step)
 {
@@ -316,11 +327,7 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
         step->is_child && !decide->command->leaves_work && !decide->command->leaves_undos;
     if (states_no_effect(decide))
         wf_attempt_rule_out(step);
-    wf_write_report(decide, run, step);
-    /* A service answers 503 instead of doing the work, although a proxy can answer it later. */
-    if (wf_outcome_rule(attempt.outcome)->effect == EFFECT_NONE ||
-        (attempt.outcome == OUTCOME_UNKNOWN && decide->fault.problem.status == 503))
-        wf_write_rule_out(step);
+    failed_write_judge(decide, run, step, attempt.outcome);
     step->was_declined = run->row.takes_answers && report_of(decide)->is_unsent;
     TRY(step_end(decide, run, token, step, STEP_FAILED));
     decide->is_step_ruled_out = wf_attempts_are_ruled_out(step);

@@ -28,7 +28,7 @@ MUST_USE enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run 
  * opens an incident instead, as `onFault: pause` does. */
 MUST_USE enum pawl_error wf_halt_repetition(struct decide *decide, struct run *run,
                                             struct token *token, bool *is_stopped_out);
-/* Returns whether another attempt of the token's step would repeat a write (repetition/writes.h). */
+/* Returns whether another attempt of the step would repeat a write (repetition/writes.h). */
 bool wf_write_must_stop(const struct run *run, const struct token *token,
                         const struct step_row *step);
 /* Opens an incident instead, which no `catch` sees. The attempt has ended with decide->fault. */
