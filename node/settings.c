@@ -18,7 +18,7 @@
 #include "workflow/time/duration.h"
 
 enum { FILE_BYTES_MAX = 64 << 10, HELP_COLUMN = 22 };
-#define DURATION_FORM "a duration in whole milliseconds, such as 300ms or 10s"
+#define DURATION_FORM   "a duration in whole milliseconds, such as 300ms or 10s"
 #define VERSION_FORM    "a cluster version that this release can hold: 16 (0.8.0) or 17 (0.9.0)"
 #define VERSION_CHOICES "16|17"
 static_assert(OLDEST_LEVEL == 16 && RELEASE_LEVEL == 17, "update both texts");

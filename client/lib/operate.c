@@ -367,9 +367,8 @@ enum pawl_error pawl_change_members(struct pawl *pawl, const struct pawl_members
     if ((given.standby != NULL || given.end_standby != NULL) &&
         message.standby.size + message.end_standby.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "the name of the standby is empty");
-    const struct question question = {.kind = REQUEST_MEMBERS,
-                                      .message = &message,
-                                      .timeout_ms = pawl->timeout_ms};
+    const struct question question = {
+        .kind = REQUEST_MEMBERS, .message = &message, .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);
 }
 

@@ -308,7 +308,7 @@ struct replica_members replica_members(const struct replica *replica,
 /* The cluster version, as this node knows it. */
 struct replica_version {
     uint32_t current, setting;
-    uint64_t holds; /* on the leader, a digest of who holds it back and why; 0: no member */
+    uint64_t holds;  /* on the leader, a digest of who holds it back and why; 0: no member */
     bool is_blocked; /* by an outdated member (membership/cluster_version.h) */
 };
 struct replica_version replica_version(const struct replica *replica);

@@ -27,7 +27,7 @@ struct repair_option {
     /* The cluster version that it needs. A leader checks `required_level`, and so rejects an option
      * that it does not know. Only the oldest options have 0, on which the sums of requests rely. */
     uint32_t level;
-    bool may_be_empty;    /* for a text */
+    bool may_be_empty; /* for a text */
 };
 
 extern const struct repair_option repair_options[];

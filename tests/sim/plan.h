@@ -98,7 +98,7 @@ struct plan {
     bool are_newcomers_ahead; /* their wall clocks, by a year: a minority's, and first learners' */
     uint32_t starter_count, reader_count, worker_count;
     bool has_keeper;
-    uint32_t workloads;      /* the set; each also has a member */
+    uint32_t workloads; /* the set; each also has a member */
 #define WORKLOAD_MEMBER(member, name, needs) bool member;
     WORKLOADS(WORKLOAD_MEMBER)
 #undef WORKLOAD_MEMBER

@@ -4,6 +4,7 @@
 #include "proto/value/code_step.h"
 #include "workflow/definition/analysis/connector_check.h"
 #include "workflow/definition/analysis/dead_code.h"
+#include "workflow/definition/analysis/masked_headers.h"
 #include "workflow/definition/analysis/missed_failure.h"
 #include "workflow/definition/analysis/repeated_child.h"
 #include "workflow/definition/analysis/repeated_write.h"
@@ -23,7 +24,6 @@
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/on_migrate.h"
-#include "workflow/definition/read/read_headers.h"
 #include "workflow/definition/read/version.h"
 
 static bool is_alphanumeric(uint8_t c)
@@ -421,7 +421,7 @@ enum pawl_error compile_document(struct compile *compile)
     TRY(compile_kind_keys(compile));
     TRY(root_read(compile));
     CHECK(compile, compile_limits(compile));
-    CHECK(compile, read_headers_find(compile));
+    CHECK(compile, masked_headers_check(compile));
     if (compile_is_new(compile))
         CHECK(compile, compile_depth_check(compile));
     if (compile_is_new(compile))

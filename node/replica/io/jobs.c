@@ -415,8 +415,8 @@ static enum pawl_error run_query(const struct rows_port *rows, struct rows_snaps
 static enum pawl_error find_ended(const struct view *view, struct job *job)
 {
     if (job->ended.wants_rules) {
-            TRY(wf_index_piece_find(view, &job->arena, &job->ended.index_piece,
-                                    &job->ended.has_old_runs));
+        TRY(wf_index_piece_find(view, &job->arena, &job->ended.index_piece,
+                                &job->ended.has_old_runs));
         return rule_scan_run(view, &job->arena, &job->ended.after, &job->ended.pieces);
     }
 

@@ -131,8 +131,7 @@ static bool can_quarantine(const struct engine_call *call, const struct suspect 
     const struct command *command = call->command;
     const bool is_terminate = command->kind == CMD_CONTROL && !command->control.is_dry_run &&
                               command->control.act == CONTROL_TERMINATE;
-    return !id128_is_none(suspect->run) &&
-           (advances_run(command) || is_terminate);
+    return !id128_is_none(suspect->run) && (advances_run(command) || is_terminate);
 }
 
 static void quarantine_conclude(const struct engine_call *call, const struct suspect *suspect)

@@ -287,7 +287,7 @@ static void test_level_rises_when_all_understand_it_and_never_falls(void **state
     single_sleep(single, HEARTBEAT_US);
     assert_int_equal(level_of(single), RELEASE_LEVEL);
     single->followers_level = OLDEST_LEVEL; /* both went back to the release before */
-    single->holds_flushes = true; /* it does not come to rest */
+    single->holds_flushes = true;           /* it does not come to rest */
     start(single, 1, 11);
     single_sleep(single, HEARTBEAT_US);
     assert_false(single->answers[1].is_here);

@@ -129,7 +129,7 @@ void workload_add_functions(struct workload *workload, const struct random *root
     }
 
     struct random of_jobs = random_fork_named(root, BYTES_LITERAL(SIM_JOB));
-        jobs_add(workload, &of_jobs, plan, deploy);
+    jobs_add(workload, &of_jobs, plan, deploy);
 
     deploy.at_us = random_between(&random, plan->start_from_us, plan->start_until_us);
     if (random_chance(&random, 250000))

@@ -1,12 +1,8 @@
-/* Finds the response headers that a definition reads from errors. Runs record only their values,
- * besides harmless ones (workflow/run/attempts/error_headers.h). */
+/* Notes the expressions that can read response headers, for analysis/masked_headers.h. */
 #ifndef PAWL_WORKFLOW_DEFINITION_READ_HEADERS_H
 #define PAWL_WORKFLOW_DEFINITION_READ_HEADERS_H
 
 #include "workflow/definition/read/compile.h"
-
-/* Returns true if the errors of this step type have their headers masked. */
-bool read_headers_are_masked(struct bytes type);
 
 /* Call this for each expression. It becomes compile->last_header_site. */
 MUST_USE enum pawl_error read_headers_note(struct compile *compile, struct bytes node,
@@ -16,7 +12,5 @@ MUST_USE enum pawl_error read_headers_note(struct compile *compile, struct bytes
 void read_headers_enclose(struct compile *compile, struct header_site *before, struct bytes key);
 /* Notes that their outputs become the workflow's data. */
 void read_headers_keep(struct compile *compile, struct header_site *before);
-/* Sets the definition's `header_reads`. Rejects a new definition that would depend on ***. */
-MUST_USE enum pawl_error read_headers_find(struct compile *compile);
 
 #endif

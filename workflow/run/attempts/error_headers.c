@@ -1,8 +1,8 @@
 #include "workflow/run/attempts/error_headers.h"
 
 #include "proto/value/counted.h"
+#include "workflow/definition/analysis/masked_headers.h"
 #include "workflow/definition/read/node.h"
-#include "workflow/definition/read/read_headers.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/run.h"
@@ -166,7 +166,7 @@ enum pawl_error wf_error_headers_mask(struct decide *decide, const struct run *r
 {
     const struct bytes data = problem->data.value;
     /* A fork must get the errors that its original got. */
-    if (data.size == 0 || run->reliving != NULL || !read_headers_are_masked(step->type) ||
+    if (data.size == 0 || run->reliving != NULL || !masked_headers_apply(step->type) ||
         value_kind_of(value_map_part(data, BYTES_LITERAL("headers"))) != VALUE_MAP)
         return PAWL_OK;
 

@@ -3,7 +3,7 @@
 #include "proto/text/file_id.h"
 #include "workflow/run/decision/decision.h"
 
-enum { FILES_MAX = 100 };                      /* each may cost a search of what is shown */
+enum { FILES_MAX = 100 }; /* each may cost a search of what is shown */
 
 enum pawl_error wf_own_files_check(struct decide *decide, struct bytes space, struct bytes data,
                                    struct bytes shown, const char *outcome)
