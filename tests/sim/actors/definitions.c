@@ -16,12 +16,15 @@
 
 const char *const sim_versions[SIM_VERSIONS] = {"1.0.0", "2.0.0"};
 
-static const char later_chain[] =
-    LATER("chain") "do:\n"
-                   "  - look: { call: a.one, with: { n: 0 }, output: { as: '" DOUBTFUL "' } }\n"
-                   "  - one: { call: a.one, with: { n: '${ .n }' } }\n"
-                   "  - two: { call: a.two, with: { n: 2 } }\n"
-                   "  - three: { call: a.three, with: { before: '${ . }' } }\n";
+#define LATER_CHAIN(output)                                                                        \
+    LATER("chain")                                                                                 \
+    "do:\n"                                                                                        \
+    "  - look: { call: a.one, with: { n: 0 }, output: { as: '" output "' } }\n"                    \
+    "  - one: { call: a.one, with: { n: '${ .n }' } }\n"                                           \
+    "  - two: { call: a.two, with: { n: 2 } }\n"                                                   \
+    "  - three: { call: a.three, with: { before: '${ . }' } }\n"
+const struct sim_definition sim_doubtful_chain = {.name = "chain", .later = LATER_CHAIN(DOUBTFUL)};
+static const char later_chain[] = LATER_CHAIN("$input");
 static const char later_choice[] =
     LATER("choice") "do:\n"
                     "  - look: { call: a.one, with: { n: '${ .n }' }, output: { as: "

@@ -18,6 +18,8 @@ struct sim_definition {
 
 extern const struct sim_definition sim_definitions[];
 extern const size_t sim_definition_count; /* without those of the special seed ranges */
+/* Replaces the later version of the first definition in a run that has a mender. */
+extern const struct sim_definition sim_doubtful_chain;
 /* The last of them are for nodes of the newest release, and some wait for a person now and then. */
 enum { SIM_NEWEST_COUNT = 11 };
 /* The last of all begins by itself, until somebody pauses that. */

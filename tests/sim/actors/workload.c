@@ -37,6 +37,8 @@ static void add_deploys(struct workload *workload, struct random *random, const 
         intent->kind = REQUEST_DEPLOY;
         intent->definition = (uint32_t)(i / SIM_VERSIONS);
         intent->version = i % SIM_VERSIONS;
+        if (plan->has_mender && intent->definition == 0 && intent->version == 1)
+            intent->own = &sim_doubtful_chain;
         intent->request = random_id(random);
         intent->at_us = random_below(random, SECONDS(1));
     }
