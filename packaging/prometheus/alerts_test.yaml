@@ -437,6 +437,7 @@ tests:
       - {series: 'pawl_hooks_requests_total{path="/c", outcome="unverified"}', values: 0x5 1x25}
       - {series: 'pawl_hooks_requests_total{path="/c", outcome="accepted"}', values: 7x30}
       - {series: 'pawl_hooks_requests_total{path="/d", outcome="oversized"}', values: 0x20 1x10}
+      - {series: 'pawl_hooks_requests_total{path="/e", outcome="doubtful"}', values: 0x20 1x10}
       - {series: 'pawl_sql_database_up{resource="bad"}', values: 0x30}
       - {series: 'pawl_sql_database_up{resource="good"}', values: 1x22 0x8}
     promql_expr_test:
@@ -448,6 +449,7 @@ tests:
           - {labels: '{alertname="PawlWebhooksRejected", path="/a"}', value: 1}
           - {labels: '{alertname="PawlWebhooksFailing", path="/c"}', value: 1}
           - {labels: '{alertname="PawlWebhooksOversized", path="/d"}', value: 1}
+          - {labels: '{alertname="PawlWebhooksDoubtful", path="/e"}', value: 1}
           - {labels: '{alertname="PawlDatabaseDown", resource="bad"}', value: 1}
 
   - name: rare runs and schedules

@@ -232,6 +232,33 @@ static enum pawl_error batch_build(struct reading *reading, struct rule_run *run
     return error;
 }
 
+static enum pawl_error requests_build(struct reading *reading, struct rule_run *run,
+                                      struct rule_input *input, struct delivery *delivery,
+                                      struct buffer *content_out)
+{
+    const struct endpoint *endpoint = reading->endpoint;
+    for (size_t i = 0; i < endpoint->rule_count && delivery->rule == NULL; i++) {
+        bool is_match;
+        TRY(rule_test(run, &endpoint->rules[i], &is_match, reading->diag));
+        delivery->rule = is_match ? &endpoint->rules[i] : NULL;
+    }
+    if (delivery->rule == NULL)
+        return PAWL_OK;
+    if (delivery->rule->items != NULL)
+        return batch_build(reading, run, input, delivery);
+
+    TRY(requests_allocate(delivery, 1));
+    struct request *request = delivery->requests;
+    memcpy(request->id, reading->id, sizeof request->id);
+    TRY(rule_apply(run, delivery->rule, request, reading->diag));
+    if (delivery->rule->is_reply) {
+        buffer_append(content_out, request->start.input_msgpack,
+                      request->start.input_msgpack_bytes);
+        delivery_done(delivery);
+    }
+    return PAWL_OK;
+}
+
 static enum pawl_error rules_apply(struct reading *reading, struct arena *scratch,
                                    struct delivery *delivery, struct buffer *content_out)
 {
@@ -242,32 +269,15 @@ static enum pawl_error rules_apply(struct reading *reading, struct arena *scratc
                                .event = value_null,
                                .traceparent = post_header(reading->post, "traceparent"),
                                .now_us = clock_wall_us()};
-    struct rule_run run = {&input, scratch, HEAVY_FUEL};
+    struct rule_run run = {.input = &input, .scratch = scratch, .fuel = HEAVY_FUEL};
     if (!endpoint->logs_payloads)
         input.withheld_error = "an expression of the rule has failed; " CAUSE_WITHHELD;
     members_pack(reading);
     TRY(description_set(reading, reading->id, &input));
 
-    for (size_t i = 0; i < endpoint->rule_count && delivery->rule == NULL; i++) {
-        bool is_match;
-        TRY(rule_test(&run, &endpoint->rules[i], &is_match, reading->diag));
-        delivery->rule = is_match ? &endpoint->rules[i] : NULL;
-    }
-    if (delivery->rule == NULL)
-        return PAWL_OK;
-    if (delivery->rule->items != NULL)
-        return batch_build(reading, &run, &input, delivery);
-
-    TRY(requests_allocate(delivery, 1));
-    struct request *request = delivery->requests;
-    memcpy(request->id, reading->id, sizeof request->id);
-    TRY(rule_apply(&run, delivery->rule, request, reading->diag));
-    if (delivery->rule->is_reply) {
-        buffer_append(content_out, request->start.input_msgpack,
-                      request->start.input_msgpack_bytes);
-        delivery_done(delivery);
-    }
-    return PAWL_OK;
+    const enum pawl_error error = requests_build(reading, &run, &input, delivery, content_out);
+    delivery->is_doubtful = run.is_doubtful;
+    return error;
 }
 
 static bool is_slack_challenge(const struct endpoint *endpoint, struct bytes data)

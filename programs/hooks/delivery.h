@@ -9,6 +9,7 @@
 
 struct delivery {
     bool is_read;               /* its body and query; a later error is one of the rule */
+    bool is_doubtful;           /* that error is a doubtful value */
     const struct in_rule *rule; /* NULL: none applies */
     struct request *requests;   /* one, or one for each item of a batch; none for a reply */
     size_t request_count;

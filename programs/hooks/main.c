@@ -96,7 +96,8 @@ static void metrics_write(void *self, struct buffer *out)
     static const char *const outcomes[] = {
         [VERDICT_ACCEPTED] = "accepted",     [VERDICT_SKIPPED] = "skipped",
         [VERDICT_UNVERIFIED] = "unverified", [VERDICT_REJECTED] = "rejected",
-        [VERDICT_DEFERRED] = "deferred",     [VERDICT_OVERSIZED] = "oversized"};
+        [VERDICT_DEFERRED] = "deferred",     [VERDICT_OVERSIZED] = "oversized",
+        [VERDICT_DOUBTFUL] = "doubtful"};
     struct program *program = self;
     prometheus_single(out, "pawl_hooks_ready", "gauge", "1 while /readyz succeeds", NULL,
                       monitor_is_ready(&program->monitor, &(struct pawl_diag){0}));

@@ -37,6 +37,7 @@ enum verdict {
     VERDICT_REJECTED,   /* it is verified, but unusable */
     VERDICT_DEFERRED,   /* the sender has to repeat it */
     VERDICT_OVERSIZED,  /* it is too large to be verified */
+    VERDICT_DOUBTFUL,   /* its rule has met a doubtful value; the sender has to repeat it */
     VERDICT_COUNT,
 };
 

@@ -115,7 +115,7 @@ void server_expire(struct server *server)
 /* ---- answers ---- */
 
 /* Logs the configured path, never the request's, which can hold a callback token. Anyone can send
- * requests, so only rejections, which are verified, are logged more than once a second. */
+ * requests, so only rejections and doubts, which are verified, are logged more than once a second. */
 static void reply_note(struct endpoint *endpoint, struct reply reply, const char *reason)
 {
     const uint64_t now_s = clock_wall_ms() / 1000;
@@ -124,7 +124,7 @@ static void reply_note(struct endpoint *endpoint, struct reply reply, const char
         log_print("info", "acknowledged without effect at %s: %s", endpoint->path, reason);
     if (reply.status == MHD_HTTP_OK ||
         (atomic_exchange(&endpoint->logged_s[reply.verdict], now_s) == now_s &&
-         reply.verdict != VERDICT_REJECTED))
+         reply.verdict != VERDICT_REJECTED && reply.verdict != VERDICT_DOUBTFUL))
         return;
     if (reply.verdict == VERDICT_OVERSIZED && endpoint->rule_count > 0)
         log_print("warn", "answered 413 at %s: the body exceeds %zu KiB; raise 'maxBodySize'",
@@ -208,7 +208,7 @@ static enum MHD_Result reply_queue(struct MHD_Connection *handle, const struct e
                                   is_json ? "application/json" : "text/plain");
     (void)MHD_add_response_header(response, "X-Content-Type-Options", "nosniff");
     (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONNECTION, "close");
-    if (reply.verdict == VERDICT_DEFERRED)
+    if (reply.verdict == VERDICT_DEFERRED || reply.verdict == VERDICT_DOUBTFUL)
         (void)MHD_add_response_header(response, MHD_HTTP_HEADER_RETRY_AFTER, "5");
     if (reply.status == MHD_HTTP_METHOD_NOT_ALLOWED)
         (void)MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, "POST");

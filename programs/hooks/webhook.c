@@ -47,6 +47,9 @@ static struct reply verify(const struct endpoint *endpoint, const struct post *p
 
 static const struct reply accepted = {VERDICT_ACCEPTED, MHD_HTTP_OK, "accepted"};
 static const struct reply skipped = {VERDICT_SKIPPED, MHD_HTTP_OK, "skipped"};
+/* The rule may be at fault, so the sender keeps the delivery until that is corrected. */
+static const struct reply doubtful = {VERDICT_DOUBTFUL, MHD_HTTP_SERVICE_UNAVAILABLE,
+                                      "retry later"};
 
 static struct reply rejection_of(enum pawl_error error)
 {
@@ -213,7 +216,9 @@ struct reply webhook_answer(struct pawl *pawl, const struct endpoint *endpoint,
     const enum pawl_error error =
         delivery_read(pawl_namespace(pawl), endpoint, post, &body, &delivery, content_out, diag);
 
-    if (error != PAWL_OK)
+    if (delivery.is_doubtful)
+        reply = doubtful;
+    else if (error != PAWL_OK)
         reply = delivery.is_read ? rejection_of(error) : unread_reply(endpoint, &body, error);
     else if (delivery.request_count == 0)
         reply = skipped;

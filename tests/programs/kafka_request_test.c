@@ -123,9 +123,9 @@ static void a_start_has_defaults_and_takes_each_member(void **state)
     assert_string_equal(request.start.attributes_json, "{\"total\":7}");
     assert_int_equal(request.start.on_conflict, PAWL_CONFLICT_USE_EXISTING);
     assert_int_equal(request.start.on_reuse, PAWL_REUSE_REJECT);
-    assert_unusable("{\"n\":7}", NULL, "${ .v } is null");
+    assert_unusable("{\"n\":7}", NULL, "'.v', for 'version'; the members that exist are 'n'");
     assert_unusable("{\"n\":[],\"v\":2}", NULL, "workflowId must be");
-    assert_unusable("{\"n\":\"\",\"v\":2}", NULL, "workflowId must be");
+    assert_unusable("{\"n\":\"\",\"v\":2}", NULL, "for 'workflowId'");
     assert_unusable("{\"n\":\"a\\u0000b\",\"v\":2}", NULL, "workflowId must be");
 
     rules(START("onConflict: terminate, onReuse: allow-if-failed"));
@@ -261,8 +261,8 @@ static void a_rule_can_set_the_request_id(void **state)
     assert_string_equal(request.start.request_id, expected);
     translate("8", NULL);
     assert_string_not_equal(request.start.request_id, expected);
-    assert_unusable("null", NULL, "requestId is null");
-    assert_unusable("\"\"", NULL, "requestId must be");
+    assert_unusable("null", NULL, "for 'requestId'");
+    assert_unusable("\"\"", NULL, "for 'requestId'");
     assert_unusable("{}", NULL, "requestId must be");
     for (size_t i = 0; i < 3; i++) {
         rules(others[i]);
@@ -489,7 +489,7 @@ static void a_rule_sees_the_type_and_the_schema_id(void **state)
     (void)state;
     rules("in:\n- { topic: orders, if: '$record.schema.type == \"a.Placed\" and .x', event: {} }\n"
           "- { topic: orders, if: '$record[\"schema\"].id != 1', typeField: t,\n"
-          "    start: { definition: a, input: '${ [$record.schema[]?, .t] }' } }");
+          "    start: { definition: a, input: '${ [$record.schema[]?, .t?] }' } }");
     mapping.schemas.find = schema_find;
     assert_string_equal(DECODED("k", "\0\0\0\0\3\0", NULL), "[3,\"a.Placed\",\"a.Placed\"]");
     assert_string_equal(DECODED("k", "\0\0\0\0\3\2", NULL), "[3,\"a.Paid\",\"a.Paid\"]");

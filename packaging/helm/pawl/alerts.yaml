@@ -649,6 +649,13 @@ groups:
         annotations:
           summary: Verified webhooks to {{ $labels.path }} were rejected
           runbook: docs/operating/alerts.md#pawlwebhooksrejected
+      - alert: PawlWebhooksDoubtful
+        expr: |
+          sum by (cluster, path) (increase(pawl_hooks_requests_total{outcome="doubtful"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A rule for {{ $labels.path }} has stopped for a doubtful value
+          runbook: docs/operating/alerts.md#pawlwebhooksdoubtful
       - alert: PawlWebhooksOversized
         expr: |
           sum by (cluster, path) (increase(pawl_hooks_requests_total{outcome="oversized"}[15m])) > 0

@@ -2,12 +2,11 @@
 
 #include <sodium.h>
 
+#include "programs/common/rules/evaluate.h"
 #include "programs/common/rules/numbers.h"
-#include "programs/common/rules/template.h"
 #include "proto/base/limits.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
-#include "runtime/zones.h"
 
 /* ---- identity ---- */
 
@@ -47,10 +46,8 @@ static enum pawl_error request_id_derive(const struct rule_input *input, struct 
     else if (value_string(given, &parts[3]) && parts[3].size > 0)
         uuid_derive(parts, sizeof parts / sizeof *parts, request->request_id);
     else
-        return diag_fail(diag, PAWL_E_INVALID, "requestId %s",
-                         value_kind_of(given) == VALUE_NULL
-                             ? "is null"
-                             : "must be a number or a string that is not empty");
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "requestId must be a number or a string that is not empty");
     return PAWL_OK;
 }
 
@@ -72,8 +69,6 @@ static enum pawl_error part_append(struct bytes value, const char *key, bool is_
                                    struct buffer *out, struct pawl_diag *diag)
 {
     struct bytes text = {0};
-    if (is_name && value_kind_of(value) == VALUE_NULL)
-        return diag_fail(diag, PAWL_E_INVALID, "%s is null", key);
     if (is_name && (!value_string(value, &text) || !utf8_is_name(text)))
         return diag_fail(diag, PAWL_E_INVALID, "%s must be a number or a string of 1 to %d bytes",
                          key, NAME_BYTES_MAX);
@@ -138,75 +133,6 @@ static enum pawl_error arguments_take(struct request *request, struct bytes argu
     return PAWL_OK;
 }
 
-/* All outputs of an expression, up to the first that is too many. */
-struct outputs {
-    struct buffer *values;
-    size_t count;
-};
-
-static bool output_add(void *user, struct bytes value)
-{
-    struct outputs *outputs = user;
-    pack_value(outputs->values, value);
-    return ++outputs->count <= RULE_ITEMS_MAX && !outputs->values->is_failed;
-}
-
-/* An error that the rule's own code spells out, such as "${ .id } is null", has no data in it. */
-static bool is_literal_of(const struct expression *expression, struct bytes error)
-{
-    const struct bytes code = expression_text(expression);
-    struct buffer literal = {0};
-    if (value_kind_of(error) != VALUE_STRING)
-        return false;
-
-    json_write(error, JSON_COMPACT, &literal);
-    const bool is_found =
-        !literal.is_failed && memmem(code.data, code.size, literal.data, literal.size) != NULL;
-    buffer_done(&literal);
-    return is_found;
-}
-
-/* Gives either the first output in `value_out`, or all in `outputs`; the other one is NULL. */
-static enum pawl_error run_evaluate(struct rule_run *run, const struct expression *expression,
-                                    struct bytes data, struct bytes *value_out,
-                                    struct outputs *outputs, struct pawl_diag *diag)
-{
-    const struct rule_input *input = run->input;
-    const struct bytes variables[VARIABLE_COUNT] = {[VARIABLE_MESSAGE] = input->description,
-                                                    [VARIABLE_EVENT] = input->event};
-    struct zone_uses zones = {.zones = zones_installed()};
-    const struct expression_context context = {.input = data,
-                                               .variables = variables,
-                                               .arena = run->scratch,
-                                               .zones = &zones,
-                                               .fuel = &run->fuel,
-                                               .arena_bytes_max = HEAVY_ARENA_MAX,
-                                               .now_us = input->now_us};
-    struct bytes raised = value_null;
-    const enum pawl_error error =
-        outputs != NULL
-            ? expression_evaluate_each(expression, &context, output_add, outputs, &raised, diag)
-            : expression_evaluate(expression, &context, value_out, &raised, diag);
-
-    if (error == PAWL_E_EXPRESSION && input->withheld_error != NULL &&
-        !is_literal_of(expression, raised))
-        return diag_fail(diag, error, "%s", input->withheld_error);
-    return error;
-}
-
-static enum pawl_error condition_evaluate(struct rule_run *run, const struct in_rule *rule,
-                                          struct bytes data, bool *holds_out,
-                                          struct pawl_diag *diag)
-{
-    struct bytes value;
-    bool is_true = true;
-    TRY(run_evaluate(run, rule->condition, data, &value, NULL, diag));
-
-    (void)value_boolean(value, &is_true);
-    *holds_out = is_true && value_kind_of(value) != VALUE_NULL;
-    return PAWL_OK;
-}
-
 /* A long number must be a number in `.total < 100`, and a string in `.id == .parent`. If the two
  * results differ, either its type or its last digits decide. A string of the rounded digits tells
  * which: if that changes the result of the strings, the digits decide, and the strings are right.
@@ -218,7 +144,8 @@ static enum pawl_error digits_heed(const struct rule_run *run, const struct in_r
     struct rule_run second = *run, third = *run; /* have their own fuel */
     struct pawl_diag ignored = {0};              /* such as of arithmetic with a string */
     bool holds_exactly, holds_quoted;
-    if (condition_evaluate(&second, rule, input->data, &holds_exactly, &ignored) != PAWL_OK ||
+    if (rule_condition_evaluate(&second, rule->condition, input->data, UNCHECKED, &holds_exactly,
+                                &ignored) != PAWL_OK ||
         holds_exactly == *is_match)
         return PAWL_OK;
 
@@ -226,12 +153,24 @@ static enum pawl_error digits_heed(const struct rule_run *run, const struct in_r
     numbers_quote_rounded(input->data, input->rounded, &quoted);
     const enum pawl_error error = quoted.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
     if (error == PAWL_OK &&
-        condition_evaluate(&third, rule, buffer_bytes(&quoted), &holds_quoted, &ignored) ==
-            PAWL_OK &&
+        rule_condition_evaluate(&third, rule->condition, buffer_bytes(&quoted), UNCHECKED,
+                                &holds_quoted, &ignored) == PAWL_OK &&
         holds_quoted != holds_exactly)
         *is_match = holds_exactly;
     buffer_done(&quoted);
     return error;
+}
+
+/* A long ID in quotes is doubtful beside the rounded number, but not beside the exact string. The
+ * doubt is a false alarm if the condition has the result of the strings anyway. */
+static bool is_exactly_right(const struct rule_run *run, const struct in_rule *rule, bool is_match)
+{
+    struct rule_run second = *run; /* has its own fuel */
+    struct pawl_diag ignored = {0};
+    bool holds;
+    return rule_condition_evaluate(&second, rule->condition, run->input->data, CHECKED, &holds,
+                                   &ignored) == PAWL_OK &&
+           holds == is_match;
 }
 
 enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule, bool *is_match_out,
@@ -242,22 +181,45 @@ enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule, bool
     if (rule->condition == NULL)
         return PAWL_OK;
     if (input->rounded.size == 0)
-        return condition_evaluate(run, rule, input->data, is_match_out, diag);
+        return rule_condition_evaluate(run, rule->condition, input->data, CHECKED, is_match_out,
+                                       diag);
 
-    TRY(condition_evaluate(run, rule, input->rounded, is_match_out, diag));
-    return digits_heed(run, rule, is_match_out);
+    struct rule_run checked = *run; /* has its own fuel */
+    struct pawl_diag doubt = {0};
+    bool unused;
+    enum pawl_error error = rule_condition_evaluate(run, rule->condition, input->rounded, UNCHECKED,
+                                                    is_match_out, diag);
+    if (error == PAWL_OK)
+        error = digits_heed(run, rule, is_match_out);
+    const bool is_doubtful = rule_condition_evaluate(&checked, rule->condition, input->rounded,
+                                                     CHECKED, &unused, &doubt) != PAWL_OK &&
+                             checked.is_doubtful;
+    if (!is_doubtful || (error == PAWL_OK && is_exactly_right(run, rule, *is_match_out)))
+        return error;
+
+    run->is_doubtful = true;
+    return diag_fail(diag, PAWL_E_EXPRESSION, "%s", doubt.text);
+}
+
+/* A long number is a string in `data`, which the checks would take for the sender's. They see the
+ * rounded numbers instead, and numbers_check_results finds what the strings have changed. */
+static struct bytes checked_data(const struct rule_input *input)
+{
+    return input->rounded.size > 0 ? input->rounded : input->data;
 }
 
 enum pawl_error rule_apply(struct rule_run *run, const struct in_rule *rule,
                            struct request *request, struct pawl_diag *diag)
 {
     struct bytes arguments, traceparent = run->input->traceparent;
-    struct bytes rounded = run->input->rounded;
     struct rule_run second = *run; /* has its own fuel */
     request->rule = rule;
-    TRY(run_evaluate(run, rule->arguments, run->input->data, &arguments, NULL, diag));
-    if (rounded.size > 0) {
-        TRY(run_evaluate(&second, rule->arguments, rounded, &rounded, NULL, diag));
+    TRY(rule_program_evaluate(run, rule->arguments, checked_data(run->input), CHECKED, &arguments,
+                              diag));
+    if (run->input->rounded.size > 0) {
+        const struct bytes rounded = arguments;
+        TRY(rule_program_evaluate(&second, rule->arguments, run->input->data, UNCHECKED, &arguments,
+                                  diag));
         TRY(numbers_check_results(arguments, rounded, diag));
     }
     if (traceparent.size == 0)
@@ -267,32 +229,33 @@ enum pawl_error rule_apply(struct rule_run *run, const struct in_rule *rule,
 }
 
 static enum pawl_error items_evaluate(struct rule_run *run, const struct in_rule *rule,
-                                      struct bytes data, struct outputs *outputs,
+                                      struct bytes data, enum checking checking,
+                                      struct buffer *items, size_t *count_out,
                                       struct pawl_diag *diag)
 {
-    TRY(run_evaluate(run, rule->items, data, NULL, outputs, diag));
-    if (outputs->count > RULE_ITEMS_MAX)
+    TRY(rule_items_evaluate(run, rule->items, data, checking, items, count_out, diag));
+    if (*count_out > RULE_ITEMS_MAX)
         return diag_fail(diag, PAWL_E_LIMIT, "the batch has more than %d items", RULE_ITEMS_MAX);
-    return outputs->values->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return items->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
 enum pawl_error rule_split(struct rule_run *run, const struct in_rule *rule,
                            struct rule_items *items, struct pawl_diag *diag)
 {
-    struct outputs exact = {&items->exact, 0}, rounded = {&items->rounded, 0};
+    const struct rule_input *input = run->input;
     struct rule_run second = *run; /* has its own fuel */
-    TRY(items_evaluate(run, rule, run->input->data, &exact, diag));
-    items->count = exact.count;
-    if (run->input->rounded.size == 0)
-        return PAWL_OK;
+    size_t rounded_count;
+    if (input->rounded.size == 0)
+        return items_evaluate(run, rule, input->data, CHECKED, &items->exact, &items->count, diag);
 
     /* A long number is a string, so `select` or arithmetic could give other items in silence. */
-    TRY(items_evaluate(&second, rule, run->input->rounded, &rounded, diag));
+    TRY(items_evaluate(run, rule, input->rounded, CHECKED, &items->rounded, &rounded_count, diag));
+    TRY(items_evaluate(&second, rule, input->data, UNCHECKED, &items->exact, &items->count, diag));
     struct value_cursor left = value_cursor_of(buffer_bytes(&items->exact));
     struct value_cursor right = value_cursor_of(buffer_bytes(&items->rounded));
-    for (size_t i = 0; i < exact.count || i < rounded.count; i++) {
+    for (size_t i = 0; i < items->count || i < rounded_count; i++) {
         struct bytes item = value_null, twin = value_empty_map; /* these two differ */
-        if (i < exact.count && i < rounded.count) {
+        if (i < items->count && i < rounded_count) {
             TRY(value_take(&left, &item));
             TRY(value_take(&right, &twin));
         }
@@ -304,7 +267,7 @@ enum pawl_error rule_split(struct rule_run *run, const struct in_rule *rule,
 enum pawl_error request_build(const struct rule_input *input, struct arena *scratch,
                               struct request *request, struct pawl_diag *diag)
 {
-    struct rule_run run = {input, scratch, HEAVY_FUEL};
+    struct rule_run run = {.input = input, .scratch = scratch, .fuel = HEAVY_FUEL};
     for (size_t i = 0; i < input->rule_count; i++) {
         bool is_match;
         TRY(rule_test(&run, &input->rules[i], &is_match, diag));

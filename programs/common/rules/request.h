@@ -19,7 +19,8 @@ struct rule_input {
     struct bytes event;       /* $event: the attributes of a CloudEvent, or null */
     struct bytes traceparent; /* text; may be empty */
     uint64_t now_us;
-    /* Replaces an error of an expression that can quote the message; NULL: nothing does. */
+    /* Replaces an error of an expression that can quote the message; NULL: nothing does. If it is
+     * set, the explanation of a doubt lists only the members that look like names of fields. */
     const char *withheld_error;
 };
 
@@ -45,7 +46,8 @@ MUST_USE enum pawl_error request_build(const struct rule_input *input, struct ar
 struct rule_run {
     const struct rule_input *input; /* its rules are ignored */
     struct arena *scratch;
-    uint64_t fuel; /* for all rules together */
+    uint64_t fuel;    /* for all rules together */
+    bool is_doubtful; /* the error is a doubtful value, which a corrected rule may be able to use */
 };
 MUST_USE enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule,
                                    bool *is_match_out, struct pawl_diag *diag);

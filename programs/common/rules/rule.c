@@ -35,6 +35,28 @@ static enum pawl_error name_check(const struct document *document, struct bytes 
     return PAWL_OK;
 }
 
+static enum string_use use_of(const char *key)
+{
+    for (const char *const *name = NAMES("workflowId", "requestId", "id"); *name != NULL; name++)
+        if (strcmp(key, *name) == 0)
+            return USE_KEY;
+    for (const char *const *name = NAMES("definition", "version", "reply", "split"); *name != NULL;
+         name++)
+        if (strcmp(key, *name) == 0)
+            return USE_REQUIRED;
+    return USE_DATA;
+}
+
+/* Appends a term for the value of a key. */
+static enum pawl_error term_append(const struct reading *reading, const char *key,
+                                   struct bytes node, struct buffer *code)
+{
+    struct template_context context = reading->context;
+    context.string.key = key;
+    context.string.use = use_of(key);
+    return template_append(&context, node, code);
+}
+
 /* Appends `+ {KEY: VALUE}` for each of `keys` that the map has. A name can be a number. */
 static enum pawl_error members_append(const struct reading *reading, struct bytes map,
                                       const char *const *keys, bool are_names, struct buffer *code)
@@ -51,7 +73,7 @@ static enum pawl_error members_append(const struct reading *reading, struct byte
         code_append(code, " + {");
         code_append(code, *keys);
         code_append(code, ": (");
-        TRY(template_append(&reading->context, node, code));
+        TRY(term_append(reading, *keys, node, code));
         code_append(code, are_names ? " | if type == \"number\" then tostring else . end)}" : ")}");
     }
     return PAWL_OK;
@@ -113,24 +135,13 @@ static enum pawl_error wait_read(const struct document *document, struct bytes n
     return document_fail(document, node, "'wait' must be a duration from 0s to 1h, such as 5m");
 }
 
-/* Compiles one value of a rule, followed by more code. */
-static enum pawl_error value_compile(const struct reading *reading, struct bytes node,
-                                     const char *suffix, const struct expression **expression_out)
+static bool reads_query(const struct rule_string *string)
 {
-    struct buffer code = {0};
-    enum pawl_error error = template_append(&reading->context, node, &code);
-    code_append(&code, suffix);
-    if (error == PAWL_OK && code.is_failed)
-        error = PAWL_E_NO_MEMORY;
-    if (error == PAWL_OK)
-        error = template_compile(&reading->context, node, buffer_bytes(&code), expression_out);
-    buffer_done(&code);
-    return error;
-}
-
-static bool reads_query(const struct expression *expression)
-{
-    return expression_reads_member(expression, VARIABLE_MESSAGE, BYTES_LITERAL("query"));
+    for (size_t i = 0; i < string->count; i++)
+        if (expression_reads_member(string->expressions[i], VARIABLE_MESSAGE,
+                                    BYTES_LITERAL("query")))
+            return true;
+    return false;
 }
 
 static enum pawl_error request_id_read(const struct reading *reading, struct bytes action,
@@ -143,13 +154,13 @@ static enum pawl_error request_id_read(const struct reading *reading, struct byt
                              "'requestId' needs an expression, such as ${ .id }; otherwise only "
                              "one %s would take effect",
                              reading->source->noun);
-    if (node.size > 0) {
-        const struct expression *alone = NULL;
-        TRY(value_compile(reading, node, "", &alone));
-        rule->has_request_id = true;
-        rule->is_identified_by_query = reads_query(alone);
-    }
-    return members_append(reading, action, NAMES("requestId"), true, code);
+    TRY(members_append(reading, action, NAMES("requestId"), true, code));
+
+    const struct rule_program *program = reading->context.program;
+    rule->has_request_id = node.size > 0;
+    if (rule->has_request_id)
+        rule->is_identified_by_query = reads_query(&program->strings[program->string_count - 1]);
+    return PAWL_OK;
 }
 
 /* The `start` of a signal. Its input defaults to null, because the message is the event's data. */
@@ -209,7 +220,7 @@ static enum pawl_error reply_read(const struct reading *reading, struct bytes no
     if (value_string(node, &text) && bytes_have_prefix(text, BYTES_LITERAL(".")))
         TRY(name_check(reading->context.document, node, "reply"));
     code_append(code, "{input: (");
-    TRY(template_append(&reading->context, node, code));
+    TRY(term_append(reading, "reply", node, code));
     code_append(code, " | if . == null then error(\"reply is null\") else . end)}");
     return PAWL_OK;
 }
@@ -239,10 +250,9 @@ static enum pawl_error action_read(const struct reading *reading, struct bytes e
                                                            : event_read(reading, node, rule, &code);
     if (error == PAWL_OK && !rule->is_reply)
         error = request_id_read(reading, node, rule, &code);
-    if (error == PAWL_OK && code.is_failed)
-        error = PAWL_E_NO_MEMORY;
     if (error == PAWL_OK)
-        error = template_compile(&reading->context, node, buffer_bytes(&code), &rule->arguments);
+        error = template_compile_whole(&reading->context, node, &code);
+    rule->arguments = reading->context.program;
     buffer_done(&code);
     return error;
 }
@@ -264,8 +274,7 @@ static enum pawl_error condition_read(const struct reading *reading, struct byte
             "the number %.*s in a rule's 'if' has more digits than a double keeps, so it also "
             "equals its neighbours; to compare an ID, write it in quotes",
             (int)number.size, (const char *)number.data);
-    return template_compile_condition(&reading->context, node, text_expression(text),
-                                      &rule->condition);
+    return template_compile(&reading->context, node, text_expression(text), &rule->condition);
 }
 
 static enum pawl_error state_add(const struct document *document, struct bytes node,
@@ -313,11 +322,28 @@ static enum pawl_error split_read(const struct reading *reading, struct bytes no
     if (rule->is_reply)
         return document_fail(document, node, "a rule with 'reply' has no 'split'");
 
-    TRY(value_compile(reading, node,
-                      " | if type == \"array\" then .[] else error(\"'split' must give a list, "
-                      "as in ${ .events }\") end",
-                      &rule->items));
-    rule->is_identified_by_query |= reads_query(rule->items);
+    struct reading own = *reading;
+    own.context.program = ARENA_NEW(document->arena, struct rule_program);
+    own.context.string.can_split = false;
+    if (own.context.program == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    /* The code has the expression itself in place of its term; see rule_items_evaluate. */
+    const struct bytes list = text_expression(text);
+    struct buffer code = {0};
+    enum pawl_error error = term_append(&own, "split", node, &code);
+    buffer_reset(&code);
+    code_append(&code, "[");
+    buffer_append(&code, list.data, list.size);
+    code_append(&code, "\n] | if length == 1 and (.[0] | type) == \"array\" then .[0][] else "
+                       "error(\"'split' must give one list, as in ${ .events }\") end");
+    if (error == PAWL_OK)
+        error = template_compile_whole(&own.context, node, &code);
+    buffer_done(&code);
+    TRY(error);
+
+    rule->items = own.context.program;
+    rule->is_identified_by_query |= reads_query(rule->items->strings);
     return PAWL_OK;
 }
 
@@ -348,8 +374,10 @@ enum pawl_error rule_read(const struct rule_source *source, const struct documen
     const struct reading reading = {source,
                                     {.document = document,
                                      .variable = source->noun,
-                                     .rejects_several_outputs = true,
-                                     .can_split = source->can_split}};
+                                     .program = ARENA_NEW(document->arena, struct rule_program),
+                                     .string.can_split = source->can_split}};
+    if (reading.context.program == NULL)
+        return PAWL_E_NO_MEMORY;
     *rule_out = (struct in_rule){0};
     TRY(condition_read(&reading, member_of(entry, "if"), rule_out));
     TRY(action_read(&reading, entry, rule_out));

@@ -7,6 +7,8 @@
 #include "programs/common/resources/document.h"
 #include "workflow/expression/expression.h"
 
+struct rule_program;
+
 /* A kind of message. */
 struct rule_source {
     const char *noun; /* "record": names a message in errors, and its variable in expressions */
@@ -23,11 +25,11 @@ enum target_state { TARGET_MISSING, TARGET_FINISHED, TARGET_EXISTING, TARGET_STA
 
 struct in_rule {
     const struct expression *condition; /* NULL: every message */
-    const struct expression *items;     /* outputs each item of `split`; NULL: there is none */
+    const struct rule_program *items;   /* outputs each item of `split`; NULL: there is none */
     enum rule_action action;
     /* Gives a map: the members of a start; or `event`, and for a signal `workflowId` and the
      * members of its `start`. Any rule can add `requestId`. */
-    const struct expression *arguments;
+    const struct rule_program *arguments;
     bool can_start;           /* a start, or a signal with start */
     bool is_definition_fixed; /* no message can change the definition or its version */
     enum pawl_on_conflict on_conflict;

@@ -1,5 +1,8 @@
 #include "programs/common/rules/template.h"
 
+#include <stdio.h>
+
+#include "proto/base/array.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/template.h"
 
@@ -18,11 +21,13 @@ static void literal_append(struct buffer *code, struct bytes text)
 }
 
 static enum pawl_error code_compile(const struct template_context *context, struct bytes node,
-                                    struct bytes code, const struct expression **expression_out)
+                                    struct bytes code, size_t variable_count,
+                                    const struct expression **expression_out)
 {
     const char *const variables[] = {[VARIABLE_MESSAGE] = context->variable,
-                                     [VARIABLE_EVENT] = "event"};
-    const struct expression_names names = {variables, VARIABLE_COUNT};
+                                     [VARIABLE_EVENT] = "event",
+                                     [VARIABLE_VALUES] = "values"};
+    const struct expression_names names = {variables, variable_count};
     struct pawl_diag diag = {0};
     const enum pawl_error error =
         expression_compile(code, &names, context->document->arena, expression_out, &diag);
@@ -31,70 +36,72 @@ static enum pawl_error code_compile(const struct template_context *context, stru
     return document_fail(context->document, node, "invalid expression: %s", diag.text);
 }
 
-/* Equal scalars, as from `.lines[].order`, are one value. Equal maps or lists are separate items,
- * of which all but the first would be lost. */
 enum pawl_error template_compile(const struct template_context *context, struct bytes node,
                                  struct bytes code, const struct expression **expression_out)
 {
-    if (!context->rejects_several_outputs)
-        return code_compile(context, node, code, expression_out);
-
-    struct buffer whole = {0};
-    code_append(&whole, "def _agree: .[0] as $first | ($first | type | . != \"object\" and "
-                        ". != \"array\") and all(. == $first); ");
-    code_append(&whole, "def _single(f): [f] | if length < 2 or _agree then .[0] else error(\"an "
-                        "expression has several outputs; put it in [ ], or ");
-    code_append(&whole, context->can_split
-                            ? "give the rule a list to split, as in 'split: ${ .events }'"
-                            : "choose one with first(...)");
-    code_append(&whole, "\") end; ");
-    buffer_append(&whole, code.data, code.size);
-    const enum pawl_error error =
-        whole.is_failed ? PAWL_E_NO_MEMORY
-                        : code_compile(context, node, buffer_bytes(&whole), expression_out);
-    buffer_done(&whole);
-    return error;
+    return code_compile(context, node, code, VARIABLE_VALUES, expression_out);
 }
 
-/* `.events[].paid` would decide by the first event alone. Outputs that agree hide nothing. */
-enum pawl_error template_compile_condition(const struct template_context *context,
-                                           struct bytes node, struct bytes code,
-                                           const struct expression **expression_out)
+enum pawl_error template_compile_whole(const struct template_context *context, struct bytes node,
+                                       const struct buffer *code)
 {
-    TRY(code_compile(context, node, code, expression_out));
-    if (!context->rejects_several_outputs)
-        return PAWL_OK;
+    if (code->is_failed)
+        return PAWL_E_NO_MEMORY;
+    return code_compile(context, node, buffer_bytes(code), VARIABLE_COUNT,
+                        &context->program->whole);
+}
 
-    struct buffer whole = {0};
-    code_append(&whole, "[(");
-    buffer_append(&whole, code.data, code.size);
-    code_append(&whole, "\n) | not] | unique | if length < 2 then . == [false] else error(\"'if' "
-                        "has both true and false outputs; use any or all\") end");
-    const enum pawl_error error =
-        whole.is_failed ? PAWL_E_NO_MEMORY
-                        : code_compile(context, node, buffer_bytes(&whole), expression_out);
-    buffer_done(&whole);
-    return error;
+/* Gives the program a string, to which its expressions are then added. */
+static enum pawl_error string_begin(const struct template_context *context, bool is_text)
+{
+    struct rule_program *program = context->program;
+    if (program == NULL)
+        return PAWL_OK;
+    if (!ARENA_RESERVE(context->document->arena, &program->strings, &program->string_capacity,
+                       program->string_count + 1))
+        return PAWL_E_NO_MEMORY;
+
+    program->strings[program->string_count] = context->string;
+    program->strings[program->string_count++].is_text = is_text;
+    return PAWL_OK;
+}
+
+static enum pawl_error value_append(const struct template_context *context,
+                                    const struct expression *expression, struct buffer *code)
+{
+    struct rule_program *program = context->program;
+    struct rule_string *string = &program->strings[program->string_count - 1];
+    char term[32];
+    if (!ARENA_RESERVE(context->document->arena, &string->expressions, &string->capacity,
+                       string->count + 1))
+        return PAWL_E_NO_MEMORY;
+
+    string->expressions[string->count++] = expression;
+    snprintf(term, sizeof term, "$values[%zu]", program->value_count++);
+    code_append(code, term);
+    return PAWL_OK;
 }
 
 /* An expression without an output gives null. */
 static enum pawl_error expression_append(const struct template_context *context, struct bytes node,
                                          struct bytes text, struct buffer *code)
 {
-    const struct expression *checked;
+    const struct expression *expression = NULL;
     if (!text_is_expression(text))
         return document_fail(context->document, node, "an expression is missing its closing '}'");
     const struct bytes inside = text_expression(text);
-    TRY(code_compile(context, node, inside, &checked));
-    code_append(code, context->rejects_several_outputs ? "_single(" : "[first(");
+    TRY(template_compile(context, node, inside, &expression));
+    if (context->program != NULL)
+        return value_append(context, expression, code);
+
+    code_append(code, "[first(");
     buffer_append(code, inside.data, inside.size);
-    /* The expression may end in a comment. */
-    code_append(code, context->rejects_several_outputs ? "\n)" : "\n)][0]");
+    code_append(code, "\n)][0]"); /* the expression may end in a comment */
     return PAWL_OK;
 }
 
-/* A null would give many records the same ID, such as "order-null". */
-/* The message is a single literal, so that it can be logged; see is_literal_of in request.c. */
+/* A null, even a marked one, would give many records the same ID, such as "order-null". The message
+ * is a single literal, so that it can be logged; see is_literal_of in evaluate.c. */
 static void null_error_append(struct buffer *code, struct bytes expression)
 {
     struct buffer message = {0};
@@ -109,6 +116,8 @@ static enum pawl_error string_append(const struct template_context *context, str
                                      struct bytes text, struct buffer *code)
 {
     size_t at = 0, begin, end;
+    if (text_is_expression(text) || text_expression_find(text, 0, &begin, &end))
+        TRY(string_begin(context, !text_is_expression(text)));
     if (text_is_expression(text))
         return expression_append(context, node, text, code);
     code_append(code, "(");

@@ -204,7 +204,7 @@ def test_slack_shopify_and_challenges(test):
     assert slack(challenge) == (200, 'abc') and slack(challenge, OTHER)[0] == 401
     assert answer('/other', '{"echo": "abc"}', TOKEN) == (200, 'abc')
     assert answer('/other', '{"echo": {"a": 1}}', TOKEN) == (200, '{"a":1}')
-    assert hooks.post('/other', '{}', TOKEN) == 422
+    assert [hooks.post('/other', body, TOKEN) for body in ('{}', '{"echo": null}')] == [503, 422]
     for method in ('GET', 'POST'):
         assert answer('/other?a=1&hub.challenge=a+b%3A', method=method) == (200, 'a b:')
     assert hooks.post('/other?hub.challenge=a', '{"echo": 1}') == 401
@@ -239,7 +239,7 @@ def test_a_rule_acknowledges_only_the_states_that_it_lists(test):
     test.pawl('wf', 'start', 'fail', '--id', 'failed', '--wait')
     test.pawl_ok('wf', 'start', 'echo', '--id', 'done', '--wait')
     test.pawl_ok('wf', 'start', 'listen', '--id', 'open')
-    for path, statuses in (('/missing', {'none': 200, 'done': 409, None: 422}),
+    for path, statuses in (('/missing', {'none': 200, 'done': 409, None: 503}),
                            ('/finished', {'none': 503, 'done': 200, 'failed': 409, 'open': 200}),
                            ('/existing', {'open': 200, 'new': 200})):
         assert {name: hooks.post(path, json.dumps({'id': name}), TOKEN)
@@ -406,10 +406,13 @@ def test_only_an_acknowledged_delivery_gets_200(test):
     assert hooks.post('/named', '{"id": "order-1"}', TOKEN) == 200
     assert hooks.post('/named', '{"id": "order-1", "other": 1}', TOKEN) == 409
     for _ in range(3):
-        unusable = hooks.send('/pay', '{"kind": "paid"}', TOKEN).response()
+        doubtful = hooks.send('/pay', '{"kind": "paid"}', TOKEN).response()
+        assert (doubtful.status, doubtful.text) == (503, 'retry later\n')
+        assert doubtful.headers['Retry-After']
+        unusable = hooks.send('/pay', '[]', TOKEN).response()
         assert unusable.status == 422 and 'Retry-After' not in unusable.headers
-        assert 'order' not in unusable.text
-    assert hooks.log().count('answered 422 at /pay') == 3 and '.order' in hooks.log()
+    assert hooks.log().count('answered 422 at /pay') == hooks.count('/pay', 'doubtful') == 3
+    assert hooks.log().count("'.order', for 'workflowId'; the members that exist are 'kind'") == 3
     assert hooks.post('/pay', '{"kind": "other"}', TOKEN) == 200
     assert hooks.count('/pay', 'skipped') == 1
     assert [hooks.post('/pay', body, TOKEN) for body in (paid, '{"kind": "end"}')] == [200, 200]

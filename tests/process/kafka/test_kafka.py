@@ -75,14 +75,15 @@ do: [ { hear: { listen: { read: envelope, to: { any: [ { with: { type: '${ .type
                                                 until: 'length >= $workflow.input.count' } } } } ]
 ''')
     traceparent = f'00-{"ab" * 16}-{"cd" * 8}-01'
-    bad = {'not json': 'cannot be read as JSON', '{"kind": "new"}': '${ .id } is null',
-           '{"kind": "note"}': 'workflowId is null', '[1]': 'index', '': 'cannot be read as JSON',
+    bad = {'not json': 'cannot be read as JSON', '{"kind": "new"}': "'.id', for 'workflowId'",
+           '{"kind": "note"}': "the members that exist are 'kind'",
+           '[1]': 'index', '': 'cannot be read as JSON',
            '{"kind": "note", "order": "nobody"}': 'nobody',
            '{"kind": "run", "name": "missing"}': "no definition 'missing'",
            '{"kind": "new", "id": 7}': 'is running already',
-           '{"kind": "each", "items": [1, 2]}': 'several outputs; put it in [ ], or choose one',
+           '{"kind": "each", "items": [1, 2]}': 'with [ ], or choose one with first',
            json.dumps({'kind': 'note', 'order': 'order-7', 'n': 'x' * 300_000}): 'at most',
-           json.dumps({'kind': 'new', 'pad': 'x' * 700_000}): 'is null'}
+           json.dumps({'kind': 'new', 'pad': 'x' * 700_000}): 'missing or empty'}
     orders = [{'value': {'kind': 'new', 'id': 7}, 'headers': {'traceparent': traceparent}},
               *({'value': value, 'key': 'k', 'headers': {'h': 'v'}} for value in bad),
               {'value': {'kind': 'other'}}, {'value': None},

@@ -148,7 +148,7 @@ def check_rejections(shop):
                       str(uuid.UUID(int=0)))
     shop.settle()
     assert shop.output('r') == {'items': [0, 1]}
-    expected = ('EXISTS: ', "no rule matches this row of the topic 'typo'", 'workflowId is null',
+    expected = ('EXISTS: ', "no rule matches this row of the topic 'typo'", "for 'workflowId'",
                 'EXPRESSION: ', 'the payload exceeds', 'NOT_FOUND: ', 'several outputs',
                 'must be a UUID')
     for error, text in zip(shop.errors(), expected, strict=True):

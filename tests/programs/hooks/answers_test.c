@@ -362,15 +362,15 @@ static void test_several_outputs_are_an_error(void **state)
     FOR_EACH (at, rules) {
         assert_int_equal(deliver(*at, "[1]", PAWL_OK).verdict, VERDICT_ACCEPTED);
         assert_int_equal(deliver(*at, "[1, 1, 1]", PAWL_OK).verdict, VERDICT_ACCEPTED);
-        assert_int_equal(deliver(*at, "[1, 1, 2]", PAWL_OK).status, 422);
-        assert_int_equal(deliver(*at, "[2, 1]", PAWL_OK).status, 422);
+        assert_int_equal(deliver(*at, "[1, 1, 2]", PAWL_OK).status, 503);
+        assert_int_equal(deliver(*at, "[2, 1]", PAWL_OK).status, 503);
         assert_null(sent.id);
         assert_non_null(strstr(log_text, "outputs"));
     }
     assert_string_equal(call_of(START("input: '${ .[] }'"), "[]").json, "null");
     assert_string_equal(call_of(START("input: '${ range(10000) | 7 }'"), "1").json, "7");
-    assert_int_equal(deliver(START("input: '${ .[] }'"), "[{}, {}]", PAWL_OK).status, 422);
-    assert_int_equal(deliver(START("input: '${ .[] }'"), "[[1], [1]]", PAWL_OK).status, 422);
+    assert_int_equal(deliver(START("input: '${ .[] }'"), "[{}, {}]", PAWL_OK).status, 503);
+    assert_int_equal(deliver(START("input: '${ .[] }'"), "[[1], [1]]", PAWL_OK).status, 503);
 
     static const char filter[] = RULE("/a", "if: '.[] # any', event: {}");
     assert_int_equal(deliver(filter, "[1, true]", PAWL_OK).verdict, VERDICT_ACCEPTED);
@@ -390,7 +390,7 @@ static void test_a_batch_is_checked_before_any_item_is_sent(void **state)
         assert_null(sent.id);
     }
     assert_int_equal(deliver(SPLIT_START(""), "[]", PAWL_OK).verdict, VERDICT_SKIPPED);
-    assert_int_equal(deliver(SPLIT(".[]", "event: {}"), "[[1], [2]]", PAWL_OK).status, 422);
+    assert_int_equal(deliver(SPLIT(".[]", "event: {}"), "[[1], [2]]", PAWL_OK).status, 503);
 
     const char *most = formatted("[%s1]", repeated("1,", 9999));
     assert_int_equal(deliver(SPLIT(".", "event: {}"), most, PAWL_OK).status, 200);
@@ -404,6 +404,99 @@ static void test_a_batch_is_checked_before_any_item_is_sent(void **state)
     assert_int_equal(deliver(SPLIT_START("input: '${ . * 2 }'"), exact, PAWL_OK).status, 422);
     assert_int_equal(deliver(SPLIT("map(select(. < 1e20))", "event: {}"), exact, PAWL_OK).status,
                      422);
+}
+
+#define IF(condition) RULE("/a", "if: '${ " condition " }', event: {}")
+
+static const char order[] = "{\"id\": 7, \"total\": \"5.00\", \"none\": null, \"empty\": \"\", "
+                            "\"ann@example.com\": 1, \"lines\": [{\"n\": 1}, {\"n\": \"2\"}]}";
+
+static void test_a_doubtful_value_gets_503_and_is_explained_in_the_log(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {IF(".total > 1000"), "as in '(.total | tonumber) > 1000'"},
+        {IF(".missing > 1 or .total > \"10.00\""), "compared as text"},
+        {IF(".lines[].n == 1"), "use any or all"},
+        {START("input: '${ .total + .total }'"), "joins their text"},
+        {START("input: '${ .missing < 1 }'"), "as in '.missing? < 1'"},
+        {START("input: { a: '${ .totl }' }"),
+         "'.totl', for 'input'; the members that exist are 'id', 'total', 'none', 'empty', "
+         "'lines', '...'; correct the name or the data, or mark an optional value with ?, as in "
+         "'.total'"},
+        {START("input: '${ .lines | map({sku}) }'"), "sku: .sku?"},
+        {START("input: 'Dear ${ .missing }'"), "as in '.missing? // \"\"'"},
+        {START("input: 'Dear ${ .none }'"), "'.none', for 'input'"},
+        {START("input: '${ \"a-\\(.missing)\" }'"), "'.missing' in"},
+        {START("attributes: { a: '${ .missing }' }"), "for 'attributes'"},
+        {START("workflowId: 'order-${ .empty }'"), "with ?; this one cannot be optional"},
+        {START("workflowId: '${ \"order-\" + .missing }'"), "for 'workflowId'"},
+        {START("requestId: '${ .id }-${ .empty }'"), "as in '.empty?"},
+        {START("requestId: '${ .id }-${ .missing // \"\" }'"), "for 'requestId'"},
+        {RULE("/a", "event: { id: '${ .none }' }"), "for 'id'"},
+        {RULE("/a", "event: { data: '${ .missing }' }"), "for 'data'"},
+        {RULE("/a", "reply: '${ .missing }'"), "cannot be optional"},
+        {SPLIT(".line", "event: {}"), "as in '.lines'"},
+        {SPLIT(".lines | map(select(.n > 1))", "event: {}"), "select((.n | tonumber) > 1))'"},
+        {SPLIT(".lines", "event: { data: '${ .n * 2 }' }"), "item 2 of 2: a product"}};
+
+    FOR_EACH (at, cases) {
+        const struct reply reply = deliver((*at)[0], order, PAWL_OK);
+        assert_verdict((*at)[0], reply.status == 200, log_text, (*at)[1]);
+        assert_int_equal(reply.verdict, VERDICT_DOUBTFUL);
+        assert_int_equal(reply.status, 503);
+        assert_string_equal(reply.text, "retry later");
+        assert_null(sent.id);
+        assert_null(strstr(log_text, "5.00"));
+        assert_null(strstr(log_text, "ann@"));
+    }
+}
+
+static void test_an_expected_value_is_not_doubtful(void **state)
+{
+    (void)state;
+    static const char *const rules[] = {
+        IF(".missing < 1"),
+        IF("(.total | tonumber) < 1000"),
+        START("input: [ '${ .missing? }', '${ .none }', '${ .missing // 0 }', 'a${ .empty }' ]"),
+        START("requestId: '${ .id }-${ .missing? // \"\" }-${ .empty? }-${ .none // 0 }'"),
+        RULE("/a", "event: { subject: '${ .missing? }' }"),
+        SPLIT(".lines | map({n, sku})", "event: {}")};
+    FOR_EACH (at, rules)
+        assert_verdict(*at, deliver(*at, order, PAWL_OK).verdict == VERDICT_ACCEPTED, log_text,
+                       NULL);
+}
+
+static void test_no_mark_makes_an_id_of_missing_values(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {START("workflowId: '${ .missing? }'"), "all parts of 'workflowId'"},
+        {START("requestId: 'a-${ .empty? }-${ .none? // \"\" }'"), "all parts of 'requestId'"},
+        {START("workflowId: '${ .id }-${ .missing? }'"), "${ .missing? } is null"}};
+    FOR_EACH (at, cases) {
+        assert_int_equal(deliver((*at)[0], order, PAWL_OK).status, 422);
+        assert_verdict((*at)[0], false, log_text, (*at)[1]);
+    }
+}
+
+static void test_a_large_message_is_checked_and_keeps_the_fix(void **state)
+{
+    (void)state;
+    const char *wide = "\"total\": 1";
+    for (int i = 0; i < 20; i++)
+        wide = formatted("%s, \"%s%d\": 1", wide, repeated("m", 35), i);
+    (void)deliver(START("input: '${ .totl }'"), formatted("{%s}", wide), PAWL_OK);
+    assert_non_null(strstr(log_text, "'...'; correct the name"));
+    assert_non_null(strstr(log_text, "as in '.total'"));
+
+    /* The list exceeds the limit of one output. */
+    static const char split[] =
+        SPLIT("map(select(.n > 0))", "event: { data: 1 }, maxBodySize: 8MiB");
+    const char *items = repeated(formatted("{\"n\": 1, \"s\": \"%s\"},", repeated("x", 9000)), 500);
+    assert_int_equal(deliver(split, formatted("[%s{\"n\": 2}]", items), PAWL_OK).status, 200);
+    assert_int_equal(deliver(split, formatted("[%s{\"n\": \"2\"}]", items), PAWL_OK).status, 503);
+    assert_non_null(strstr(log_text, "'.n > 0' in 'map(select(.n > 0))'"));
 }
 
 static enum pawl_error error_named(const char *json)
@@ -645,6 +738,10 @@ int main(void)
         TEST(test_webhooks_and_callbacks_read_forms_and_long_numbers),
         TEST(test_several_outputs_are_an_error),
         TEST(test_a_batch_is_checked_before_any_item_is_sent),
+        TEST(test_a_doubtful_value_gets_503_and_is_explained_in_the_log),
+        TEST(test_an_expected_value_is_not_doubtful),
+        TEST(test_no_mark_makes_an_id_of_missing_values),
+        TEST(test_a_large_message_is_checked_and_keeps_the_fix),
         TEST(test_a_batch_gets_200_only_if_every_item_is_acknowledged),
         TEST(test_rules_see_the_listed_parameters_of_the_query),
         TEST(test_xml_and_multipart_are_read_on_request),

@@ -95,6 +95,7 @@ static void test_a_rule_copies_all_digits_and_never_computes_with_the_string(voi
     assert_non_null(strstr(input_of("true", "${ [\"a\" + .id, .n * 2] }"), "cannot"));
     assert_non_null(
         strstr(input_of("true", "${ if .n < 3 then error(\"too low\") else 1 end }"), "too low"));
+    assert_non_null(strstr(input_of("\"1.00\" > .n", "x"), "different types"));
     FOR_EACH (at, computed)
         assert_non_null(strstr(input_of("true", *at), "round it with tonumber"));
 }
@@ -102,14 +103,12 @@ static void test_a_rule_copies_all_digits_and_never_computes_with_the_string(voi
 static void test_a_condition_tells_long_ids_apart_and_still_orders_them(void **state)
 {
     (void)state;
-    static const char *const matching[] = {".id == \"12345678901234567890123\"",
-                                           ".id != .near[0]",
-                                           ".id | tostring | endswith(\"123\")",
-                                           ".id > .small",
-                                           ".n + 1 < 4",
-                                           ".id | type == \"number\"",
-                                           ".word == 9007199254740993",
-                                           ".word != 9007199254740992"};
+    static const char *const matching[] = {
+        ".id == \"12345678901234567890123\"", ".id != .near[0]",
+        ".id | tostring | endswith(\"123\")", ".id > .small",
+        ".id > \"12345678901234567890122\"",  ".n + 1 < 4",
+        ".id | type == \"number\"",           ".word == 9007199254740993",
+        ".word != 9007199254740992"};
 
     FOR_EACH (at, matching) {
         assert_string_equal(input_of(*at, "x"), "\"x\"");

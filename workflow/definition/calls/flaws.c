@@ -443,9 +443,9 @@ struct doubt flaw_doubt(const struct flaw *flaw, bool is_write)
                           .fix = flaw->fix};
 }
 
-enum pawl_error flaws_check_result(const struct expression *expression,
-                                   const struct expression_context *context, struct bytes result,
-                                   enum result_use use, bool *is_bare_out)
+static enum pawl_error result_check(const struct expression *expression,
+                                    const struct expression_context *context, struct bytes result,
+                                    enum result_use use, bool is_in_text, bool *is_bare_out)
 {
     static const char *const arguments[] = {
         [RESULT_DATA] = "body", [RESULT_KEY] = BUSINESS_KEY, [RESULT_URL] = "endpoint"};
@@ -459,6 +459,7 @@ enum pawl_error flaws_check_result(const struct expression *expression,
         return PAWL_E_NO_MEMORY;
 
     search->enter(search, bytes_string(arguments[use]));
+    search->is_in_text = is_in_text;
     expression_observe_joins(&evaluated, context, search);
     search->leave(search);
     TRY(flaw_search_error(search));
@@ -473,4 +474,18 @@ enum pawl_error flaws_check_result(const struct expression *expression,
             *is_bare_out = true;
     }
     return PAWL_OK;
+}
+
+enum pawl_error flaws_check_result(const struct expression *expression,
+                                   const struct expression_context *context, struct bytes result,
+                                   enum result_use use, bool *is_bare_out)
+{
+    return result_check(expression, context, result, use, false, is_bare_out);
+}
+
+enum pawl_error flaws_check_text_part(const struct expression *expression,
+                                      const struct expression_context *context, struct bytes result,
+                                      enum result_use use, bool *is_bare_out)
+{
+    return result_check(expression, context, result, use, true, is_bare_out);
 }

@@ -51,5 +51,10 @@ MUST_USE enum pawl_error flaws_check_result(const struct expression *expression,
                                             const struct expression_context *context,
                                             struct bytes result, enum result_use use,
                                             bool *is_bare_out);
+/* The same for a result that becomes part of a string, as in `order-${ .id }`. */
+MUST_USE enum pawl_error flaws_check_text_part(const struct expression *expression,
+                                               const struct expression_context *context,
+                                               struct bytes result, enum result_use use,
+                                               bool *is_bare_out);
 
 #endif
