@@ -21,7 +21,8 @@ export const RUN_FIELDS: Record<string, string> = {
 };
 
 /** What the picker appends to a path. */
-const CONVERSIONS = /( \/\/ "")?( \| (@uri|@html|@sh|tostring))?$/;
+const CONVERSIONS =
+  /( \/\/ ""| \| if \. == null then "" else \. end)?( \| (@uri|@html|@sh|tostring))?$/;
 
 const tasksIn = (list: TaskList): Task[] =>
   list.tasks.flatMap((task) => [task, ...task.lists.flatMap(tasksIn)]);

@@ -80,7 +80,9 @@ test.each(Object.entries(FAULTS))('the planted fault is caught: %s', (_, [patter
   const planted = cases.flatMap((each) => {
     const text = JSON.stringify(each.definition);
     const changed = text.replace(pattern, fault);
-    return changed === text ? [] : { ...each, definition: JSON.parse(changed) as unknown };
+    // The runs have to find the fault, so lint must not reject it first.
+    const accepted = changed.replace('"metadata":{', '$&"lint":{"accept":["fall-through"]},');
+    return changed === text ? [] : { ...each, definition: JSON.parse(accepted) as unknown };
   });
   expect(planted.some((each) => disagreements([each]).length > 0)).toBe(true);
 });

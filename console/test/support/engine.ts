@@ -24,6 +24,8 @@ export interface Verdict {
   scenario: string;
   failures: { text: string }[];
   path: string[];
+  /** The explanation of the incident at which the run has stopped. */
+  incident?: string;
 }
 
 interface Finding {

@@ -35,6 +35,13 @@ bool definition_is_designed(const struct definition *definition)
     return settings_of(part_of(definition->value, "document")).size > 0;
 }
 
+bool design_has_marks(const struct definition *definition)
+{
+    const struct bytes settings = settings_of(part_of(definition->value, "document"));
+
+    return settings.size > 0 && value_map_is_true(settings, BYTES_LITERAL("marked"));
+}
+
 static bool has_computed(struct node_elements fields)
 {
     for (struct bytes field; node_element_next(&fields, &field);)

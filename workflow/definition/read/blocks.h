@@ -14,6 +14,8 @@ struct bytes design_fields(const struct definition *definition);
 struct bytes design_field_find(struct bytes fields, struct bytes key);
 
 bool definition_is_designed(const struct definition *definition);
+/* Returns whether its optional fields have the mark `?`. */
+bool design_has_marks(const struct definition *definition);
 bool design_has_computed_fields(const struct definition *definition);
 bool task_has_design(const struct task *task);
 /* Returns whether the task is the fork in which a block's events, times and reminders compete. */

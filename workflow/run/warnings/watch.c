@@ -17,12 +17,14 @@ static bool author_accepts(const struct run *run, const struct task *task, enum 
     return false;
 }
 
-/* The designer refers only to fields that exist, so a missing value is an optional one. Its earlier
- * releases wrote no marks. */
-static bool is_optional_field(const struct run *run, enum doubt_check check)
+/* The designer refers only to fields that exist, so in a design without marks, a missing value is
+ * an optional one. In every design, the & of a formula is a sum of two texts. */
+static bool designer_accepts(const struct run *run, enum doubt_check check)
 {
-    return (check == DOUBT_MISSING_VALUE || check == DOUBT_MISSING_OPERAND) &&
-           definition_is_designed(run->definition);
+    const bool is_missing = check == DOUBT_MISSING_VALUE || check == DOUBT_MISSING_OPERAND;
+
+    return definition_is_designed(run->definition) &&
+           (check == DOUBT_TEXT_SUM || (is_missing && !design_has_marks(run->definition)));
 }
 
 /* The operations of a function share one task, and their names can be data. Their types tell them
@@ -86,7 +88,7 @@ enum pawl_error wf_doubt_raise(struct decide *decide, struct run *run, const str
         return PAWL_OK;
     if (decide->context->level < LEVEL_DOUBTS)
         return warning_give(decide, run, task, &doubt);
-    if (is_optional_field(run, doubt.check))
+    if (designer_accepts(run, doubt.check))
         return PAWL_OK;
 
     doubt.id = id_of(run, task, &doubt);

@@ -139,7 +139,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
   const edit = (edited: Process, base = good.value) =>
     attempts.attempt(() => {
       let next = withLookups(withOrigin(withoutOrphans(process, edited)));
-      next = withDistinctApprovers(process, { ...next, detailed: true });
+      next = withDistinctApprovers(process, { ...next, detailed: true, marked: true });
       next = withCorrections(process, withMinimums(process, next));
       next = hideDerived(process, next, deployed);
       next = withTitle(process, titleIn(good.value), next, titleIn(base));

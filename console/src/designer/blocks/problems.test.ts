@@ -145,7 +145,7 @@ test.each<[string, Block[]]>([
   ['warning at a: The same happens after its deadline', [LATE, PAY]],
   ['warning at a: The same happens after its deadline', [LATE, PAY, REPORT]],
   [
-    'warning at refund: It does the same as the undo of an earlier block',
+    'error at refund: It does the same as the undo of an earlier block',
     [service('pay', { undo: request('refund') }), service('refund'), approval('a')],
   ],
   ['error at f: Editing lines after its loop', [each('e', 'lines', PAY), EDIT]],

@@ -28,6 +28,7 @@ import {
   parseNumber,
   parseTime,
 } from '../data/literals';
+import { markedPath, withoutMark } from '../data/marks';
 import { useFields } from '../data/useFields';
 import { clearValue, setValue, type Action } from '../edit/actions';
 import { ChoiceField, TextField, withField, type ValueFieldProps } from '../inspector/fields';
@@ -58,13 +59,19 @@ function firstValue(field: DataField | undefined): string {
   return { number: '0', boolean: 'true' }[field?.type ?? ''] ?? '""';
 }
 
+const withMark = (clause: Clause, field?: DataField): Clause =>
+  field?.needsMark && isOrdering(clause.comparison)
+    ? { ...clause, field: markedPath(field) }
+    : clause;
+
 function newClause(field: DataField): Clause {
-  return {
+  const clause = {
     field: field.path,
     comparison: comparisonsOf(field)[0] ?? 'is',
     ignoresCase: isFreeText(field),
     value: firstValue(field),
   };
+  return withMark(clause, field);
 }
 
 /** jq compares a string with a number without an error, so the value gets the field's type. */
@@ -105,19 +112,27 @@ function Operand({ place, clause, toAction, field }: ClauseProps & { field?: Dat
       placeholder={{ date: '2030-12-31', 'date-time': '2030-12-31 09:00' }[format ?? '']}
       toReading={type === 'number' ? numberReading : type ? undefined : literalReading}
       toAction={(typed) => toAction({ ...clause, value: operandOf(typed.trim(), type, format) })}
-      picking={{ place, types: type ? [type] : undefined, replaces: true }}
+      picking={{
+        place,
+        types: type ? [type] : undefined,
+        replaces: true,
+        marks: isOrdering(clause.comparison),
+      }}
     />
   );
 }
 
 function ClauseRow(props: ClauseProps) {
-  const { task, place, clause, toAction } = props;
+  const { task, place, clause } = props;
   const { attempt } = useDesigner();
   const { data, isPending } = useFields(task, place);
-  const field = data?.fields.find(({ path }) => path === clause.field);
+  const field = data?.fields.find(({ path }) => path === withoutMark(clause.field));
+  // Any change of a comparison that has no mark yet adds it.
+  const toAction = (...next: Clause[]) =>
+    props.toAction(...next.map((each) => withMark(each, field)));
   const replace = (next: DataField) =>
     next.type === field?.type && next.format === field?.format && !next.choices && !field?.choices
-      ? { ...clause, field: next.path }
+      ? withMark({ ...clause, field: next.path }, next)
       : newClause(next);
   return (
     <fieldset className="builder-row clause" disabled={isPending}>
@@ -126,7 +141,7 @@ function ClauseRow(props: ClauseProps) {
         picking={{ place }}
         className="clause-field"
         title={clause.field}
-        onPick={(next) => attempt(() => withField(next, toAction(replace(next))))}
+        onPick={(next) => attempt(() => withField(next, props.toAction(replace(next))))}
       >
         <span className="truncate">{field?.label ?? pathWords(clause.field, task)}</span>
         <span className="truncate muted small">{field?.group}</span>
@@ -145,7 +160,7 @@ function ClauseRow(props: ClauseProps) {
           })
         }
       />
-      {hasValue(clause.comparison) && <Operand {...props} field={field} />}
+      {hasValue(clause.comparison) && <Operand {...props} toAction={toAction} field={field} />}
       {canIgnoreCase(clause.comparison) &&
         (isFreeText(field) || isPartial(clause.comparison) || clause.ignoresCase) && (
           <Checkbox
@@ -163,7 +178,11 @@ function ClauseRow(props: ClauseProps) {
         </div>
       )}
       {field?.isOptional && isOrdering(clause.comparison) && (
-        <div className="field-hint">If this field is missing, it is less than every value.</div>
+        <div className="field-hint">
+          {clause.field.endsWith('?')
+            ? 'If this field is missing, it is less than every value.'
+            : 'If this field is missing, the run stops with an incident.'}
+        </div>
       )}
     </fieldset>
   );

@@ -5,6 +5,7 @@ import { isObject } from '../../lib/json';
 import { useDesigner } from '../context';
 import type { DataField } from '../data/available';
 import { literalReading, literalText, memberName, parseLiteral } from '../data/literals';
+import { markedPath } from '../data/marks';
 import { clearValue, setValue, type Action } from '../edit/actions';
 import type { Change } from '../edit/changes';
 import { EditError } from '../edit/source';
@@ -40,8 +41,9 @@ export function MapField({ entries = 'literal', ...props }: CollectionProps) {
     const name = names.includes(field.name)
       ? memberName(field.name, (each) => names.includes(each))
       : field.name;
+    const jq = picking?.marks ? markedPath(field) : field.path;
     return {
-      changes: [...field.changes, { op: 'set', path: [...at, name], value: `\${ ${field.path} }` }],
+      changes: [...field.changes, { op: 'set', path: [...at, name], value: `\${ ${jq} }` }],
     };
   };
   return (
@@ -128,7 +130,14 @@ export function ListField({ entries = 'text', placeholder = 'Add', onEntry, ...p
             value={isText && typeof item === 'string' ? item : literalText(item)}
             toReading={isText ? undefined : literalReading}
             toAction={(text) => write(index, text.trim())}
-            picking={place && { place, types: isText ? ['string'] : undefined, replaces: true }}
+            picking={
+              place && {
+                ...props.picking,
+                place,
+                types: isText ? ['string'] : undefined,
+                replaces: true,
+              }
+            }
           />
           {index < items.length && (
             <RemoveButton what={`${label} ${index + 1}`} changes={() => remove(index)} />

@@ -79,8 +79,9 @@ export function receive(at: Conversion, fields: Field[], paths: string[]): Recor
 
 const refOf = ({ key }: Field): Ref => `${REQUEST}.${key}`;
 
+/** A block marks its optional fields by itself. */
 const sourceOf = (at: Conversion, path: string): Field =>
-  at.sources.get(path) ?? rejectValue(at, 'expression', path);
+  at.sources.get(path.replace(/\?( \/\/ "")?$/, '')) ?? rejectValue(at, 'expression', path);
 
 /** `filter` is what must follow each field, because the block will apply it. */
 export function templateOf(at: Conversion, text: unknown, filter = ''): Template {

@@ -22,6 +22,8 @@ export interface DataField {
   choices?: unknown[];
   choiceLabels?: (string | undefined)[];
   isOptional?: boolean;
+  /** A schema states that it is optional. Of a field that only an example has, nothing is known. */
+  needsMark?: boolean;
   example?: unknown;
   /** The definition needs these before the path can be read. */
   changes: Change[];
@@ -89,6 +91,9 @@ function fieldsIn(root: unknown, shape: unknown, whole: DataField): DataField[] 
         name: isItem ? place.name : key,
         example: valueAt(place.example, [key]),
         isOptional: place.isOptional || !listAt(schema, 'required').includes(key),
+        needsMark:
+          place.needsMark ||
+          (!isItem && reference !== undefined && !listAt(schema, 'required').includes(key)),
       };
       const label = isItem ? `Item ${key + 1}` : (stringAt(child, ['title']) ?? sentence(key));
       visit(child, inner, [...labels, label]);
@@ -139,6 +144,7 @@ export function availableFields({
       name: key,
       example: seen('context', key),
       isOptional: !listAt(context, 'required').includes(key),
+      needsMark: saved(key) !== undefined && !listAt(context, 'required').includes(key),
       changes,
     });
   const kept = results.filter(({ key }) => saved(key) ?? seen('context', key));

@@ -44,7 +44,7 @@ export interface Condition {
 
 const STRING = String.raw`"(?:[^"\\\n]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"`;
 const NAME = String.raw`[a-zA-Z_]\w*`;
-const PATH = String.raw`(?:[$.]${NAME}|\.(?![.\w]))(?:\.${NAME}|\[(?:\d+|${STRING})\])*`;
+const PATH = String.raw`(?:[$.]${NAME}|\.(?![.\w]))(?:\.${NAME}|\[(?:\d+|${STRING})\])*\??`;
 const VALUE = String.raw`${STRING}|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]\d+)?|true|false|null|${PATH}`;
 
 const ALL = Object.keys(COMPARISONS) as Comparison[];

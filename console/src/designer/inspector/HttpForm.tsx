@@ -4,6 +4,7 @@ import { isObject } from '../../lib/json';
 import { useDesigner } from '../context';
 import { MapField } from '../controls/collections';
 import type { DataField } from '../data/available';
+import { textPath } from '../data/marks';
 import { setValue, uniqueName, type Action } from '../edit/actions';
 import { applyToValue, type Change } from '../edit/changes';
 import { setMethod } from '../edit/repetition';
@@ -136,8 +137,14 @@ function Authentication({ endpoint }: { endpoint: Path }) {
   );
 }
 
-/** A field at the start supplies the address; any other is data, which must not alter the URL. */
-const inUrl = ({ path }: DataField, before: string) => (before === '' ? path : `${path} | @uri`);
+/**
+ * A field at the start supplies the address; any other is data, which must not alter the URL. An
+ * empty segment would address another resource, so only a field in the query can be optional.
+ */
+function inUrl(field: DataField, before: string): string {
+  if (before === '') return field.path;
+  return `${before.replace(/\$\{[^}]*\}/g, '').includes('?') ? textPath(field) : field.path} | @uri`;
+}
 
 export function HttpForm({ task: { path, body }, place = 'task' }: CallProps) {
   const { value } = useDesigner().source;
@@ -155,7 +162,7 @@ export function HttpForm({ task: { path, body }, place = 'task' }: CallProps) {
     changes: [],
   }));
   const isText = stringAt(body, ['with', 'body'])?.startsWith('${') === false;
-  const map = { base, place, picking: { extra } } as const;
+  const map = { base, place, picking: { extra, marks: true } } as const;
   return (
     <>
       <ChoiceField

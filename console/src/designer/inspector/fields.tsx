@@ -26,6 +26,7 @@ import {
   parseLiteral,
   parseNumber,
 } from '../data/literals';
+import { markedPath, textPath } from '../data/marks';
 import { clearValue, setValue, type Action } from '../edit/actions';
 import type { Change } from '../edit/changes';
 import { renderFlow } from '../edit/render';
@@ -51,13 +52,17 @@ interface TextPicking extends Picking {
   isExpression?: boolean;
   /** A field replaces the text, instead of being inserted at the cursor. */
   replaces?: boolean;
+  /** The value is sent or ordered, so an optional field needs its mark even as the whole value. */
+  marks?: boolean;
 }
 
 /** For a value that must be a string: a field keeps its type if it is the whole text. */
 export const AS_TEXT = {
-  toExpression({ path, type, isOptional }: DataField, before: string) {
+  toExpression(field: DataField, before: string) {
+    const { path, type, isOptional } = field;
     // A missing field would appear as "null".
-    const value = isOptional && (type === 'string' || type === 'number') ? `${path} // ""` : path;
+    const value =
+      isOptional && (type === 'string' || type === 'number') ? `${path} // ""` : textPath(field);
     return before === '' && type !== 'string' ? `${value} | tostring` : value;
   },
 };
@@ -84,7 +89,10 @@ function insertField(field: DataField, selection: Selection, picking: TextPickin
   const isOneField = isPath(isExpression ? old : (/^\$\{ (.*) \}$/.exec(old)?.[1] ?? ''));
   const [before, , after] = replaces || isOneField ? ['', '', ''] : selection;
   if (isExpression || /\$\{[^}]*$/.test(before)) return before + field.path + after;
-  return `${before}\${ ${toExpression?.(field, before) ?? field.path} }${after}`;
+
+  const whole = picking.marks ? markedPath(field) : field.path;
+  const jq = toExpression?.(field, before) ?? (before || after ? textPath(field) : whole);
+  return `${before}\${ ${jq} }${after}`;
 }
 
 interface TextFieldProps {

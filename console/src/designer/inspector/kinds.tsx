@@ -1,6 +1,7 @@
 // The fields that are specific to each kind of task.
 import type { ComponentType } from 'react';
 import { stringAt, valueAt, type Kind, type Path, type Task } from '../../diagram/graph';
+import { textPath } from '../data/marks';
 import { Button } from '../../ui';
 import { useDesigner } from '../context';
 import { Builder } from '../controls/Builder';
@@ -137,7 +138,7 @@ function RunForm({ task }: FormProps) {
           label="Command"
           base={shell}
           path={['command']}
-          picking={{ toExpression: (field) => `${field.path} | @sh` }}
+          picking={{ toExpression: (field) => `${textPath(field)} | @sh` }}
           isRequired
           place="task"
         />

@@ -8,6 +8,7 @@ import { RemoveButton } from '../controls/Builder';
 import { ListField } from '../controls/collections';
 import { SchemaField } from '../controls/SchemaField';
 import { SQL_RESULT, type Resource } from '../data/resources';
+import { textPath } from '../data/marks';
 import { AS_TEXT, FlagField, ValueField, type CallProps } from './fields';
 
 const listOf = ({ body }: Task, key: string): unknown[] => [valueAt(body, ['with', key])].flat();
@@ -34,7 +35,7 @@ function MailForm({ task, place = 'task' }: CallProps) {
           label="HTML"
           path={['html']}
           type="prose"
-          picking={{ toExpression: ({ path }) => `${path} | @html` }}
+          picking={{ toExpression: (field) => `${textPath(field)} | @html` }}
         />
       )}
     </>
@@ -60,6 +61,7 @@ function SqlForm({ task, place = 'task' }: CallProps) {
                 path={['parameters']}
                 place={place}
                 entries="literal"
+                picking={{ marks: true }}
                 hint="The values of $1, $2 in PostgreSQL, or of each ? in MariaDB and MySQL."
               />
               <ValueField

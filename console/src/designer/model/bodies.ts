@@ -30,13 +30,14 @@ function nested(entries: [names: string[], value: unknown][]): Members {
 }
 
 /** Returns `source` itself if the value is sent as the record holds it. */
-function sentJq(field: Field, source: string, embeds: boolean): string {
+function sentJq(field: Field, source: string, embeds: boolean, marks = false): string {
+  const labels = marks ? 'name: .name?, type: .type?' : 'name, type';
   if (field.type === 'file' && embeds)
-    return `(${source} | if . == null then null else {name, type, content: {"$base64": .}} end)`;
+    return `(${source} | if . == null then null else {${labels}, content: {"$base64": .}} end)`;
 
   const changes = (field.columns ?? []).flatMap((column) => {
     const { key, name = key } = column;
-    const value = sentJq(column, `.${key}`, embeds);
+    const value = sentJq(column, `.${key}`, embeds, marks);
     return name === key && value === `.${key}` ? [] : `del(.${key}) + {"${name}": ${value}}`;
   });
   if (field.outcomes) changes.push('del(.is_stopped)', WITHOUT_SNAPSHOTS);
@@ -46,7 +47,10 @@ function sentJq(field: Field, source: string, embeds: boolean): string {
 export function sentValue(value: Template, reader: Reader, embeds = false): unknown {
   const field = sentField(value, reader.records);
   if (!field) return valueOf(value, reader);
-  return valueOf(value, { ...reader, jq: (ref) => sentJq(field, reader.jq(ref), embeds) });
+  return valueOf(value, {
+    ...reader,
+    jq: (ref) => sentJq(field, reader.jq(ref), embeds, reader.marks),
+  });
 }
 
 /** Returns the arguments of a service's call that make its body. */

@@ -33,7 +33,7 @@ import { addressesJq } from './recipients';
 import type { Reversals } from './reversals';
 import { isCorrection } from './stages';
 import { fieldAt, ownBlocks, writtenBy, type Records } from './tree';
-import { escaped, readerOf, textOf, type Reader } from './values';
+import { escaped, marking, readerOf, textOf, type Reader } from './values';
 
 /** Where a block is: `record` is the name of its own record, and `blocks` are that record's. */
 export interface Scope {
@@ -92,14 +92,29 @@ export const originOf = (action: Action): Origin =>
 const PATH_PART =
   'if . == null or . == "" then error("a field in the path is empty") else @uri end';
 
-/** With an empty field, `/orders/{id}` would address all orders. A query may have empty values. */
-function pathOf(path: string, reader: Reader): string {
-  const end = path.search(/\?|$/);
-  return textOf(path.slice(0, end), reader, PATH_PART) + textOf(path.slice(end), reader, '@uri');
+/** `@uri` would write an empty optional field as "null". */
+function inQuery(reader: Reader): Reader {
+  const jq = (ref: string) => {
+    const path = reader.jq(ref);
+    if (!path.endsWith('?')) return path;
+    const isBoolean = fieldAt(reader.records, ref)?.type === 'boolean';
+    return isBoolean ? `(${path} | if . == null then "" else . end)` : `(${path} // "")`;
+  };
+  return { ...reader, jq };
 }
 
-function argumentsOf(action: Action, reader: Reader, { format }: Process): Members {
-  const value = (template: string) => sentValue(template, reader);
+/** With an empty field, `/orders/{id}` would address all orders. A query may have empty values. */
+function pathOf(path: string, reader: Reader, sent: Reader): string {
+  const end = path.search(/\?|$/);
+  return (
+    textOf(path.slice(0, end), reader, PATH_PART) + textOf(path.slice(end), inQuery(sent), '@uri')
+  );
+}
+
+function argumentsOf(action: Action, reader: Reader, process: Process): Members {
+  const { format } = process;
+  const sent = action.type === 'mail' ? reader : marking(reader, process);
+  const value = (template: string) => sentValue(template, sent);
   const text = (template: string) => textOf(template, reader);
   switch (action.type) {
     case 'worker':
@@ -111,9 +126,9 @@ function argumentsOf(action: Action, reader: Reader, { format }: Process): Membe
       return {
         method,
         ...(path !== '' && {
-          path: format === 1 ? textOf(path, reader, '@uri') : pathOf(path, reader),
+          path: format === 1 ? textOf(path, reader, '@uri') : pathOf(path, reader, sent),
         }),
-        ...(hasBody(action) && format !== 1 ? bodyArguments(action, reader) : flat),
+        ...(hasBody(action) && format !== 1 ? bodyArguments(action, sent) : flat),
         ...(action.download && { output: 'file' }),
       };
     }

@@ -161,7 +161,7 @@ export function gallery(zone: string, server: string, exists: boolean) {
     const blocks = mapBlocks({ ...parts, zone }, (block) =>
       block.kind === 'ask' && exists ? { ...block, notify: server } : block,
     ).blocks;
-    const process = { ...parts, blocks, zone, request } satisfies Process;
+    const process = { ...parts, blocks, zone, request, marked: true } satisfies Process;
     request.title = defaultTitle(sentence(name), process);
     return { name, summary, process };
   });

@@ -192,4 +192,5 @@ export const emptyProcess = (zone: string): Process => ({
   blocks: [],
   outcome: DONE,
   zone,
+  marked: true,
 });

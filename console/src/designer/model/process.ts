@@ -240,6 +240,11 @@ export interface Process {
   format?: 1;
   /** Forms have their formulas, and a request records how it ended. Any edit sets this. */
   detailed?: boolean;
+  /**
+   * Optional fields have the mark `?`, so the engine stops for any other missing value, as in a
+   * block that was written in YAML. Any edit sets this.
+   */
+  marked?: boolean;
   fields: Field[];
   blocks: Block[];
   /** The outcome of a request that reaches the end. */

@@ -96,7 +96,7 @@ export function endingEarly({ id, list, until }: Block & Each, outer: Scope) {
 
   const compute = computeJq(records.get(record) ?? [], process.zone, [list]);
   const copy = `$context.${record} + {${list}: ${itemsWith('{outcome: null}')}}${compute}`;
-  const holds = conditionJq(until, readerOf(records, '$now'));
+  const holds = conditionJq(until, readerOf(records, '$now'), process);
   return {
     collect: `{($index | tostring): $context.${id}}`,
     until: withDefinitions(`($context + {${record}: (${copy})}) as $now | ${holds}`),

@@ -1,11 +1,12 @@
 // Templates, literals, conditions and decision tables as expressions.
-import { COUNTING } from './formula';
+import { COUNTING, inputsOf } from './formula';
 import {
   isAsked,
   isNumeric,
   isOrdered,
   type Condition,
   type Field,
+  type Process,
   type Ref,
   type Table,
   type Template,
@@ -42,6 +43,8 @@ export function literalOf(field: Field, typed: string): string | number | boolea
 export interface Reader {
   records: Records;
   jq: (ref: Ref) => string;
+  /** Whether `jq` marks optional fields. */
+  marks?: boolean;
 }
 
 /** Maps a list that may not have been filled yet. */
@@ -66,6 +69,33 @@ export const readerOf = (records: Records, context = '$context'): Reader => ({
     return field?.source ?? countingJq(field, `${context}.${ref}`);
   },
 });
+
+/** An answer, whose key has a dot, is missing if its block was skipped. So are some facts. */
+function mayBeEmpty(field: Field, fields: Field[], seen: Field[] = []): boolean {
+  if (field.optional || field.askIf || field.key.includes('.')) return true;
+
+  const inputs = inputsOf(field, fields);
+  return fields.some(
+    (each) =>
+      inputs.includes(each.key) &&
+      !each.emptyIsZero &&
+      !seen.includes(each) &&
+      mayBeEmpty(each, fields, [...seen, field]),
+  );
+}
+
+/** Returns the reader for requests and for `<` and `>`, where an unmarked field must have a value. */
+export function marking(reader: Reader, { marked }: Process): Reader {
+  if (!marked) return reader;
+
+  const { records } = reader;
+  const jq = (ref: Ref) => {
+    const [field, path] = [fieldAt(records, ref), reader.jq(ref)];
+    const fields = records.get(ref.slice(0, ref.indexOf('.'))) ?? [];
+    return field && /^[$\w.]+$/.test(path) && mayBeEmpty(field, fields) ? `${path}?` : path;
+  };
+  return { records, jq, marks: true };
+}
 
 /** Returns a filter that turns a value of the field into text for people. */
 export function displayJq(field?: Field): string {
@@ -116,7 +146,8 @@ export function valueOf(template: Template, reader: Reader, target?: Field): unk
 const foldsCase = (field?: Field) => ['text', 'paragraph', 'email'].includes(field?.type ?? '');
 const folded = (jq: string) => `(${jq} // "" | casefold)`;
 
-export function conditionJq({ any, tests }: Condition, { records, jq }: Reader): string {
+export function conditionJq({ any, tests }: Condition, reader: Reader, process: Process): string {
+  const { records, jq } = reader;
   const clauses = tests.map(({ field: ref, is, value }) => {
     const field = fieldAt(records, ref);
     if (is === 'empty' || is === 'filled') {
@@ -127,10 +158,13 @@ export function conditionJq({ any, tests }: Condition, { records, jq }: Reader):
       return blank ? `(${jq(ref)} // ${blank}) ${sign} ${blank}` : `${jq(ref)} ${sign} null`;
     }
     const other = onlyRef(value);
-    const right = other ? jq(other) : JSON.stringify((field && literalOf(field, value)) ?? value);
+    const operand = /[<>]/.test(is) ? marking(reader, process).jq : jq;
+    const right = other
+      ? operand(other)
+      : JSON.stringify((field && literalOf(field, value)) ?? value);
     if (is === 'has') return `(${jq(ref)} // [] | any(. == ${right}))`;
 
-    const sides = [jq(ref), right].map((side) => (foldsCase(field) ? folded(side) : side));
+    const sides = [operand(ref), right].map((side) => (foldsCase(field) ? folded(side) : side));
     const comparison = sides.join(is === '=' ? ' == ' : ` ${is} `);
     // In jq, null is less than every number.
     const mayBeNull = is.startsWith('<') && field && (field.optional || !isAsked(field));

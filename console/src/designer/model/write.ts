@@ -374,7 +374,7 @@ function bodyOf(block: Block, scope: Scope): Members {
       return inOrder(waiting(block, scope));
     case 'choice': {
       const cases = block.branches.map((branch): [Branch, string?] =>
-        branch.on === 'case' ? [branch, conditionJq(branch.when, reader)] : [branch],
+        branch.on === 'case' ? [branch, conditionJq(branch.when, reader, scope.process)] : [branch],
       );
       return inOrder(choosing(block, cases, scope));
     }

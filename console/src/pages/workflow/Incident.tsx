@@ -2,7 +2,13 @@ import type { Schemas } from '../../api/client';
 import { Traceback } from '../../code/Traceback';
 import { capitalize, taskSelector } from '../../lib/format';
 import { useWithTitles } from '../../process/context';
-import { incidentKindOf, OPERATIONS, type ControlBody, type Operation } from './actions/operations';
+import {
+  acceptanceOf,
+  incidentKindOf,
+  OPERATIONS,
+  type ControlBody,
+  type Operation,
+} from './actions/operations';
 import { settleLabel, type SettleProps } from './actions/Settle';
 import type { Action } from './Banner';
 import { describeChoices, describeEffect, describeLateReport } from './choices';
@@ -23,8 +29,8 @@ export interface Repairs {
 
 function operationLabel(operation: Operation, body: ControlBody): string {
   if (body.newKey) return 'Use a new key';
-  if (body.accept) return body.always ? 'Always accept the value' : 'Accept the value';
-  return body.acceptArguments ? 'Accept the recorded arguments' : OPERATIONS[operation].label;
+  if (body.acceptArguments) return 'Accept the recorded arguments';
+  return (acceptanceOf(body) ?? OPERATIONS[operation]).label;
 }
 
 /** Returns the repairs that can work, in the order in which the node recommends them. */

@@ -22,6 +22,7 @@ import { patchOf } from './changes';
 import { DryRun } from './DryRun';
 import { andReload, positionsOf, type RunState } from '../live';
 import {
+  acceptanceOf,
   control,
   needsVerdict,
   OPERATIONS,
@@ -179,7 +180,11 @@ export default function ControlDialog({
   const meant = waits.filter((wait) => wait.incident && (!task || taskSelector(wait) === task));
   const asked = meant.length === 1 ? meant.find((wait) => needsVerdict(workflow, wait)) : undefined;
   const verdict = asked && VERDICTS[operation];
-  const { label, effect, done, danger, stops } = { ...OPERATIONS[operation], ...verdict };
+  const { label, effect, done, danger, stops } = {
+    ...OPERATIONS[operation],
+    ...verdict,
+    ...acceptanceOf(preset),
+  };
   const [isSet, isMove, isMigrate] = [
     operation === 'set',
     operation === 'move',

@@ -125,6 +125,18 @@ export const VERDICTS: Partial<
   },
 };
 
+/** Returns what a retry means if it accepts a doubtful value. */
+export function acceptanceOf({ accept, always }: ControlBody = {}) {
+  if (!accept) return undefined;
+  return {
+    label: always ? 'Always accept the value' : 'Accept the value',
+    effect: always
+      ? 'Continues with the value as it is, in this run and in all others of its version.'
+      : 'Continues this run with the value as it is.',
+    done: 'The value was accepted.',
+  };
+}
+
 /** Returns the kind of the run's own incident that causes the wait, if there is one. */
 export function incidentKindOf({ incidents }: Pick<Workflow, 'incidents'>, wait: Schemas['Wait']) {
   if (wait.reason !== 'incident') return undefined;
