@@ -115,7 +115,8 @@ void server_expire(struct server *server)
 /* ---- answers ---- */
 
 /* Logs the configured path, never the request's, which can hold a callback token. Anyone can send
- * requests, so only rejections and doubts, which are verified, are logged more than once a second. */
+ * requests, so only rejections and doubts, which are verified, are logged more than once a
+ * second. */
 static void reply_note(struct endpoint *endpoint, struct reply reply, const char *reason)
 {
     const uint64_t now_s = clock_wall_ms() / 1000;

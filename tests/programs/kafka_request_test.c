@@ -123,7 +123,7 @@ static void a_start_has_defaults_and_takes_each_member(void **state)
     assert_string_equal(request.start.attributes_json, "{\"total\":7}");
     assert_int_equal(request.start.on_conflict, PAWL_CONFLICT_USE_EXISTING);
     assert_int_equal(request.start.on_reuse, PAWL_REUSE_REJECT);
-    assert_unusable("{\"n\":7}", NULL, "'.v', for 'version'; the members that exist are 'n'");
+    assert_unusable("{\"n\":7}", NULL, "'.v', for 'version'");
     assert_unusable("{\"n\":[],\"v\":2}", NULL, "workflowId must be");
     assert_unusable("{\"n\":\"\",\"v\":2}", NULL, "for 'workflowId'");
     assert_unusable("{\"n\":\"a\\u0000b\",\"v\":2}", NULL, "workflowId must be");

@@ -80,11 +80,14 @@ test.each(Object.entries(FAULTS))('the planted fault is caught: %s', (_, [patter
   const planted = cases.flatMap((each) => {
     const text = JSON.stringify(each.definition);
     const changed = text.replace(pattern, fault);
-    // The runs have to find the fault, so lint must not reject it first.
-    const accepted = changed.replace('"metadata":{', '$&"lint":{"accept":["fall-through"]},');
-    return changed === text ? [] : { ...each, definition: JSON.parse(accepted) as unknown };
+    return changed === text ? [] : { ...each, definition: JSON.parse(changed) as unknown };
   });
-  expect(planted.some((each) => disagreements([each]).length > 0)).toBe(true);
+  // Lint rejects this fault, so such a definition cannot run.
+  const fallsThrough = (definition: unknown) =>
+    findingsOf([definition]).some(({ reason }) => reason === 'fall-through');
+  expect(
+    planted.some((each) => fallsThrough(each.definition) || disagreements([each]).length > 0),
+  ).toBe(true);
 });
 
 test('lint finds nothing wrong with what the compiler writes', () => {

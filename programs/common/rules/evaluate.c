@@ -76,7 +76,7 @@ static void members_choose(struct bytes members, bool may_quote, size_t room, st
     counted_close(list);
 }
 
-/* The list of members gives way, so that the fix at the end is not cut off. */
+/* The list of members gives way, so that neither the hint nor a caller's words are cut off. */
 static enum pawl_error doubt_fail(const struct evaluation *evaluation, struct doubt doubt,
                                   const char *hint)
 {
@@ -232,7 +232,8 @@ static enum pawl_error use_check(struct evaluation *evaluation, const struct rul
         doubt.argument = bytes_string(string->key);
         if (is_needed && adds_mark(&doubt))
             doubt.fix = bytes_of(NULL, 0);
-        error = doubt_fail(evaluation, doubt, is_needed ? "; this one cannot be optional" : "");
+        error =
+            doubt_fail(evaluation, doubt, is_needed ? "; the whole value cannot be optional" : "");
     }
     arena_done(&arena);
     return error;

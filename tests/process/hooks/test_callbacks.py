@@ -28,7 +28,8 @@ do: [ { same: { set: '${ . }' } } ]
 
 def scan(endpoint, body='${ $secrets.done }'):
     return {'call': 'http', 'with': {'method': 'post', 'endpoint': endpoint, 'body': {'to': body}},
-            'metadata': {'pawl': {'callback': {'secret': 'done'}, 'record': ['arguments']}}}
+            'metadata': {'pawl': {'callback': {'secret': 'done'}, 'record': ['arguments'],
+                                  'atMostOnce': False}}}
 
 
 def definition(test, name, *tasks, version='1.0.0'):

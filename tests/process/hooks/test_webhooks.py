@@ -412,7 +412,7 @@ def test_only_an_acknowledged_delivery_gets_200(test):
         unusable = hooks.send('/pay', '[]', TOKEN).response()
         assert unusable.status == 422 and 'Retry-After' not in unusable.headers
     assert hooks.log().count('answered 422 at /pay') == hooks.count('/pay', 'doubtful') == 3
-    assert hooks.log().count("'.order', for 'workflowId'; the members that exist are 'kind'") == 3
+    assert len(re.findall(r"'\.order', for 'workflowId'.*exist are 'kind'", hooks.log())) == 3
     assert hooks.post('/pay', '{"kind": "other"}', TOKEN) == 200
     assert hooks.count('/pay', 'skipped') == 1
     assert [hooks.post('/pay', body, TOKEN) for body in (paid, '{"kind": "end"}')] == [200, 200]

@@ -78,7 +78,7 @@ do: [ { hear: { listen: { read: envelope, to: { any: [ { with: { type: '${ .type
     bad = {'not json': 'cannot be read as JSON', '{"kind": "new"}': "'.id', for 'workflowId'",
            '{"kind": "note"}': "the members that exist are 'kind'",
            '[1]': 'index', '': 'cannot be read as JSON',
-           '{"kind": "note", "order": "nobody"}': 'nobody',
+           '{"kind": "note", "order": "nobody", "n": 0}': 'nobody',
            '{"kind": "run", "name": "missing"}': "no definition 'missing'",
            '{"kind": "new", "id": 7}': 'is running already',
            '{"kind": "each", "items": [1, 2]}': 'with [ ], or choose one with first',

@@ -71,7 +71,7 @@ def test_signals_wait_for_their_start_and_for_room_in_the_mailbox(test):
     deploy(test, 'plain', PLAIN)
     deploy(test, 'hear', HEAR)
     notes = [{'value': {'to': 'late', 'n': n}} for n in range(300)]
-    records = [*notes[:280], *3 * [{'value': {'to': 'nobody'}}],
+    records = [*notes[:280], *3 * [{'value': {'to': 'nobody', 'n': 0}}],
                *2 * [start_event('e1', 'plain', 'repeated')], start_event('e1', 'plain', 'changed'),
                start_event('e2', 'plain', 'repeated')]
     kafka.produce('orders', records)

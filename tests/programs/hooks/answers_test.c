@@ -421,15 +421,14 @@ static void test_a_doubtful_value_gets_503_and_is_explained_in_the_log(void **st
         {START("input: '${ .total + .total }'"), "joins their text"},
         {START("input: '${ .missing < 1 }'"), "as in '.missing? < 1'"},
         {START("input: { a: '${ .totl }' }"),
-         "'.totl', for 'input'; the members that exist are 'id', 'total', 'none', 'empty', "
-         "'lines', '...'; correct the name or the data, or mark an optional value with ?, as in "
-         "'.total'"},
+         "'.totl', for 'input'; correct the name or the data, or mark an optional value with ?, as "
+         "in '.total'; the members that exist are 'id', 'total', 'none', 'empty', 'lines', '...'"},
         {START("input: '${ .lines | map({sku}) }'"), "sku: .sku?"},
         {START("input: 'Dear ${ .missing }'"), "as in '.missing? // \"\"'"},
         {START("input: 'Dear ${ .none }'"), "'.none', for 'input'"},
         {START("input: '${ \"a-\\(.missing)\" }'"), "'.missing' in"},
         {START("attributes: { a: '${ .missing }' }"), "for 'attributes'"},
-        {START("workflowId: 'order-${ .empty }'"), "with ?; this one cannot be optional"},
+        {START("workflowId: 'order-${ .empty }'"), "with ?; the whole value cannot be optional"},
         {START("workflowId: '${ \"order-\" + .missing }'"), "for 'workflowId'"},
         {START("requestId: '${ .id }-${ .empty }'"), "as in '.empty?"},
         {START("requestId: '${ .id }-${ .missing // \"\" }'"), "for 'requestId'"},
@@ -487,7 +486,7 @@ static void test_a_large_message_is_checked_and_keeps_the_fix(void **state)
     for (int i = 0; i < 20; i++)
         wide = formatted("%s, \"%s%d\": 1", wide, repeated("m", 35), i);
     (void)deliver(START("input: '${ .totl }'"), formatted("{%s}", wide), PAWL_OK);
-    assert_non_null(strstr(log_text, "'...'; correct the name"));
+    assert_non_null(strstr(log_text, ", '...'"));
     assert_non_null(strstr(log_text, "as in '.total'"));
 
     /* The list exceeds the limit of one output. */

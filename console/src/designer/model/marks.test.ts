@@ -85,7 +85,7 @@ test('a test stops at a misspelt field of a Custom card, and explains it', () =>
 
   expect(failuresOf(definition, { ...scenario, expect: { incident: 'mine' } })).toEqual([]);
   const [verdict] = verdictsOf([{ definition, scenarios: { scenario } }]);
-  expect(verdict?.incident).toMatch(/'mine' has stopped.*'\.nott'.*'note'.*as in .*\.note'/);
+  expect(verdict?.incident).toMatch(/'mine' has stopped.*'\.nott'.*as in .*\.note'.*'id', 'part'/);
   expect(failuresOf(definitionOf({ ...earlier, blocks: [card] }), scenario)).toEqual([]);
 });
 
