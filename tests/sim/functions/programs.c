@@ -306,7 +306,8 @@ void functions_script(struct sim *sim, const struct msg_handout *handout,
         .is_saga = is_job || bytes_have_prefix(handout->workflow_id, BYTES_LITERAL(SIM_SAGA)),
         .is_job = is_job,
         .is_entity = bytes_have_prefix(handout->workflow_id, BYTES_LITERAL(SIM_ENTITY))};
-    program.has_rules_2 = number == 1 ? chooses_rules_2(sim, handout) : handout->rules == 2;
+    program.has_rules_2 = number == 1 ? chooses_rules_2(sim, handout)
+                                      : promises_has_rules_2(&sim->promises, handout->run);
     say(&program, "{%s", number == 1 && program.has_rules_2 ? "\"rules\": 2, " : "");
     say(&program,
         "\"number\": %u, \"previous\": \"%.*s\", \"signals\": [\"" SIM_SIGNALLED "\"],"

@@ -16,6 +16,9 @@ struct work_id {
     bool is_in_loop, is_in_function;
 };
 
+/* Ends the map `pawl` in the metadata of a step, which a random `try` can repeat. */
+#define AT_MOST_ONCE ", atMostOnce: true }, lint: { accept: { repeated-at-most-once: random }"
+
 struct writer {
     uint64_t *random;
     uint64_t sizes; /* a random state of its own, so padding changes no shape; 0: no padding */
@@ -131,7 +134,7 @@ static void step_write(struct writer *writer)
         put(writer, ", compensateOn: [completed, unknown]");
     if (writer->options.is_family && writer->task_count % 4 == 3)
         put(writer, ", attemptTimeout: PT0.3S");
-    put(writer, "%s } }", draw(writer, 12) == 0 ? ", atMostOnce: true" : "");
+    put(writer, "%s } }", draw(writer, 12) == 0 ? AT_MOST_ONCE : "");
 }
 
 /* Either the call has the compensation of the function's only step, or the function has any tasks.
@@ -290,8 +293,8 @@ static void sale_write(struct writer *writer)
     work_put(writer, "work");
     put(writer, " }%s", draw(writer, 2) == 0 ? ", timeout: { after: PT1S }" : "");
     put(writer, ", metadata: { pawl: { commit: %s%s } } } }%s ]",
-        writer->options.is_safe ? "true" : "false",
-        draw(writer, 4) == 0 ? ", atMostOnce: true" : "", guard < 2 ? " ] } }" : "");
+        writer->options.is_safe ? "true" : "false", draw(writer, 4) == 0 ? AT_MOST_ONCE : "",
+        guard < 2 ? " ] } }" : "");
 }
 
 static void task_write(struct writer *writer)

@@ -12,6 +12,7 @@
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/state.h"
 
@@ -345,6 +346,9 @@ static void step_handed_out(const struct page *page, struct story *story,
                  (ull)page->index);
         return;
     }
+    struct run_row header;
+    if (story->is_function && header_written(page, story->run, &header))
+        story->has_rules_2 = run_has_rules_2(&header);
     step->is_undo = row.is_undo;
     step->child = row.is_child ? row.session : (struct id128){.byte = {0}};
     struct story *child = child_of(page->promises, step);
@@ -409,6 +413,12 @@ static void report_accepted(const struct page *page, struct story *story,
 bool promises_know(const struct promises *promises, struct id128 run)
 {
     return story_find(promises, run) != NULL;
+}
+
+bool promises_has_rules_2(const struct promises *promises, struct id128 run)
+{
+    const struct story *story = story_find(promises, run);
+    return story != NULL && story->has_rules_2;
 }
 
 bool promises_input_was_set(const struct promises *promises, struct id128 run, uint64_t one,

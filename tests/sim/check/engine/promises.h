@@ -77,6 +77,7 @@ struct story { /* of one run */
     bool owes_clean_up;     /* that of its function has timed out, or its turn has failed */
     bool is_draining;       /* after a cancel of its function */
     bool is_old_function;   /* it started below version 15, so each `compensate` runs at once */
+    bool has_rules_2;       /* as of its function's last assignment */
     bool is_function;       /* the effect ledger alone follows its compensations */
     bool is_doubted;        /* an operator decides about its only compensation */
     bool is_accepted;       /* its last step has failed after its effect */
@@ -110,6 +111,8 @@ bool promises_input_was_set(const struct promises *promises, struct id128 run, u
                             uint64_t other);
 /* Whether the run was ever started. */
 bool promises_know(const struct promises *promises, struct id128 run);
+/* Whether the first turn of the run's function chose rules 2. Only HTTP workers are told. */
+bool promises_has_rules_2(const struct promises *promises, struct id128 run);
 /* Whether the run was deleted. */
 bool promises_forgotten(const struct promises *promises, struct id128 run);
 /* A worker begins a step: it must be out, or have been withdrawn within lease_us. */
