@@ -49,7 +49,7 @@ do: [done: { set: { ok: true } }]
 LOOP = '''document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0' }
 do: [loop: { for: { in: '${ [range(12000)] }' }, do: [done: { set: { ok: true } }] }]
 '''
-STATUSES = {'completed': 'completed', 'faulted': 'failed', 'cancelled': 'cancelled',
+STATUSES = {'completed': 'completed', 'faulted': 'faulted', 'cancelled': 'cancelled',
             'terminated': 'terminated', 'open': 'running, waiting, paused'}
 
 

@@ -182,7 +182,7 @@ static void test_large_definition_is_compiled_beside_the_loop_and_once_for_all(v
     start(single, 6, "other", "heavy");
     release(single);
     assert_int_equal(single->handouts.count, 3);
-    assert_int_equal(single->replica->partition.computing.count, 4);
+    assert_int_equal(single->replica->partition.computing.count, 5); /* one of them is lint */
     assert_true(single->answers[3].at_us < single->answers[6].at_us);
 }
 

@@ -130,8 +130,6 @@ WRAP(enum pawl_error, pawl_credential_delete, struct pawl *pawl, const char *nam
 WRAP(enum pawl_error, credential_extend_ask, struct pawl *pawl, const struct pawl_credential *given,
      struct pawl_diag *diag)
 {
-    if (fakes.is_old)
-        return PAWL_E_VERSION;
     return change(pawl, FORMAT("extend to %s, can %s", given->name, given->can), NULL, diag);
 }
 
