@@ -80,3 +80,8 @@ const char *assignment_callback_token(const struct pawl_task *task)
     const struct bytes token = task->handout.callback_token;
     return token.size > 0 ? (const char *)token.data : NULL;
 }
+
+void assignments_trust_results(struct pawl_worker *worker)
+{
+    worker->has_trusted_results = true;
+}

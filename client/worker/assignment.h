@@ -28,6 +28,9 @@ uint64_t assignment_left_ms(const struct pawl_task *task);
 const char *assignment_callback_token(const struct pawl_task *task);
 /* Ends a task that has had no effect. The step is dispatched again, and no attempt is spent. */
 enum pawl_error assignment_return(struct pawl_task *task);
+/* States that the worker's handlers return a result only for complete work, even after they have
+ * seen a revocation. Such a result then stays evidence. Call it before the worker starts. */
+void assignments_trust_results(struct pawl_worker *worker);
 /* Stops or resumes the assignments for the handler that was added as number `index`, from 0. Call
  * this on the thread that starts and stops the worker. */
 void assignments_pause(struct pawl_worker *worker, size_t index, bool is_paused);

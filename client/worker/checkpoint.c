@@ -60,6 +60,8 @@ static enum pawl_error save_run(struct pawl_task *task, struct bytes value, stru
     TRY(error);
     while (sem_wait(&save->answered) != 0) /* a signal has interrupted it */
         continue;
+    if (save->error == PAWL_E_STALE)
+        atomic_store(&task->is_stop_seen, true);
     return save->error;
 }
 

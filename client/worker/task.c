@@ -223,6 +223,23 @@ static struct msg_report report_of(const struct pawl_task *task, enum report_out
                                .outcome = (uint8_t)outcome};
 }
 
+/* A handler that has seen its cancellation may have left its work unfinished. */
+static bool is_stopped(const struct pawl_task *task)
+{
+    return atomic_load(&task->is_stop_seen) && !task->worker->has_trusted_results;
+}
+
+static enum pawl_error task_fail_stopped(struct pawl_task *task, struct pawl_diag *diag)
+{
+    const struct pawl_problem problem = {
+        .size = sizeof problem,
+        .status = 500,
+        .title = "Step cancelled",
+        .detail = "the handler has seen its cancellation, so its work may be incomplete",
+        .effect = PAWL_EFFECT_UNKNOWN};
+    return pawl_task_fail_as(task, &problem, diag);
+}
+
 /* An output that cannot be taken. Not every handler looks: its step shall fail for that reason. */
 static enum pawl_error output_refuse(struct pawl_task *task, enum pawl_error error,
                                      const struct pawl_diag *diag)
@@ -235,6 +252,9 @@ static enum pawl_error output_refuse(struct pawl_task *task, enum pawl_error err
 enum pawl_error pawl_task_complete_msgpack(struct pawl_task *task, const void *output, size_t size,
                                            struct pawl_diag *diag)
 {
+    if (is_stopped(task))
+        return task_fail_stopped(task, diag);
+
     struct pawl_diag own;
     struct msg_report report = report_of(task, REPORT_COMPLETED);
     report.output = size == 0 ? value_null : bytes_of(output, size);
@@ -246,6 +266,9 @@ enum pawl_error pawl_task_complete_msgpack(struct pawl_task *task, const void *o
 enum pawl_error pawl_task_complete_json(struct pawl_task *task, const char *output,
                                         struct pawl_diag *diag)
 {
+    if (is_stopped(task))
+        return task_fail_stopped(task, diag);
+
     struct pawl_diag own;
     struct buffer value = {0};
     struct msg_report report = report_of(task, REPORT_COMPLETED);
@@ -338,6 +361,10 @@ static void task_fail_argument(struct pawl_task *task)
  * again. */
 void task_fail_unreported(struct pawl_task *task, const char *refusal, bool is_too_large)
 {
+    if (is_stopped(task)) {
+        (void)task_fail_stopped(task, NULL);
+        return;
+    }
     if (task->values != NULL && task->values->arguments.error != PAWL_OK) {
         task_fail_argument(task);
         return;
@@ -371,8 +398,10 @@ void task_withdraw(struct pawl_task *task)
 {
     const struct pawl_worker *worker = task->worker;
     if (!atomic_exchange(&task->is_withdrawn, true) && !atomic_load(&task->is_ended) &&
-        worker->withdrawn != NULL)
+        worker->withdrawn != NULL) {
+        atomic_store(&task->is_stop_seen, true);
         worker->withdrawn(task, worker->withdrawn_user);
+    }
 }
 
 /* What a handler may ask */
@@ -443,7 +472,12 @@ uint64_t pawl_task_deadline_ms(const struct pawl_task *task)
 
 bool pawl_task_is_withdrawn(const struct pawl_task *task)
 {
-    return atomic_load(&task->is_withdrawn);
+    if (!atomic_load(&task->is_withdrawn))
+        return false;
+
+    /* No task is a constant object, and the handler cannot observe this member. */
+    atomic_store(&((struct pawl_task *)(uintptr_t)task)->is_stop_seen, true);
+    return true;
 }
 
 const char *pawl_task_input_json(struct pawl_task *task)

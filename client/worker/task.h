@@ -20,6 +20,7 @@ struct pawl_task {
     const struct handler *handler;
     _Atomic uint32_t reference_count; /* its handler, and its end */
     _Atomic bool is_ended, is_withdrawn;
+    _Atomic bool is_stop_seen; /* the handler has learned that the task is revoked */
     _Atomic bool is_returned;  /* it was never given to its handler */
     _Atomic bool is_too_large; /* its output was not taken for that */
     _Atomic(char *) refusal;   /* why its output was not taken; NULL: none was refused */

@@ -85,6 +85,7 @@ struct pawl_worker {
     pthread_t *threads;
     size_t thread_count, started_count;
     bool is_inline, is_in_loop;
+    bool has_trusted_results; /* see assignments_trust_results */
     pawl_acknowledged acknowledged;
     void *acknowledged_user;
     pawl_withdrawn withdrawn;

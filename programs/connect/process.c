@@ -492,8 +492,6 @@ static enum pawl_error execute(struct process *process, struct buffer *output)
     }
     if (program.has_started)
         effect_send(&call->effect);
-    if (error == PAWL_OK && call->running.ending.signal != 0 && program.exit_code != 0)
-        error = PAWL_E_CANCELLED; /* we ended it */
     if (error != PAWL_OK && process->container != NULL)
         container_end(process);
     if (error == PAWL_OK)

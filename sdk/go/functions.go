@@ -33,7 +33,7 @@ func init() {
 	bridge.Execute = func(ctx context.Context, worker, given any) ([]byte, bool, error) {
 		w, step := worker.(*Worker), given.(Step[json.RawMessage])
 		step.detached = new(atomic.Bool)
-		ctx = context.WithValue(ctx, stepKey{}, &step.StepInfo)
+		ctx = step.watchCancellation(context.WithValue(ctx, stepKey{}, &step.StepInfo))
 		output, err := withMiddleware(w.handlers[step.Type], w.middleware)(ctx, step)
 		return output, step.detached.Load(), err
 	}

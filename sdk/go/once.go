@@ -98,6 +98,9 @@ func onceIn[Input, Output any](
 		if err != nil {
 			return err
 		}
+		if err := step.checkNotStopped(); err != nil { // A retry would return the partial result.
+			return err
+		}
 		text, err := call.store(ctx, &result)
 		if err != nil {
 			return err

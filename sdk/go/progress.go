@@ -126,6 +126,9 @@ func (s StepInfo) Save(ctx context.Context, value any) error {
 	r.mu.Unlock()
 	if r.session != nil {
 		if failure := r.session.persist(ctx, "/checkpoint", request, nil); failure != nil {
+			if failure.Code == "STALE" && s.cancellation != nil {
+				s.cancellation.isSeen.Store(true)
+			}
 			return failure
 		}
 	}

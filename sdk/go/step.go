@@ -35,6 +35,8 @@ type StepInfo struct {
 	arguments *json.RawMessage
 	// assigned is nil in a step that a test has constructed.
 	assigned *assignment
+	// cancellation is nil in such a step too.
+	cancellation *cancellation
 }
 
 // Detach leaves the step open when the handler returns without an error, and ignores the handler's
@@ -83,11 +85,17 @@ func typed[Input, Output any](
 		if err != nil {
 			return nil, err
 		}
-		return encodeOutput(&output)
+		return raw.encodeOutput(&output)
 	}
 }
 
-func encodeOutput(output any) (json.RawMessage, error) {
+func (s StepInfo) encodeOutput(output any) (json.RawMessage, error) {
+	if isDetached := s.detached != nil && s.detached.Load(); !isDetached {
+		if err := s.checkNotStopped(); err != nil {
+			return nil, err
+		}
+	}
+
 	text, err := encode(output)
 	if err != nil {
 		return nil, undeliverable("the handler's result cannot be serialised: " + err.Error())
@@ -110,6 +118,6 @@ func withMiddleware(handler Handler, middleware []Middleware) Handler {
 		if output, err = wrapped(ctx, step); err != nil {
 			return nil, err
 		}
-		return encodeOutput(output)
+		return step.encodeOutput(output)
 	}
 }

@@ -267,7 +267,9 @@ func (ts *tasks) execute() {
 		return
 	}
 	t.detached, t.arguments, t.assigned = &t.isDetached, &t.Input, t.assignment
-	value, err = ts.handlers[t.Type](ctx, Step[json.RawMessage]{t.Input, t.StepInfo})
+	step := Step[json.RawMessage]{t.Input, t.StepInfo}
+	ctx = step.watchCancellation(ctx)
+	value, err = ts.handlers[t.Type](ctx, step)
 	if err == nil {
 		ts.session.endStream(t)
 		turn = ts.carry(t, value)

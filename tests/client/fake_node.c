@@ -256,10 +256,10 @@ static void take_report(struct fake_node *node, uint64_t connection,
         answer(node, connection, request->correlation, PAWL_E_STALE, (struct bytes){NULL, 0});
         return;
     }
+    node->effect = report.fault.effect;
     if (!workflow->is_ended) {
         workflow->is_ended = true;
         workflow->has_failed = report.outcome == REPORT_FAILED;
-        node->effect = report.fault.effect;
         workflow->is_final = workflow->has_failed && report.fault.is_final;
         if (workflow->has_failed)
             pack_string(&workflow->output, report.fault.detail);

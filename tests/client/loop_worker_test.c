@@ -356,6 +356,43 @@ static void test_stopping_hands_over_at_its_timeout(void **state)
     assert_int_equal(pawl_task_complete(task, NULL), PAWL_E_CLOSED);
 }
 
+/* The handover is the first report, and the handler's is the second. */
+static void expect_unknown_effect(void)
+{
+    run_until(&bed.is_stopped);
+    wait_for_goodbye();
+    assert_int_equal(fake_node_counts(bed.node).reports, 2);
+    assert_int_equal(fake_node_counts(bed.node).effect, PAWL_EFFECT_UNKNOWN);
+}
+
+static void test_a_result_fails_after_the_handler_has_read_its_cancellation(void **state)
+{
+    (void)state;
+    pawl_worker_on_withdrawn(bed.worker, NULL, NULL);
+    struct pawl_task *task = start_held("1");
+    assert_int_equal(pawl_worker_stop_async(bed.worker, 1, record_stop, NULL, NULL), PAWL_OK);
+    while (!pawl_task_is_withdrawn(task))
+        iterate(-1);
+
+    assert_int_equal(pawl_task_complete(task, NULL), PAWL_OK);
+    expect_unknown_effect();
+}
+
+static void complete_early(struct pawl_task *task, void *user)
+{
+    (void)user;
+    assert_int_equal(pawl_task_complete_json(task, "20", NULL), PAWL_OK);
+}
+
+static void test_a_result_fails_after_the_callback_of_a_cancellation(void **state)
+{
+    (void)state;
+    pawl_worker_on_withdrawn(bed.worker, complete_early, NULL);
+    (void)start_held("1");
+    assert_int_equal(pawl_worker_stop_async(bed.worker, 1, record_stop, NULL, NULL), PAWL_OK);
+    expect_unknown_effect();
+}
+
 static void test_closing_the_handle_ends_a_stop(void **state)
 {
     (void)state;
@@ -464,6 +501,8 @@ int main(void)
         CASE(test_ending_a_task_makes_the_descriptor_readable),
         CASE(test_stopping_waits_for_running_steps),
         CASE(test_stopping_hands_over_at_its_timeout),
+        CASE(test_a_result_fails_after_the_handler_has_read_its_cancellation),
+        CASE(test_a_result_fails_after_the_callback_of_a_cancellation),
         CASE(test_closing_the_handle_ends_a_stop),
         CASE(test_a_freed_worker_leaves_without_calling_back),
         CASE(test_the_state_follows_a_start_and_a_stop),

@@ -462,7 +462,7 @@ static void test_cli_resolving_many_tells_what_it_did_when_it_is_interrupted(voi
     struct program program = {
         .words = texts, .environment = environment, .output_bytes_max = 1 << 20, .ending = &ending};
     ending_ask(&ending, ending_now_ms() + 2000);
-    assert_int_equal(program_execute(&program, &diag), PAWL_OK);
+    assert_int_equal(program_execute(&program, &diag), PAWL_E_CANCELLED);
     buffer_append(&program.output, "", 1);
     buffer_append(&program.errors, "", 1);
     assert_int_equal(program.exit_code, 5);

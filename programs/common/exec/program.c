@@ -308,7 +308,10 @@ static enum pawl_error attend(struct program *program, pid_t pid, struct pipes *
     if (error != PAWL_OK)
         kill(-pid, SIGKILL);
     ending_take(program, pid);
-    return error;
+
+    /* A program that handles the signal can exit with 0 in the middle of its work. */
+    const bool is_signalled = program->ending != NULL && program->ending->signal != 0;
+    return error == PAWL_OK && is_signalled ? PAWL_E_CANCELLED : error;
 }
 
 static enum pawl_error run_to_end(struct program *program, struct streams *streams,

@@ -48,7 +48,7 @@ struct program {
 MUST_USE enum pawl_error program_find(const char *name, struct pawl_diag *diag);
 /* Run it to its end. The caller gives output and errors back. PAWL_E_IO: it could not be started.
  * PAWL_E_LIMIT: it said more than output_bytes_max and was ended. PAWL_E_DISK_FULL: it was ended
- * for its confinement. */
+ * for its confinement. PAWL_E_CANCELLED: its `ending` has signalled it, whatever its exit code. */
 MUST_USE enum pawl_error program_execute(struct program *program, struct pawl_diag *diag);
 /* Only starts it, as its own process group, with these standard streams; the caller waits for it.
  * Returns 0 or an errno. */

@@ -71,7 +71,5 @@ enum pawl_error step_program_execute(struct running_list *list, struct pawl_task
     const enum pawl_error error = program_execute(program, diag);
     running_end(list, &running);
     program->ending = NULL;
-    if (error == PAWL_OK && running.ending.signal != 0 && program->exit_code != 0)
-        return PAWL_E_CANCELLED; /* we ended it */
     return error;
 }

@@ -37,3 +37,13 @@ def test_work_that_cannot_be_stored_leaves_no_key(db):
         with pytest.raises((pawl.StepError, ValueError), match=message):
             pawl.once(db, make_step(None), work)
         assert db.execute("select * from pawl_results").fetchall() == []
+
+
+def test_work_that_has_seen_its_cancellation_is_rolled_back(db):
+    stopped = make_step(None, idempotency_key="key", cancelled=True)
+    with pytest.raises(pawl.StepError, match="has seen its cancellation"):
+        pawl.once(db, stopped, lambda: 20 if stopped.cancelled else 100)
+
+    unaware = make_step(None, idempotency_key="key", attempt=2, cancelled=True)
+    assert pawl.once(db, unaware, lambda: 100) == 100
+    assert pawl.once(db, make_step(None, idempotency_key="key", attempt=3), lambda: 0) == 100

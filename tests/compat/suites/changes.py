@@ -64,6 +64,11 @@ CHANGES: tuple[Change, ...] = (
         'ValuesTest::aNewVersionHasExactValuesWhileAnOldRunReplays': 'failed',
         'ValuesTest::onlyALossIsLogged': 'failed',
     }),
+    Change('The result of a handler that had seen its cancellation counted as finished work.', {
+        'test_function_background::'
+        'test_a_step_that_succeeds_after_the_cancel_of_its_job_is_a_note': 'failed',
+        'function-endings::waitForStopMs of 86400000 ends after 1000 ms': 'passed',
+    }),
     Change('A transactional step committed after a checked exception.', {
         'CheckedRollbackTest::itIsRolledBackOrWarnedOfUnlessARuleNamesIt #3': 'failed',
     }),

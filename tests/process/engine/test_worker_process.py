@@ -1,5 +1,6 @@
 """The processes of `pawl run`: after a revocation, and as the first process of a container."""
 import contextlib
+import json
 import os
 import signal
 import subprocess
@@ -37,6 +38,51 @@ def case_a_revoked_worker_stops_its_command_without_the_grace_period(test):
     test.pawl_ok('auth', 'delete', name)
     assert worker.wait() != 0
     assert 'PAWL_UNAUTHENTICATED' in worker.log()
+
+
+@pytest.mark.parametrize('part', ['run', 'connect'])
+def test_a_signalled_program_that_exits_with_0_has_not_finished(test, part):
+    books, go = test.path('books'), test.path('go')
+    script = (f'trap "echo stopped >>{books}; exit 0" TERM; touch {books}; '
+              f'until [ -e {go} ]; do sleep 0.05; done; echo copied >>{books}')
+    if part == 'run':
+        _deploy(test)
+        words = test.words('run', '--type', 'work', '--grace', '100ms', '--', 'sh', '-c', script)
+    else:
+        test.use_node()
+        shell = json.dumps({'shell': {'command': script}})
+        task = f'run: {shell}, metadata: {{ pawl: {{ atMostOnce: false }} }}'
+        test.deploy(DEFINITION.replace('call: work', task))
+        words = test.words('connect', 'shell', '--grace', '100ms')
+
+    first = test.spawn('first', words)
+    test.pawl_ok('wf', 'start', 'one', '--id', 'copy')
+    wait_until('the program to start', lambda: os.path.exists(books))
+    first.terminate()
+    first.wait()
+
+    test.write('go', '')
+    test.spawn('second', words)
+    test.pawl_ok('wf', 'result', 'copy')
+    with open(books) as file:
+        assert file.read().split() == ['stopped', 'copied']
+
+
+def test_a_revoked_program_that_finishes_before_its_signal_reports_its_result(test):
+    test.use_node()
+    test.deploy(DEFINITION.replace('work', 'work, metadata: { pawl: { atMostOnce: true } }'))
+    started, go = test.path('started'), test.path('go')
+    script = f'touch {started}; until [ -e {go} ]; do sleep 0.05; done; echo 100'
+    test.spawn('worker', test.words('run', '--type', 'work', '--', 'sh', '-c', script))
+    test.pawl_ok('wf', 'start', 'one', '--id', 'copy')
+    wait_until('the program to start', lambda: os.path.exists(started))
+    test.pawl_ok('wf', 'terminate', 'copy')
+    test.write('go', '')
+
+    def late_report():
+        [listed] = test.pawl('-o', 'json', 'wf', 'show', 'copy').json['unknownSteps']
+        return listed.get('lateReport')
+    assert wait_until('the late report', late_report)['result'] == 100
 
 
 @pytest.mark.shared

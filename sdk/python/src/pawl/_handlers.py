@@ -68,6 +68,9 @@ def invalid_result(job: Job, reason: str) -> bytes:
 
 
 def completed(job: Job, handler: Handler, output: Any) -> bytes:
+    """Return the report of a result. Raises StepError if the handler has seen its cancellation."""
+    if not job.step.detached:
+        job.step._cancellation.check_result()
     job.has_succeeded = True
     if job.step.detached:
         return job.encode_report("detached")
@@ -197,7 +200,7 @@ class Executor:
     async def _run_coroutine(self, job: Job) -> None:
         task = asyncio.current_task()
         assert task
-        job.interrupt = lambda: task.get_loop().call_soon_threadsafe(task.cancel)
+        job.cancel_with(task)
         async with self._slots:
             if job.held.begin(job):
                 current_step.set(job.step)

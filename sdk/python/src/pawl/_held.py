@@ -1,6 +1,7 @@
 """The steps that a worker holds, from the poll that brings one to the acknowledgement of its
 report. All threads of a worker meet here; this module sends no requests."""
 
+import asyncio
 import collections
 import datetime
 import enum
@@ -83,6 +84,14 @@ class Job:
             {"fence": step.fence, "run": step.run, "step": self.number, "outcome": outcome,
              **members}
         )
+
+    def cancel_with(self, task: asyncio.Task[Any]) -> None:
+        """Let `cancel` reach the coroutine of the handler."""
+        def interrupt() -> None:
+            if task.cancel():  # The handler can catch the error, and return.
+                self.step._cancellation.is_seen = True
+
+        self.interrupt = lambda: task.get_loop().call_soon_threadsafe(interrupt)
 
     def cancel(self) -> None:
         self.step._cancellation.set()

@@ -81,7 +81,9 @@ def once[Result](
         try:
             with transaction.savepoint():
                 _claim(transaction, claim)
-                text = encode(to_json(work(), target)).decode()
+                result = work()
+                step._cancellation.check_result()  # A retry would return the partial result.
+                text = encode(to_json(result, target)).decode()
                 _inject_rollback(step)
                 store = _SQLITE_STORE if transaction.is_sqlite else _STORE
                 transaction.update(store, claim | {"result": text})

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from pawl._baggage import read_baggage
-from pawl._errors import StepCancelled
+from pawl._errors import PawlError, StepCancelled, StepError
 from pawl._progress import Progress
 from pawl._streams import Streams, encode_chunk
 
@@ -22,6 +22,14 @@ class _Cancellation:
 
     _is_set = False
     _event: threading.Event | None = None
+    is_seen = False
+    """The handler has learned that it is cancelled, or has lost its step."""
+
+    def check_result(self) -> None:
+        """Raise if the handler may have returned early because of its cancellation."""
+        if self.is_seen:
+            raise StepError("the handler has seen its cancellation, so its work may be incomplete",
+                            status=500, title="Step cancelled", effect="unknown")
 
     def is_set(self) -> bool:
         return self._is_set
@@ -96,12 +104,18 @@ class Step[Input = Any]:
 
     @property
     def cancelled(self) -> bool:
-        """Whether the step was revoked, or the worker has stopped waiting for it."""
-        return self._cancellation.is_set()
+        """Whether the step was revoked, or the worker has stopped waiting for it.
+
+        Once the handler has read True, its result no longer completes the step.
+        """
+        if is_set := self._cancellation.is_set():
+            self._cancellation.is_seen = True
+        return is_set
 
     def sleep(self, seconds: float) -> None:
         """Block like `time.sleep`, but raise StepCancelled as soon as the step is cancelled."""
         if self._cancellation.wait(seconds):
+            self._cancellation.is_seen = True
             raise StepCancelled
 
     def progress(self, value: Any) -> None:
@@ -128,7 +142,12 @@ class Step[Input = Any]:
 
         Raises PawlError: `LIMIT` beyond 16 KiB of JSON, `STALE` if the worker has lost the step.
         """
-        self._reports().save(value, functools.partial(self._save, self) if self._save else None)
+        try:
+            self._reports().save(value, functools.partial(self._save, self) if self._save else None)
+        except PawlError as error:
+            if error.code == "STALE":
+                self._cancellation.is_seen = True
+            raise
 
     async def save_async(self, value: Any) -> None:
         """Like `save`, for `async def` handlers."""

@@ -1,4 +1,6 @@
 """What a background job needs. The conformance suite has the rules that all SDKs share."""
+import asyncio
+import contextlib
 import datetime
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -50,7 +52,7 @@ def test_a_step_that_succeeds_after_the_cancel_of_its_job_is_a_note(client, wait
 
     def work(step):
         started.append(1)
-        return wait_until(lambda: step.cancelled)
+        return wait_until(step._cancellation.is_set)  # The handler itself has not looked.
 
     @pawl.function("job", "1.0.0", may_fail=True)
     async def job(ctx, _):
@@ -64,6 +66,36 @@ def test_a_step_that_succeeds_after_the_cancel_of_its_job_is_a_note(client, wait
 
     (listed,) = handle.show()["unknownSteps"]  # The worker has reported before it stopped.
     assert (listed["lateReport"]["effect"], listed["note"]) == ("done", "harmless")
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_an_inline_step_that_stops_at_its_cancel_has_not_happened(client, wait_until, is_async):
+    started, stopped = [], []
+
+    def sleep(step):
+        started.append(1)
+        with contextlib.suppress(pawl.StepCancelled):
+            step.sleep(3600)
+        stopped.append(1)
+
+    async def wait():
+        started.append(1)
+        with contextlib.suppress(asyncio.CancelledError):
+            await asyncio.Event().wait()
+        stopped.append(1)
+
+    @pawl.function("job", "1.0.0", may_fail=True)
+    async def job(ctx, _):
+        await ctx.step("work", wait if is_async else sleep)
+
+    with pawl.Worker(workflows=[job]):
+        handle = client.start(job, None)
+        wait_until(lambda: started)
+        handle.cancel()
+        wait_until(lambda: stopped)
+
+    (listed,) = handle.show()["unknownSteps"]
+    assert listed.get("lateReport", {}).get("effect") != "done"
 
 
 def test_a_mistyped_input_fails_a_job_and_frees_its_slot(client, wait_until):

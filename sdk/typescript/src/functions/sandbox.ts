@@ -5,6 +5,7 @@ import { invalid, PawlError, type Problem, RejectedError, WorkflowFailedError } 
 import { parse, stringify } from '../json.js';
 import type { DataOf, Definition, Fixed, Message } from '../typed.js';
 import { Warnings } from '../values.js';
+import { Cancellation, checkNotStopped, withCancellation } from '../worker/cancellation.js';
 import { makeStep } from '../worker/made-step.js';
 import { chunkText } from '../worker/progress.js';
 import {
@@ -79,7 +80,7 @@ export class Sandbox {
   readonly #warnings = new Warnings(console);
   readonly #mocks: ReadonlyMap<string, Mock>;
   readonly #handlers = new Map<string, WorkerHandler>();
-  readonly #running = new Map<string, AbortController>();
+  readonly #running = new Map<string, Cancellation>();
   readonly #sleepers = new Set<{ until: number; wake: () => void }>();
   readonly #readTurns: TurnReader = ({ fence, run, step }, after) =>
     this.#send({ request: 'turns', fence, run, step, after, rules: RULES });
@@ -212,7 +213,7 @@ export class Sandbox {
 
   close(): Promise<void> {
     this.#host.wake = undefined;
-    for (const controller of this.#running.values()) controller.abort();
+    for (const cancellation of this.#running.values()) cancellation.abort();
     return this.#simulator.close();
   }
 
@@ -350,9 +351,9 @@ export class Sandbox {
     this.tasks.push(...tasks);
     for (const fence of revoked) this.#running.get(fence)?.abort();
     for (const assigned of steps) {
-      const controller = new AbortController();
-      this.#running.set(assigned.fence, controller);
-      void this.#serve(assigned, controller.signal)
+      const cancellation = new Cancellation();
+      this.#running.set(assigned.fence, cancellation);
+      void this.#serve(assigned, cancellation)
         .catch((error: unknown) => (this.#failure ??= error as Error))
         .finally(() => {
           this.#running.delete(assigned.fence);
@@ -361,10 +362,10 @@ export class Sandbox {
     }
   }
 
-  async #serve(assigned: Assigned, signal: AbortSignal): Promise<void> {
+  async #serve(assigned: Assigned, cancellation: Cancellation): Promise<void> {
     const ending = this.#host.isTurn(assigned)
       ? await this.#host.turn(assigned, this.#readTurns)
-      : await this.#execute(assigned, signal);
+      : await this.#execute(assigned, cancellation);
     let answer: { turn?: string } | undefined;
     try {
       // A revoked step reports too, because its function may wait until it has stopped.
@@ -377,7 +378,7 @@ export class Sandbox {
     }
   }
 
-  async #execute(assigned: Assigned, signal: AbortSignal): Promise<Ending> {
+  async #execute(assigned: Assigned, cancellation: Cancellation): Promise<Ending> {
     const { namespace, workflowId, run, attempt, idempotencyKey, fence } = assigned;
     let { type, input } = assigned;
     let handler = this.#handlers.get(type);
@@ -404,10 +405,10 @@ export class Sandbox {
     const members = { type, namespace, workflowId, run, attempt, idempotencyKey, fence };
     const baggage = readBaggage(assigned.baggage);
     try {
-      const output: unknown = await handler(
-        makeStep(input, { ...members, baggage, signal, detach, stream }),
-      );
+      const step = makeStep(input, { ...members, baggage, detach, stream });
+      const output: unknown = await handler(withCancellation(step, cancellation));
       if (isDetached) return { outcome: 'detached', members: '' };
+      checkNotStopped(step);
       return await this.#host.carry(assigned, completed(output), output, this.#now);
     } catch (error) {
       return failed(error);

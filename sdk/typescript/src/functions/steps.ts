@@ -2,6 +2,7 @@
 import { type Duration, membersToMs, toMs } from '../duration.js';
 import { invalid, messageOf } from '../errors.js';
 import type { StepType } from '../typed.js';
+import { checkNotStopped } from '../worker/cancellation.js';
 import { type StreamingHandler, undeliverable, type WorkerHandler } from '../worker/step.js';
 import type { Execution, OperationOptions } from './execution.js';
 import { checkFields, type Fields, fieldsOfCheck } from './fields.js';
@@ -210,6 +211,7 @@ export function withCheckedResult(name: string, handler: WorkerHandler): WorkerH
     try {
       return checked(`the result of ${name}`, result);
     } catch (error) {
+      checkNotStopped(step); // An undeliverable result would state that the work is done.
       throw undeliverable(messageOf(error));
     }
   };

@@ -13,6 +13,7 @@ import { types } from 'node:util';
 import { StepError } from '../errors.js';
 import { checked } from '../functions/values.js';
 import { parse, stringify } from '../json.js';
+import { checkNotStopped } from './cancellation.js';
 import { type AnyPostgres, type Query, queryOf, sqlstateOf } from './once-connections.js';
 import { argumentsOf, ASSIGNED, type Assigned, type Step } from './step.js';
 
@@ -133,7 +134,7 @@ async function inSavepoint(
     const { rows, rowCount } = await query(CLAIM, [...claim, timeoutOf(step)]);
     isClaimed = rows.length === 1 || rowCount === 1; // A caller's adapter may have only one of them.
     if (isClaimed) {
-      const text = textOf(await work());
+      const text = textOf(await work(), step);
       injectRollback(step);
       await query(STORE, [...claim, text]);
       await query(RELEASE);
@@ -164,7 +165,7 @@ function inSqlite(
   try {
     let text;
     if (prepare(SQLITE_CLAIM).run(...claim).changes) {
-      text = textOf(work());
+      text = textOf(work(), step);
       injectRollback(step);
       prepare(SQLITE_STORE).run(text, claim[0]);
     } else {
@@ -214,7 +215,8 @@ function locked(row: unknown, [key]: Claim): StepError {
   );
 }
 
-function textOf(result: unknown): string {
+function textOf(result: unknown, step: Step): string {
+  checkNotStopped(step); // A retry would return the partial result.
   return stringify(checked('the result of once', result));
 }
 

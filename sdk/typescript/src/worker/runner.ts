@@ -9,6 +9,7 @@ import type { FunctionHost, TurnReader } from '../functions/host.js';
 import type { TurnPage } from '../functions/protocol.js';
 import type { Token } from '../token.js';
 import type { Schemas } from '../types.js';
+import { Cancellation, checkNotStopped, withCancellation } from './cancellation.js';
 import { withLogFields } from './context.js';
 import { type PolledStep, withInput } from './inputs.js';
 import { appendLine, checkpointText, chunkText, type Progress, progressText } from './progress.js';
@@ -58,8 +59,7 @@ interface Waiting {
 
 interface Running {
   isDetached?: boolean;
-  /** Created on demand: most handlers never read their signal, and a controller is expensive. */
-  controller?: AbortController;
+  cancellation: Cancellation;
   cancelled?: 'revoked' | 'handed-over';
   /** The step was revoked, and its handler's error is evidence of its effect. */
   hasLateFailure?: boolean;
@@ -67,18 +67,6 @@ interface Running {
   progressSentAt?: number;
   progressTimer?: NodeJS.Timeout | undefined;
 }
-
-const RUNNING = Symbol('running');
-
-// All steps share one getter. A getter per step lives in V8's old generation, where it keeps the
-// step's data alive until a full collection.
-const SIGNAL = {
-  enumerable: true,
-  configurable: true,
-  get(this: { [RUNNING]: Running }): AbortSignal {
-    return (this[RUNNING].controller ??= new AbortController()).signal;
-  },
-};
 
 type Reporting = Pick<StreamingStep, 'progress' | 'log' | 'stream' | 'save'>;
 
@@ -110,14 +98,13 @@ function stepOf(assigned: AssignedStep, running: Running, reporting: Reporting):
       atMostOnce: assigned.atMostOnce,
     },
   };
-  Object.defineProperty(step, RUNNING, { value: running });
-  return Object.defineProperty(step, 'signal', SIGNAL) as StreamingStep;
+  return withCancellation(step, running.cancellation);
 }
 
 function cancel(running: Running, reason: 'revoked' | 'handed-over'): void {
   running.cancelled = reason;
   const message = reason === 'revoked' ? 'the step was revoked' : 'the worker is stopping';
-  (running.controller ??= new AbortController()).abort(new DOMException(message, 'AbortError'));
+  running.cancellation.abort(new DOMException(message, 'AbortError'));
 }
 
 /** The cluster rejects a late result, but keeps it as evidence. A turn step has no result. */
@@ -371,7 +358,7 @@ export class Runner {
   }
 
   async #resume(assigned: AssignedStep): Promise<void> {
-    const running: Running = {};
+    const running: Running = { cancellation: new Cancellation() };
     this.#running.set(assigned.fence, running);
     this.#turnCount++;
     const ending = await this.#served.functions.turn(assigned, this.#readTurns);
@@ -381,7 +368,7 @@ export class Runner {
 
   async #execute(assigned: AssignedStep, receivedAt: number): Promise<void> {
     const { handlers, functions, middleware } = this.#served;
-    const running: Running = {};
+    const running: Running = { cancellation: new Cancellation() };
     let ending: Ending;
     this.#running.set(assigned.fence, running);
     try {
@@ -394,6 +381,7 @@ export class Runner {
       }
       const step = stepOf(assigned, running, this.#reporting(assigned.fence, running));
       const output = await this.#call(handler, step);
+      if (!running.isDetached) checkNotStopped(step);
       ending = running.isDetached ? { outcome: 'detached', members: '' } : completed(output);
       if (assigned.now !== undefined && !running.isDetached && !running.cancelled) {
         const at = assigned.now + Math.floor(now() - receivedAt);
@@ -421,7 +409,7 @@ export class Runner {
       progress: (value) => this.#update(fence, running, { value: progressText(value) }),
       log: (text) => this.#update(fence, running, { log: appendLine(running.progress?.log, text) }),
       stream: (chunk) => this.#send({ kind: 'chunk', fence, chunk: chunkText(chunk) }),
-      save: (value) => this.#save(fence, value),
+      save: (value) => this.#save(fence, running, value),
     };
   }
 
@@ -437,13 +425,18 @@ export class Runner {
     else running.progressTimer ??= setTimeout(send, PROGRESS_MS).unref();
   }
 
-  async #save(fence: string, value: unknown): Promise<void> {
-    await this.#request((sequence) => ({
-      kind: 'save',
-      fence,
-      sequence,
-      value: checkpointText(value),
-    }));
+  async #save(fence: string, running: Running, value: unknown): Promise<void> {
+    try {
+      await this.#request((sequence) => ({
+        kind: 'save',
+        fence,
+        sequence,
+        value: checkpointText(value),
+      }));
+    } catch (error) {
+      if (error instanceof PawlError && error.code === 'STALE') running.cancellation.noteLossSeen();
+      throw error;
+    }
   }
 
   #request(compose: (sequence: number) => ToService): Promise<unknown> {

@@ -41,7 +41,10 @@ export interface Step<Input = unknown> {
   readonly traceparent: string | undefined;
   /** The context from the start of the run, or of its ancestor. A worker always sets it. */
   readonly baggage?: Baggage;
-  /** Aborted when the step is revoked, or when the worker's drain times out. */
+  /**
+   * Aborted when the step is revoked, or when the worker's drain times out. From then on, the
+   * result of a handler that has taken the signal no longer completes the step.
+   */
   readonly signal: AbortSignal;
 }
 

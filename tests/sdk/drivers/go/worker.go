@@ -120,6 +120,29 @@ func resume(step pawl.Step[arguments]) error {
 	return nil
 }
 
+// copyRows stops without an error when it sees its cancellation.
+func copyRows(ctx context.Context, step pawl.Step[arguments]) {
+	for _, err := os.Stat(step.Input.Until); err != nil; _, err = os.Stat(step.Input.Until) {
+		switch step.Type {
+		case "copy.polling":
+			if time.Sleep(10 * time.Millisecond); ctx.Err() != nil {
+				return
+			}
+		case "copy.waiting":
+			select {
+			case <-time.After(10 * time.Millisecond):
+			case <-ctx.Done():
+				return
+			}
+		case "copy.saving":
+			if time.Sleep(200 * time.Millisecond); step.Save(context.Background(), 1) != nil {
+				return
+			}
+		}
+	}
+	write(object{"event": "copied", "workflowId": step.WorkflowID})
+}
+
 func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 	begin(step.StepInfo)
 	switch in := step.Input; step.Type {
@@ -138,6 +161,8 @@ func handle(ctx context.Context, step pawl.Step[arguments]) (any, error) {
 			return nil, failure.WithData(in.Data)
 		}
 		return nil, failure
+	case "copy.polling", "copy.waiting", "copy.saving":
+		copyRows(ctx, step)
 	case "ledger.post":
 		return post(in.URL, step.IdempotencyKey)
 	case "throw":
@@ -193,7 +218,7 @@ func work(path string, concurrency int, drain time.Duration) (err error) {
 	})
 	worker.Use(wrapOutput("outer"), wrapOutput("inner"))
 	const types = "record fail throw hold busy unserialisable large bytes context wrapped " +
-		"detach resume stream ledger.post"
+		"detach resume stream ledger.post copy.polling copy.waiting copy.saving"
 	for _, name := range strings.Fields(types) {
 		pawl.Handle(worker, name, handle)
 	}

@@ -135,6 +135,36 @@ def failure(step, write):
     return pawl.StepError(**options)
 
 
+def add_copies(worker, begin, write):
+    def rows(step):
+        while not os.path.exists(step.input['until']):
+            yield
+        write(event='copied', workflowId=step.workflow_id)
+
+    @worker.step('copy.polling')
+    def polling(step):
+        begin(step)
+        for _ in rows(step):
+            if step.cancelled:
+                return
+            time.sleep(0.01)
+
+    @worker.step('copy.waiting')
+    async def waiting(step):
+        begin(step)
+        with contextlib.suppress(asyncio.CancelledError):
+            for _ in rows(step):
+                await asyncio.sleep(0.01)
+
+    @worker.step('copy.saving')
+    def saving(step):
+        begin(step)
+        with contextlib.suppress(pawl.PawlError):
+            for _ in rows(step):
+                step.save(1)
+                time.sleep(0.2)
+
+
 def make_worker(ledger, concurrency, drain_ms):
     worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000, **OPTIONS)
     worker.use(wrapping('outer'))
@@ -194,6 +224,7 @@ def make_worker(ledger, concurrency, drain_ms):
             sum(i * i for i in range(200_000))
         return {'fence': step.fence}
 
+    add_copies(worker, begin, write)
     worker.step('echo')(begin)
     worker.step('detach')(lambda step: (begin(step), step.detach(), 'ignored')[2])
     worker.step('resume')(lambda step: (begin(step), resume(step, write))[1])

@@ -36,7 +36,18 @@ function recordStates(worker) {
 async function work(ledger, concurrency, drainTimeoutMs) {
   const write = (line) => appendFileSync(ledger, `${JSON.stringify(line)}\n`);
   const tenant = new AsyncLocalStorage();
+  async function copy({ input, workflowId }, copyRow) {
+    try {
+      while (!existsSync(input.until)) await copyRow();
+    } catch {
+      return;
+    }
+    write({ event: 'copied', workflowId });
+  }
   const handlers = {
+    'copy.polling': (step) => copy(step, () => sleep(10).then(() => step.signal.throwIfAborted())),
+    'copy.waiting': (step) => copy(step, () => sleep(10, undefined, { signal: step.signal })),
+    'copy.saving': (step) => copy(step, () => step.save(1).then(() => sleep(200))),
     async record({ input, fence }) {
       if (input.sleepMs) await sleep(input.sleepMs);
       return { fence };

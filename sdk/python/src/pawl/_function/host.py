@@ -385,7 +385,7 @@ class Host:
         async def wait() -> Any:
             task = asyncio.current_task()
             assert task
-            job.interrupt = lambda: task.get_loop().call_soon_threadsafe(task.cancel)
+            job.cancel_with(task)
             if job.step.cancelled:
                 task.cancel()
             try:

@@ -148,7 +148,11 @@ public final class Once {
     try {
       claim = insertKey();
       if (claim == Claim.INSERTED) {
-        byte[] json = codec.write(work.run());
+        Object value = work.run();
+        if (step instanceof RunningStep running) {
+          running.checkNotStopped(); // A retry would return the partial result.
+        }
+        byte[] json = codec.write(value);
         injectRollback();
         store(new String(json, UTF_8));
 

@@ -42,7 +42,10 @@ public interface Step {
     return Map.of();
   }
 
-  /** Returns whether the step has been revoked, or the drain has timed out. */
+  /**
+   * Returns whether the step has been revoked, or the drain has timed out. Once the handler has
+   * seen this or the interrupt, its result no longer completes the step.
+   */
   boolean isCancelled();
 
   /** Decodes the input, or throws a {@link StepException} of the type "validation". */

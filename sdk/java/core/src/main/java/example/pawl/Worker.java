@@ -2,6 +2,7 @@ package example.pawl;
 
 import example.pawl.function.WorkflowFunction;
 import example.pawl.internal.Service;
+import example.pawl.internal.StepThread;
 import example.pawl.internal.function.Host;
 import example.pawl.internal.function.Registry;
 import java.time.Duration;
@@ -197,7 +198,7 @@ public final class Worker implements AutoCloseable {
     private String version = "";
     // A virtual thread yields only when it blocks, so one computing handler for each processor
     // would stall all other handlers, and every function of the process.
-    private ThreadFactory threadFactory = task -> Service.thread("pawl-step", task);
+    private ThreadFactory threadFactory = StepThread::new;
     private boolean reusesThreads = true;
     private int cacheSize = Host.Settings.DEFAULT.cacheSize();
     private Duration stallTimeout = Host.Settings.DEFAULT.stallTimeout();

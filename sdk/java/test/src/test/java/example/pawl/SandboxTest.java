@@ -73,6 +73,31 @@ class SandboxTest {
   }
 
   @Test
+  void aHandlerThatStopsAtItsTimeoutHasNotFinished(Sandbox box) {
+    List<Integer> begun = new ArrayList<>();
+    box.handle(
+        SLOW,
+        (hours, step) -> {
+          begun.add(hours);
+          try {
+            Sandbox.sleep(Duration.ofHours(hours));
+            return hours;
+          } catch (InterruptedException e) {
+            return 1;
+          }
+        });
+
+    start(
+        box,
+        (ctx, input) -> {
+          ctx.start(SLOW, 5, new StepOptions().timeout(HOUR)).get();
+          return ctx.start(SLOW, 0).get();
+        });
+    box.skip(Duration.ofDays(1));
+    assertEquals(List.of(5), begun);
+  }
+
+  @Test
   void anAttemptThatTimesOutLeavesItsCheckpoint(Sandbox box) {
     box.handle(
         SLOW,

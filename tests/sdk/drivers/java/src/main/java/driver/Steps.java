@@ -77,7 +77,9 @@ final class Steps {
       worker.use((step, next) ->
           "wrapped".equals(step.type()) ? Map.of(name, next.call(step)) : next.call(step));
     }
-    worker.handle(new StepType<Arguments, Object>("ledger.post") {}, this::handle);
+    for (String name : List.of("ledger.post", "copy.polling", "copy.waiting", "copy.saving")) {
+      worker.handle(new StepType<Arguments, Object>(name) {}, this::handle);
+    }
     for (String name :
         "record fail throw hold busy unserialisable large bytes context wrapped detach resume stream"
             .split(" ")) {
@@ -168,7 +170,12 @@ final class Steps {
       }
       case "throw" -> explode(in);
       case "hold" -> hold(in, step);
-      case "busy" -> ignoreCancellationUntil(() -> Files.exists(Path.of(in.until())));
+      case "busy" -> {
+        while (!Files.exists(Path.of(in.until()))) {
+          LockSupport.parkNanos(LOOK_MS * 1_000_000); // This leaves an interrupt unseen.
+        }
+      }
+      case "copy.polling", "copy.waiting", "copy.saving" -> copy(in, step);
       case "unserialisable" -> {
         return unserialisable(Objects.toString(in.kind(), "nan"));
       }
@@ -196,6 +203,30 @@ final class Steps {
       default -> throw new IllegalArgumentException(step.type());
     }
     return Map.of("fence", step.fence());
+  }
+
+  /** Stops without an exception when it sees its cancellation. */
+  private void copy(Arguments in, Step step) {
+    boolean usesStatus = "status".equals(in.kind());
+    try {
+      while (!Files.exists(Path.of(in.until()))) {
+        if ("copy.waiting".equals(step.type())) {
+          Thread.sleep(LOOK_MS);
+        } else if ("copy.saving".equals(step.type())) {
+          step.save(1);
+          LockSupport.parkNanos(200_000_000);
+        } else if (usesStatus ? Thread.currentThread().isInterrupted() : step.isCancelled()) {
+          return;
+        } else {
+          LockSupport.parkNanos(LOOK_MS * 1_000_000);
+        }
+      }
+      write("event", "copied", "workflowId", step.workflowId());
+    } catch (InterruptedException | PawlException e) {
+      if (usesStatus) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   private static void explode(Arguments in) {

@@ -57,6 +57,11 @@ public final class RunningStep implements Step {
     return task.step.isAtMostOnce;
   }
 
+  /** Throws a {@link StepException} if the handler has seen its cancellation. */
+  public void checkNotStopped() {
+    task.checkNotStopped();
+  }
+
   @Override
   public String type() {
     return task.step.type;
@@ -109,7 +114,11 @@ public final class RunningStep implements Step {
 
   @Override
   public boolean isCancelled() {
-    return task.cancelled != null;
+    boolean isCancelled = task.cancelled != null;
+    if (isCancelled) {
+      task.cancellation.markSeen();
+    }
+    return isCancelled;
   }
 
   @Override
@@ -178,6 +187,9 @@ public final class RunningStep implements Step {
               "value",
               json));
     } catch (AttemptException e) {
+      if (task.cancelled != null || e.is("STALE")) {
+        task.cancellation.markSeen();
+      }
       if (task.cancelled == Task.End.REVOKED) {
         throw new PawlException("STALE", "the step has been revoked", e.outcome, false, e);
       }

@@ -27,6 +27,7 @@ final class Task {
 
   final Assignment step;
   final Progress progress = new Progress();
+  final Cancellation cancellation = new Cancellation();
   boolean hasStarted;
 
   /** The thread that runs the handler now. */
@@ -82,11 +83,20 @@ final class Task {
     return value.length + (turn == null ? 0 : turn.json().length);
   }
 
-  void cancel(End reason) {
+  synchronized void cancel(End reason) {
     cancelled = reason;
     if (thread != null) {
       thread.interrupt();
     }
+  }
+
+  /** Throws if the handler has seen its cancellation. The monitor orders this and an interrupt. */
+  synchronized void checkNotStopped() {
+    // A thread of the application's own factory does not reveal whether it has read its status.
+    if (cancelled != null && !(thread instanceof StepThread own && own.hasUnseenInterrupt())) {
+      cancellation.markSeen();
+    }
+    cancellation.checkNotStopped();
   }
 
   void logLostLease() {

@@ -208,6 +208,9 @@ final class Tasks {
     keepSpare();
     if (task != null) {
       task.thread = Thread.currentThread();
+      if (task.thread instanceof StepThread own) {
+        own.beginStep();
+      }
       if (task.cancelled != null) {
         task.thread.interrupt();
       }
@@ -245,6 +248,9 @@ final class Tasks {
     Object output;
     try {
       output = service.handler.call(step);
+      if (!task.isDetached) {
+        task.checkNotStopped();
+      }
     } finally {
       session.streams.end(task);
     }

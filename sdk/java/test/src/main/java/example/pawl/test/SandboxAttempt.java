@@ -31,6 +31,9 @@ final class SandboxAttempt {
     CURRENT.set(this);
     try {
       output = handler.call();
+      if (!step.isDetached()) {
+        step.cancellation.checkNotStopped();
+      }
     } catch (Throwable e) {
       error = e;
     } finally {
@@ -51,6 +54,7 @@ final class SandboxAttempt {
     attempt.coroutine.suspend();
     if (attempt.isInterrupted || attempt.coroutine.isEvicted()) {
       attempt.isInterrupted = false; // The handler can sleep again while it stops.
+      attempt.step.cancellation.markSeen();
       throw new InterruptedException("the step was cancelled");
     }
   }

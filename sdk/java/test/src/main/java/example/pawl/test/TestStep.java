@@ -1,6 +1,7 @@
 package example.pawl.test;
 
 import example.pawl.Step;
+import example.pawl.internal.Cancellation;
 import example.pawl.internal.Chunks;
 import example.pawl.internal.Json;
 import java.lang.reflect.Type;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A step with which a test calls a handler directly. It records what the handler reports. */
 public final class TestStep implements Step {
+  final Cancellation cancellation = new Cancellation();
+
   private final String run = UUID.randomUUID().toString();
   private final StringBuffer log = new StringBuffer();
   private final List<@Nullable Object> chunks = new CopyOnWriteArrayList<>();
@@ -153,7 +156,11 @@ public final class TestStep implements Step {
 
   @Override
   public boolean isCancelled() {
-    return isCancelled;
+    boolean isSet = isCancelled;
+    if (isSet) {
+      cancellation.markSeen();
+    }
+    return isSet;
   }
 
   @Override
