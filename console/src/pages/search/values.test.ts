@@ -45,7 +45,7 @@ test.each([
 test('a page in UTC reads UTC, and so does a saved query without a zone', () => {
   expect(explicitQuery('@startedAt > 2026-12-29', 'utc')).toBe('@startedAt > 2026-12-29T00:00Z');
   expect(readingsOf('@startedAt > 2026-12-29 and a in (1,250)', 'local')).toEqual([
-    expect.stringMatching(/^started: .*, 05:30:00 UTC\+5:30$/),
+    expect.stringMatching(/^@startedAt: .*, 05:30:00 UTC\+5:30$/),
     'a: 1',
     'a: 250',
   ]);
