@@ -27,7 +27,8 @@ enum pawl_error doubts_add(struct doubts *doubts, const struct doubt *doubt, str
 {
     for (size_t i = 0; i < doubts->count; i++)
         if (doubts->at[i].check == doubt->check && doubts->at[i].id == doubt->id &&
-            bytes_equal(doubts->at[i].expression, doubt->expression))
+            bytes_equal(doubts->at[i].expression, doubt->expression) &&
+            bytes_equal(doubts->at[i].subject, doubt->subject))
             return PAWL_OK;
 
     struct doubt *all = arena_array(arena, doubts->count + 1, sizeof *all);

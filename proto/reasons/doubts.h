@@ -39,7 +39,7 @@ const struct doubt_rule *doubt_rule(enum doubt_check check);
 /* Every text may be empty. Only `expression` never contains data. */
 struct doubt {
     enum doubt_check check;
-    uint64_t id;             /* of the check and the expression at one task; 0 outside a run */
+    uint64_t id;             /* of the check and its place; only a run completes it (watch.h) */
     struct bytes expression; /* short, and on one line */
     struct bytes subject;    /* the part of it that is doubtful */
     struct bytes argument;   /* that would get the value, such as a header */
@@ -53,7 +53,7 @@ struct doubts {
     size_t count;
 };
 
-/* Appends a doubt, unless the list has that check and expression. */
+/* Appends a doubt, unless the list has that check at that place. */
 MUST_USE enum pawl_error doubts_add(struct doubts *doubts, const struct doubt *doubt,
                                     struct arena *arena);
 

@@ -114,7 +114,7 @@ static bool operate_sides(struct work *work, const struct node *node, struct dat
     const enum doubt_check check = operation_check(work, node, left, right, *output_out);
     work->failed_check = DOUBT_NONE;
     if (check != DOUBT_NONE)
-        suspicion_note(work, check, (struct suspicion){node, left, right});
+        suspicion_note(work, check, (struct suspicion){.node = node, .left = left, .right = right});
     return true;
 }
 

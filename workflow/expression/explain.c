@@ -83,11 +83,24 @@ static struct bytes fix_make(struct arena *arena, const struct expression *expre
     return fix;
 }
 
+struct bytes node_quote(struct work *work, const struct expression *expression,
+                        const struct node *node)
+{
+    if (node == NULL || node->span.end == 0)
+        return bytes_of(NULL, 0);
+
+    /* Each element of a long list can ask for the same path, so a path is not copied. */
+    const struct bytes text = text_at(expression, node->span);
+    bool is_word = text.size <= QUOTE_BYTES;
+    for (size_t i = 0; is_word && i < text.size; i++)
+        is_word = text.data[i] > ' ';
+    return is_word ? text : line_of(text, QUOTE_BYTES, work->arena);
+}
+
 static void subject_set(struct work *work, const struct expression *expression,
                         const struct node *node, struct doubt *doubt)
 {
-    if (node->span.end != 0)
-        doubt->subject = line_of(text_at(expression, node->span), QUOTE_BYTES, work->arena);
+    doubt->subject = node_quote(work, expression, node);
 }
 
 void filter_explain(struct work *work, const struct expression *expression, const struct node *node,
@@ -201,13 +214,12 @@ static void operands_explain(struct work *work, const struct expression *express
 }
 
 static void suspicion_explain(struct work *work, const struct expression *expression,
-                              struct doubt *doubt)
+                              const struct suspicion *suspicion, struct doubt *doubt)
 {
-    const struct suspicion *suspicion = &work->suspicions->of[doubt->check];
     const struct node *node = suspicion->node;
 
     if (doubt->check == DOUBT_MISSING_OPERAND) {
-        absence_explain(work, expression, &work->suspicions->operand, false, doubt);
+        absence_explain(work, expression, &suspicion->operand, false, doubt);
     } else if (doubt->check == DOUBT_SECOND_OUTPUT) {
         const struct expression trimmed = {.text = doubt->expression};
         const struct edit edit =
@@ -228,18 +240,14 @@ static void suspicion_explain(struct work *work, const struct expression *expres
 enum pawl_error suspicions_explain(struct work *work, const struct expression *expression,
                                    struct doubts *doubts)
 {
-    const struct suspicion *of = work->suspicions->of;
-
-    for (enum doubt_check check = DOUBT_NONE + 1; of != NULL && check < DOUBT_CHECK_COUNT;
-         check++) {
-        if (of[check].node == NULL)
-            continue;
-
-        struct doubt doubt = {.check = check,
+    for (const struct suspicion *each = work->suspicions->first; each != NULL; each = each->next) {
+        /* A path is the same value wherever it stands, but each `add` has another input. */
+        struct doubt doubt = {.check = each->check,
+                              .id = each->check != DOUBT_MISSING_OPERAND ? each->node->span.end : 0,
                               .expression = expression_quote(expression, work->arena)};
         if (doubt.expression.data == NULL)
             return PAWL_E_NO_MEMORY;
-        suspicion_explain(work, expression, &doubt);
+        suspicion_explain(work, expression, each, &doubt);
         TRY(doubts_add(doubts, &doubt, work->arena));
     }
     return PAWL_OK;

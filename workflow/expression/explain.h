@@ -5,9 +5,13 @@
 #include "workflow/expression/data/suspicion.h"
 #include "workflow/expression/syntax/compile.h"
 
-/* Adds a doubt for each check that has failed. Returns PAWL_OK or PAWL_E_NO_MEMORY. */
+/* Adds a doubt for each suspicion. Returns PAWL_OK or PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error suspicions_explain(struct work *work, const struct expression *expression,
                                             struct doubts *doubts);
+
+/* Returns the subject of a doubt about the node, which may point into the program, or be empty. */
+struct bytes node_quote(struct work *work, const struct expression *expression,
+                        const struct node *node);
 
 /* These set the subject and the fix, as far as they are known and memory lasts. */
 

@@ -101,21 +101,38 @@ static void part_note(struct splitter *splitter, struct operand_use use, enum pa
     splitter->observer->note(splitter->observer, &part);
 }
 
-void part_explain_missing(const struct joined_part *part, struct doubt *doubt)
+/* Returns the node that a doubt about the part blames, or NULL. */
+static const struct node *part_node(const struct joined_part *part)
 {
     if (part->source == NULL)
+        return NULL;
+
+    const struct operand_use *use = part->source->use;
+    if (part->is_absent)
+        return use->output.path;
+    if (part->origin == PART_VALUE)
+        return use->node;
+    return use->defaulted != NULL && use->defaulted->kind == NODE_INDEX ? use->defaulted : NULL;
+}
+
+struct bytes part_subject(const struct joined_part *part)
+{
+    const struct node *node = part_node(part);
+    if (node == NULL)
+        return bytes_of(NULL, 0);
+
+    return node_quote(part->source->splitter->work, part->source->splitter->expression, node);
+}
+
+void part_explain_missing(const struct joined_part *part, struct doubt *doubt)
+{
+    const struct node *path = part_node(part);
+    if (path == NULL || (!part->is_absent && path->kind != NODE_INDEX))
         return;
 
     const struct splitter *splitter = part->source->splitter;
     const struct operand_use *use = part->source->use;
-    const struct node *path = part->origin == PART_DEFAULT ? use->defaulted : use->node;
-    const struct absence *found = NULL;
-    if (part->is_absent) {
-        path = use->output.path;
-        found = absence_find(splitter->work, path);
-    } else if (path == NULL || path->kind != NODE_INDEX) {
-        return;
-    }
+    const struct absence *found = part->is_absent ? absence_find(splitter->work, path) : NULL;
 
     /* A default for the beginning of a longer path would be indexed. */
     const bool needs_default = use->is_in_text && path == use->node && part->is_null;

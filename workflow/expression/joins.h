@@ -33,8 +33,9 @@ struct joined_part {
     const struct part_source *source; /* valid during the call of the observer; may be NULL */
 };
 
-/* These set the subject and the fix of a doubt about the part, as far as they are known. The first
- * also sets the members. */
+/* Returns the subject of a doubt about the part, or no bytes if its place is not known. */
+struct bytes part_subject(const struct joined_part *part);
+/* These set the fix of such a doubt, if one is known. The first also sets the members. */
 void part_explain_missing(const struct joined_part *part, struct doubt *doubt);
 void part_explain_unescaped(const struct joined_part *part, struct doubt *doubt);
 

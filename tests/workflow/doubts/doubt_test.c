@@ -85,6 +85,20 @@ static void always_covers_one_task_of_one_version(void **state)
     DISPATCHED("");
 }
 
+static void always_covers_only_the_path_that_was_shown(void **state)
+{
+    (void)state;
+    start(PLAIN DO(
+        TASK("a", "call: api.crm, with: { method: post, body: '${ { note, amount } }' }")));
+    ACCEPT(.accepts_always = true);
+    INCIDENTS("");
+
+    driver_start("w", "same", "{ \"amount\": 1 }");
+    assert_string_equal(driver_why("same", "any(.waits[]; .doubt)"), "false");
+    driver_start("w", "other", "{}");
+    assert_string_equal(driver_why("other", ".waits[0].doubt.subject"), "\"amount\"");
+}
+
 static void a_question_mark_in_a_url_is_accepted_only_once(void **state)
 {
     (void)state;
@@ -213,6 +227,7 @@ int main(void)
         CASE(giving_up_fails_the_run_past_its_catch),
         CASE(a_migration_corrects_it),
         CASE(always_covers_one_task_of_one_version),
+        CASE(always_covers_only_the_path_that_was_shown),
         CASE(a_question_mark_in_a_url_is_accepted_only_once),
         CASE(a_cancel_compensates_a_step_with_a_doubtful_output),
         CASE(an_accepted_output_needs_no_second_answer),

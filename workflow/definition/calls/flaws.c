@@ -19,6 +19,7 @@ struct string_state {
     bool has_value;      /* a value that is not missing */
     struct flaw empty;   /* a flaw, unless the next part is a value; kind 0: none */
     struct flaw missing; /* the worst in a header or a text; kind 0: none */
+    struct list others;  /* of struct flaw: its other missing parts that are not marked */
 };
 
 struct flaw_search {
@@ -39,7 +40,8 @@ static bool is_same(const struct flaw *a, const struct flaw *b)
 {
     return a->site == b->site && a->kind == b->kind && a->is_absent == b->is_absent &&
            a->is_marked == b->is_marked && a->is_syntax == b->is_syntax &&
-           bytes_equal(a->name, b->name) && bytes_equal(a->expression, b->expression);
+           bytes_equal(a->name, b->name) && bytes_equal(a->expression, b->expression) &&
+           bytes_equal(a->subject, b->subject);
 }
 
 static bool has_room_for(const struct list *flaws, const struct flaw *flaw)
@@ -117,14 +119,17 @@ static struct flaw explained(const struct flaw_search *search, struct flaw flaw,
                              const struct joined_part *part)
 {
     struct doubt facts = {.check = DOUBT_NONE};
-    if (flaw.is_marked || !has_room_for(search->found, &flaw))
+    if (flaw.is_marked)
+        return flaw;
+
+    flaw.subject = part_subject(part);
+    if (!has_room_for(search->found, &flaw) || !has_room_for(&search->string.others, &flaw))
         return flaw;
 
     if (flaw.kind == FLAW_RESERVED)
         part_explain_unescaped(part, &facts);
     else
         part_explain_missing(part, &facts);
-    flaw.subject = facts.subject;
     flaw.members = facts.members;
     flaw.fix = facts.fix;
     return flaw;
@@ -310,9 +315,16 @@ static void text_part_note(struct flaw_search *search, const struct joined_part 
     if (kind == 0 || (string->site == SITE_TEXT && (part->is_marked || may_be_null)))
         return;
 
-    const struct flaw flaw = flaw_of(search, kind, part);
-    if (is_worse(&flaw, &string->missing))
-        string->missing = explained(search, flaw, part);
+    const struct flaw flaw = explained(search, flaw_of(search, kind, part), part);
+    struct flaw other = flaw;
+    if (is_worse(&flaw, &string->missing)) {
+        other = string->missing;
+        string->missing = flaw;
+    }
+
+    /* An operator who accepts the worst part has not seen the others. */
+    if (other.kind != 0 && !other.is_marked && search->error == PAWL_OK)
+        search->error = flaw_add(search->arena, &string->others, other);
 }
 
 /* ---- the observer ---- */
@@ -374,6 +386,12 @@ static void member_leave(struct join_observer *observer)
     if (string->site != SITE_TEXT || !string->missing.is_whole || string->missing.is_absent)
         flaw_keep(search, string->missing); /* a body can have a null */
     flaw_keep(search, string->empty);
+
+    struct flaw *others = string->others.elements;
+    for (size_t i = 0; i < string->others.count; i++) {
+        others[i].has_other_value = string->has_value;
+        flaw_keep(search, others[i]);
+    }
 
     if (search->sent_depth == search->depth)
         search->sent_depth = 0;

@@ -53,23 +53,44 @@ const struct absence *absence_find(const struct work *work, const struct node *n
     return place < ABSENCES_KEPT ? &work->suspicions->absences[place] : NULL;
 }
 
-void suspicion_note(struct work *work, enum doubt_check check, struct suspicion suspicion)
+static void suspicion_add(struct work *work, struct suspicion suspicion)
 {
-    struct suspicions *suspicions = work->checked != 0 ? suspicions_of(work) : NULL;
+    struct suspicions *suspicions = suspicions_of(work);
     if (suspicions == NULL)
         return;
-    if (suspicions->of == NULL)
-        suspicions->of = arena_array(work->arena, DOUBT_CHECK_COUNT, sizeof *suspicions->of);
-    if (suspicions->of == NULL || suspicions->of[check].node != NULL)
-        return;
 
-    suspicions->of[check] = suspicion;
-    if (check != DOUBT_MISSING_OPERAND)
+    struct suspicion **last = &suspicions->first;
+    for (size_t count = 1; *last != NULL; last = &(*last)->next, count++)
+        if (((*last)->check == suspicion.check && (*last)->node == suspicion.node) ||
+            count == SUSPICIONS_MAX)
+            return;
+
+    *last = ARENA_NEW(work->arena, struct suspicion);
+    if (*last != NULL)
+        **last = suspicion;
+}
+
+static void operand_add(struct work *work, struct datum operand)
+{
+    if (!datum_is_absent(work, operand))
         return;
 
     /* Later lookups may replace the entry that explains the operand. */
-    const struct datum operand =
-        datum_is_absent(work, suspicion.left) ? suspicion.left : suspicion.right;
-    const struct absence *absence = absence_find(work, operand.path);
-    suspicions->operand = absence != NULL ? *absence : (struct absence){.node = operand.path};
+    const struct absence *found = absence_find(work, operand.path);
+    const struct absence absence = found != NULL ? *found : (struct absence){.node = operand.path};
+    suspicion_add(work, (struct suspicion){.node = operand.path,
+                                           .check = DOUBT_MISSING_OPERAND,
+                                           .operand = absence});
+}
+
+void suspicion_note(struct work *work, enum doubt_check check, struct suspicion suspicion)
+{
+    suspicion.check = check;
+
+    if (check == DOUBT_MISSING_OPERAND) {
+        operand_add(work, suspicion.left);
+        operand_add(work, suspicion.right);
+    } else if (work->checked != 0) {
+        suspicion_add(work, suspicion);
+    }
 }

@@ -18,18 +18,22 @@ struct absence {
     struct datum target, key;
 };
 
-/* The first operation that has failed a check. */
+/* The first failure of a check at one node. */
 struct suspicion {
-    const struct node *node; /* NULL: none has */
+    const struct node *node; /* for DOUBT_MISSING_OPERAND, the path of the operand */
     struct datum left, right;
+
+    /* suspicion_note sets these. */
+    enum doubt_check check;
+    struct absence operand; /* of DOUBT_MISSING_OPERAND */
+    struct suspicion *next;
 };
 
-enum { ABSENCES_KEPT = 8 };
+enum { ABSENCES_KEPT = 8, SUSPICIONS_MAX = 64 };
 
 /* It is allocated at the first entry, so most evaluations have none. */
 struct suspicions {
-    struct suspicion *of;                   /* by check; NULL: none has failed */
-    struct absence operand;                 /* of DOUBT_MISSING_OPERAND */
+    struct suspicion *first;
     struct absence absences[ABSENCES_KEPT]; /* the newest of each node, only for messages */
     uint32_t absence_count;
 };
@@ -51,7 +55,7 @@ struct datum null_absent(struct work *work, struct absence absence);
 /* Returns NULL if newer ones have replaced it. */
 const struct absence *absence_find(const struct work *work, const struct node *node);
 
-/* Notes that the node has failed the check, unless an earlier one has. */
+/* Notes that the node has failed the check, unless it has before. */
 void suspicion_note(struct work *work, enum doubt_check check, struct suspicion suspicion);
 
 #endif

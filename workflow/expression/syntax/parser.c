@@ -294,6 +294,8 @@ static struct node *assign_with(struct parser *parser, uint8_t operation, struct
         operate(parser, operation, node_new(parser, NODE_IDENTITY, 0, NULL), variable);
     if (update != NULL && value != NULL)
         update->joins_text = is_text_operand(value);
+    if (target != NULL && target->span.end != 0)
+        node_span_set(parser, update, target->span.begin);
     struct node *modify = node_internal(parser, "_modify", 2, (struct node *[]){target, update});
     return node_named(parser, NODE_BIND, name, 2, (struct node *[]){value, modify});
 }

@@ -11,7 +11,7 @@
 
 /* These bound the work for one fork. A search for a member reads a whole map. */
 enum { WRITES_MAX = 16384, SEARCHED_BYTES_MAX = 16 << 20 };
-enum { NAME_BYTES = 100 };
+enum { NAME_BYTES = 100, LIST_BYTES = 300 };
 
 /* A member that a branch has changed or added. */
 struct write {
@@ -96,6 +96,28 @@ static bool is_lost(const struct write *a, const struct write *b)
     return is_number(a->value) || !is_same(a->value, b->value);
 }
 
+/* One answer covers them all, so the incident names them all. `names_out` has no data if none is
+ * lost. The writes are sorted by path. */
+static enum pawl_error lost_names_list(struct decide *decide, const struct writes *writes,
+                                       struct bytes *names_out)
+{
+    const struct write *listed = NULL;
+    *names_out = bytes_of(NULL, 0);
+
+    for (const struct write *each = writes->at + 1; each < writes->at + writes->count; each++) {
+        if (!is_lost(each - 1, each) || (listed != NULL && listed->path == each->path))
+            continue;
+
+        const bool is_full = names_out->size > LIST_BYTES;
+        const struct bytes name = is_full ? BYTES_LITERAL("...") : utf8_cut(each->name, NAME_BYTES);
+        TRY(wf_subject_extend(decide, names_out, name));
+        listed = each;
+        if (is_full)
+            break;
+    }
+    return PAWL_OK;
+}
+
 /* Lint points at the task that exports, so that is where its author has accepted the race. */
 static bool has_accepted_race(const struct definition *definition, const struct task *fork)
 {
@@ -114,15 +136,13 @@ enum pawl_error wf_lost_write_check(struct decide *decide, struct run *run, cons
     if (writes.count < 2)
         return PAWL_OK;
 
-    size_t at = 1;
+    struct bytes names;
     qsort(writes.at, writes.count, sizeof *writes.at, by_path);
-    while (at < writes.count && !is_lost(&writes.at[at - 1], &writes.at[at]))
-        at++;
-    if (at == writes.count || has_accepted_race(run->definition, fork))
+    TRY(lost_names_list(decide, &writes, &names));
+    if (names.data == NULL || has_accepted_race(run->definition, fork))
         return PAWL_OK;
 
-    const struct doubt doubt = {.check = DOUBT_LOST_WRITE,
-                                .expression = BYTES_LITERAL("$context"),
-                                .subject = utf8_cut(writes.at[at].name, NAME_BYTES)};
+    const struct doubt doubt = {
+        .check = DOUBT_LOST_WRITE, .expression = BYTES_LITERAL("$context"), .subject = names};
     return wf_doubt_raise(decide, run, fork, doubt);
 }

@@ -28,12 +28,16 @@ static bool designer_accepts(const struct run *run, enum doubt_check check)
 }
 
 /* The operations of a function share one task, and their names can be data. Their types tell them
- * apart instead. */
+ * apart instead.
+ *
+ * An answer covers only what the incident has shown, so the place in the expression is part of the
+ * ID. If no place is known, the argument stands for it. */
 static uint64_t id_of(const struct run *run, const struct task *task, const struct doubt *doubt)
 {
-    uint64_t sum = wf_sum(0, run->definition->tasks[task->index]->pointer);
+    uint64_t sum = wf_sum(doubt->id, run->definition->tasks[task->index]->pointer);
     sum = wf_sum(sum, task->call_type);
     sum = wf_sum(sum, bytes_string(doubt_rule(doubt->check)->name));
+    sum = wf_sum(sum, doubt->subject.size > 0 ? doubt->subject : doubt->argument);
     return wf_sum(sum, doubt->expression) | 1; /* never 0 */
 }
 
@@ -114,6 +118,20 @@ enum pawl_error wf_doubts_defer(struct decide *decide, struct token *token, stru
 
     TRY(doubts_unpack(token->row.doubts, decide->arena, &doubts));
     return doubts_pack(doubts, decide->arena, &token->row.doubts);
+}
+
+enum pawl_error wf_subject_extend(struct decide *decide, struct bytes *subject, struct bytes name)
+{
+    if (subject->data == NULL) {
+        *subject = name.size > 0 ? name : BYTES_LITERAL("");
+        return PAWL_OK;
+    }
+
+    const size_t begin = decide->scratch->size;
+    buffer_append(decide->scratch, subject->data, subject->size);
+    buffer_append(decide->scratch, ", ", strlen(", "));
+    buffer_append(decide->scratch, name.data, name.size);
+    return wf_scratch_take(decide, begin, subject);
 }
 
 enum pawl_error wf_doubt_describe(struct decide *decide, struct bytes task,

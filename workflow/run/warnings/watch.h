@@ -15,7 +15,8 @@
 
 /* Returns PAWL_E_DOUBT, and sets decide->doubt, if the watched token must stop. It does not if the
  * author or an operator has accepted the doubt, or if the history that is being replayed has no
- * such incident. Below LEVEL_DOUBTS, the run only gets a warning. The doubt needs no ID. */
+ * such incident. Below LEVEL_DOUBTS, the run only gets a warning. The doubt needs an ID only to
+ * tell it from another with the same subject, and gets its stored ID here. */
 MUST_USE enum pawl_error wf_doubt_raise(struct decide *decide, struct run *run,
                                         const struct task *task, struct doubt doubt);
 /* The same for doubts that a watch has kept, as from doubts_pack. */
@@ -25,6 +26,9 @@ MUST_USE enum pawl_error wf_doubts_raise_kept(struct decide *decide, const struc
 MUST_USE enum pawl_error wf_doubts_defer(struct decide *decide, struct token *token,
                                          struct doubts doubts);
 
+/* Adds a name to a subject that lists members. An empty list has no data. */
+MUST_USE enum pawl_error wf_subject_extend(struct decide *decide, struct bytes *subject,
+                                           struct bytes name);
 /* Writes the text of the incident that decide->doubt raises at the task with this name. */
 MUST_USE enum pawl_error wf_doubt_describe(struct decide *decide, struct bytes task,
                                            struct bytes *detail_out);
