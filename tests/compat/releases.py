@@ -33,9 +33,14 @@ class Programs:
     source: Path
     build: Path
 
+    def _program(self, name: str, early_folder: str) -> Path:
+        """The first releases had no bin/."""
+        path = self.build / 'bin' / name
+        return path if path.exists() else self.build / early_folder / name
+
     @property
     def pawld(self):
-        return str(self.build / 'node' / 'pawld')  # every release has this path, or a link
+        return str(self._program('pawld', 'node'))
 
     @property
     def library(self):
@@ -49,8 +54,8 @@ class Programs:
     def use(self, test):
         """Makes the test start its next nodes, commands and examples from this build."""
         test.pawld, test.examples = self.pawld, str(self.build / 'examples')
-        test.pawl_path = str(self.build / 'client' / 'cli' / 'pawl')
-        test.environment['PATH'] = f'{self.build / "node"}:{os.environ["PATH"]}'
+        test.pawl_path = str(self._program('pawl', 'client/cli'))
+        test.environment['PATH'] = f'{Path(self.pawld).parent}:{os.environ["PATH"]}'
 
     def compile(self, source, directory):
         """Returns a program that is compiled against this header and linked with this library."""
