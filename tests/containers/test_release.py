@@ -30,7 +30,7 @@ ARCHIVE = f'pawl-{VERSION}-linux-x86_64.tar.gz'
 LAUNCHER = f'pawl-launcher-{VERSION}'
 TAG = f'localhost/pawl:{VERSION}'
 SOURCES = ('.gitignore', 'client/pawl_client.h', 'package.json', 'packaging', 'scripts', 'sdk',
-           'examples/sdk/java.md', '*/pom.xml', 'tests/runner')
+           'examples/sdk/java.md', '*/pom.xml', 'tests/runner', '.python-version')
 # The whole PATH of a Checkout, so that no case can reach a real image builder.
 PROGRAMS = ('bash basename chmod cmp dirname git gzip install mkdir mktemp mv nproc paste '
             'realpath rm sed sha256sum tar')

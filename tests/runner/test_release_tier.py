@@ -53,7 +53,8 @@ def repository(tmp_path):
     root = tmp_path / 'first'
     for folder in ('scripts', 'tests/runner'):
         shutil.copytree(ROOT / folder, root / folder, ignore=shutil.ignore_patterns('__pycache__'))
-    shutil.copy(ROOT / '.gitignore', root)
+    for name in ('.gitignore', '.python-version'):
+        shutil.copy(ROOT / name, root)
     (root / 'scripts/install').write_text('#!/bin/sh\necho toolchains: gcc 16.1\n')
     (root / 'tests/runner/tiers.py').write_text(TIERS)
 

@@ -85,7 +85,7 @@ const char *catch_up_problem(const struct partition *partition)
 {
     const struct msg_member *self = members_find(partition, partition->replica->options.node);
     if (cluster_version_is_blocked(partition))
-        return "another member prevents the upgrade; pawl node status has the remedy";
+        return "another member prevents the upgrade; the cluster's status has the remedy";
     if (partition->role.leader == 0)
         return "no leader is known";
     if (partition->role.kind == RAFT_LEADER ? !partition->role.is_active : is_lagging(partition))

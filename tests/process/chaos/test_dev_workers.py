@@ -224,6 +224,6 @@ def test_an_at_most_once_step_protects_its_worker(test: Any) -> None:
 
 
 def test_a_connector_is_not_interrupted(test: Any) -> None:
-    slow = {'run': {'shell': {'command': 'sleep 0.5'}}}
+    slow = {'run': {'shell': {'command': 'sleep 0.5'}}, 'metadata': {'pawl': {'atMostOnce': False}}}
     project(test, {'order': [{'a': slow}]}, scripts=True)
     assert chaos(test, ORDER, '--faults', 'overlap')['failures'] == ['no-fault']

@@ -13,6 +13,7 @@ from stub import Stub
 pytestmark = pytest.mark.usefixtures('network')
 ADDRESSES = {kind: f'10.77.{number}.1' for number, kind in enumerate(
     ('allowed', 'http', 'api', 'mail', 'sql', 'kafka', 'script'))}
+REPEATABLE = {'metadata': {'pawl': {'atMostOnce': False}}}
 
 
 @pytest.fixture
@@ -30,7 +31,7 @@ def bank(test, host):
 
 
 def post(url):
-    return [{'a': {'call': 'http', 'with': {'method': 'post', 'endpoint': url}}}]
+    return [{'a': {'call': 'http', 'with': {'method': 'post', 'endpoint': url}, **REPEATABLE}}]
 
 
 def failed(name):
@@ -105,7 +106,7 @@ def test_every_kind_of_connector_is_restricted(test):
     project(test, {'http': post(f'http://{at["http"]}/'),
                    'api': [{'a': {'call': 'api.bank', 'with': {'method': 'post'}}}],
                    'mail': [{'a': {'call': 'mail.office', 'with': mail}}],
-                   'script': [{'a': {'run': {'shell': {'command': script}}}}]},
+                   'script': [{'a': {'run': {'shell': {'command': script}}, **REPEATABLE}}]},
             scripts=True,
             kafka={'name': 'shop', 'kafka': {'bootstrap.servers': at['kafka']},
                    'in': [{'topic': 'orders', 'start': {'definition': 'http'}}]},

@@ -47,12 +47,12 @@ def case_secrets_and_base_urls(test):
     count = len(shop.stub.asked)
     for tasks, detail in ((get(base, 'empty'), "the secret 'empty' is empty; check its file"),
                           (get(base, 'lines'), "the secret 'lines' has a line break"),
-                          (get('${ .missing }/items'), 'must begin with https://'),
-                          (get('${ .url }/items/${ .up }/x'), "'..' segment")):
+                          (get('${ .missing? // "" }/items'), 'must begin with https://')):
         error = shop.error(tasks, given, use)
         assert error['type'].endswith('configuration')
         assert detail in error['detail']
         assert 'k-43' not in json.dumps(error)
+    assert 'a segment of dots' in shop.doubt(get('${ .url }/items/${ .up }/x'), given, use)
     assert len(shop.stub.asked) == count
 
 

@@ -20,8 +20,9 @@ def case_a_response_of_8_mib_is_reduced_by_output_as(test):
         return only({**http('get', shop.stub.at(path)), 'output': {'as': output}})
 
     assert shop.result(call('/large', 'map(select(.state == "paid")) | length')) == 60_000
-    template = {'first': '${ .[].id # a comment\n}', 'none': '${ empty }', 'fixed': {'a': -1},
-                'list': [1, '${ .[1].state }'], 'a "text"': '${ .[0] } ${ .[0].state }\\(${ null }'}
+    template = {'first': '${ first(.[].id) # a comment\n}', 'none': '${ empty }',
+                'fixed': {'a': -1}, 'list': [1, '${ .[1].state }'],
+                'a "text"': '${ .[0] } ${ .[0].state }\\(${ null }'}
     assert shop.result(call('/large', template)) == shop.result(call('/small', template))
     assert shop.error(call('/large', '.id'))['type'].endswith('expression')
     assert "reads only '.'" in shop.error(call('/large', '[$input, length]'))['detail']

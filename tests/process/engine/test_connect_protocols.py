@@ -103,8 +103,12 @@ def case_an_at_most_once_put_follows_301_but_not_302(test):
 def case_data_cannot_leave_its_path_segment(test):
     shop = Shop(test, {'/orders/7': echo})
     for template in ('/orders/{id}', '/orders/${ .id }/items'):
-        error = shop.error(only(http('delete', shop.stub.at(template))), {'id': '..'})
-        assert error['type'].endswith('configuration')
+        delete = http('delete', shop.stub.at(template))
+        assert 'a segment of dots' in shop.doubt(only(delete), {'id': '..'})
+
+        # The connector rejects it too, where the definition has turned that check off.
+        delete['metadata'] = {'lint': {'accept': {'unescaped-text': 'IDs are numbers.'}}}
+        assert shop.error(only(delete), {'id': '..'})['type'].endswith('configuration')
     assert not shop.stub.asked
     literal = http('get', shop.stub.at('/../a/./b/../../orders/{id}?c=/../'))
     assert shop.result(only(literal), {'id': 7})['target'] == '/orders/7?c=/../'

@@ -36,12 +36,13 @@ def case_the_guide_catches_one_decline_code(test: Test) -> None:
     stub = serve(test, {'*': lambda _: (402, {}, next(bodies))})
     shop = connect(test, {'billing': {'url': stub.at('')}})
     [block] = re.findall('# Rejected calls\n.*?```yaml\n(.*?)```', GUIDE.read_text(), re.DOTALL)
+    tasks, order = yaml.safe_load(block), {'amount': 5}
 
-    assert shop.result(yaml.safe_load(block), {}) == {'paid': False}
-    error = shop.error(yaml.safe_load(block), {})
+    assert shop.result(tasks, order) == {'paid': False}
+    error = shop.error(tasks, order)
     assert without_headers(error) == {'status': 402, 'body': {'error': {'code': 'other'}}}
     assert 'answers 402: {' in error['detail']
-    assert without_headers(shop.error(yaml.safe_load(block), {})) == {'status': 402, 'body': PAGE}
+    assert without_headers(shop.error(tasks, order)) == {'status': 402, 'body': PAGE}
 
 
 def case_a_page_of_html_does_not_stop_the_manuals_batch(test: Test) -> None:

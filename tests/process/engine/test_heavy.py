@@ -91,7 +91,7 @@ def case_largest_definition_is_compiled_beside_the_loop(test):
     test.pawl_ok('def', 'deploy', test.write('large.yaml', text + tasks))
     test.pawl_ok('wf', 'start', 'large', '--id', 'w', '-i', '{"a": 1}')
     count, elections = _computed(cluster.nodes), _term(cluster) - term
-    test.check('for its deployment and its first run', 2 <= count <= 2 + elections,
+    test.check('for its deployment, its lint and its first run', 3 <= count <= 3 + elections,
                (count, elections))
     first = cluster.leader()
     longest_s = _metric(first, 'turn_longest_seconds')

@@ -139,7 +139,8 @@ def test_the_step_of_a_killed_connector_transfers_its_file_again(test: Any) -> N
     assert [part.get_payload(decode=True) for part in message.iter_attachments()] == [small]
 
     script = {'run': {'shell': {'command': 'cat a >> b'}, 'inputs': {'a': '${ . }'},
-                      'outputs': ['b']}}
+                      'outputs': ['b']},
+              'metadata': {'pawl': {'atMostOnce': False}}}
     for name, failpoint in (('input', READING), ('output', WRITING)):
         assert store.holds(interrupted(name, failpoint, script, file)['files']['b'])
 

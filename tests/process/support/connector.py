@@ -50,6 +50,12 @@ class Shop:
         self.test.check('it fails', outcome.code == 7, outcome)
         return outcome.json
 
+    def doubt(self, tasks, given=None, use=None):
+        """Returns the explanation of the incident that stops the run for a doubtful value."""
+        outcome = self.run(tasks, given, use)
+        self.test.check('it stops', outcome.code == 8, outcome)
+        return json.loads(outcome.err)['detail']
+
     def error_in_the_middle(self, task, has_begun):
         """Of a task whose time is up while it is done."""
         error = self.error([{'late': {**task, 'timeout': {'after': f'PT{STALL_S}S'}}}])

@@ -4,7 +4,10 @@ import pytest
 HEAD = "document: { dsl: '1.0.3', namespace: default, name: stay, version: '1.0.0' }\ndo:\n"
 CHARGE = '  - charge: { call: charge, metadata: { pawl: { compensate: { call: refund } } } }\n'
 WAIT = '  - pause: { wait: PT1H }\n'
-REFUND = '  - back: { call: refund }\n'
+REFUND = '''  - back:
+      call: refund
+      metadata: { lint: { accept: { repeated-compensation: A test. } } }
+'''
 LISTEN = """  - arrival:
       listen: { to: { one: { with: { type: arrived } } } }
       timeout: { after: '${ $workflow.input.deadline }' }
