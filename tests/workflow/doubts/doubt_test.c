@@ -36,6 +36,37 @@ static void no_catch_and_no_timeout_sees_it(void **state)
     DISPATCHED("caught");
 }
 
+/* `kid` stops with a doubt, or with an uncaught error. So does the first branch of each fork. */
+#define ENDERS(stop)                                                                               \
+    {SAFE_HEAD("kid", "1.0.0") DO(stop),                                                           \
+     SAFE DO(GUARD(TASK("kid", "run: { workflow: { namespace: test, name: kid, "                   \
+                               "version: latest, input: { amount: '5', text: a } } }, "            \
+                               "timeout: { after: PT1S }"),                                        \
+                   CATCH_ALL)),                                                                    \
+     SAFE DO(RACE(stop TASK("nap", "wait: PT1S")) WORK("caught")),                                 \
+     SAFE DO(GUARD(FORK(stop BLOCK("other", TASK("nap", "wait: PT1S") RAISE)),                     \
+                   "errors: { with: { type: 'https://example.com/no' } }, " CATCH_ALL))}
+
+static void a_parent_or_a_sibling_ends_it_like_any_incident(void **state)
+{
+    static const char *const sources[][4] = {
+        ENDERS(CHECKED("a")),
+        ENDERS(TASK("a", "call: work, if: '($workflow.input.text | tonumber) > 1'"))};
+
+    for (size_t i = 0; i < sizeof sources / sizeof *sources; i++) {
+        (void)driver_teardown(NULL);
+        assert_int_equal(driver_setup(NULL), 0);
+        driver_deploy(sources[i][0]);
+        start(sources[i][1 + steps_position(state)]);
+        driver_advance_ms(500);
+        DISPATCHED("");
+
+        driver_advance_ms(1000);
+        DISPATCHED("caught");
+        INCIDENTS("");
+    }
+}
+
 static void giving_up_fails_the_run_past_its_catch(void **state)
 {
     (void)state;
@@ -224,6 +255,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(no_catch_and_no_timeout_sees_it),
+        AT_EACH_POSITION(a_parent_or_a_sibling_ends_it_like_any_incident),
         CASE(giving_up_fails_the_run_past_its_catch),
         CASE(a_migration_corrects_it),
         CASE(always_covers_one_task_of_one_version),

@@ -15,6 +15,12 @@
                       "transport: { http: { endpoint: 'https://a.example' } } }"
 #define POLICY        "retry: { delay: PT1S, limit: { attempt: { count: 9 } } }"
 #define RETRIED(body) GUARD(PAY(body) WORK("next"), POLICY ", do: [ " WORK("caught") " ]")
+#define CAUGHT(body)  GUARD(PAY(body), "do: [ " TASK("note", "set: { state: open }") " ]")
+#define BACK_IF_OPEN  TASK("look", "switch: [ { open: { when: '.state? == \"open\"', "             \
+                                   "then: guard } } ]")
+#define JUMPED(body)  CAUGHT(body) BACK_IF_OPEN                                                    \
+                      TASK("rest", "try: [ " WORK("next") " ], catch: { " POLICY " }")
+#define SERVICE(with) "call: api.bank, with: { " with " }"
 #define RESULT        .output = BYTES_LITERAL("\x01")
 /* clang-format on */
 
@@ -98,6 +104,8 @@ static bool is_shown(const char *program)
 
 static void incident_answer(struct books *books, enum answer answer)
 {
+    /* After a jump, an earlier 503 is still listed under another key. */
+    const struct bytes key = step_find("/pay/")->handout.idempotency_key;
     books->incident_count++;
     INCIDENTS("doubtful-value");
     REJECTED("accept the repetition", CONTROL_RETRY);
@@ -106,9 +114,9 @@ static void incident_answer(struct books *books, enum answer answer)
         books->consent_count++;
         ACCEPTED(CONTROL_RETRY, .repeats = true);
     } else if (books->write_count > 0) {
-        ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE, RESULT);
+        ACCEPTED(CONTROL_SETTLE, .key = key, .effect = EFFECT_DONE, RESULT);
     } else {
-        ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_NONE);
+        ACCEPTED(CONTROL_SETTLE, .key = key, .effect = EFFECT_NONE);
         ACCEPTED(CONTROL_RETRY);
     }
 }
@@ -167,7 +175,7 @@ static uint32_t duplicates_count(const char *source)
 }
 
 static const char *const shapes[] = {SAFE DO(PAY(POST) WORK("next")), SAFE DO(RETRIED(POST)),
-                                     PLAIN DO(RETRIED(POST))};
+                                     PLAIN DO(RETRIED(POST)), PLAIN DO(JUMPED(POST))};
 
 static void test_no_write_is_repeated_without_consent(void **state)
 {
@@ -237,6 +245,78 @@ static void test_a_catch_that_repeats_nothing_gets_the_error(void **state)
     DISPATCHED("pay caught");
 }
 
+static void test_what_a_jump_may_send_again(void **state)
+{
+    static const struct {
+        const char *source, *dispatched;
+    } rows[] = {
+        {PLAIN DO(JUMPED(POST)), "pay"},
+        {PLAIN DO(JUMPED(SERVICE("method: post"))), "pay"},
+        {PLAIN DO(JUMPED(SERVICE("method: get"))), "pay pay"},
+        {PLAIN DO(JUMPED(SERVICE("method: put"))), "pay pay"},
+        {PLAIN DO(JUMPED(SERVICE("method: post, repeatable: true"))), "pay pay"},
+        {PLAIN DO(JUMPED(POST ", metadata: { pawl: { atMostOnce: false } }")), "pay pay"},
+        /* The next item of a loop is other work. */
+        {PLAIN DO(JUMPED(HTTP("method: post, body: { item: '${ .state? }' }"))), "pay pay"},
+        {PLAIN DO(TASK("each", "for: { in: '${ [1, 1] }' }, do: [ " CAUGHT(POST) " ]")), "pay pay"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        restart(rows[i].source);
+        pay_fail(502, EFFECT_UNKNOWN);
+        if (strcmp(steps_dispatched(), rows[i].dispatched) != 0)
+            fail_msg("%s: expected %s", rows[i].source, rows[i].dispatched);
+    }
+}
+
+static void test_only_its_connector_knows_whether_an_operation_writes(void **state)
+{
+    (void)state;
+    start(PLAIN DO(JUMPED(SERVICE("operation: o"))));
+    step_fail_to_communicate("/pay/", 502);
+    DISPATCHED("pay pay");
+    pay_fail(502, EFFECT_UNKNOWN);
+    INCIDENTS("doubtful-value");
+}
+
+static void test_a_jump_stops_after_a_timeout(void **state)
+{
+    (void)state;
+    start(PLAIN DO(JUMPED(SERVICE("method: post") ", timeout: { after: PT1S }")));
+    driver_advance_ms(1100);
+    INCIDENTS("doubtful-value");
+    DISPATCHED("pay");
+}
+
+static void test_a_polling_loop_stops_once_for_each_lost_answer(void **state)
+{
+    const struct bytes open = BYTES_LITERAL("\x81\xa5state\xa4open");
+    const struct msg_report pending = {.outcome = REPORT_COMPLETED, .output = open};
+    start(PLAIN DO(JUMPED(SERVICE("method: post"))));
+    pay_report(pending);
+    DISPATCHED("pay pay");
+
+    const struct bytes key =
+        arena_copy(&driven.lasting, step_find("/pay/")->handout.idempotency_key);
+    pay_fail(502, EFFECT_UNKNOWN);
+    INCIDENTS("doubtful-value");
+    SHOWS(".unknownSteps | length", "1");
+
+    if (steps_position(state) == 0) {
+        ACCEPTED(CONTROL_SETTLE, .key = key, .effect = EFFECT_DONE, .output = open);
+    } else {
+        if (steps_position(state) == 1)
+            ACCEPTED(CONTROL_SETTLE, .key = key, .effect = EFFECT_NONE);
+        ACCEPTED(CONTROL_RETRY, .repeats = steps_position(state) == 2);
+        DISPATCHED("pay");
+        pay_report(pending);
+    }
+    pay_report(pending);
+    DISPATCHED("pay pay");
+    INCIDENTS("");
+    SHOWS(".unknownSteps | length", "0");
+}
+
 static void test_the_retry_of_a_failed_run_needs_consent(void **state)
 {
     (void)state;
@@ -293,14 +373,20 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         AT_EACH_POSITION(test_no_write_is_repeated_without_consent),
+        AT(test_no_write_is_repeated_without_consent, 3),
         CASE(test_the_books_notice_the_mutant),
         CASE(test_what_is_guarded),
         CASE(test_an_operation_that_its_connector_calls_idempotent_repeats),
         CASE(test_a_catch_that_repeats_nothing_gets_the_error),
+        CASE(test_what_a_jump_may_send_again),
+        CASE(test_only_its_connector_knows_whether_an_operation_writes),
+        CASE(test_a_jump_stops_after_a_timeout),
+        AT_EACH_POSITION(test_a_polling_loop_stops_once_for_each_lost_answer),
         CASE(test_the_retry_of_a_failed_run_needs_consent),
         CASE(test_an_acceptance_applies_to_one_repetition),
         CASE(test_an_older_cluster_version_repeats),
         AT_EACH_POSITION(test_a_fork_replays_the_stop_and_its_absence),
+        AT(test_a_fork_replays_the_stop_and_its_absence, 3),
         CASE(test_a_fork_replays_a_stop_that_no_catch_saw),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

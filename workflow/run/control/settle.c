@@ -17,6 +17,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/repair/link.h"
+#include "workflow/run/repetition/jumps.h"
 #include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/repetition/writes.h"
 #include "workflow/run/state/fault.h"
@@ -304,8 +305,10 @@ static enum pawl_error step_settle(struct decide *decide, struct run *run,
     TRY(wf_effect_known(decide, run, token, &token->row.awaited));
     if (wf_step_commits(run, &token->row.awaited))
         TRY(wf_commit_step(decide, run, token, &token->row.awaited, &(uint32_t){0}));
-    if (is_completion)
-        return step_complete(decide, run, token, settlement->result);
+    if (is_completion) {
+        TRY(step_complete(decide, run, token, settlement->result));
+        return wf_failed_write_delete(decide, run, settlement->key);
+    }
     TRY(compensation_store(decide, run, token, settlement->key));
     return wf_settle_result_give(decide, run, settlement);
 }

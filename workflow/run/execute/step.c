@@ -77,7 +77,7 @@ static enum pawl_error over_keep(struct decide *decide, const struct run *run, s
     return PAWL_OK;
 }
 
-enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct token *token,
+enum pawl_error wf_step_put(struct decide *decide, struct run *run, struct token *token,
                             const struct step_row *step)
 {
     struct step_row *before = &token->row.awaited;
@@ -90,8 +90,7 @@ enum pawl_error wf_step_put(struct decide *decide, const struct run *run, struct
     }
     if (token->row.timer != 0) /* the deadline of a drain */
         TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
-    if (step->write == WRITE_SENT)
-        TRY(wf_write_remember(decide, run, token, step));
+    TRY(wf_write_remember(decide, run, token, step));
     struct step_row over = *step;
     if (step_state_of(step) != STEP_COMPLETED)
         TRY(over_keep(decide, run, token, &over));
@@ -570,10 +569,11 @@ static enum pawl_error corrected_give(struct decide *decide, struct run *run,
     return wf_step_give(decide, run, arguments, step);
 }
 
-/* An earlier attempt of a `try` may have written under the key of the step that is scheduled. */
+/* An earlier attempt of a `try` may have done the write that is scheduled. */
 static enum pawl_error step_withhold(struct decide *decide, struct run *run, struct token *token,
-                                     struct step_row *step)
+                                     struct bytes arguments, struct step_row *step)
 {
+    TRY(wf_write_identify(decide, run, arguments, step));
     wf_step_become(step, STEP_HELD);
     TRY(wf_step_put(decide, run, token, step));
     wf_step_become(step, STEP_ABANDONED);
@@ -623,7 +623,7 @@ enum pawl_error wf_step_schedule(struct decide *decide, struct run *run, struct 
         TRY(wf_step_record(decide, run, step, &event));
     TRY(wf_journal(decide, run, &event));
     if (wf_write_must_stop(run, token, step))
-        return step_withhold(decide, run, token, step);
+        return step_withhold(decide, run, token, arguments, step);
 
     if (step->write == WRITE_SENT) /* in the replay of a history that has repeated it */
         TRY(wf_write_release(decide, run, step));

@@ -14,8 +14,8 @@ struct token *wf_step_token(const struct run *run, uint32_t number);
 MUST_USE enum pawl_error wf_step_get(struct decide *decide, const struct run *run, uint32_t number,
                                      struct step_row *step_out);
 /* What has become of the token's step: it goes on being awaited, or has ended. */
-MUST_USE enum pawl_error wf_step_put(struct decide *decide, const struct run *run,
-                                     struct token *token, const struct step_row *step);
+MUST_USE enum pawl_error wf_step_put(struct decide *decide, struct run *run, struct token *token,
+                                     const struct step_row *step);
 /* Small arguments stand with the step; large ones are a value of the run, which it names until it
  * ends. */
 MUST_USE enum pawl_error wf_step_give(struct decide *decide, struct run *run,

@@ -7,6 +7,9 @@
 #include "workflow/definition/calls/repetition.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/repetition/jumps.h"
+#include "workflow/run/state/outcome.h"
+#include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
 
 static bool is_in_try(const struct run *run, const struct token *token)
@@ -56,8 +59,28 @@ enum pawl_error wf_write_guard(struct decide *decide, const struct run *run,
         return PAWL_OK;
 
     step->write = is_of_service ? WRITE_UNGUARDED : WRITE_UNSENT;
+    if (!is_in_try(run, token))
+        return PAWL_OK;
+
     /* The retry of a failed run can start a `try` again without counting an attempt. */
-    return is_in_try(run, token) ? earlier_write_find(decide, run, step) : PAWL_OK;
+    TRY(earlier_write_find(decide, run, step));
+    struct failed_write failed;
+    TRY(wf_failed_write_find(decide, run, step, arguments, &failed));
+    if (failed.outcome != OUTCOME_UNRECORDED) {
+        step->write = WRITE_SENT;
+        step->outcome = (uint8_t)failed.outcome;
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_write_identify(struct decide *decide, const struct run *run,
+                                  struct bytes arguments, struct step_row *step)
+{
+    struct failed_write failed;
+    TRY(wf_failed_write_find(decide, run, step, arguments, &failed));
+    if (failed.outcome != OUTCOME_UNRECORDED)
+        step->visit = failed.visit;
+    return PAWL_OK;
 }
 
 void wf_write_report(const struct decide *decide, const struct run *run, struct step_row *step)
@@ -74,17 +97,49 @@ void wf_write_report(const struct decide *decide, const struct run *run, struct 
         step->write = WRITE_SENT;
 }
 
-enum pawl_error wf_write_remember(struct decide *decide, const struct run *run,
-                                  const struct token *token, const struct step_row *step)
+/* Only the connector knows the method of an `operation`. */
+static bool is_service_write(const struct decide *decide, const struct run *run,
+                             const struct step_row *step, struct bytes arguments)
 {
-    assert(step->write == WRITE_SENT);
-    struct bytes key;
-    if (!is_in_try(run, token))
+    if (value_map_string(arguments, BYTES_LITERAL("method")).size > 0)
+        return step_may_be_unrepeatable(step->type, arguments);
+    return step_state_of(step) == STEP_FAILED &&
+           (run->reliving != NULL || decide->command->report.is_keyless);
+}
+
+static enum pawl_error failure_remember(struct decide *decide, struct run *run,
+                                        const struct step_row *step)
+{
+    const bool is_sent = step->write == WRITE_SENT;
+    struct bytes arguments = step->arguments;
+    if (!is_sent && wf_step_outcome(step) < OUTCOME_UNKNOWN)
+        return PAWL_OK;
+    if (step->arguments_value != 0)
+        TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
+
+    if (!is_sent && !is_service_write(decide, run, step, arguments))
+        return PAWL_OK;
+    return wf_failed_write_put(decide, run, step, arguments);
+}
+
+enum pawl_error wf_write_remember(struct decide *decide, struct run *run, const struct token *token,
+                                  const struct step_row *step)
+{
+    const bool is_of_service = step_is_of_service(step->type) && !step->is_undo &&
+                               step->nature == NATURE_WRITE &&
+                               decide->context->level >= LEVEL_GUARDED_WRITES;
+    if ((step->write != WRITE_SENT && !is_of_service) || !is_in_try(run, token))
         return PAWL_OK;
 
-    const bool has_happened =
-        step_state_of(step) == STEP_COMPLETED || step->outcome == OUTCOME_DONE;
+    struct bytes key;
+    const bool is_completed = step_state_of(step) == STEP_COMPLETED;
     TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
+    TRY(is_completed ? wf_failed_write_delete(decide, run, key)
+                     : failure_remember(decide, run, step));
+    if (step->write != WRITE_SENT)
+        return PAWL_OK;
+
+    const bool has_happened = is_completed || step->outcome == OUTCOME_DONE;
     return changes_put(&decide->changes, TABLE_TAKEN, row_key(decide, run, key),
                        has_happened ? BYTES_LITERAL("d") : bytes_of(NULL, 0));
 }
@@ -92,6 +147,7 @@ enum pawl_error wf_write_remember(struct decide *decide, const struct run *run,
 enum pawl_error wf_write_forget(struct decide *decide, const struct run *run, struct bytes key)
 {
     struct bytes row;
+    TRY(wf_failed_write_delete(decide, run, key));
     key = row_key(decide, run, key);
     const enum pawl_error error = changes_get(&decide->changes, TABLE_TAKEN, key, &row);
     if (error != PAWL_OK)

@@ -314,6 +314,17 @@ test('an accepted doubt allows a deployment, but covers no other field', () => {
   expect(problemsOf(withBlocks(ENDING, PAY))).toMatchObject([{ doubts: undefined }]);
 });
 
+test('the cluster deploys a block like an undo once the analyst has accepted it', () => {
+  const paying = service('pay', { undo: request('refund') });
+  const process = withBlocks(paying, service('refund'), approval('a'));
+  const [problem] = problemsOf(process);
+  expect(problem).toMatchObject({ severity: 'error', reason: 'repeated-compensation' });
+
+  const accepted = accept(process, problem?.doubts ?? []);
+  const problems = findingsOf([definitionOf(accepted)]);
+  expect(problems).toMatchObject([{ severity: 'warning', reason: 'repeated-compensation' }]);
+});
+
 test('a block that a custom task cuts off is reported', () => {
   const failing = custom({
     do: [{ fail: { raise: { error: { type: 'https://example.com/own', status: 500 } } } }],
