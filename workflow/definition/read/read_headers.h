@@ -1,4 +1,4 @@
-/* Notes the expressions that can read response headers, for analysis/masked_headers.h. */
+/* Notes the expressions that can read response headers, for calls/masked_headers.h. */
 #ifndef PAWL_WORKFLOW_DEFINITION_READ_HEADERS_H
 #define PAWL_WORKFLOW_DEFINITION_READ_HEADERS_H
 

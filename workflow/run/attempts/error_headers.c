@@ -1,7 +1,7 @@
 #include "workflow/run/attempts/error_headers.h"
 
 #include "proto/value/counted.h"
-#include "workflow/definition/analysis/masked_headers.h"
+#include "workflow/definition/calls/masked_headers.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"

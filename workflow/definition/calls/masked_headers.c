@@ -1,4 +1,4 @@
-#include "workflow/definition/analysis/masked_headers.h"
+#include "workflow/definition/calls/masked_headers.h"
 
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
