@@ -1,11 +1,26 @@
 #include "proto/reasons/argument_notes.h"
 
+#include <strings.h>
+
 #include "proto/base/suggestion.h"
 #include "proto/value/value.h"
 
 bool header_is_idempotency_key(struct bytes name)
 {
     return word_is(name, "idempotency-key") || word_is(name, "x-idempotency-key");
+}
+
+bool url_has_dot_segment(const char *text)
+{
+    const char *const end = text + strcspn(text, "?#");
+    for (const char *at = strchr(text, '/'); at != NULL && at < end; at = strchr(at, '/')) {
+        int dots = 0;
+        for (at++; *at == '.' || strncasecmp(at, "%2e", 3) == 0; dots++)
+            at += *at == '.' ? 1 : 3;
+        if ((dots == 1 || dots == 2) && (at == end || *at == '/'))
+            return true;
+    }
+    return false;
 }
 
 bool warning_line_take(struct bytes *lines, struct bytes *line_out)

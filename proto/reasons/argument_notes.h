@@ -20,6 +20,10 @@
 /* Returns true for Idempotency-Key and X-Idempotency-Key, which are keys for every service. */
 bool header_is_idempotency_key(struct bytes name);
 
+/* Returns true if the path has a segment "." or "..", percent-encoded or not. No connector sends
+ * such a request. */
+bool url_has_dot_segment(const char *text);
+
 /* Removes the first line of an event's warnings. Returns false if none is left. */
 bool warning_line_take(struct bytes *lines, struct bytes *line_out);
 

@@ -71,6 +71,39 @@ static void members_append(struct buffer *out, struct bytes members)
         quote_append(out, i == 0 ? "; the members that exist are " : ", ", name.bytes);
 }
 
+/* The fix for a missing member either marks its path, or names a similar member. */
+static bool fix_renames(const struct doubt *doubt)
+{
+    const struct bytes fix = doubt->fix, path = doubt->subject;
+    const bool is_missing = doubt->check == DOUBT_MISSING_VALUE ||
+                            doubt->check == DOUBT_MISSING_KEY_PART ||
+                            doubt->check == DOUBT_MISSING_OPERAND;
+    if (!is_missing || fix.size == 0 || path.size == 0)
+        return false;
+
+    for (size_t end = path.size; end < fix.size; end++)
+        if (fix.data[end] == '?' && memcmp(fix.data + end - path.size, path.data, path.size) == 0)
+            return false;
+    return true;
+}
+
+static void remedy_append(const struct doubt *doubt, struct buffer *out)
+{
+    /* Only the finished key was seen, so its expression is not the one that has lost the part. */
+    const bool is_built_earlier = doubt->check == DOUBT_MISSING_KEY_PART &&
+                                  doubt->subject.size == 0 && doubt->argument.size > 0;
+
+    if (is_built_earlier) {
+        text_append(out, "correct the data, or the expression that has built this value");
+    } else if (fix_renames(doubt)) {
+        quote_append(out, "correct the name, as in ", doubt->fix);
+        text_append(out, ", or the data, or mark an optional value with ?");
+    } else {
+        text_append(out, doubt_rule(doubt->check)->remedy);
+        quote_append(out, ", as in ", doubt->fix);
+    }
+}
+
 void doubt_describe(const struct doubt *doubt, struct buffer *out)
 {
     const struct doubt_rule *rule = doubt_rule(doubt->check);
@@ -85,8 +118,7 @@ void doubt_describe(const struct doubt *doubt, struct buffer *out)
         quote_append(out, ", for ", doubt->argument);
 
     text_append(out, "; ");
-    text_append(out, rule->remedy);
-    quote_append(out, ", as in ", doubt->fix);
+    remedy_append(doubt, out);
     members_append(out, doubt->members); /* last, because a long message can be cut */
 }
 

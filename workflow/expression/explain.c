@@ -119,6 +119,20 @@ void filter_explain(struct work *work, const struct expression *expression, cons
 
 /* ---- missing members ---- */
 
+/* Two changed letters make another word of a short name, unless they have only changed places. */
+static bool is_likely_typo(struct bytes typed, struct bytes name)
+{
+    enum { SHORT_BYTES_MAX = 5 };
+    if (typed.size > SHORT_BYTES_MAX || word_distance(typed, name) < 2)
+        return true;
+
+    size_t at = 0;
+    while (typed.size == name.size && at < typed.size && typed.data[at] == name.data[at])
+        at++;
+    return typed.size == name.size && at + 1 < typed.size && typed.data[at] == name.data[at + 1] &&
+           typed.data[at + 1] == name.data[at];
+}
+
 /* Lists the first members of the object, and finds the one that is nearest to the key. */
 static struct bytes members_list(struct work *work, const struct absence *absence,
                                  struct suggestion *nearest)
@@ -134,7 +148,8 @@ static struct bytes members_list(struct work *work, const struct absence *absenc
     const struct counted list = counted_array(&names);
     for (uint32_t i = 0; i < object.size; i++) {
         const struct bytes name = datum_bytes(object.entries->at[i].key);
-        suggestion_offer(nearest, datum_bytes(absence->key), name);
+        if (is_likely_typo(datum_bytes(absence->key), name))
+            suggestion_offer(nearest, datum_bytes(absence->key), name);
         if (i < LISTED_MAX)
             pack_string(&names, utf8_cut(name, MEMBER_BYTES));
     }
@@ -207,7 +222,11 @@ static void operands_explain(struct work *work, const struct expression *express
             continue;
         if (!is_numeric_string(&values[i]) || span.end == 0)
             return;
-        edits[count++] = wrapping(span, "(", " | tonumber)");
+
+        /* In a sum, `.` is usually the total of a `reduce`, which can start as null. */
+        const bool is_total = suspicion->node->operation == OPERATE_ADD &&
+                              suspicion->node->child[1 - i]->kind == NODE_IDENTITY;
+        edits[count++] = wrapping(span, "(", is_total ? " // 0 | tonumber)" : " | tonumber)");
     }
     if (count > 0 && suspicion->node->span.end != 0)
         doubt->fix = fix_make(work->arena, expression, edits, count);

@@ -20,7 +20,7 @@ struct operand_use {
     struct datum input, output;
     struct bytes converted; /* the text that a later filter has made of it; data NULL: none has */
     const struct node *defaulted; /* the left side of the `//` that it is the default of, or NULL */
-    bool is_in_text, is_escaped, is_marked;
+    bool is_in_text, is_escaped, is_marked, is_in_json;
 };
 
 struct part_source {
@@ -89,6 +89,7 @@ static void part_note(struct splitter *splitter, struct operand_use use, enum pa
                                .is_marked = is_marked,
                                .is_joined = use.is_in_text,
                                .is_escaped = use.is_escaped,
+                               .is_in_json = use.is_in_json,
                                .text = PART_OPAQUE,
                                .source = &source};
     if (use.converted.data != NULL)
@@ -149,8 +150,24 @@ void part_explain_unescaped(const struct joined_part *part, struct doubt *doubt)
                        "@uri", doubt);
 }
 
+/* Notes the absent values in one that is written as JSON. */
+static void json_note(struct splitter *splitter, struct datum value)
+{
+    if (datum_is_absent(splitter->work, value))
+        part_note(splitter, (struct operand_use){.output = value, .is_in_json = true}, PART_VALUE);
+    if (value.kind < DATUM_ARRAY || value.is_encoded)
+        return;
+
+    for (uint32_t i = 0; i < value.size && work_charge_elements(splitter->work, 1); i++)
+        json_note(splitter,
+                  value.kind == DATUM_ARRAY ? value.items->at[i] : value.entries->at[i].value);
+}
+
 static void leaf_note(struct splitter *splitter, struct operand_use use)
 {
+    if (use.is_in_text && use.output.kind >= DATUM_ARRAY)
+        json_note(splitter, use.output);
+
     if (use.node->kind != NODE_CONSTANT)
         part_note(splitter, use, PART_VALUE);
     else
@@ -317,6 +334,9 @@ static void last_stage_split(struct splitter *splitter, struct operand_use stage
 {
     const native_function native = last.node->kind == NODE_NATIVE ? last.node->native : NULL;
     const bool is_string = last.output.kind == DATUM_STRING;
+    if (native == value_tojson ||
+        (last.node->kind == NODE_FORMAT && last.node->operation == FORMAT_JSON))
+        json_note(splitter, stages.output);
 
     if (is_string && is_conversion(last.node)) {
         if (stages.converted.data == NULL && last.output.size > 0)

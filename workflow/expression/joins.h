@@ -25,11 +25,12 @@ struct part_source;
 struct joined_part {
     enum part_origin origin;
     bool is_null;
-    bool is_absent;                   /* it is null because a member does not exist */
-    bool is_marked;                   /* with `?`, and so may be missing */
-    bool is_joined;                   /* its expression or its template makes a string of it */
-    bool is_escaped;                  /* by @uri */
-    struct bytes text;                /* what it adds to the string */
+    bool is_absent;    /* it is null because a member does not exist */
+    bool is_marked;    /* with `?`, and so may be missing */
+    bool is_joined;    /* its expression or its template makes a string of it */
+    bool is_escaped;   /* by @uri */
+    bool is_in_json;   /* it is absent inside the next part, and adds no text of its own */
+    struct bytes text; /* what it adds to the string */
     const struct part_source *source; /* valid during the call of the observer; may be NULL */
 };
 

@@ -199,4 +199,7 @@ bool plain_evaluate(struct machine *machine, const struct node *node,
 bool combine(struct work *work, const struct node *node, struct datum input,
              const struct datum *operands, struct datum *output_out);
 
+/* Marks a null from the body of a `try`, if its author expects one (data/suspicion.h). */
+void try_output_mark(struct work *work, const struct node *node, struct datum *output);
+
 #endif

@@ -55,8 +55,10 @@ static bool plain_try(struct machine *machine, const struct node *node,
                       const struct environment *environment, struct datum input,
                       struct datum *output_out)
 {
-    if (plain_evaluate(machine, node->child[0], environment, input, output_out))
+    if (plain_evaluate(machine, node->child[0], environment, input, output_out)) {
+        try_output_mark(machine->work, node, output_out);
         return true;
+    }
     if (machine->work->failure != PAWL_E_EXPRESSION)
         return false;
     machine->work->failure = PAWL_OK;

@@ -73,11 +73,21 @@ static enum turn deliver_collect(struct machine *machine, struct frame *frame)
                                                                                     : TURN_FAIL;
 }
 
-/* `f?` has no handler. */
+/* `f?` has no handler, and `try f catch null` expects null too. Any other handler is a default that
+ * a missing member does not get. */
+void try_output_mark(struct work *work, const struct node *node, struct datum *output)
+{
+    const struct node *handler = node->child[1];
+
+    if (output->kind == DATUM_NULL &&
+        (handler->kind == NODE_EMPTY ||
+         (handler->kind == NODE_CONSTANT && handler->constant.kind == DATUM_NULL)))
+        *output = null_marked(work);
+}
+
 static enum turn deliver_try(struct machine *machine, const struct frame *frame)
 {
-    if (machine->item.value.kind == DATUM_NULL && frame->node->child[1]->kind == NODE_EMPTY)
-        machine->item.value = null_marked(machine->work);
+    try_output_mark(machine->work, frame->node, &machine->item.value);
     return TURN_DELIVER;
 }
 

@@ -212,13 +212,34 @@ static enum pawl_error metadata_read(struct compile *compile, struct bytes node,
                                                  : PAWL_OK;
 }
 
+/* Without `with`, the request is the task's input, so its `input.from` is observed instead. */
+static enum pawl_error input_flaws_find(struct decide *decide, struct run *run, struct token *token,
+                                        const struct task *task, struct bytes input,
+                                        struct flaws *flaws_out)
+{
+    struct place place = {.token = token, .frame = wf_token_top(token)};
+    struct bytes computed;
+    struct flaws flaws;
+    TRY(wf_place_dot(decide, run, place.frame->raw_input, &place));
+    TRY(wf_arguments_render(decide, run, &place, task->call_type, task->input_from, &computed,
+                            &flaws));
+
+    if (value_equal(computed, input)) /* or an operator has corrected it */
+        flaws_out->list = flaws.list;
+    return PAWL_OK;
+}
+
 static enum pawl_error arguments_make(struct decide *decide, struct run *run, struct token *token,
                                       const struct task *task, struct bytes *arguments_out,
                                       struct flaws *flaws_out)
 {
     struct place place;
-    if (task->spec == NULL)
-        return wf_value_get(decide, run, wf_token_top(token)->input, arguments_out);
+    if (task->spec == NULL) {
+        TRY(wf_value_get(decide, run, wf_token_top(token)->input, arguments_out));
+        return task->input_from != NULL && step_is_connector(task->call_type)
+                   ? input_flaws_find(decide, run, token, task, *arguments_out, flaws_out)
+                   : PAWL_OK;
+    }
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
     return wf_arguments_render(decide, run, &place, task->call_type, task->spec, arguments_out,
                                flaws_out);

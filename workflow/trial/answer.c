@@ -5,6 +5,7 @@
 #include "proto/base/zones.h"
 #include "proto/reasons/argument_notes.h"
 #include "proto/text/json.h"
+#include "workflow/definition/calls/reads.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/read/node.h"
 
@@ -147,6 +148,29 @@ static enum pawl_error render(struct rendering *rendering, const struct template
     return PAWL_OK;
 }
 
+/* Sets the request's URL or path, or NULL if the step has none. */
+static enum pawl_error url_find(const struct msg_handout *handout, struct arena *arena,
+                                const char **url_out)
+{
+    const bool is_http = bytes_equal(handout->type, BYTES_LITERAL("http"));
+    const char *argument = is_http ? "endpoint" : "path";
+    struct bytes value = value_map_part(handout->input, bytes_string(argument));
+    struct bytes text;
+    *url_out = NULL;
+    if (value.size > 0 && value_kind_of(value) == VALUE_MAP)
+        value = value_map_part(value, BYTES_LITERAL("uri"));
+    if (!step_is_request(handout->type) || value.size == 0 || !value_string(value, &text))
+        return PAWL_OK;
+
+    char *url = arena_alloc(arena, text.size + 1);
+    if (url == NULL)
+        return PAWL_E_NO_MEMORY;
+    memcpy(url, text.data, text.size);
+    url[text.size] = '\0';
+    *url_out = url;
+    return PAWL_OK;
+}
+
 enum pawl_error answer_rejection(const struct msg_handout *handout, struct arena *arena,
                                  const struct answer **answer_out)
 {
@@ -155,8 +179,13 @@ enum pawl_error answer_rejection(const struct msg_handout *handout, struct arena
     const bool deletes_collection =
         handout->empty_segment == EMPTY_SEGMENT_LAST &&
         word_is(value_map_string(handout->input, BYTES_LITERAL("method")), "delete");
+    const char *url;
     *answer_out = NULL;
-    if (!deletes_collection &&
+    TRY(url_find(handout, arena, &url));
+    if (url != NULL && url_has_dot_segment(url))
+        diag = (struct pawl_diag){.text = "the path has a '.' or '..' segment, which would select "
+                                          "another resource; no request was sent"};
+    else if (!deletes_collection &&
         argument_notes_check_key(handout->argument_notes, BUSINESS_KEY, &diag) == PAWL_OK)
         return PAWL_OK;
 

@@ -58,19 +58,6 @@ bool url_same_origin(const struct url *a, const struct url *b)
            strcmp(a->port, b->port) == 0;
 }
 
-bool url_has_dot_segment(const char *text)
-{
-    const char *const end = text + url_without_query(text).size;
-    for (const char *at = strchr(text, '/'); at != NULL && at < end; at = strchr(at, '/')) {
-        int dots = 0;
-        for (at++; *at == '.' || strncasecmp(at, "%2e", 3) == 0; dots++)
-            at += *at == '.' ? 1 : 3;
-        if ((dots == 1 || dots == 2) && (at == end || *at == '/'))
-            return true;
-    }
-    return false;
-}
-
 struct bytes url_without_query(const char *text)
 {
     return bytes_of(text, strcspn(text, "?#"));

@@ -14,8 +14,6 @@ struct url {
 /* Parses `reference`, relative to `base` unless that is NULL. Returns false if it is malformed. */
 bool url_parse(struct arena *arena, const char *base, const char *reference, struct url *url_out);
 bool url_same_origin(const struct url *a, const struct url *b);
-/* Returns true if the path has a segment "." or "..", percent-encoded or not. */
-bool url_has_dot_segment(const char *text);
 /* Returns the part before the query and the fragment. */
 struct bytes url_without_query(const char *text);
 /* Returns `text` without its fragment and with `query` added to its own; NULL: out of memory. */

@@ -11,6 +11,7 @@
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/suggestion.h"
+#include "proto/reasons/argument_notes.h"
 #include "workflow/expression/expression.h"
 
 enum { DESCRIPTION_BYTES_MAX = 32 << 20 };

@@ -210,6 +210,23 @@ def case_one_answer_releases_the_other_runs_of_a_version(test):
 
 
 @pytest.mark.shared
+def case_set_gives_a_stopped_compensation_its_arguments(test):
+    stub = serve(test, {'/pay': echo, '/refund': echo})
+    shop = connect(test, {'bank': {'url': stub.at(''), 'idempotency': 'Idempotency-Key'}})
+    refund = call('bank', 'post', '/refund', query={'id': '${ $output.chargeId }'})[0]['only']
+    pay = {**call('bank', 'post', '/pay')[0]['only'], 'metadata': {'pawl': {'compensate': refund}}}
+    name = shop.deploy([{'pay': pay}, {'undo': {'call': 'pawl.compensate'}}])
+
+    test.pawl_ok('wf', 'start', name, '--id', name)
+    wait_until('the advice', lambda: "whole 'with' as the input" in ' '.join(
+        test.pawl_ok('wf', 'why', name).out.split()))
+    test.pawl_ok('wf', 'set', name, '--input', json.dumps({**refund['with'], 'query': {'id': 7}}))
+    test.pawl_ok('wf', 'retry', name)
+    wait_until('the refund', lambda: len(stub.asked) == 2)
+    assert stub.asked[1].whole == '/refund?id=7'
+
+
+@pytest.mark.shared
 def case_an_input_with_too_many_digits_is_rejected(test):
     name = replying(test, {'crm': {}}).deploy(only({'set': '${ . }'}))
 

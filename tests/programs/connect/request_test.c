@@ -12,6 +12,7 @@
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
+#include "proto/reasons/argument_notes.h"
 #include "proto/text/json.h"
 
 static enum pawl_error read_text(struct call *call, const char *arguments, struct request *request)

@@ -421,8 +421,8 @@ static void test_a_doubtful_value_gets_503_and_is_explained_in_the_log(void **st
         {START("input: '${ .total + .total }'"), "joins their text"},
         {START("input: '${ .missing < 1 }'"), "as in '.missing? < 1'"},
         {START("input: { a: '${ .totl }' }"),
-         "'.totl', for 'input'; correct the name or the data, or mark an optional value with ?, as "
-         "in '.total'; the members that exist are 'id', 'total', 'none', 'empty', 'lines', '...'"},
+         "'.totl', for 'input'; correct the name, as in '.total', or the data, or mark an optional "
+         "value with ?; the members that exist are 'id', 'total', 'none', 'empty', 'lines', '...'"},
         {START("input: '${ .lines | map({sku}) }'"), "sku: .sku?"},
         {START("input: 'Dear ${ .missing }'"), "as in '.missing? // \"\"'"},
         {START("input: 'Dear ${ .none }'"), "'.none', for 'input'"},

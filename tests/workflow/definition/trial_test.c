@@ -167,6 +167,19 @@ static void test_answer_is_that_of_the_call(void **state)
     CHECK_ALL(examples);
 }
 
+static void test_a_segment_of_dots_is_rejected_as_by_a_connector(void **state)
+{
+    static const struct example examples[] = {
+        {HEAD
+         "do:\n- get: { call: api.crm, with: { method: get, path: '/a/${ .id | @uri }/b' } }\n",
+         FILE "steps: { get: {} }\nscenarios:\n"
+              "  dots: { input: { id: .. }, expect: { status: failed } }\n"
+              "  name: { input: { id: a..b }, expect: { status: completed } }\n",
+         {NULL}}};
+    (void)state;
+    CHECK_ALL(examples);
+}
+
 #define PATIENT                                                                                    \
     HEAD "do:\n"                                                                                   \
          "- pay:\n"                                                                                \
@@ -543,6 +556,7 @@ int main(void)
         cmocka_unit_test(test_workflow_that_is_run_is_answered_like_a_step),
         cmocka_unit_test(test_event_comes_when_the_scenario_says_so),
         cmocka_unit_test(test_declared_limits_hold_nothing_back),
+        cmocka_unit_test(test_a_segment_of_dots_is_rejected_as_by_a_connector),
         cmocka_unit_test(test_time_is_that_of_the_scenario),
         cmocka_unit_test(test_committed_steps_are_not_compensated),
         cmocka_unit_test(test_what_does_not_come_true_is_told_where_it_was_expected),

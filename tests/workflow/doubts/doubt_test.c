@@ -167,6 +167,14 @@ static void an_accepted_output_needs_no_second_answer(void **state)
     assert_true(value_map_is_true(step_find("/a/")->handout.input, BYTES_LITERAL("was")));
 }
 
+static void a_key_from_an_earlier_task_is_corrected_there(void **state)
+{
+    (void)state;
+    start(PLAIN DO(TASK("s", "set: { key: 'k-${ .month }' }") TASK(
+        "a", "call: api.crm, with: { method: post, headers: { Idempotency-Key: '${ .key }' } }")));
+    SAYS("the expression that has built this value");
+}
+
 static void a_condition_of_a_catch_keeps_the_error(void **state)
 {
     (void)state;
@@ -263,6 +271,7 @@ int main(void)
         CASE(a_question_mark_in_a_url_is_accepted_only_once),
         CASE(a_cancel_compensates_a_step_with_a_doubtful_output),
         CASE(an_accepted_output_needs_no_second_answer),
+        CASE(a_key_from_an_earlier_task_is_corrected_there),
         CASE(a_condition_of_a_catch_keeps_the_error),
         CASE(an_event_stops_only_the_run_that_takes_it),
         CASE(the_input_of_the_workflow_stops_its_first_task),

@@ -61,6 +61,9 @@ static void comparisons_need_one_type_and_a_value(void **state)
     DOUBTS(".n < .big", "mixed-types .n < (.big | tonumber)");
     DOUBTS(".name > 1", "mixed-types");
     DOUBTS(".smal > 1", "missing-operand .small > 1");
+    DOUBTS(".lsit > 1", "missing-operand .list > 1");
+    DOUBTS(".lats > 1", "missing-operand .lats? > 1");
+    DOUBTS("(try .unheard catch 0) > 1", "missing-operand (try .unheard? catch 0) > 1");
     DOUBTS(".unheard.of > 1", "missing-operand .unheard?.of > 1");
     DOUBTS(".unheard as $v | try ($v > 1) catch 0",
            "missing-operand .unheard? as $v | try ($v > 1) "
@@ -77,6 +80,11 @@ static void sums_and_products_need_numbers(void **state)
     DOUBTS(".big + .small", "text-sum (.big | tonumber) + (.small | tonumber)");
     DOUBTS("[.rows[].v] | add", "text-sum [.rows[].v] | (map(tonumber) | add)");
     DOUBTS(".big += .small", "text-sum");
+    DOUBTS(".big + \"5.00\"", "text-sum (.big | tonumber) + (\"5.00\" | tonumber)");
+    DOUBTS("\"1,2\" | split(\",\") | add",
+           "text-sum \"1,2\" | split(\",\") | (map(tonumber) | add)");
+    DOUBTS("reduce .list[] as $v (null; . + $v)",
+           "text-sum reduce .list[] as $v (null; (. // 0 | tonumber) + ($v | tonumber))");
     DOUBTS(".big * 2", "text-product (.big | tonumber) * 2");
     DOUBTS(".list[]", "second-output first(.list[])");
 }
@@ -106,6 +114,10 @@ static void right_programs_have_no_doubts(void **state)
                                            ".big[:1] + .big[2:]",
                                            "[\"0\", .big] | add",
                                            "\"0\" * 3",
+                                           "\"0.0\" + .list[0]",
+                                           ".list[0] + \".50\"",
+                                           "\"2027-01\" | split(\"-\") | add",
+                                           "(try .x.y catch null) < 1",
                                            ".list | map(tostring) | add",
                                            ".list | join(\"\")",
                                            "first(.list[])",

@@ -404,6 +404,13 @@ static void part_note(struct join_observer *observer, const struct joined_part *
     struct flaw_search *search = (struct flaw_search *)observer;
     const enum flaw_site site = search->string.site;
 
+    /* JSON has a form for null, but in a key, that is the same for every request. */
+    if (part->is_in_json) {
+        const struct flaw flaw = flaw_of(search, FLAW_NULL, part);
+        if (!flaw_is_of_key(&flaw))
+            return;
+    }
+
     if (site == SITE_PATH || site == SITE_URL_QUERY || site == SITE_QUERY)
         url_part_note(search, part);
     else

@@ -2,6 +2,7 @@
 
 #include "proto/base/typography.h"
 #include "proto/base/utf8.h"
+#include "workflow/expression/data/numeric_string.h"
 
 /* Names the character at the error if it comes from another language or from a word processor. */
 static const char *hint_of(const struct parser *parser)
@@ -242,6 +243,31 @@ static bool is_call_of(const struct node *node, const char *name)
     return node->kind == NODE_NAME && bytes_equal(node->name, bytes_string(name));
 }
 
+/* "5.00" is an amount, whereas "0", ".00" and "0.0" pad one. */
+static bool is_amount(const struct datum *literal)
+{
+    if (!is_numeric_string(literal))
+        return false;
+
+    const struct bytes text = datum_bytes(*literal);
+    const uint8_t *point = memchr(text.data, '.', text.size);
+    bool has_value = false;
+    for (size_t i = 0; i < text.size; i++)
+        has_value |= text.data[i] >= '1' && text.data[i] <= '9';
+    return has_value && point != NULL && point > text.data && point < text.data + text.size - 1;
+}
+
+/* These characters separate the pieces of a date, a time or a code, but not a list of amounts. */
+static bool splits_code(const struct node *node)
+{
+    if (!is_call_of(node, "split") || node->count != 1 || node->child[0]->kind != NODE_CONSTANT ||
+        node->child[0]->constant.kind != DATUM_STRING)
+        return false;
+
+    const struct bytes separator = datum_bytes(node->child[0]->constant);
+    return separator.size == 1 && memchr("-/:", separator.data[0], 3) != NULL;
+}
+
 /* Returns whether the author has made the output a text, or a list with a text. A numeric string
  * among such operands is not meant as a number. */
 static bool is_text(const struct node *node)
@@ -252,7 +278,7 @@ static bool is_text(const struct node *node)
             return true;
 
     if (node->kind == NODE_CONSTANT)
-        return node->constant.kind == DATUM_STRING;
+        return node->constant.kind == DATUM_STRING && !is_amount(&node->constant);
     if (node->kind == NODE_IF)
         return is_text(node->child[1]) && is_text(node->child[2]);
     if (node->kind == NODE_PIPE || node->kind == NODE_ARRAY ||
@@ -262,7 +288,8 @@ static bool is_text(const struct node *node)
         if (is_text(node->child[i]))
             return true;
 
-    return node->kind == NODE_TEXT || node->kind == NODE_FORMAT || node->joins_text;
+    return node->kind == NODE_TEXT || node->kind == NODE_FORMAT || node->joins_text ||
+           splits_code(node);
 }
 
 /* The slice of a numeric string is a piece of its text. */

@@ -358,8 +358,16 @@ static enum pawl_error series_get(struct decide *decide, struct run *run, const 
 static enum pawl_error doubts_raise(struct decide *decide, struct run *run,
                                     const struct place *place, struct doubts doubts)
 {
-    for (size_t i = 0; i < doubts.count; i++)
-        TRY(wf_doubt_raise(decide, run, wf_run_task(run, place->frame), doubts.at[i]));
+    const struct task *task = wf_run_task(run, place->frame);
+
+    for (size_t i = 0; i < doubts.count; i++) {
+        struct doubt doubt = doubts.at[i];
+        /* That fix chooses the first output, but a loop needs a list. */
+        if (doubt.check == DOUBT_SECOND_OUTPUT && task->source.size > 0 &&
+            value_map_part(task->source, BYTES_LITERAL("for")).size > 0)
+            doubt.fix = bytes_of(NULL, 0);
+        TRY(wf_doubt_raise(decide, run, task, doubt));
+    }
     return PAWL_OK;
 }
 

@@ -293,9 +293,12 @@ enum pawl_error wf_capture_doubt(struct decide *decide, struct run *run, struct 
 {
     const struct task *task = wf_undo_task(run, token->row.undoing.undo);
     const struct bytes name = work_name(run, task, undo->pointer);
-    struct bytes parts[2] = {BYTES_LITERAL("the compensation of ")}, detail;
+    struct bytes parts[3] = {BYTES_LITERAL("the compensation of ")}, detail;
     TRY(wf_doubt_describe(decide, name, &parts[1]));
-    TRY(wf_text_join(decide, parts, 2, &detail));
+    parts[2] =
+        BYTES_LITERAL("; to correct it with set, give the compensation's whole 'with' as the "
+                      "input, with values in place of its expressions");
+    TRY(wf_text_join(decide, parts, 3, &detail));
 
     token->row.step = 0;
     TRY(wf_timeouts_stop(decide, run, token));
