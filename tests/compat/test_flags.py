@@ -8,7 +8,8 @@ import pytest
 from releases import LAST
 
 # The changelog has the upgrade step of each.
-REMOVED = {'node compact', 'worker drain --over', 'auth create --kind person'}
+REMOVED = {'node compact', 'worker drain --over', 'auth create --kind person',
+           'def deploy --pedantic', 'def lint --pedantic'}
 
 
 def _rejected_today(test, today, release):

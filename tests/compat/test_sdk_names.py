@@ -11,6 +11,7 @@ JAVA = 'core/src/main/java/example/pawl'
 JACKSON_2 = 'com.fasterxml.jackson.databind.ObjectMapper'
 # The facts that today's SDKs have given up. CHANGELOG.md has the step for each.
 INTENDED_BREAKS = {
+    'python': ('has pawl.step(at_most_once): default False',),
     'java': (
         f'has JacksonCodec.JacksonCodec({JACKSON_2})',
         f'has JacksonCodec.JacksonCodec({JACKSON_2}): ',

@@ -2,4 +2,9 @@
 
 from behaviour.comparison import Change
 
-ACCEPTED: tuple[Change, ...] = ()
+ACCEPTED: tuple[Change, ...] = (
+    Change('A retried `try` sent a POST again that had succeeded.', {
+        'post.parsed-retry.garbled': {
+            'ending': 'incident doubtful-value', 'retention': 'kept', 'requests': 'POST /work'},
+    }, breaks='A POST that only searches must state `atMostOnce: false`.'),
+)

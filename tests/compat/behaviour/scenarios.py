@@ -112,6 +112,7 @@ TABLE = (
       for name, task in WRITES.items()),
     ('post', request('post'), ('once-select-inquire',), ('503',)),
     ('post', request('post'), ('parsed-retry',), ('garbled',)),
+    ('search', repeatable(request('post')), ('parsed-retry',), ('garbled',)),
     ('script', PROGRAM, ('safe-once-decided-saga',), ('3',)),
 )
 

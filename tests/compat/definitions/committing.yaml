@@ -8,7 +8,7 @@ do:
         pawl:
           compensate: { call: book, with: { account: '${ $workflow.input }', entry: refund } }
   - ship: { call: ship, metadata: { pawl: { commit: workflow } } }
-  - go: { listen: { to: { one: { with: { type: go } } } } }
+  - go: { listen: { to: { one: { with: { type: go }, correlate: {} } } } }
   - invoice: { call: book, with: { account: '${ $workflow.input }', entry: invoice } }
 ---
 document: { dsl: '1.0.3', namespace: shop, name: shipment, version: '1.0.0',
@@ -46,4 +46,4 @@ do:
       metadata:
         pawl:
           compensate: { call: book, with: { account: '${ $workflow.input }', entry: unwrap } }
-  - go: { listen: { to: { one: { with: { type: go } } } } }
+  - go: { listen: { to: { one: { with: { type: go }, correlate: {} } } } }

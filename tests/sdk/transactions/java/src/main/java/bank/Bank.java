@@ -51,7 +51,7 @@ public class Bank {
   /** The worker has to deploy this function when the application starts. */
   @Bean
   static WorkflowFunction<Void, Void> idle() {
-    return new WorkflowFunction<>("idle", "1.0.0", (ctx, input) -> null) {};
+    return new WorkflowFunction<>("idle", "2.0.0", (ctx, input) -> null) {};
   }
 
   @Bean
