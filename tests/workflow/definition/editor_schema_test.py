@@ -31,6 +31,9 @@ BEYOND = [
     r"there is no workflow data yet$", r"of every event, or of none$",
     r"^'commit' needs 'defaults: safe'", r"^a step with 'atMostOnce' .* cannot be 'harmless'",
     r"^'form' cannot contain expressions", r"^'background' must list names"]
+# Rules of lint that judge what a valid definition would do.
+BEHAVIOUR = {"code-injection", "sql-injection", "discarded-export", "uncorrelated-listen",
+             "unreachable-pause"}
 
 
 def lint(pawl, documents):
@@ -43,7 +46,7 @@ def lint(pawl, documents):
         answer = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
     wrong = collections.defaultdict(list)
     for finding in json.loads(answer.stdout):
-        if finding["severity"] == "error":
+        if finding["severity"] == "error" and finding["reason"] not in BEHAVIOUR:
             wrong[finding["file"]].append(finding["text"])
     return [wrong[name] for name in names]
 
