@@ -27,8 +27,7 @@ const ITEM = new RegExp(String.raw`${QUOTED}|[^\s,]+`, 'g');
 const DECIMAL = /^[+-]?\d+(\.\d+)?$/;
 
 const isTime = (field: string) => /^(@startedAt|@finishedAt)$/i.test(field);
-const isAttribute = (field: string) =>
-  !/^(@.*|status|definition|version|incident)$/i.test(field);
+const isAttribute = (field: string) => !/^(@.*|status|definition|version|incident)$/i.test(field);
 const unquoted = (text: string) => text.replace(/^(["'])(.*)\1$/, '$2');
 
 function mapOperands(query: string, map: (operand: Operand) => string): string {
