@@ -108,7 +108,7 @@ void filter_explain(struct work *work, const struct expression *expression, cons
 {
     const bool is_root = node == expression->root;
     char after[32];
-    if (node->span.end == 0)
+    if (node->span.end == 0 || bytes_equal(text_at(expression, node->span), bytes_string(filter)))
         return;
 
     snprintf(after, sizeof after, is_root ? " | %s" : " | %s)", filter);
@@ -243,7 +243,8 @@ static void suspicion_explain(struct work *work, const struct expression *expres
         const struct expression trimmed = {.text = doubt->expression};
         const struct edit edit =
             wrapping((struct span){0, (uint16_t)trimmed.text.size}, "first(", ")");
-        if (expression->text.size <= QUOTE_BYTES)
+        const bool can_have_comment = memchr(trimmed.text.data, '#', trimmed.text.size) != NULL;
+        if (expression->text.size <= QUOTE_BYTES && !can_have_comment)
             doubt->fix = fix_make(work->arena, &trimmed, &edit, 1);
     } else if (node->kind == NODE_OPERATE) {
         subject_set(work, expression, node, doubt);

@@ -87,6 +87,7 @@ static void sums_and_products_need_numbers(void **state)
            "text-sum reduce .list[] as $v (null; (. // 0 | tonumber) + ($v | tonumber))");
     DOUBTS(".big * 2", "text-product (.big | tonumber) * 2");
     DOUBTS(".list[]", "second-output first(.list[])");
+    DOUBTS(".list[] # a comment", "second-output");
 }
 
 static void right_programs_have_no_doubts(void **state)
