@@ -196,6 +196,7 @@ static void test_a_write_must_state_whether_it_can_repeat(void **state)
 
 /* clang-format off */
 #define CALL(name, more) TASK(name, "call: " name MINUTE more)
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is joined to a string literal */
 #define PAY(more)        CALL("pay", PAWL("atMostOnce: true") more)
 #define UNDONE           CALL("pay", PAWL("atMostOnce: true, compensate: { call: refund }"))
 #define RETRIED(tasks)   DO(TASK("t", TRY_(tasks, RETRY(1))))

@@ -11,7 +11,7 @@ import pytest
 
 import pawl
 from pawl._function.host import _LateTurn, _Result
-from pawl._function.replay import replay_open_runs, replay_turns, turns_of
+from pawl._function.replay import replay_turns, turns_of
 from pawl._held import HeldSteps, Job
 from pawl._session import Session
 
