@@ -55,7 +55,6 @@ if(glibc_min)
   # dpkg-shlibdeps looks only at symbols.
   set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "libc6 (>= ${glibc_min})")
 endif()
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_CONTROL_EXTRA ${scripts}/triggers)
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION
   "The shared library with which C programs start workflows on a pawl cluster
 and execute their steps.")
