@@ -102,7 +102,8 @@ def expected(test, sample):
     answers = sample.unpack(test)
     node = stored_node(test, ADMIN).start()
     wait_until('the new address, which the credentials of the readers must contain',
-               lambda: node.client in str(node.status().get('members')))
+               lambda: node.client in [member['clientAddress']
+                                       for member in node.status().get('members', ())])
     return answers
 
 
