@@ -7,4 +7,9 @@ ACCEPTED: tuple[Change, ...] = (
         'post.parsed-retry.garbled': {
             'ending': 'incident doubtful-value', 'retention': 'kept', 'requests': 'POST /work'},
     }, breaks='A POST that only searches must state `atMostOnce: false`.'),
+    Change('A webhook got a final rejection for a mistake in its rule, so it was not sent again.', {
+        'hook.id-of-lines,text.none': {'ending': '503 no run'},
+        'hook.each-line.equal': {'ending': '503 no run'},
+        'hook.each-line,text,condition.different': {'ending': '503 no run'},
+    }),
 )
