@@ -182,10 +182,10 @@ static void test_no_write_is_repeated_without_consent(void **state)
     assert_int_equal(duplicates_count(shapes[steps_position(state)]), 0);
 }
 
+#ifdef PAWL_MUTANTS
 static void test_the_books_notice_the_mutant(void **state)
 {
     (void)state;
-#ifdef PAWL_MUTANTS
     for (size_t i = 0; i < sizeof shapes / sizeof *shapes; i++) {
         wf_mutant = WF_MUTANT_WRITE_REPEATED;
         const struct books books =
@@ -193,10 +193,8 @@ static void test_the_books_notice_the_mutant(void **state)
         wf_mutant = WF_MUTANT_NONE;
         assert_int_equal(books.write_count, 3);
     }
-#else
-    skip();
-#endif
 }
+#endif
 
 static void test_what_is_guarded(void **state)
 {
@@ -374,7 +372,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         AT_EACH_POSITION(test_no_write_is_repeated_without_consent),
         AT(test_no_write_is_repeated_without_consent, 3),
+#ifdef PAWL_MUTANTS
         CASE(test_the_books_notice_the_mutant),
+#endif
         CASE(test_what_is_guarded),
         CASE(test_an_operation_that_its_connector_calls_idempotent_repeats),
         CASE(test_a_catch_that_repeats_nothing_gets_the_error),
