@@ -29,9 +29,10 @@ const path = (page: Page) => result(page).getByRole('definition').first();
 
 async function openReleased(page: Page, name: string): Promise<string> {
   const file = join(ROOT, `console/test/fixtures/released/${name}.yaml`);
+  const stated = name === 'complaint' ? '      metadata: { pawl: { atMostOnce: false } }\n' : '';
   const text = readFileSync(file, 'utf8')
     .replace('namespace: patterns', 'namespace: company')
-    .replace('      call: http\n', '$&      metadata: { pawl: { atMostOnce: false } }\n');
+    .replace('      call: http\n', `$&${stated}`);
   await openPlainTasks(page, 'company', text);
   await button(page, 'Hide the YAML').click();
   return text;
