@@ -41,6 +41,10 @@ class Mixed:
         self.started.append(f'w{len(self.started)}')
         self.test.pawl_ok('wf', 'start', 'hold', '--id', self.started[-1], namespace='shop')
 
+    def try_start(self):
+        if self.test.pawl_expiring('wf', 'start', 'hold', '--id', 'x', namespace='shop').code == 0:
+            self.started.append('x')
+
     def assert_no_start_is_acknowledged(self):
         outcome = self.test.pawl_expiring('wf', 'start', 'hold', namespace='shop')
         assert outcome.code != 0, outcome
@@ -82,7 +86,8 @@ def test_an_upgrade_and_its_rollback_raise_no_alarm(test, today):
 
 @pytest.mark.parametrize('release', ['old', 'new'])
 def test_under_an_old_leader_a_copy_acknowledges_nothing_that_it_lacks(test, today, release):
-    """Such a leader cannot tell the follower, which catches up after the next election."""
+    """Such a leader cannot tell the follower, which catches up after the next election. That can
+    come before the start expires, so the start may succeed, but must then outlive the leader."""
     mixed = Mixed(test, today)
     leader, copied, other = mixed.nodes
     mixed.copy(copied)
@@ -94,11 +99,11 @@ def test_under_an_old_leader_a_copy_acknowledges_nothing_that_it_lacks(test, tod
     other.kill()
     mixed.put_back(copied)
     copied.start()
-    mixed.assert_no_start_is_acknowledged()
+    mixed.try_start()
 
     leader.kill()
     other.start()
-    assert mixed.cluster.leader() is other
+    mixed.cluster.leader()  # whose log replaces that of the killed one
     leader.start()
     mixed.assert_nothing_is_lost()
 
