@@ -86,6 +86,26 @@ static void test_a_fork_takes_over_the_unknown_outcomes_of_a_child(void **state)
     SHOWS(".unknownOutcomes", "null");
 }
 
+/* The child starts as that of the original, and the fork gets it only by compensating it. */
+static void test_a_fork_takes_over_the_unknown_outcomes_of_a_child_that_starts_late(void **state)
+{
+    (void)state;
+    driver_deploy(KID(SAGA("a")));
+    steps_start(PLAIN DO(WORK("s") GUARD(FORK(CHILD("k", "kid") RAISE), "") WORK("c")));
+    driver_delay_timers();
+    step_complete("/s/");
+    step_fail("/c/", 400);
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("c"), .new_id = BYTES_LITERAL("copy"));
+    driver_advance_ms(0);
+    SHOWS("[.unknownOutcomes, .unknownSteps[].task]", "[1,\"/do/0/a\"]");
+
+    assert_int_equal(driver_control("copy", (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
+    SHOWS(".unknownOutcomes", "null");
+    assert_string_equal(
+        driver_show("copy", "[.unknownOutcomes] + ([.unknownSteps[].task] | sort)"),
+        "[2,\"/do/0/a\",\"/do/2/c\"]");
+}
+
 static void test_a_step_that_was_never_sent_is_not_in_doubt(void **state)
 {
     (void)state;
@@ -326,6 +346,7 @@ int main(void)
         CASE(test_a_quarantine_hides_no_compensation_that_a_cancel_has_postponed),
         CASE(test_a_quarantine_hides_no_compensation_while_a_cancel_drains),
         CASE(test_a_fork_takes_over_the_unknown_outcomes_of_a_child),
+        CASE(test_a_fork_takes_over_the_unknown_outcomes_of_a_child_that_starts_late),
         CASE(test_a_step_that_was_never_sent_is_not_in_doubt),
         CASE(test_a_step_that_a_retry_would_repeat_is_not_compensated),
         CASE(test_a_drain_keeps_the_compensation_that_is_running),

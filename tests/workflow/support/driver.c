@@ -14,12 +14,14 @@
 struct world driven;
 static const struct bytes space = BYTES_INITIAL("test");
 static uint64_t request_last;
+static bool delays_timers;
 
 int driver_setup(void **state)
 {
     (void)state;
     world_init(&driven);
     request_last = 100;
+    delays_timers = false;
     const struct bytes types[] = {world_type(&driven.lasting, "test", "work"),
                                   world_type(&driven.lasting, "test", "undo")};
     return dispatch_session_put(driven.dispatch, world_id(1), types, 2, 50) != PAWL_OK;
@@ -45,6 +47,7 @@ void driver_advance_ms(uint64_t ms)
 {
     const uint64_t end_us = driven.now_us + ms * 1000;
     const struct shelf_row *timer;
+    delays_timers = false;
     while ((timer = world_first(&driven, TABLE_TIMER)) != NULL &&
            timer_key_due_us(timer->key) <= end_us) {
         const struct command fire = {.kind = CMD_TIMER_FIRE,
@@ -57,6 +60,11 @@ void driver_advance_ms(uint64_t ms)
     driven.now_us = end_us;
 }
 
+void driver_delay_timers(void)
+{
+    delays_timers = true;
+}
+
 enum pawl_error driver_decide(struct command command)
 {
     command.request = world_id(++request_last);
@@ -64,7 +72,7 @@ enum pawl_error driver_decide(struct command command)
         (command.control.act == CONTROL_FORK || command.control.act == CONTROL_MIGRATE))
         world_past(&driven, &command);
     const enum pawl_error error = world_decide(&driven, &command)->rejection;
-    if (error == PAWL_OK)
+    if (error == PAWL_OK && !delays_timers)
         driver_advance_ms(0);
     return error;
 }

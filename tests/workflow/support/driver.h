@@ -22,6 +22,8 @@ void driver_assert_rejected(const char *source, const char *part);
 void driver_start(const char *definition, const char *id, const char *input);
 void driver_signal(const char *id, const char *event);
 void driver_advance_ms(uint64_t ms);
+/* Leaves due timers, and so the messages between runs, until the next driver_advance_ms. */
+void driver_delay_timers(void);
 /* Completes the newest step with its arguments. */
 void driver_complete(void);
 enum pawl_error driver_control(const char *id, struct msg_control control);

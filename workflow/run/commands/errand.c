@@ -261,6 +261,16 @@ static enum pawl_error child_load(struct decide *decide, const struct errand *er
                : PAWL_E_NOT_FOUND;
 }
 
+/* A fork cannot adopt a child whose start is still on its way (wf_children_adopt). It becomes the
+ * parent here, when it asks for the compensation. */
+static enum pawl_error parent_set(struct decide *decide, struct run *run, struct parent parent)
+{
+    if (!id128_equal(run->row.parent.run, parent.run))
+        TRY(wf_unknowns_transfer(decide, run->id, &run->row, parent.run));
+    run->row.parent = parent;
+    return PAWL_OK;
+}
+
 /* End it as a person would. is_refused_out: it goes on as it is, and only its parent has changed;
  * the decision's diag says why. */
 static enum pawl_error child_end(struct decide *decide, struct run *run, enum control_act act,
@@ -283,7 +293,7 @@ static enum pawl_error child_end(struct decide *decide, struct run *run, enum co
         return error;
     wf_decision_forget(decide);
     TRY(wf_run_load(decide, run->id, run));
-    run->row.parent = parent;
+    TRY(parent_set(decide, run, parent));
     return wf_header_put(decide, run->id, &run->row, false);
 }
 
@@ -354,7 +364,7 @@ static enum pawl_error undo_take(struct decide *decide, const struct errand *err
     if (error == PAWL_E_NOT_FOUND)
         return undo_missed(decide, errand);
     TRY(error);
-    run.row.parent = errand->parent;
+    TRY(parent_set(decide, &run, errand->parent));
     if (run_status_is_open(run.row.status) && run_is_irrevocable(&run.row))
         return undo_answer(decide, &run, RUN_RUNNING, NULL);
     return run_status_is_open(run.row.status) ? child_end(decide, &run, CONTROL_CANCEL, &is_refused)
