@@ -12,7 +12,6 @@ enum {
     /* Below what a node takes from one connection. Waiting for something to happen must not keep
      * the reports out that bring it about. */
     WINDOW_REQUESTS = CONNECTION_REQUESTS_MAX - 24,
-    WINDOW_PATIENT = WINDOW_REQUESTS / 2,
 };
 static const size_t window_bytes = CONNECTION_OUTPUT_MAX / 2;
 
@@ -154,13 +153,9 @@ struct request *requests_find_correlation(const struct requests *requests, uint6
 
 bool requests_have_room(const struct requests *requests, const struct request *request)
 {
-    /* An older node has one limit for all requests. */
-    const bool has_wait_window = requests->waits_max > 0;
-    const size_t counted = requests->sent_count - (has_wait_window ? requests->patient_sent : 0);
-    if (counted >= WINDOW_REQUESTS)
+    if (requests->sent_count - requests->patient_sent >= WINDOW_REQUESTS)
         return false;
-    if (request->is_patient &&
-        requests->patient_sent >= (has_wait_window ? requests->waits_max : WINDOW_PATIENT))
+    if (request->is_patient && requests->patient_sent >= requests->waits_max)
         return false;
     return requests->sent_count == 0 || requests->sent_bytes + request->body_bytes <= window_bytes;
 }

@@ -52,7 +52,7 @@ struct requests {
     size_t sent_count, sent_bytes; /* REQUESTS_SENT */
     size_t patient_sent;           /* among them */
     size_t waits_max;              /* as in struct msg_attached */
-    size_t abandoned_count;        /* waits that an older node may still hold */
+    size_t abandoned_count;        /* waits whose cancellation could not be sent */
     uint64_t correlation_next;
     uint64_t deadline_ms;
 };

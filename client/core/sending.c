@@ -30,9 +30,8 @@ void request_abandon(struct client_core *core, const struct request *request, bo
     const struct msg_cancel cancel = {.correlation = request->correlation};
     if (!request->is_patient || request->place != REQUESTS_SENT)
         return;
-    if (core->requests.waits_max == 0 ||
-        (wants_cancel &&
-         !outbox_send(&core->outbox, request->connection, FRAME_CANCEL, &schema_cancel, &cancel)))
+    if (wants_cancel &&
+        !outbox_send(&core->outbox, request->connection, FRAME_CANCEL, &schema_cancel, &cancel))
         core->requests.abandoned_count++;
 }
 

@@ -18,8 +18,8 @@ void sending_tick(struct client_core *core);
 /* Call before answering a request that the caller has given up. Tells the node to release it if it
  * waits there and wants_cancel is set. */
 void request_abandon(struct client_core *core, const struct request *request, bool wants_cancel);
-/* An older node cannot cancel a wait, but releases all waits of a connection that closes. Closes
- * the connection and returns true if too many were abandoned. */
+/* A node releases all waits of a connection that closes. Closes the connection and returns true if
+ * too many cancellations could not be sent. */
 bool sending_shed_waits(struct client_core *core);
 
 #endif

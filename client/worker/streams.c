@@ -111,12 +111,11 @@ static void update_continue(struct pawl *pawl, struct pawl_worker *worker, struc
 
 /* ---- a request ---- */
 
-/* An older leader skips the chunks, and answers without their numbers. */
 static enum pawl_error next_take(struct value_cursor *numbers, uint64_t *next_out)
 {
     struct value_head head;
     if (value_next(numbers, &head) != PAWL_OK || head.kind != VALUE_INTEGER || head.integer < 0)
-        return PAWL_E_VERSION;
+        return PAWL_E_CORRUPT;
     *next_out = (uint64_t)head.integer;
     return PAWL_OK;
 }
@@ -144,7 +143,7 @@ static void update_end(struct pawl *pawl, struct update *update, enum pawl_error
     struct value_cursor numbers = value_cursor_of(value_map_part(answer, BYTES_LITERAL("next")));
     struct value_head head;
     if (error == PAWL_OK && value_next(&numbers, &head) != PAWL_OK)
-        error = PAWL_E_VERSION;
+        error = PAWL_E_CORRUPT;
 
     struct reports reports = {0};
     pthread_mutex_lock(&worker->mutex);
@@ -251,9 +250,6 @@ enum pawl_error stream_append(struct pawl_task *task, struct bytes chunk, struct
         task->stream->task = task;
 
     struct task_stream *stream = task->stream;
-    if (stream != NULL && stream->rejection == PAWL_E_VERSION)
-        return diag_fail(diag, PAWL_E_VERSION,
-                         "the leader is too old to take chunks; upgrade pawld on all nodes");
     if (stream != NULL && stream->rejection != PAWL_OK)
         return diag_fail(diag, stream->rejection, "the leader has rejected the step's chunks: %s",
                          pawl_error_text(stream->rejection));

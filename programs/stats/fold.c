@@ -78,8 +78,6 @@ static bool is_faulted(const struct fold *fold)
 static enum pawl_error run_begin(struct fold *fold, struct bytes version, struct bytes attributes,
                                  enum run_state state)
 {
-    if (version.size == 0)
-        return PAWL_E_UNSUPPORTED;
     fold->tally.version = version;
     fold->tally.attributes = attributes;
     TRY(tally_run(&fold->tally, SLOT_STARTED, 1));
@@ -204,8 +202,6 @@ static enum pawl_error on_closed(struct fold *fold, enum slot outcome)
     uint64_t duration_ms;
     if (fold->state == RUN_UNKNOWN)
         return PAWL_OK;
-    if (fold->event.version.size == 0)
-        return PAWL_E_UNSUPPORTED;
     if (fold->state == RUN_RECALLED) {
         fold->tally.version = fold->event.version;
         fold->tally.attributes = fold->event.attributes;

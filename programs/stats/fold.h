@@ -19,8 +19,7 @@ enum { FOLD_TYPES_BYTES = 1024 };
 /* Writes the event types that a page needs to have, as pawl_events takes them. */
 void fold_types(char text_out[FOLD_TYPES_BYTES]);
 
-/* Counts the page's events, and stores its cursor. The caller handles `setBackTo`. Returns
- * PAWL_E_UNSUPPORTED for a page of a node that reports no versions. */
+/* Counts the page's events, and stores its cursor. The caller handles `setBackTo`. */
 MUST_USE enum pawl_error fold_page(const struct fold_options *options, struct bytes page,
                                    uint64_t now_ms);
 

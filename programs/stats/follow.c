@@ -73,10 +73,6 @@ static enum pawl_error page_count(struct batch *batch, struct bytes page, uint64
     if (value_kind_of(value_map_part(page, BYTES_LITERAL("setBackTo"))) != VALUE_NULL)
         return rebuild_begin(batch, asked_ms);
     const enum pawl_error error = fold_page(&options, page, clock_wall_ms());
-    if (error == PAWL_E_UNSUPPORTED)
-        return diag_fail(batch->diag, error,
-                         "the leader runs an earlier release, whose event feed has no versions; "
-                         "upgrade the cluster");
     if (!value_map_is_true(page, BYTES_LITERAL("areMore")))
         batch->caught_up_ms = asked_ms;
     return error;

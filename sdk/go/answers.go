@@ -77,14 +77,7 @@ func decodeAnswer(body []byte, out any) *Error {
 }
 
 func isFromGateway(response *http.Response) bool {
-	headers := response.Header
-	if headers.Get("Pawl-Api") != "" {
-		return true
-	}
-	// Release 0.2.0 does not send that header.
-	return headers.Get("Cache-Control") == "no-store" &&
-		(response.StatusCode == http.StatusNoContent ||
-			headers.Get("X-Content-Type-Options") == "nosniff")
+	return response.Header.Get("Pawl-Api") != ""
 }
 
 // hasMembers reports whether body is a JSON object with these members. Only "next" may be null.

@@ -237,10 +237,7 @@ func (c *Client) retry(ctx context.Context, r *call, a attempt, extra http.Heade
 			break
 		}
 	}
-	// A gateway of release 0.2.0 reports no effect for a start whose run failed.
-	if r.method != http.MethodGet && failure.Code == "WORKFLOW_FAILED" {
-		failure.Outcome = OutcomeAccepted
-	} else if failure.Outcome != OutcomeAccepted {
+	if failure.Outcome != OutcomeAccepted {
 		failure.Outcome = outcome
 	}
 	failure.IdempotencyKey = r.key

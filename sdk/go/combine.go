@@ -340,7 +340,7 @@ func (c *combiner) send(ctx context.Context, g *group, body []byte) {
 		},
 	}, nil)
 	if failure != nil && failure.Response != nil && failure.Outcome == OutcomeNone {
-		failure = nil // no call has run, for example on an older gateway
+		failure = nil // no call has run
 	}
 	finish(failure)
 }

@@ -225,7 +225,6 @@ func TestExecuteReportsThatItStartedTheWorkflow(t *testing.T) {
 		body   string
 	}{
 		"in the start":      {424, fmt.Sprintf(failed, "accepted")},
-		"an older gateway":  {424, fmt.Sprintf(failed, "none")},
 		"in the later wait": {202, `{"workflowId":"w","run":"r","status":"running","existing":false}`},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -397,7 +397,9 @@ static void node_attach(struct world *world, struct connection *connection, stru
 {
     struct msg_attach attach;
     assert_int_equal(codec_decode(&schema_attach, body, &world->arena, &attach, NULL), PAWL_OK);
-    struct msg_attached attached = {.term = attach.term, .attachment = attach.attachment};
+    struct msg_attached attached = {.term = attach.term,
+                                    .attachment = attach.attachment,
+                                    .waits_max = CONNECTION_REQUESTS_MAX / 2};
     if (connection->node != world->leader || attach.term != world->term)
         attached.error = PAWL_E_NOT_LEADER;
     else if (attach.attachment <= world->newest)

@@ -283,8 +283,10 @@ void hear_leader(struct rig *rig, uint64_t connection, uint64_t term, uint64_t n
 void hear_attached(struct rig *rig, uint64_t connection, uint64_t term, uint64_t attachment,
                    enum pawl_error error)
 {
-    const struct msg_attached attached = {
-        .term = term, .attachment = attachment, .error = (uint32_t)error};
+    const struct msg_attached attached = {.term = term,
+                                          .attachment = attachment,
+                                          .error = (uint32_t)error,
+                                          .waits_max = CONNECTION_REQUESTS_MAX / 2};
     hear(rig, connection, FRAME_ATTACHED, &schema_attached, &attached);
 }
 

@@ -771,12 +771,12 @@ static void test_window_leaves_room_for_reports_behind_what_waits(void **state)
     size_t lines = 0;
     for (const uint8_t *at = rig.film.data; *at != '\0'; at++)
         lines += *at == '\n';
-    assert_int_equal(lines, (CONNECTION_REQUESTS_MAX - 24) / 2);
+    assert_int_equal(lines, CONNECTION_REQUESTS_MAX / 2);
     buffer_reset(&rig.film);
     report(&rig, 2001, 5, 10);
     expect(&rig, "1> request 2001 kind 2 attachment 1\n");
     hear_response(&rig, 1, 1, PAWL_OK);
-    expect(&rig, "answer 1 OK\n1> request 501 kind 7 attachment 1\n");
+    expect(&rig, "answer 1 OK\n1> request 513 kind 7 attachment 1\n");
     rig_close(&rig);
 }
 
@@ -824,7 +824,7 @@ static void test_result_that_never_fits_the_window_fails_as_busy(void **state)
     rig_close(&rig);
 }
 
-/* Like rig_attach, to a node that has a separate window for waits. */
+/* Like rig_attach, with another window for waits. */
 static void attach_with_waits(struct rig *rig, uint32_t waits_max)
 {
     rig_attach(rig);
@@ -851,22 +851,6 @@ static void test_cancelled_wait_is_released_on_the_node(void **state)
     expect(&rig, "1> cancel 7\nanswer 7 CANCELLED\n1> request 3001 kind 7 attachment 2\n");
     rig_step(&rig, (struct client_input){.kind = CLIENT_IN_CANCEL, .token = 3002});
     expect(&rig, "answer 3002 CANCELLED\n");
-    rig_close(&rig);
-}
-
-static void test_waits_abandoned_on_an_older_node_end_with_the_connection(void **state)
-{
-    (void)state;
-    struct rig rig;
-    rig_attach(&rig);
-    for (int token = 1; token <= 257; token++) {
-        ask(&rig, token, REQUEST_RESULT);
-        buffer_reset(&rig.film);
-        rig_step(&rig, (struct client_input){.kind = CLIENT_IN_CANCEL, .token = (uint64_t)token});
-        if (token == 1) /* its run has ended, so the node has released it */
-            hear_response(&rig, 1, 1, PAWL_OK);
-    }
-    expect(&rig, "answer 257 CANCELLED\nclose 1\n");
     rig_close(&rig);
 }
 
@@ -929,7 +913,6 @@ int main(void)
         cmocka_unit_test(test_result_carries_the_time_that_is_left),
         cmocka_unit_test(test_result_that_never_fits_the_window_fails_as_busy),
         cmocka_unit_test(test_cancelled_wait_is_released_on_the_node),
-        cmocka_unit_test(test_waits_abandoned_on_an_older_node_end_with_the_connection),
         cmocka_unit_test(test_request_to_a_busy_node_is_sent_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -401,7 +401,10 @@ static void take_attach(struct fake_node *node, uint64_t connection, struct byte
     for (size_t i = 0; i < attach.types.count && i < 8; i++)
         snprintf(session->types[session->type_count++], 64, "%.*s", (int)type[i].size,
                  (const char *)type[i].data);
-    const struct msg_attached attached = {.term = TERM, .attachment = attach.attachment};
+    const struct msg_attached attached = {.term = TERM,
+                                          .attachment = attach.attachment,
+                                          .waits_max =
+                                              CONNECTION_WAITS_MAX - CONNECTION_REQUESTS_MAX};
     tell(node, connection, FRAME_ATTACHED, &schema_attached, &attached);
     for (size_t i = 0; i < node->workflow_count; i++) {
         struct workflow *workflow = node->workflows[i];

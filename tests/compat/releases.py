@@ -33,18 +33,13 @@ class Programs:
     source: Path
     build: Path
 
-    def _program(self, name: str, early_folder: str) -> Path:
-        """The first releases had no bin/."""
-        path = self.build / 'bin' / name
-        return path if path.exists() else self.build / early_folder / name
-
     @property
     def pawld(self):
-        return str(self._program('pawld', 'node'))
+        return str(self.build / 'bin' / 'pawld')
 
     @property
     def library(self):
-        return self.build / 'client' / 'libpawl.so.0'
+        return (self.build / 'client' / 'libpawl.so').resolve()
 
     @property
     def cluster_version(self):
@@ -54,7 +49,7 @@ class Programs:
     def use(self, test):
         """Makes the test start its next nodes, commands and examples from this build."""
         test.pawld, test.examples = self.pawld, str(self.build / 'examples')
-        test.pawl_path = str(self._program('pawl', 'client/cli'))
+        test.pawl_path = str(self.build / 'bin' / 'pawl')
         test.environment['PATH'] = f'{Path(self.pawld).parent}:{os.environ["PATH"]}'
 
     def compile(self, source, directory):
@@ -121,18 +116,14 @@ class Release:
         return list(folder.glob('*.deb'))
 
     def optimised(self):
-        """Returns a directory that has `pawld` and `pawl` in bin/, built as they were shipped.
-        A release with `pawl serve` also has the programs that it starts."""
+        """Returns a directory that has the programs in bin/, built as they were shipped."""
         result = _cache() / f'{self.commit}-optimised'
         if not result.exists():
             with tempfile.TemporaryDirectory(dir=_cache()) as directory:
                 tree, programs = Path(directory, 'source'), Path(directory, 'result', 'bin')
                 _extract(self.commit, tree)
-                targets = ('programs',) if self.has_serve else ('pawld', 'pawl_command')
-                _compile(tree, targets, 'Release')
-                programs.mkdir(parents=True)
-                for program in ('node/pawld', 'client/cli/pawl', *tree.glob('build/bin/pawl-*')):
-                    shutil.copy(tree / 'build' / program, programs)
+                _compile(tree, ('programs',), 'Release')
+                shutil.copytree(tree / 'build/bin', programs)
                 programs.parent.rename(result)
         return result
 
@@ -270,16 +261,12 @@ def compile_java(output, class_path, *sources):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('--baseline', action='store_true',
-                        help='build only the optimised programs that scripts/bench compares with')
-    parser.add_argument('--serve-baseline', action='store_true',
-                        help='do the same for the last release, and also print its source tree')
+                        help='build only the optimised programs that scripts/bench compares with, '
+                             'and also print their source tree')
     options = parser.parse_args()
 
     try:
         if options.baseline:
-            print(WITH_GATEWAY[0].optimised())
-            return
-        if options.serve_baseline:
             print(LAST.optimised(), LAST.build(), sep='\n')
             return
         print(f'{LAST}: {LAST.build()}', flush=True)

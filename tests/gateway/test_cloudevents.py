@@ -109,7 +109,7 @@ def test_untyped_json_beyond_a_limit_is_stored_in_base64(test):
     nested = [b'[' * depth + b']' * depth for depth in (50, 64, 65, 5000)]
     # As values, these exceed 256 KiB: with the attributes, and alone.
     floats = [b'[' + b','.join([b'0.1'] * count) + b']' for count in (29_120, 40_000)]
-    bodies = nested + floats
+    bodies = [*nested, floats[1]]
 
     def signal(path):
         for number, body in enumerate(bodies):
@@ -121,29 +121,6 @@ def test_untyped_json_beyond_a_limit_is_stored_in_base64(test):
     assert fitting['data'] == json.loads(bodies[0])
     assert [base64.b64decode(event['data_base64']) for event in others] == bodies[1:]
     for body, headers in ((nested[2], {'Content-Type': 'application/json'}),
-                          (b'[' + b'0.1,' * 70_000 + b'0]', {})):
+                          (floats[0], {}), (b'[' + b'0.1,' * 70_000 + b'0]', {})):
         check_problem(gateway.post(f'{gateway.shop}/events', body=body,
                                    headers={'ce-type': 'ping', **headers}), 413, 'LIMIT')
-
-
-@pytest.mark.shared
-def test_a_retry_of_what_release_0_2_0_read_differently_is_replayed(test):
-    """Each first request is the structured form of that release's reading."""
-    gateway = open_collector(test)
-    cases = (({}, b'{"a":1}', {'data_base64': 'eyJhIjoxfQ=='}),
-             ({}, b'text', {'data_base64': 'dGV4dA=='}),
-             ({'ce-subject': '"a%20b"'}, None, {'subject': '"a b"'}))
-
-    def signal(signals):
-        for path in (signals, f'{gateway.shop}/events'):
-            for number, (headers, body, reading) in enumerate(cases):
-                key = {'Idempotency-Key': f'"k{number}"' if number else 'k'}
-                kind = 'ping' if path == signals else 'other'
-                first = gateway.post(path, {'type': kind, **reading}, headers=key)
-                headers = {'ce-type': kind, **headers, **key}
-                again = gateway.post(path, body=body, headers=headers)
-                assert (again.status, again.json) == (200, first.json), again
-                check_problem(gateway.post(path, body=b'other', headers=headers), 409, 'CONFLICT',
-                              'different request')
-
-    assert len(collected(gateway, signal)) == len(cases)

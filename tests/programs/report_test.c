@@ -11,8 +11,8 @@
 
 enum { NODES_MAX = 5, TEXT_BYTES = 4096 };
 
-/* Members are n1, n2, ... with these roles, one letter each: voter, learner, arriving, leaving, old
- * (says nothing of it), match (a voter that the leader says to have 4990 entries), stalled (a
+/* Members are n1, n2, ... with these roles, one letter each: voter, learner, arriving, leaving,
+ * match (a voter that the leader says to have 4990 entries), stalled (a
  * voter that the leader says to be). */
 static void members_write(const char *roles, char *text, size_t size)
 {
@@ -22,8 +22,7 @@ static void members_write(const char *roles, char *text, size_t size)
                                "%s{\"node\":%zu,\"name\":\"n%zu\",\"role\":\"%s\",%s"
                                "\"peerAddress\":\"h%zu:1\",\"clientAddress\":\"h%zu:2\"}",
                                i > 0 ? "," : "", i + 1, i + 1,
-                               roles[i] == 'o'   ? ""
-                               : roles[i] == 'v' ? "voter"
+                               roles[i] == 'v'   ? "voter"
                                : roles[i] == 'a' ? "arriving"
                                : roles[i] == 'g' ? "leaving"
                                : roles[i] == 'm' ? "voter"
@@ -245,11 +244,6 @@ static const struct report_row {
      {"\"role\":\"leader\"", "", "\"waitingFor\":\"a quorum\""},
      "\"formed\":true,\"votersWanted\":3",
      {"\"survives\":0", "\"restartNext\":null", "n3 waits for a quorum"}},
-    {"the leader is of a release that knows voters alone",
-     "ooo",
-     {"\"role\":\"leader\"", "", ""},
-     "\"version\":\"1\"",
-     {"\"survives\":1", "\"role\":\"follower\""}},
     {"a leader of an older term is wrong",
      "vvv",
      {"\"role\":\"leader\",\"term\":3", "\"role\":\"leader\",\"term\":4", ""},

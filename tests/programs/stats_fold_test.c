@@ -237,8 +237,6 @@ static void test_gaps_lag_and_wrong_input(void **state)
     assert_int_equal(ask("\"from\":\"yesterday\""), PAWL_E_INVALID);
     assert_int_equal(ask("\"from\":\"2030-01-01\""), PAWL_E_INVALID);
     assert_int_equal(ask("\"until\":\"9999-01-01\",\"from\":\"2024-10-04\""), PAWL_E_INVALID);
-    event(1, 1, "workflow-started", "");
-    assert_int_equal(page_fold("null"), PAWL_E_UNSUPPORTED);
 }
 
 static void test_percentiles_are_within_their_bound(void **state)

@@ -49,10 +49,11 @@ def until_combined(sdk: Any, proxy: Any, client: Any, text: bytes) -> Iterator[A
     pytest.fail('no calls were combined')
 
 
-@pytest.mark.parametrize('fault', ['pass', 'drop-response', 'cut-response', 'bad-gateway', 'older'])
+@pytest.mark.parametrize('fault', ['pass', 'drop-response', 'cut-response', 'bad-gateway',
+                                   'no-route'])
 @pytest.mark.shared
 def test_each_start_has_its_own_answer_and_acts_once(sdk: Any, fault: str) -> None:
-    plan = script('calls', then=NO_ROUTE) if fault == 'older' else script('calls', fault, fault)
+    plan = script('calls', then=NO_ROUTE) if fault == 'no-route' else script('calls', fault, fault)
     proxy, client = open_proxy(sdk)
     proxy.plan = plan
     names = ['slow']

@@ -41,8 +41,6 @@ def test_a_client_takes_no_foreign_response_for_an_answer(test, sdk):
         'request': {'method': 'GET', 'path': 'definitions'},
     }
     for foreign in (*FOREIGN, Canned(200, MAINTENANCE, HARDENED)):
-        if foreign.headers == HARDENED:
-            del commands['request']  # These headers are all that identifies a 0.2.0 gateway there.
         proxy.requests.clear()
         proxy.plan = lambda request, foreign=foreign: 'interim' if any(
             (seen.method, seen.route) == (request.method, request.route)

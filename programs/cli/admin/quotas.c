@@ -46,14 +46,11 @@ static void use_pack(struct buffer *out, struct bytes quota, const char *key, co
 static void line_pack(struct bytes quota, struct buffer *out)
 {
     char starts[TEXT_BYTES] = "any", payload[SIZE_TEXT_BYTES] = "any";
-    char events[TEXT_BYTES] = "-", dedup[TEXT_BYTES] = "-"; /* an older leader reports neither */
-    if (number_at(quota, "eventBytesMax") > 0) {
-        char used[SIZE_TEXT_BYTES], budget[SIZE_TEXT_BYTES];
-        size_write(number_at(quota, "eventBytes"), used);
-        size_write(number_at(quota, "eventBytesMax"), budget);
-        snprintf(events, sizeof events, "%s of %s", used, budget);
-        snprintf(dedup, sizeof dedup, "%g s", (double)number_at(quota, "dedupMs") / 1000);
-    }
+    char events[TEXT_BYTES], dedup[TEXT_BYTES], used[SIZE_TEXT_BYTES], budget[SIZE_TEXT_BYTES];
+    size_write(number_at(quota, "eventBytes"), used);
+    size_write(number_at(quota, "eventBytesMax"), budget);
+    snprintf(events, sizeof events, "%s of %s", used, budget);
+    snprintf(dedup, sizeof dedup, "%g s", (double)number_at(quota, "dedupMs") / 1000);
     if (number_at(quota, "startsMax") > 0)
         snprintf(starts, sizeof starts, "%llu per %g s, burst %llu", number_at(quota, "startsMax"),
                  (double)number_at(quota, "startsMs") / 1000, number_at(quota, "burst"));
@@ -157,14 +154,8 @@ static void event_usages_print(struct bytes answer)
 
 static enum exit_code event_usages_show(struct session *session)
 {
-    enum pawl_error error = pawl_quotas(session->pawl, NULL, &session->answer, &session->diag);
-    if (error == PAWL_OK &&
-        value_map_part(session_value(session), BYTES_LITERAL("events")).size == 0) {
-        error = diag_fail(
-            &session->diag, PAWL_E_VERSION,
-            "the leader runs a release that does not report event usage; upgrade all nodes first");
-        return session_fail(session, error, NULL);
-    }
+    const enum pawl_error error =
+        pawl_quotas(session->pawl, NULL, &session->answer, &session->diag);
     return session_answered(session, error, event_usages_print);
 }
 

@@ -203,13 +203,7 @@ static enum pawl_error follow_on(struct session *session, struct history_pages *
     if (error == PAWL_E_NOT_FOUND && pages->has_begun)
         return diag_fail(&session->diag, error,
                          "the workflow finished and was deleted; its last events may be missing");
-    if (session_waits(session, error))
-        return PAWL_OK;
-    if (error == PAWL_OK && pages->told[0] == '\0')
-        return diag_fail(&session->diag, PAWL_E_VERSION,
-                         "cannot follow the history until all nodes are upgraded; the events so "
-                         "far were printed");
-    return error;
+    return session_waits(session, error) ? PAWL_OK : error;
 }
 
 static enum exit_code history_follow(struct session *session, const struct pawl_target *target)

@@ -11,12 +11,11 @@ struct history_pages {
     void (*tell)(struct history_pages *pages, const struct pawl_answer *page);
     void *user;
     bool is_truncated;
-    bool has_begun; /* a page was told */
-    char
-        told[HISTORY_PLACE_BYTES]; /* `next` of the last one; "": it came from an earlier release */
-    char run_id[37];               /* a newer run of the workflow may begin */
-    struct pawl_answer *newest;    /* the last page, kept, since the run may go on meanwhile */
-    struct buffer places;          /* `before` of every other page, of HISTORY_PLACE_BYTES each */
+    bool has_begun;                 /* a page was told */
+    char told[HISTORY_PLACE_BYTES]; /* `next` of the last one */
+    char run_id[37];                /* a newer run of the workflow may begin */
+    struct pawl_answer *newest;     /* the last page, kept, since the run may go on meanwhile */
+    struct buffer places;           /* `before` of every other page, of HISTORY_PLACE_BYTES each */
 };
 
 /* Tell all pages that there are now. After a failure it may be called again, from `told` on. */

@@ -9,7 +9,7 @@ void statuses_split(struct bytes answer, struct statuses *statuses_out)
 {
     struct value_cursor cursor = value_cursor_of(value_map_part(answer, BYTES_LITERAL("statuses")));
     struct value_head head;
-    /* An older node, or one without a cluster, answers with its own status only. */
+    /* A node without a cluster answers with its own status only. */
     *statuses_out = (struct statuses){.at = {answer}, .count = 1};
     if (value_next(&cursor, &head) != PAWL_OK)
         return;

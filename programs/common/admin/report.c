@@ -138,8 +138,7 @@ static uint64_t reach_of(const struct scene *scene, const struct node *node)
 
 static void look_at(struct scene *scene, struct node *node)
 {
-    const struct bytes told = text_of(node->member, "role");
-    const struct bytes role = told.size > 0 ? told : BYTES_LITERAL("voter"); /* earlier releases */
+    const struct bytes role = text_of(node->member, "role");
     const uint64_t has = reach_of(scene, node);
     node->name = text_of(node->member, "name");
     node->votes = is_text(role, "voter") || is_text(role, "arriving");
@@ -284,7 +283,7 @@ static const struct node *restart_next(const struct scene *scene)
 
 /* ---- the cluster version ---- */
 
-/* Any node can be the source, because a leader of an older release does not report the version. */
+/* Any node can be the source, because there may be no leader. */
 static void version_find(struct scene *scene)
 {
     for (size_t i = 0; i < scene->node_count; i++) {

@@ -57,8 +57,7 @@ enum pawl_error login_record_exchange(struct call *call, struct login_record *re
 
     if (error == PAWL_OK || error == PAWL_E_CONFLICT)
         return error;
-    return error != PAWL_E_VERSION && pawl_error_is_retryable(error) ? PAWL_E_TIMEOUT
-                                                                     : PAWL_E_UNSUPPORTED;
+    return pawl_error_is_retryable(error) ? PAWL_E_TIMEOUT : PAWL_E_UNSUPPORTED;
 }
 
 bool login_problem_publish(struct connector *connector, const char *type, const char *problem)

@@ -1,7 +1,7 @@
 /* The IDs under which the cluster remembers a request that has an Idempotency-Key.
  *
- * 1. The request ID covers the key and the content as they were spelled. Release 0.2.0 derives the
- *    same ID, so a repeated request is recognised by gateways and nodes of either release.
+ * 1. The request ID covers the key and the content as they were spelled. Every release derives the
+ *    same ID, so a repeated request is recognised during an upgrade too.
  * 2. The alias covers what the key and the content mean. It recognises any other spelling.
  */
 #ifndef PAWL_GATEWAY_REQUEST_ID_H

@@ -104,7 +104,7 @@ static void add_rejection(struct resolution *resolution, const struct pawl_answe
                      value_map_string(resolution->incident.value, BYTES_LITERAL("workflowId")));
     pack_pair_string(out, "run", bytes_string(resolution->control.run));
     pack_pair_unsigned(out, "incident", resolution->control.incident);
-    pack_pair_string(out, "code", bytes_string(problem_code(pawl_answer_error(answer))));
+    pack_pair_string(out, "code", bytes_string(pawl_error_name(pawl_answer_error(answer))));
     pack_pair_string(out, "detail", bytes_string(pawl_answer_detail(answer)));
     resolution->rejected_count++;
 }

@@ -8,7 +8,6 @@
 #include "programs/gateway/routes/signals.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
-#include "proto/reasons/reasons.h"
 #include "proto/text/base64.h"
 #include "proto/text/json.h"
 
@@ -19,7 +18,6 @@ struct binary_event {
     struct buffer pairs;
     uint32_t pair_count;
     bool has_version; /* as from an SDK, whose known deviations from the binding are accepted */
-    bool is_legacy;   /* read as release 0.2.0 did: quotes stay, and data needs a type */
     enum pawl_error error;
 };
 
@@ -67,8 +65,6 @@ static enum pawl_error value_decode(const struct binary_event *event, const char
                                     const char **value_out)
 {
     struct arena *arena = &event->request->arena;
-    if (event->is_legacy)
-        return percent_decode(bytes_string(line), false, arena, value_out);
     struct bytes text = field_unquote(text_trim(bytes_string(line)), arena);
     if (event->has_version && !utf8_is_valid(text))
         text = latin1_decode(text, arena);
@@ -181,7 +177,7 @@ static enum pawl_error add_data(struct binary_event *event)
     if (type.size > 0)
         pack_pair_string(&event->pairs, "datacontenttype", type);
     event->pair_count += type.size > 0 ? 2 : 1;
-    const bool is_unknown = !event->is_legacy && is_type_unknown(event, type);
+    const bool is_unknown = is_type_unknown(event, type);
     const enum pawl_error json_error = is_unknown ? json_check(event) : PAWL_OK;
     if (json_error == PAWL_E_LIMIT && type.size == 0)
         return add_base64(event, request->raw_body);
@@ -200,12 +196,10 @@ static enum pawl_error add_data(struct binary_event *event)
     return PAWL_OK;
 }
 
-static enum pawl_error read_binary(struct request *request, bool is_legacy,
-                                   struct buffer *event_out)
+static enum pawl_error read_binary(struct request *request, struct buffer *event_out)
 {
     struct binary_event event = {.request = request,
-                                 .has_version = request_header(request, "ce-specversion") != NULL,
-                                 .is_legacy = is_legacy};
+                                 .has_version = request_header(request, "ce-specversion") != NULL};
     request_each_header(request, on_header, &event);
     if (event.error == PAWL_OK)
         event.error = add_data(&event);
@@ -254,7 +248,7 @@ static void reject_media_type(struct request *request)
         &(struct problem){.error = PAWL_E_INVALID, .status = 415, .detail = request->diag.text});
 }
 
-static void event_send(struct request *request, struct buffer *event, request_continuation sent)
+static void event_send(struct request *request, struct buffer *event)
 {
     const char *event_json = route_take_json(request, event);
     if (event_json == NULL)
@@ -266,31 +260,7 @@ static void event_send(struct request *request, struct buffer *event, request_co
                                          .visit = request_text(request, "visit"),
                                          .reply = request_flag(request, "reply"),
                                          .keep_ms = (uint64_t)request_integer(request, "ttlMs", 0)};
-    REQUEST_CALL(request, sent, pawl_publish, &publish);
-}
-
-/* If the key is known with another event, a gateway of release 0.2.0 may have read this request
- * differently. The cluster then replays that reading, or else repeats the conflict. That reading
- * can also be the smaller one, because a value can take more bytes than its text in base64. */
-static bool needs_legacy_reading(struct request *request, const struct pawl_answer *answer)
-{
-    const enum pawl_error error = pawl_answer_error(answer);
-    if (error == PAWL_E_LIMIT || error == PAWL_E_QUOTA_PAYLOAD)
-        return bytes_string(request_header(request, "Content-Type")).size == 0 &&
-               starts_with_any(request->raw_body, "{[");
-    return reason_is(answer_reason(answer), REASON_REQUEST_ID_REUSED) &&
-           reason_has(answer_reason(answer), "hasOtherContent");
-}
-
-static void binary_sent(struct request *request, struct pawl_answer *answer)
-{
-    struct buffer event = {0};
-    if (needs_legacy_reading(request, answer) && read_binary(request, true, &event) == PAWL_OK) {
-        event_send(request, &event, route_event_sent);
-        return;
-    }
-    buffer_done(&event);
-    route_event_sent(request, answer);
+    REQUEST_CALL(request, route_event_sent, pawl_publish, &publish);
 }
 
 void route_send_event(struct request *request)
@@ -301,12 +271,12 @@ void route_send_event(struct request *request)
         reject_media_type(request);
         return;
     }
-    const enum pawl_error error = mode == MODE_BINARY ? read_binary(request, false, &event)
-                                                      : read_structured(request, &event);
+    const enum pawl_error error =
+        mode == MODE_BINARY ? read_binary(request, &event) : read_structured(request, &event);
     if (error != PAWL_OK) {
         buffer_done(&event);
         route_fail(request, error);
         return;
     }
-    event_send(request, &event, mode == MODE_BINARY ? binary_sent : route_event_sent);
+    event_send(request, &event);
 }

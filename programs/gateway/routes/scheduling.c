@@ -21,7 +21,7 @@ static bool has_name(struct bytes schedule, const char *name)
            (name[size] == '\0' ? key.size == 0 : bytes_equal(key, bytes_string(name + size + 1)));
 }
 
-/* A definition's name also selects its schedules with keys, and an older leader lists all. */
+/* A definition's name also selects its schedules with keys. */
 static void on_schedule(struct request *request, struct pawl_answer *answer)
 {
     const char *name = request_text(request, "name");

@@ -293,9 +293,6 @@ static void streams_answered(struct request *request, struct pawl_answer *answer
 {
     if (pawl_answer_error(answer) != PAWL_OK)
         relay_unchanged(request, answer);
-    else if (member_of(answer_value(answer), "next").size == 0)
-        request_fail(request, PAWL_E_VERSION,
-                     "the leader is too old to take chunks; upgrade pawld on all nodes");
     else
         request_reply_verbatim(request, 200, answer_value(answer));
 }

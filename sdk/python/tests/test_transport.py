@@ -9,7 +9,7 @@ import threading
 import httpx
 import pytest
 
-from pawl import AsyncClient, Client, PawlError, Worker, WorkflowFailed
+from pawl import AsyncClient, Client, PawlError, Worker
 from pawl._gateways import Attempt, Gateways, Request, Settings
 from pawl._proxies import proxy_for
 from pawl._worker_transport import WorkerTransport
@@ -56,8 +56,7 @@ def post(request):
 @pytest.mark.parametrize("response", [
     OK + b'Transfer-Encoding: chunked\r\n\r\n3;x=y\r\n{"a\r\n5\r\n":"B"\r\n1\r\n}\r\n0\r\n\r\n',
     b"HTTP/1.1 100 Continue\r\n\r\n" + OK + b'content-length: 9\r\n\r\n{"a":"B"}',
-    b'HTTP/1.0 200 OK\r\nCache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n\r\n'
-    b'{"a":"B"}',
+    b'HTTP/1.0 200 OK\r\nPawl-Api: 1\r\n\r\n{"a":"B"}',
     b"HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" * 2 + OK + b'\r\n{"a":"B"}',
     OK + b"content-encoding: gzip\r\n\r\n" + gzip.compress(b'{"a":"B"}'),
 ], ids=["chunked", "continue", "until-close", "hints", "gzip"])
@@ -116,22 +115,6 @@ def test_an_accepted_request_keeps_its_outcome(server, post):
     with pytest.raises(PawlError) as failure:
         post(server.url)
     assert (failure.value.outcome, len(server.paths)) == ("accepted", 1)
-
-
-@pytest.mark.parametrize("kind", [Client, AsyncClient])
-def test_a_failed_run_from_a_gateway_of_release_0_2_0(kind):
-    problem = {"code": "WORKFLOW_FAILED", "outcome": "none", "retryable": False}
-    transport = httpx.MockTransport(lambda request: httpx.Response(424, json=problem))
-    own = (httpx.Client if kind is Client else httpx.AsyncClient)(transport=transport)
-    client = kind("http://127.0.0.1:1", token="t", http_client=own)
-
-    def outcome(call):
-        with pytest.raises(WorkflowFailed) as failure:
-            asyncio.run(call()) if kind is AsyncClient else call()
-        return failure.value.outcome
-
-    assert outcome(lambda: client.execute("work")) == "accepted"
-    assert outcome(client.workflow("one").result) == "none"
 
 
 def test_tls(server, post, tmp_path):

@@ -94,13 +94,6 @@ function objectOf(text: string, read: typeof parse): Members | undefined {
   }
 }
 
-function isFromGateway({ status, header }: HttpResponse): boolean {
-  if (header('pawl-api')) return true;
-  // Release 0.2.0 does not send that header.
-  const isTyped = status === 204 || header('x-content-type-options') === 'nosniff';
-  return isTyped && header('cache-control') === 'no-store';
-}
-
 function isProblem(body: Members | undefined): body is Problem & { code: string } {
   const { code, outcome, retryable } = body ?? {};
   return typeof code === 'string' && typeof outcome === 'string' && typeof retryable === 'boolean';
@@ -118,7 +111,8 @@ export function answerOf(
   if (response.events) return response.events;
   const body = objectOf(response.text, status < 300 ? parseAnswer : parse);
   if (status >= 200 && status < 300) {
-    if (isAnswer ? body && isAnswer(body) : (body || status === 204) && isFromGateway(response)) {
+    const isFromGateway = Boolean(response.header('pawl-api'));
+    if (isAnswer ? body && isAnswer(body) : (body || status === 204) && isFromGateway) {
       return body;
     }
   }

@@ -112,8 +112,6 @@ function bodyText({ yaml, body }: CallOptions): string | undefined {
 }
 
 function finalError(error: PawlError, key: string | undefined, isUnknown: boolean): PawlError {
-  // A gateway of release 0.2.0 reports no effect for a start whose run failed.
-  if (key !== undefined && error.code === 'WORKFLOW_FAILED') error.outcome = 'accepted';
   if (error.outcome !== 'accepted') error.outcome = isUnknown ? 'unknown' : 'none';
   error.idempotencyKey = key;
   return error;

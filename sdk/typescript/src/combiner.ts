@@ -96,7 +96,7 @@ export class Combiner {
       }
 
       const [shared, own] = split(call.headers);
-      const isConfined = now < lane.confinedUntil || maySpanClusters(shared.authorization ?? '');
+      const isConfined = maySpanClusters(shared.authorization ?? '');
       if (isConfined && call.hasPeers) return await this.#alone(lane, call);
 
       const group = this.#groupFor(traffic, call, shared, isConfined ? namespace : '');

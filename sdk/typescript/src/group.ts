@@ -149,10 +149,6 @@ export class Group {
     }
   }
 
-  /**
-   * Gateways before 0.6.0 reject a request for all namespaces as a whole. Workers rely on that,
-   * because such a gateway would otherwise answer each poll and report with a final error.
-   */
   #namespace(): string {
     const { namespace } = (this.#sent[0] as Member).entry;
     const isShared = this.#sent.every(({ entry }) => entry.namespace === namespace);
@@ -178,7 +174,9 @@ export class Group {
     if (this.#waiting.size === 0) return;
     const isUnsent = error.outcome === 'none' && error.response === undefined;
     const isUnsupported = this.#lineCount === 0 && !isUnsent;
-    if (isUnsupported) this.#restrictLanes(error);
+    if (isUnsupported) {
+      for (const lane of this.#lanes.keys()) lane.pausedUntil = performance.now() + PAUSE_MS;
+    }
 
     // After a gateway's problem no call has run. Polls and reports are safe to repeat in any case.
     const isRejected = error.outcome === 'none' && error.response !== undefined;
@@ -186,16 +184,6 @@ export class Group {
     const message = error.message.slice(`${error.code}: `.length);
     for (const member of this.#waiting) {
       member.settle(goesAlone ? undefined : new PawlError(message, error));
-    }
-  }
-
-  /** An older gateway, or a proxy that checks paths, may still take the calls of one namespace. */
-  #restrictLanes({ code }: PawlError): void {
-    const isMixed = this.#senders === 'clients' && this.#namespace() === ALL_NAMESPACES;
-    const until = performance.now() + PAUSE_MS;
-    for (const lane of this.#lanes.keys()) {
-      if (isMixed && code !== 'TIMEOUT') lane.confinedUntil = until;
-      else lane.pausedUntil = until;
     }
   }
 }

@@ -13,8 +13,6 @@ export class Lane {
   requests = 0;
   /** Until then, its calls are sent alone. */
   pausedUntil = 0;
-  /** Until then, its calls are combined only with those of the same namespace. */
-  confinedUntil = 0;
   readonly #queue = new Set<() => void>();
   #free: number;
 

@@ -157,7 +157,7 @@ test('with a JWT, the URL of each request names the namespace of its calls', asy
   expect(requests.map(({ path }) => path.split('/')[3]).join('')).toBe('aabbab');
 });
 
-test('an older gateway still gets the calls of each namespace together', async () => {
+test('calls go alone for a while after their group was rejected', async () => {
   const [requests, send] = busyCombiner();
   const burst = async (): Promise<string[]> => {
     requests.length = 0;
@@ -169,7 +169,7 @@ test('an older gateway still gets the calls of each namespace together', async (
   requests.pop()?.respond(400, '{"code":"INVALID","outcome":"none","retryable":false}');
   await vi.advanceTimersByTimeAsync(0);
   expect(requests).toHaveLength(4);
-  expect(await burst()).toEqual(['a/calls', 'b/calls']);
+  expect(await burst()).toEqual([...'aabb'].map((name) => `${name}/workflows`));
 });
 
 test("one client's waits do not crowd the lane of another", async () => {

@@ -1,4 +1,4 @@
-"""Measure small, large and growing data, in alternation with the nodes of release 0.2.0.
+"""Measure small, large and growing data, in alternation with the nodes of the last release.
 
 The first use builds that release from the git history."""
 
@@ -21,11 +21,11 @@ from harness import (
     BenchError,
     Cluster,
     background,
-    baseline_build,
     build,
     bytes_written,
     cluster,
     cpu_seconds,
+    last_release,
 )
 from options import add_json, add_number, add_shared
 
@@ -146,7 +146,7 @@ def measure_pair(builds: list[tuple[str, Path]], options: argparse.Namespace) ->
 
 def main(options: argparse.Namespace) -> None:
     build('programs', 'steps', 'serve')
-    builds = [('baseline', baseline_build()), ('current', BUILD)]
+    builds = [('baseline', last_release().programs), ('current', BUILD)]
     pairs = []
     for number in range(1, options.runs + 1):
         pairs.append(measure_pair(builds, options))
@@ -162,5 +162,5 @@ def main(options: argparse.Namespace) -> None:
         for name in ratios
         for key, value in old[name].items()
     ]
-    text = table([['case', 'figure', '0.2.0', 'this build', 'median ratio'], *rows])
+    text = table([['case', 'figure', 'last release', 'this build', 'median ratio'], *rows])
     print(json.dumps({'baseline': old, 'current': new, 'ratios': ratios}) if options.json else text)

@@ -87,7 +87,7 @@ REPORT = """\
   HTTP    {steps_per_s:.0f} steps/s; workflow p50 {p50_ms:.1f} ms, p99 {p99_ms:.1f} ms
     CPU us/step: servers {servers_cpu_us_per_step:.1f}, gateway {gateway_cpu_us_per_step:.1f}, \
 load and worker {client_cpu_us_per_step:.1f}
-  native  {native_steps_per_s:.0f} steps/s on the nodes of 0.2.0
+  native  {native_steps_per_s:.0f} steps/s on the nodes of the last release
     CPU us/step: servers {native_servers_cpu_us_per_step:.1f}, \
 load and worker {native_client_cpu_us_per_step:.1f}
 one request on an idle cluster, median

@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 
 from figures import Figures
-from harness import BenchError, Cluster, GatewayCluster, baseline_build, cluster, documents
+from harness import BenchError, Cluster, GatewayCluster, cluster, documents, last_release
 
 
 def warm_up(nodes: Cluster, options: argparse.Namespace) -> None:
@@ -18,8 +18,8 @@ def warm_up(nodes: Cluster, options: argparse.Namespace) -> None:
 
 
 def measure_native(options: argparse.Namespace) -> Figures:
-    """Measures libpawl on warm nodes of release 0.2.0."""
-    with cluster(programs=baseline_build()) as nodes:
+    """Measures libpawl on warm nodes of the last release."""
+    with cluster(programs=last_release().programs) as nodes:
         warm_up(nodes, options)
         figures = nodes.native_steps(options.concurrency, options.seconds, options.payload)
     cpu = figures['cpu_us_per_step']

@@ -77,11 +77,6 @@ def build(*targets: str) -> None:
         run(ROOT / 'scripts' / 'build', 'release', *targets)
 
 
-def baseline_build() -> Path:
-    """Returns a directory with the optimised programs of release 0.2.0 in bin/."""
-    return Path(run(sys.executable, ROOT / 'tests/compat/releases.py', '--baseline').strip())
-
-
 @dataclass(frozen=True)
 class Version:
     """Optimised programs in `programs`/bin, and the source tree that has their own SDKs."""
@@ -104,7 +99,7 @@ CURRENT = Version(BUILD, ROOT)
 @functools.cache
 def last_release() -> Version:
     """Builds that release on its first use."""
-    lines = run(sys.executable, ROOT / 'tests/compat/releases.py', '--serve-baseline').splitlines()
+    lines = run(sys.executable, ROOT / 'tests/compat/releases.py', '--baseline').splitlines()
     return Version(*map(Path, lines))
 
 

@@ -69,6 +69,9 @@ CHANGES: tuple[Change, ...] = (
         'test_a_step_that_succeeds_after_the_cancel_of_its_job_is_a_note': 'failed',
         'function-endings::waitForStopMs of 86400000 ends after 1000 ms': 'passed',
     }),
+    Change('The SDKs corrected the outcome that a gateway of 0.2.0 reported for a start.', {
+        'TestExecuteReportsThatItStartedTheWorkflow': 'failed',
+    }),
     Change('A transactional step committed after a checked exception.', {
         'CheckedRollbackTest::itIsRolledBackOrWarnedOfUnlessARuleNamesIt #3': 'failed',
     }),

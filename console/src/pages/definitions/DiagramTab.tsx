@@ -41,8 +41,7 @@ function useRunCounts(namespace: string, q: string) {
           signal,
           slow: true,
         });
-        if (!page.tasks) throw new Error('The leader runs an earlier release. Upgrade all nodes.');
-        for (const { task, open, faulted, incidents = 0, compensating = 0 } of page.tasks) {
+        for (const { task, open, faulted, incidents = 0, compensating = 0 } of page.tasks ?? []) {
           const sum = (runs[task] ??= { open: 0, faulted: 0, incidents: 0, compensating: 0 });
           sum.open += open;
           sum.faulted += faulted;

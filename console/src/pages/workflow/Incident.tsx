@@ -66,7 +66,7 @@ export function incidentActions(
         stepKey: wait.keys?.join(', '),
         preset,
         takesOutput: choice.needs === 'output',
-        isCompensation: incidentKindOf(workflow, wait) === 'compensation-exhausted',
+        isCompensation: incidentKindOf(wait) === 'compensation-exhausted',
       };
       return { ...shared, label: settleLabel(preset), onSelect: () => onSettle(step) };
     }

@@ -125,7 +125,7 @@ function waitActions(workflow: Schemas['Workflow'], wait: Wait, handlers: Handle
     });
 
   const stepKey = wait.keys?.[0];
-  const isCompensation = incidentKindOf(workflow, wait) === 'compensation-exhausted';
+  const isCompensation = incidentKindOf(wait) === 'compensation-exhausted';
   const takesOutput = wait.repairs?.some(
     ({ operation, needs }) => operation === 'settle' && needs === 'output',
   );
@@ -136,7 +136,7 @@ function waitActions(workflow: Schemas['Workflow'], wait: Wait, handlers: Handle
       onSelect: () => onSettle({ workflow, stepKey, takesOutput, isCompensation }),
     });
 
-  const isVerdict = needsVerdict(workflow, wait);
+  const isVerdict = needsVerdict(wait);
   for (const operation of operations.filter((each) => !isVerdict || each in VERDICTS))
     actions.push({
       label: (isVerdict ? VERDICTS : OPERATIONS)[operation]?.label ?? operation,

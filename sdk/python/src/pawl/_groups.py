@@ -86,7 +86,6 @@ class Group:
         self._headers = headers
         self._sent: list[Member] = []
         self._lanes: set[Lane] = set()
-        self._is_mixed = False
         self._unread = bytearray()
 
     def request(self) -> tuple[Request, Attempt] | None:
@@ -98,8 +97,7 @@ class Group:
 
         self._sent, self._lanes = list(calls), {call.lane for call in calls.values()}
         namespace, *others = {call.namespace for call in calls.values()}
-        self._is_mixed = bool(others)
-        if self._is_mixed:
+        if others:
             namespace = _ALL_NAMESPACES
 
         items = [call.encode(member.request.body, namespace) for member, call in calls.items()]
@@ -110,13 +108,9 @@ class Group:
                           lambda _: False)
         return request, self.first.attempt._replace(timeout=timeout, wait=0)
 
-    def restrict_lanes(self, *, is_rejected: bool) -> None:
-        """An older gateway, or a proxy that checks paths, may still take one namespace's calls."""
+    def pause_lanes(self) -> None:
         for lane in self._lanes:
-            if is_rejected and self._is_mixed:
-                lane.confine()
-            else:
-                lane.pause()
+            lane.pause()
 
     def wants_more_after(self, chunk: bytes) -> bool:
         """Pass complete lines to their members. A malformed one raises an exception."""
@@ -181,7 +175,7 @@ class Groups:
             return None
 
         *_, namespace, path = request.path.split("/", 4)
-        is_confined = lane.is_confined or _may_span_clusters(attempt.token)
+        is_confined = _may_span_clusters(attempt.token)
         if not _NAMESPACE.fullmatch(namespace):
             return None
 
@@ -219,9 +213,9 @@ class Groups:
         """Wake the members that still wait when the request has ended."""
         is_unsent = error and error.outcome == "none" and not error.response
         if group.line_count == 0 and not is_unsent:
-            group.restrict_lanes(is_rejected=bool(error and error.status))
+            group.pause_lanes()
         if error and error.response and error.outcome == "none":
-            group.settle(None)  # No call has run, for example on an older gateway.
+            group.settle(None)  # No call has run.
         else:
             group.settle(error or PawlError(
                 f"the response from {group.first.attempt.gateway.url} ended early",

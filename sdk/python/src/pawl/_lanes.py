@@ -36,7 +36,7 @@ class Lane:
         self.async_slots = asyncio.Semaphore(self._size)
         self._lock = threading.RLock()  # A signal handler may use the client too.
         self._requests: dict[object, int] = {}  # with the number of this lane's calls in each
-        self._paused_until = self._confined_until = 0.0
+        self._paused_until = 0.0
 
     @contextlib.contextmanager
     def request(self, group: object = None) -> Iterator[bool]:
@@ -66,11 +66,3 @@ class Lane:
 
     def pause(self) -> None:
         self._paused_until = time.monotonic() + _PAUSE
-
-    @property
-    def is_confined(self) -> bool:
-        """Whether its calls are combined only with those of the same namespace."""
-        return time.monotonic() < self._confined_until
-
-    def confine(self) -> None:
-        self._confined_until = time.monotonic() + _PAUSE

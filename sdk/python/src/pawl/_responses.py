@@ -48,13 +48,6 @@ def _retry_after(headers: Mapping[str, str]) -> float | None:
     return max(date.replace(tzinfo=date.tzinfo or datetime.UTC).timestamp() - time.time(), 0)
 
 
-def _is_marked(status: int, headers: Mapping[str, str]) -> bool:
-    return "Pawl-Api" in headers or (  # Release 0.2.0 does not send that header.
-        "no-store" in headers.get("Cache-Control", "")
-        and (status == 204 or "nosniff" in headers.get("X-Content-Type-Options", ""))
-    )
-
-
 def _is_problem(value: Any) -> bool:
     kinds = {"code": str, "outcome": str, "retryable": bool}
     return isinstance(value, dict) and all(isinstance(value.get(k), kinds[k]) for k in kinds)
@@ -77,10 +70,10 @@ def decode(
     is_success = 200 <= status < 300
     if is_success and isinstance(value, dict) and form and form(value):
         return value
-    if is_success and not form and _is_marked(status, headers):
+    if is_success and not form and "Pawl-Api" in headers:
         if status == 204 or isinstance(value, dict):
             return value
-        if "Pawl-Api" in headers and "json" not in (kind := headers.get("Content-Type", "json")):
+        if "json" not in (kind := headers.get("Content-Type", "json")):
             raise PawlError(f"{url} answered with {kind}, and request() returns only JSON",
                             code="NETWORK", outcome="unknown", status=status)
     if status >= 400 and _is_problem(value):

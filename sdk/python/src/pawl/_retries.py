@@ -119,8 +119,6 @@ class Retries:
             if time.monotonic() + delay < end or (self._until is not None and is_first_round):
                 self._warn_of_outage(error)
                 return delay
-        if error.code == "WORKFLOW_FAILED" and self._request.method != "GET":
-            error.outcome = "accepted"  # A gateway of release 0.2.0 reports no effect.
         if error.outcome != "accepted":
             error.outcome = "unknown" if self._may_have_effect else "none"
         error.idempotency_key = self._request.headers.get("Idempotency-Key")

@@ -178,7 +178,7 @@ export default function ControlDialog({
     ? [...new Set(waits.flatMap((wait) => taskSelector(wait) ?? []))]
     : opened.current;
   const meant = waits.filter((wait) => wait.incident && (!task || taskSelector(wait) === task));
-  const asked = meant.length === 1 ? meant.find((wait) => needsVerdict(workflow, wait)) : undefined;
+  const asked = meant.length === 1 ? meant.find(needsVerdict) : undefined;
   const verdict = asked && VERDICTS[operation];
   const { label, effect, done, danger, stops } = {
     ...OPERATIONS[operation],

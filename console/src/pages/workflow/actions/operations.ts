@@ -138,17 +138,10 @@ export function acceptanceOf({ accept, always }: ControlBody = {}) {
 }
 
 /** Returns the kind of the run's own incident that causes the wait, if there is one. */
-export function incidentKindOf({ incidents }: Pick<Workflow, 'incidents'>, wait: Schemas['Wait']) {
-  if (wait.reason !== 'incident') return undefined;
-  if (wait.values?.incidentKind) return wait.values.incidentKind as Schemas['IncidentKind'];
+export const incidentKindOf = ({ reason, values }: Schemas['Wait']) =>
+  reason === 'incident' ? (values?.incidentKind as Schemas['IncidentKind'] | undefined) : undefined;
 
-  // During an upgrade, a node of 0.4.0 sends no kind.
-  return incidents.find(({ task, raisedAt }) => task === wait.task && raisedAt === wait.since)
-    ?.kind;
-}
-
-export const needsVerdict = (workflow: Workflow, wait: Schemas['Wait']) =>
-  incidentKindOf(workflow, wait) === 'outcome-unknown';
+export const needsVerdict = (wait: Schemas['Wait']) => incidentKindOf(wait) === 'outcome-unknown';
 
 export type ControlBody = Partial<
   Schemas['RetryRequest'] &

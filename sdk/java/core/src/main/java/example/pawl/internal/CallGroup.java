@@ -132,7 +132,6 @@ final class CallGroup {
   private final Map<Lane, Integer> waiting = new HashMap<>();
 
   private int bytes;
-  private boolean isMixed;
   private int lines;
   private boolean isStreaming;
   private Runnable dropConnections = () -> {};
@@ -192,6 +191,7 @@ final class CallGroup {
     dropConnections = gateway.connectionDropper();
 
     String first = members.get(0).item.namespace;
+    boolean isMixed = false;
     long timeoutMs = 0;
     for (Member member : members) {
       isMixed |= !member.item.namespace.equals(first);
@@ -246,8 +246,7 @@ final class CallGroup {
       return;
     }
 
-    // An older gateway, or a proxy that checks paths, may still take the calls of one namespace.
-    waiting.keySet().forEach(isRejected && isMixed ? Lane::confine : Lane::pause);
+    waiting.keySet().forEach(Lane::pause);
     members.forEach(member -> settleUnstreamed(member, failure));
   }
 

@@ -173,10 +173,7 @@ public final class Caller {
             outcome = Outcome.UNKNOWN;
           }
           if (!prepareRetry(e)) {
-            // A gateway of release 0.2.0 reports no effect for a start whose run failed.
-            boolean isAccepted =
-                e.outcome == Outcome.ACCEPTED || request.key != null && e.is("WORKFLOW_FAILED");
-            throw e.toPublic(isAccepted ? Outcome.ACCEPTED : outcome, request.key);
+            throw e.toPublic(e.outcome == Outcome.ACCEPTED ? e.outcome : outcome, request.key);
           }
         }
       }

@@ -53,8 +53,8 @@ final class Combiner {
   }
 
   /** Several clusters may accept a JWT, and a proxy can choose one by the namespace in the URL. */
-  private static boolean isConfined(Lane lane, Attempt attempt) {
-    return lane.isConfined() || attempt.authorization().contains(".");
+  private static boolean isConfined(Attempt attempt) {
+    return attempt.authorization().contains(".");
   }
 
   private <T> T combined(Traffic traffic, Lane lane, Attempt attempt, Responses.Reader<T> reader)
@@ -70,7 +70,7 @@ final class Combiner {
         new Traffic.Destination(
             Lane.Kind.of(attempt),
             extraDelayMs > 0,
-            isConfined(lane, attempt) ? namespace : null,
+            isConfined(attempt) ? namespace : null,
             shared);
     long delayMs = GROUP_DELAY_MS + extraDelayMs;
 

@@ -47,7 +47,6 @@ final class Lane {
   private final Semaphore slots;
 
   private volatile long pausedUntil;
-  private volatile long confinedUntil;
 
   Lane(Key key) {
     gateway = key.gateway;
@@ -66,15 +65,6 @@ final class Lane {
 
   boolean isPaused() {
     return Pacer.now() < pausedUntil;
-  }
-
-  void confine() {
-    confinedUntil = Pacer.now() + PAUSE_MS;
-  }
-
-  /** Returns whether its calls are combined only with those of the same namespace. */
-  boolean isConfined() {
-    return Pacer.now() < confinedUntil;
   }
 
   /** Takes a slot. It leaves at least half of the timeout for the request. */

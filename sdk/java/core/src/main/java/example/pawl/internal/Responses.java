@@ -44,11 +44,7 @@ final class Responses {
 
   /** Accepts the answer of any route by its headers. A few routes, such as /readyz, return text. */
   static @Nullable JsonNode anyAnswer(HttpHeaders headers, int status, byte[] body) {
-    // Release 0.2.0 does not send Pawl-Api.
-    boolean isHardened =
-        headers.allValues("Cache-Control").contains("no-store")
-            && (status == 204 || headers.allValues("X-Content-Type-Options").contains("nosniff"));
-    if (headers.firstValue("Pawl-Api").isEmpty() && !isHardened) {
+    if (headers.firstValue("Pawl-Api").isEmpty()) {
       return null;
     }
     if (status == 204) {

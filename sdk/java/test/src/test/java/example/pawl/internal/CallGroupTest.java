@@ -119,7 +119,7 @@ class CallGroupTest {
   }
 
   private static String stateOf(Lane lane) {
-    return lane.isPaused() ? "paused" : lane.isConfined() ? "confined" : "open";
+    return lane.isPaused() ? "paused" : "open";
   }
 
   private static String outcomeOf(int status, String body, String secondNamespace)
@@ -158,8 +158,8 @@ class CallGroupTest {
     assertEquals("QUOTA UNKNOWN 0 paused", outcomeOf(500, problem.replace("none", "unknown")));
     assertEquals("TIMEOUT UNKNOWN 0 paused", outcomeOf(0, ""));
 
-    assertEquals("alone confined", outcomeOf(429, problem, "b"));
-    assertEquals("NETWORK UNKNOWN 0 confined", outcomeOf(403, "no", "b"));
+    assertEquals("alone paused", outcomeOf(429, problem, "b"));
+    assertEquals("NETWORK UNKNOWN 0 paused", outcomeOf(403, "no", "b"));
   }
 
   @Test
