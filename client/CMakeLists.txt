@@ -3,7 +3,7 @@ find_package(Threads REQUIRED)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 
 pawl_room(client
-  FOLDERS core values lib people worker .
+  FOLDERS core values names lib people worker .
   ROOMS wire proto
   LIBRARIES PkgConfig::SODIUM Threads::Threads)
 
@@ -12,7 +12,7 @@ add_library(pawl_shared SHARED
   $<TARGET_OBJECTS:pawl_client> $<TARGET_OBJECTS:pawl_wire> $<TARGET_OBJECTS:pawl_noise>
   $<TARGET_OBJECTS:pawl_proto>)
 set_target_properties(pawl_shared PROPERTIES
-  OUTPUT_NAME pawl VERSION ${PROJECT_VERSION} SOVERSION 0
+  OUTPUT_NAME pawl SOVERSION 1
   LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/libpawl.map)
 # nng's threads run until the process exits, so dlclose must unmap neither libpawl nor nng.
 target_link_options(pawl_shared PRIVATE -Wl,-z,nodelete
@@ -71,6 +71,12 @@ target_include_directories(pawl_shared INTERFACE
   $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/pawl>)
 include(CMakePackageConfigHelpers)
 write_basic_package_version_file(pawl-config-version.cmake COMPATIBILITY AnyNewerVersion)
+# The source of a program for libpawl.so.0 would compile, and then miss fields in the answers.
+file(APPEND ${CMAKE_CURRENT_BINARY_DIR}/pawl-config-version.cmake [[
+if(PACKAGE_FIND_VERSION AND PACKAGE_FIND_VERSION VERSION_LESS 0.9)
+  set(PACKAGE_VERSION_COMPATIBLE FALSE)
+endif()
+]])
 install(EXPORT pawl NAMESPACE pawl:: FILE pawl-config.cmake
   DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/pawl COMPONENT development)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/pawl-config-version.cmake

@@ -199,43 +199,32 @@ static enum pawl_error access_take(struct pawl_options *options, struct access *
     return PAWL_OK;
 }
 
-/* pawl_options as the first release declared it, under the same soname. Only its size differs from
- * every later layout. */
-struct first_options {
-    size_t size;
-    const char *nodes, *namespace_name, *name;
-    uint32_t timeout_ms;
-};
-
-static struct pawl_options options_of_first_abi(const void *given)
-{
-    struct first_options first;
-    memcpy(&first, given, sizeof first);
-    return (struct pawl_options){.size = sizeof(struct pawl_options),
-                                 .nodes = first.nodes,
-                                 .namespace_name = first.namespace_name,
-                                 .name = first.name,
-                                 .timeout_ms = first.timeout_ms};
-}
-
-enum pawl_error pawl_open(const struct pawl_options *given, struct pawl **pawl_out,
-                          struct pawl_diag *diag)
+static enum pawl_error open_as(const struct pawl_options *given, bool is_raw,
+                               struct pawl **pawl_out, struct pawl_diag *diag)
 {
     struct pawl_options options = {.size = sizeof options};
     struct access access;
     TRY(wire_fork_check(diag));
-    const bool has_first_abi = given != NULL && given->size == sizeof(struct first_options);
-    if (has_first_abi)
-        options = options_of_first_abi(given);
-    else
-        TRY(options_take(&options, sizeof options, given, diag));
+    TRY(options_take(&options, sizeof options, given, diag));
     enum pawl_error error = access_take(&options, &access, diag);
     if (error == PAWL_OK)
         error = open_with(&options, &access, 0, pawl_out, diag);
     if (error == PAWL_OK)
-        (*pawl_out)->has_first_abi = has_first_abi;
+        (*pawl_out)->is_raw = is_raw;
     sodium_memzero(&access, sizeof access);
     return error;
+}
+
+enum pawl_error pawl_open(const struct pawl_options *options, struct pawl **pawl_out,
+                          struct pawl_diag *diag)
+{
+    return open_as(options, false, pawl_out, diag);
+}
+
+enum pawl_error handle_open_raw(const struct pawl_options *options, struct pawl **pawl_out,
+                                struct pawl_diag *diag)
+{
+    return open_as(options, true, pawl_out, diag);
 }
 
 enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t node,
@@ -254,13 +243,15 @@ enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t 
         access.members[0] = '\0';
         error = open_with(&own, &access, is_socket ? node : 0, pawl_out, diag);
     }
+    if (error == PAWL_OK)
+        (*pawl_out)->is_raw = true;
     sodium_memzero(&access, sizeof access);
     return error;
 }
 
-bool handle_has_standard_names(const struct pawl *pawl)
+bool handle_had_legacy_names(const struct pawl *pawl)
 {
-    return atomic_load_explicit(&pawl->scope.root->has_standard_names, memory_order_relaxed);
+    return atomic_load_explicit(&pawl->scope.root->had_legacy_names, memory_order_relaxed);
 }
 
 void handle_close(struct pawl *pawl, struct buffer *members_out)

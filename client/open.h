@@ -5,15 +5,20 @@
 #include "client/pawl.h"
 #include "proto/base/bytes.h"
 
-/* Like pawl_open, for requests to one member, whose client address replaces `options->nodes`. A
+/* Like pawl_open, but the answers, and the event types of pawl_events, have the names of the wire
+ * (names/names.h). Each program converts what it publishes. */
+PAWL_MUST_USE enum pawl_error handle_open_raw(const struct pawl_options *options,
+                                              struct pawl **pawl_out, struct pawl_diag *diag);
+
+/* The same for requests to one member, whose client address replaces `options->nodes`. A
  * caller with a local socket has no key for that address, so its node forwards the connection. */
 enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t node,
                                    const char *address, struct pawl **pawl_out,
                                    struct pawl_diag *diag);
 
-/* Returns whether the cluster selects the standard names for the handle's caller. That is known
- * once a node has answered. */
-bool handle_has_standard_names(const struct pawl *pawl);
+/* Returns whether release 0.8.0 printed legacy names for the handle's caller. That is false until a
+ * node has answered. */
+bool handle_had_legacy_names(const struct pawl *pawl);
 
 /* Like pawl_close. Also appends the member addresses that the handle has learnt, as
  * "host:port,host:port", unless members_out is NULL. */

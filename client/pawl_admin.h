@@ -13,31 +13,7 @@ extern "C" {
 
 /* Returns the current state of a workflow, or PAWL_E_NOT_FOUND.
  *
- * Answer (Workflow): timestamps have the form 2026-12-31T23:59:59.999Z, and a task is named by
- * its path in the definition, such as /do/0/charge.
- *   namespace, workflowId, run, definition, version
- *   status         running, waiting (for a time or an event), paused (by an operator or an
- *                  incident), completed, faulted, cancelled or terminated
- *   startedAt, endedAt (null while the run is open)
- *   parent         the run that started this one; absent if there is none
- *   priority       absent if none was given
- *   attributes     its search attributes; absent if it has none
- *   position       the current or failed task; "" if the run has finished otherwise
- *   due            when its wait expires or its next attempt starts; otherwise null
- *   input
- *   output         only of a completed run
- *   fault          of all other runs: the problem that failed it, or null
- *   variables      its $context; absent until one is set, and after the run has finished unless
- *                  it failed (variablesOmitted: true if the answer has no space for it)
- *   pendingEvents  type and id of the first 200 events that no task has consumed; absent if none
- *   steps          the newest 200, in order: step (its number), type, task, state (ready: no
- *                  worker has it; out: a worker has it; held: its run is paused; completed,
- *                  failed, abandoned), attempt, undo (true for a compensation); session and
- *                  fence {partition, term, index, ordinal} of the newest assignment, or
- *                  workflow, the id of a child. An open step also has input (or inputOmitted)
- *   compensations  the first 200: task, type, input (or inputOmitted), capturedAt
- *   incidents      the first 200: kind, task, detail, raisedAt, and resolvedAt if resolved
- *   omitted        the numbers of further steps, compensations and incidents; absent if none */
+ * Answer: the schema Workflow of the HTTP API. */
 enum pawl_error pawl_show(struct pawl *pawl, const struct pawl_target *target,
                           struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_show_async(struct pawl *pawl, const struct pawl_target *target,
@@ -45,16 +21,7 @@ PAWL_MUST_USE enum pawl_error pawl_show_async(struct pawl *pawl, const struct pa
                                               struct pawl_diag *diag);
 /* Explains what a workflow is waiting for.
  *
- * Answer (Explanation): namespace, workflowId, run, status, and waits, which is empty for a run
- * that has finished without failing. Each wait has:
- *   says       a sentence for people
- *   because    the same for programs: nobody-serves, places-taken, workers-drained, workers-away
- *              or free (no worker has the step), worker-has-it, time, event, retry, incident,
- *              paused, turn (other runs go first), workflow (a child), compensation, failed
- * Where they apply, a wait also has task, type, step, attempt, incident (its number), since,
- * due, by, detail (the error, or the reason of a pause), toUndo, workers (as from pawl_workers),
- * and items (the index in each batch loop around the task, which a command selects as
- * "charge[3]"). */
+ * Answer: the schema Explanation of the HTTP API. */
 enum pawl_error pawl_why(struct pawl *pawl, const struct pawl_target *target,
                          struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_why_async(struct pawl *pawl, const struct pawl_target *target,
@@ -64,15 +31,7 @@ PAWL_MUST_USE enum pawl_error pawl_why_async(struct pawl *pawl, const struct paw
  * pass the run and a cursor in struct pawl_target: `previous` as `before`, or `next` as `after`.
  * With both, the answer has the events between them.
  *
- * Answer (History): workflowId, run, status, and:
- *   events     in order: event (its type, such as "step-completed"), time, and where they apply
- *              task, type, by, step, attempt, detail, value, due, session and the fence of an
- *              assignment: term, index, ordinal. An operation (pawl_control) is "asked-for",
- *              with the operation as its type; so is the reason of a batch's "signal".
- *              workflow-started has the traceparent of the start, if it had one
- *   previous   null if this page has the first requested event
- *   next       unchanged if there are no new events
- *   truncated  true if earlier events are no longer kept */
+ * Answer: the schema History of the HTTP API. */
 enum pawl_error pawl_history(struct pawl *pawl, const struct pawl_target *target,
                              struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_history_async(struct pawl *pawl,
@@ -160,16 +119,7 @@ struct pawl_control {
  * request id creates another fork. It returns PAWL_E_EXISTS if the new workflow id has an open
  * run.
  *
- * Answer (ControlResult): run, workflowId, status; toUndo, the number of remaining
- * compensations; limitAt, the earliest deadline, or null; and version after a migration. A dry
- * run of set has variables and input as {before, after}, if they would change. That of migrate
- * has tasks, each with before, after and how: "goes on", "begins" or "can be undone". After a
- * pause, awaitedChildren lists namespace and workflowId of the children. After the deletion of a
- * workflow with stored children, the answer has deletedChildCount, remainingChildCount and
- * remainingChildren: up to 1,000, with namespace, workflowId, run and status.
- *
- * Answer (ForkResult): run, workflowId, status, version; from, the original run; task; and
- * undoneBy, the run that compensates the shared steps if it is cancelled. */
+ * Answer: the schema ControlResult of the HTTP API, or for a fork the schema ForkResult. */
 enum pawl_error pawl_control(struct pawl *pawl, const struct pawl_control *control,
                              struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_control_async(struct pawl *pawl,
@@ -195,15 +145,7 @@ struct pawl_events {
  * `after` at any later time. The id of an event is unique, and also serves as `after` of struct
  * pawl_target.
  *
- * Answer (FeedPage):
- *   events       as in a history, with id, namespace, workflowId, run and definition;
- *                valueOmitted is true if the answer has no space for the value. workflow-started
- *                and the closing event also have version and attributes, and the latter startedAt
- *   next         the cursor of the next page
- *   areMore      true if the next page already has events
- *   missingUpTo  events after the cursor may have been deleted, up to this log index; or null
- *   setBackTo    the cluster was restored to this log index, and later events that the caller
- *                has received are void; or null */
+ * Answer: the schema FeedPage of the HTTP API. */
 enum pawl_error pawl_events(struct pawl *pawl, const struct pawl_events *events,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_events_async(struct pawl *pawl, const struct pawl_events *events,
@@ -222,12 +164,8 @@ struct pawl_incidents {
  * Incidents of one kind at one task of a definition have the same cause. pawl_control resolves
  * an incident.
  *
- * Answer (IncidentList): incidents, each with cause, namespace, kind, definition, task, detail,
- * raisedAt, workflowId, run and incident (its number in the run); next, null on the last page.
- *
- * Answer (IncidentCauseList): the same for one incident of each cause, and count; areMore, true
- * if the count is a lower bound; errors, each with type, status, title, detail, count,
- * workflowId and a cause that selects only the incidents with that error. */
+ * Answer: the schema IncidentList of the HTTP API, or without `cause` the schema
+ * IncidentCauseList. */
 enum pawl_error pawl_incidents(struct pawl *pawl, const struct pawl_incidents *incidents,
                                struct pawl_answer **answer_out, struct pawl_diag *diag);
 
@@ -259,7 +197,7 @@ struct pawl_schedule {
  * there is no such schedule or, for SET, if the definition has no release.
  *
  * Answer: the schedule, as from pawl_schedule_list. A trigger adds workflowId and run of the new
- * workflow, and overlaps: the open runs that it was started alongside despite `overlap: skip`. */
+ * workflow, and overlappingRuns: the open runs that it overlaps despite `overlap: skip`. */
 enum pawl_error pawl_schedule(struct pawl *pawl, const struct pawl_schedule *schedule,
                               struct pawl_answer **answer_out, struct pawl_diag *diag);
 
@@ -268,11 +206,7 @@ struct pawl_list;
  * `limit` (default: 1,000) and `definition`. That selects all schedules of a definition or, as
  * DEFINITION:KEY, a single one.
  *
- * Answer (ScheduleList): schedules, each with namespace, definition, version; kind (every, cron,
- * after, on), when, timeZone; isPaused; nextAt, null if it depends on a run or an event;
- * lastRun; the numbers started and missed; backfilledTo, null without a backfill; backfill,
- * while one runs: from, until, total, done. A schedule with a key also has key and settings.
- * areMore is true if the list is truncated, and next is then the cursor of the next page. */
+ * Answer: the schema ScheduleList of the HTTP API. */
 enum pawl_error pawl_schedule_list(struct pawl *pawl, const struct pawl_list *list,
                                    struct pawl_answer **answer_out, struct pawl_diag *diag);
 
@@ -297,19 +231,14 @@ struct pawl_limit {
  * removal returns PAWL_E_NOT_FOUND if the type has no limits, and PAWL_E_CONFLICT if it has only
  * a pause or those that a definition declares.
  *
- * Answer (Limit): namespace, type, limits, declaredBy (a definition, or null for an operator),
- * setAt, isPaused and pausedKeys. */
+ * Answer: the schema Limit of the HTTP API. */
 enum pawl_error pawl_limit(struct pawl *pawl, const struct pawl_limit *limit,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Lists the limits of the handle's namespace, or of all if it has none. With `type`, it returns
  * that type alone with its keys, starting after the key `after`, or PAWL_E_NOT_FOUND. Both may
  * be NULL.
  *
- * Answer (LimitList): limits, each as from pawl_limit, with the numbers running and waiting
- * (areMore: a lower bound); heldBy, what blocks dispatch (paused, running, rate, breaker, keys
- * or null); until, null if unknown; says, the same for people; breaker (closed, open, half-open
- * or null). areMore is true if the list is truncated. With `type`, there are also keys, each
- * with key, weight and the fields from running on, and areMoreKeys. */
+ * Answer: the schema LimitList of the HTTP API. */
 enum pawl_error pawl_limits(struct pawl *pawl, const char *type, const char *after,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
 
@@ -323,20 +252,13 @@ struct pawl_quota {
  * is the quota, as from pawl_quotas. Returns PAWL_E_NOT_FOUND if there is no quota to remove.
  *
  * A call that exceeds a quota returns PAWL_E_QUOTA or PAWL_E_QUOTA_PAYLOAD immediately, and the
- * library does not retry it. Its answer has quota (open, starts, stored, payload or events),
- * max, and until, which is null if unknown. */
+ * library does not retry it. Its answer has the schema ExceededQuota. */
 enum pawl_error pawl_quota(struct pawl *pawl, const struct pawl_quota *quota,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Returns the quota and the usage of a namespace. NULL selects the handle's namespace, or all if
  * it has none.
  *
- * Answer (QuotaList): quotas, each with namespace; the usage open and storedBytes (lower bounds
- * unless isCounted); openMax, storedBytesMax, payloadBytesMax, startsMax in startsMs, and burst
- * (null: no limit); missed, the rejected children and scheduled runs; eventBytes of
- * eventBytesMax, the event budget; dedupMs, and isDedupSet if the quota sets it to the default
- * explicitly. events has the usage of that namespace, even without a quota, or of all that keep
- * events, each with namespace, count, usedBytes and budgetBytes. areMore is true if the list is
- * truncated. */
+ * Answer: the schema QuotaList of the HTTP API. */
 enum pawl_error pawl_quotas(struct pawl *pawl, const char *namespace_name,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
 
@@ -344,16 +266,14 @@ enum pawl_error pawl_quotas(struct pawl *pawl, const char *namespace_name,
 
 /* Counts the waiting steps of each type: in the handle's namespace, or in all if it has none.
  *
- * Answer (QueueList): steps, each with type, namespace, waiting (areMore: a lower bound), and
- * since and seconds of the oldest step. areMore is true if the list is truncated. */
+ * Answer: the schema QueueList of the HTTP API. */
 enum pawl_error pawl_steps(struct pawl *pawl, struct pawl_answer **answer_out,
                            struct pawl_diag *diag);
 
 /* Lists the versions of functions that no worker serves, although they have open runs or active
  * schedules: in the handle's namespace, or in all if it has none.
  *
- * Answer (OrphanList): orphans, each with namespace, definition, version, openRuns, schedules and
- * message. truncated is true if not all runs or schedules were examined. */
+ * Answer: the schema OrphanList of the HTTP API. */
 enum pawl_error pawl_orphans(struct pawl *pawl, struct pawl_answer **answer_out,
                              struct pawl_diag *diag);
 
@@ -361,9 +281,7 @@ enum pawl_error pawl_orphans(struct pawl *pawl, struct pawl_answer **answer_out,
  * NULL, it selects workers by id, program, host or host:pid, and the call returns
  * PAWL_E_NOT_FOUND if none matches.
  *
- * Answer (WorkerList): workers, each with worker (its id), program, version, host, pid,
- * namespace, types, state (serving, drained, stopping, or away after a lost connection), the
- * slots as places, taken and free, and since. */
+ * Answer: the schema WorkerList of the HTTP API. */
 enum pawl_error pawl_workers(struct pawl *pawl, const char *worker, struct pawl_answer **answer_out,
                              struct pawl_diag *diag);
 /* Drains the selected workers of one namespace, or resumes them if `is_over` is set. A drained
@@ -387,10 +305,7 @@ struct pawl_retention {
 /* The first function sets or removes a rule, and both return the rules: of the handle's
  * namespace, or of all if it has none.
  *
- * Answer (Retention): namespace, or null for all, and then each rule has its own; rules, each
- * with definition (null: all others) and keepSeconds (null: forever), and keepFailedSeconds
- * (null: forever) if it has a period for failed runs; inForce, true once the rules also apply to
- * the runs that finished before the last change. */
+ * Answer: the schema Retention of the HTTP API. */
 enum pawl_error pawl_retention_set(struct pawl *pawl, const struct pawl_retention *rule,
                                    struct pawl_answer **answer_out, struct pawl_diag *diag);
 enum pawl_error pawl_retention(struct pawl *pawl, struct pawl_answer **answer_out,
@@ -440,11 +355,7 @@ enum pawl_error pawl_batch_evaluate(struct pawl *pawl, const struct pawl_batch *
                                     struct pawl_diag *diag);
 /* Lists the newest batches, or returns the one with the id `batch`.
  *
- * Answer (BatchList): batches, each with batch, namespace, verb, query, version, rate, by,
- * reason; state (running, paused, stopped, done), begunAt, endedAt; done; passed, the workflows
- * that were skipped because they no longer matched or finish with their parent; refused, and
- * refusals: reason, count and the first run; nextAt. A selected batch also has left, the number
- * of remaining workflows, and leftAreMore if that is a lower bound. */
+ * Answer: the schema BatchList of the HTTP API. */
 enum pawl_error pawl_batches(struct pawl *pawl, const char *batch, struct pawl_answer **answer_out,
                              struct pawl_diag *diag);
 
@@ -467,16 +378,14 @@ struct pawl_list {
 /* Lists workflows, newest first: of the handle's namespace, or of all if it has none. `list` may
  * be NULL. Continue until `next` is null, even after an empty page.
  *
- * Answer (WorkflowList): instances, each with namespace, workflowId, run, definition, version,
- * status, startedAt, endedAt and attributes; next; scans, true if no index serves the query;
- * note, a probable mistake in the query. */
+ * Answer: the schema WorkflowList of the HTTP API. */
 enum pawl_error pawl_list(struct pawl *pawl, const struct pawl_list *list,
                           struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_list_async(struct pawl *pawl, const struct pawl_list *list,
                                               pawl_answered answered, void *user,
                                               struct pawl_diag *diag);
 /* Counts the matching workflows among the next 3,000 or so, or the next `limit`, up to 20,000.
- * Continue until `next` is null, and add the counts. Answer: count, next, scans. */
+ * Continue until `next` is null, and add the counts. Answer: count, next, fullScan. */
 enum pawl_error pawl_count(struct pawl *pawl, const struct pawl_list *list,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Lists the definitions by name. Answer: definitions, each with namespace, name, version and
@@ -505,13 +414,14 @@ enum pawl_error pawl_definition_restore(struct pawl *pawl, const char *name, con
                                         const char *request_id, struct pawl_answer **answer_out,
                                         struct pawl_diag *diag);
 /* Deploys a definition in YAML or JSON. Answer: namespace, name, version, existing, and
- * warnings, each with text, line and column. */
+ * warnings, each with message, line and column. */
 enum pawl_error pawl_deploy(struct pawl *pawl, const char *source, struct pawl_answer **answer_out,
                             struct pawl_diag *diag);
 
 /* ---- Status and backups ---- */
 
-/* Returns one node's view of itself and its cluster. It needs no leader. */
+/* Returns one node's view of itself and its cluster. It needs no leader. Answer: the schema
+ * NodeStatus. */
 enum pawl_error pawl_status(struct pawl *pawl, struct pawl_answer **answer_out,
                             struct pawl_diag *diag);
 /* Returns the status of all nodes that the contacted node can reach. Answer: statuses, each as
@@ -530,7 +440,7 @@ enum pawl_error pawl_backup(struct pawl *pawl, const void *place, size_t place_b
 /* These calls are safe to repeat. */
 
 /* Creates a cluster on the contacted node, which must have none. The cluster accepts work once
- * enough nodes have joined for `voters`: 1, 3, 5, 7 or 9, or 0 for 3. Answer: cluster, node,
+ * enough nodes have joined for `voters`: 1, 3, 5, 7 or 9, or 0 for 3. Answer: clusterId, nodeId,
  * name, peerAddress, existing. */
 enum pawl_error pawl_init(struct pawl *pawl, uint32_t voters, struct pawl_answer **answer_out,
                           struct pawl_diag *diag);
@@ -552,12 +462,12 @@ struct pawl_members {
  * change would lose the quorum or more fault tolerance than it asks for; the detail gives the
  * remedy.
  *
- * Answer (Membership): votersWanted, members. */
+ * Answer: the schema Membership of the HTTP API. */
 enum pawl_error pawl_change_members(struct pawl *pawl, const struct pawl_members *members,
                                     struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Transfers the leadership to the member with this name or id, or with NULL to the most
  * up-to-date one. Returns PAWL_E_CONFLICT, and changes nothing, if that member cannot lead.
- * Answer: leader, node and term of the new leader. */
+ * Answer: leader, nodeId and term of the new leader. */
 enum pawl_error pawl_transfer(struct pawl *pawl, const char *node, struct pawl_answer **answer_out,
                               struct pawl_diag *diag);
 /* Unblocks the requests and the background work that were blocked because they crashed a node.
@@ -566,13 +476,13 @@ enum pawl_error pawl_unblock(struct pawl *pawl, struct pawl_answer **answer_out,
                              struct pawl_diag *diag);
 /* Drains the contacted node, whose id is `node`, so that it leads only if no other node can. The
  * drain lasts until a call with `is_over`, or a restart. Returns PAWL_E_CONFLICT if the node is
- * drained but no other node can take over yet. Answer: name, node, drained. */
+ * drained but no other node can take over yet. Answer: name, nodeId, drained. */
 enum pawl_error pawl_drain(struct pawl *pawl, uint64_t node, bool is_over,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 
 /* Starts to defragment the store of the contacted node, whose id is `node`, while the node
  * works. Its status shows when that has finished. Returns PAWL_E_CONFLICT if it cannot start
- * now. Answer: name, node, storeBytes, storeUsedBytes. */
+ * now. Answer: name, nodeId, storeBytes, storeUsedBytes. */
 enum pawl_error pawl_compact(struct pawl *pawl, uint64_t node, struct pawl_answer **answer_out,
                              struct pawl_diag *diag);
 
@@ -645,9 +555,7 @@ enum pawl_error pawl_credential_unblock(struct pawl *pawl, const char *name, con
 enum pawl_error pawl_credential_delete(struct pawl *pawl, const char *name, const char *request_id,
                                        struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Lists the credentials. With the status "issued", it lists issued credentials and blocked names
- * instead, by name, and `query` is their prefix. Answer: credentials, each with name, kind, key
- * (a prefix that identifies it), can (its permissions), createdBy, createdAt, expiresAt, nodes
- * and used; next. */
+ * instead, by name, and `query` is their prefix. Answer: the schema CredentialList. */
 enum pawl_error pawl_credential_list(struct pawl *pawl, const struct pawl_list *list,
                                      struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Returns the handle's own credential, as in that list. */
@@ -656,8 +564,7 @@ enum pawl_error pawl_whoami(struct pawl *pawl, struct pawl_answer **answer_out,
 PAWL_MUST_USE enum pawl_error pawl_whoami_async(struct pawl *pawl, uint32_t timeout_ms,
                                                 pawl_answered answered, void *user,
                                                 struct pawl_diag *diag);
-/* Lists the audit records, newest first. Answer: acts, each with number, at, by, key, act and
- * detail; next. */
+/* Lists the audit records, newest first. Answer: the schema AuditRecordList. */
 enum pawl_error pawl_audit(struct pawl *pawl, const struct pawl_list *list,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 

@@ -269,7 +269,7 @@ struct pawl_start {
  * waits for its workflow id also has queued; select it by its run to wait for its result. If a
  * failed run had the workflow id, replacedRun names it, as it does for a signal with start. If
  * the run failed immediately, for example on its input schema, the call succeeds, and the answer
- * also has status ("faulted") and fault (the problem, or null if it exceeds 8 KiB). */
+ * also has status ("faulted") and error (the problem, unless it exceeds 8 KiB). */
 enum pawl_error pawl_start(struct pawl *pawl, const struct pawl_start *start,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_start_async(struct pawl *pawl, const struct pawl_start *start,
@@ -287,14 +287,14 @@ struct pawl_target {
     bool is_patient;     /* results: keep waiting during an incident */
     const char *after;   /* histories: `next` of a page; NULL: from the first event */
     /* With workflow_id, for pawl_show, pawl_why and pawl_history: the run that a start returned.
-     * Selects it, or its function's newest continuation or fork, whichever run has the ID. Earlier
-     * releases ignore it. For pawl_control, put `startedRun` into options_json. */
+     * Selects it, or its function's newest continuation or fork, whichever run has the ID. For
+     * pawl_control, put `startedRun` into options_json. */
     const char *started_run;
 };
 
 /* Waits until a workflow finishes. The answer is its output, which can be any value. After
  * PAWL_E_WORKFLOW_FAILED, the answer is a problem object (RFC 9457) with type, status, title,
- * detail, and instance, which is the failed task. Returns PAWL_E_WAITS_FOR_PERSON if an incident
+ * detail, and instance, which is the failed task. Returns PAWL_E_INCIDENT_OPEN if an incident
  * stops the workflow; the detail names the incident. */
 enum pawl_error pawl_result(struct pawl *pawl, const struct pawl_target *target,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
@@ -303,9 +303,9 @@ PAWL_MUST_USE enum pawl_error pawl_result_async(struct pawl *pawl, const struct 
                                                 struct pawl_diag *diag);
 /* Returns the status of a workflow and, once it has finished, its result. Waits up to wait_ms for
  * it to finish; 0: does not wait. The timeout applies after that. An open or failed workflow is not
- * an error. Answer: namespace, workflowId, run, status; output if it has completed; fault if it has
+ * an error. Answer: namespace, workflowId, run, status; output if it has completed; error if it has
  * failed, as for pawl_result.
- * PAWL_E_NOT_FOUND. PAWL_E_WAITS_FOR_PERSON as for pawl_result. */
+ * PAWL_E_NOT_FOUND. PAWL_E_INCIDENT_OPEN as for pawl_result. */
 enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *target, uint32_t wait_ms,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 
@@ -326,8 +326,7 @@ struct pawl_follow {
     bool omits_error;
 };
 /* Reads the next events of a workflow and its continuations. Answer: first (the run with which it
- * began); events[], each with event and id; finished, once the result has been read. Returns
- * PAWL_E_UNSUPPORTED if the leader is too old. */
+ * began); events[], each with event and id; finished, once the result has been read. */
 enum pawl_error pawl_follow(struct pawl *pawl, const struct pawl_follow *follow,
                             struct pawl_answer **answer_out, struct pawl_diag *diag);
 
@@ -355,9 +354,9 @@ struct pawl_publish {
     const char *definition;
     const char *version, *input_json; /* as in struct pawl_start */
     bool reply;                       /* the signal asks for a reply, which pawl_reply reads */
-    /* Of a signal with start: an enum pawl_on_reuse. Its width keeps it out of the padding. */
-    uint64_t on_reuse;
-    const char *baggage; /* of a signal with start: as in struct pawl_start */
+    /* Of a signal with start: both as in struct pawl_start. */
+    enum pawl_on_reuse on_reuse;
+    const char *baggage;
 };
 
 /* Publishes an event or sends a signal. Every workflow receives events once, in the order of
@@ -368,7 +367,7 @@ struct pawl_publish {
  * Returns PAWL_E_LIMIT if the event is too large; PAWL_E_QUOTA if the event budget is full, which
  * is worth retrying; and PAWL_E_CONFLICT if the run of a signal has finished.
  *
- * Answer: id, source, and known, which is true if the event was a duplicate and had no effect. A
+ * Answer: id, source, and duplicate, which is true if the event was known and had no effect. A
  * signal also has run and workflowId, and a signal with start has started. */
 enum pawl_error pawl_publish(struct pawl *pawl, const struct pawl_publish *publish,
                              struct pawl_answer **answer_out, struct pawl_diag *diag);
@@ -532,8 +531,7 @@ enum pawl_error pawl_task_progress_json(struct pawl_task *task, const char *valu
 enum pawl_error pawl_task_log(struct pawl_task *task, const char *text, struct pawl_diag *diag);
 /* Streams a chunk of text or JSON to those who follow the workflow. Neither blocks; any thread may
  * call them until the task has ended. Invalid UTF-8 is replaced, so pass whole characters. After an
- * error the step can go on. PAWL_E_LIMIT: the chunk exceeds 64 KiB as JSON. PAWL_E_VERSION: the
- * leader is too old. */
+ * error the step can go on. PAWL_E_LIMIT: the chunk exceeds 64 KiB as JSON. */
 enum pawl_error pawl_task_stream(struct pawl_task *task, const char *text, size_t size,
                                  struct pawl_diag *diag);
 enum pawl_error pawl_task_stream_json(struct pawl_task *task, const char *value,
@@ -685,10 +683,8 @@ struct pawl_problem {
     uint32_t status;         /* HTTP-like; 0: the type's own */
     uint32_t retry_after_ms; /* the least delay of a retry; 0: that of the policy */
     bool is_final;           /* forbids a retry, whatever the policy is */
-    unsigned : 32;           /* padding in older programs */
     enum pawl_effect effect;
-    bool is_retryable; /* another attempt can help, whatever the status; is_final overrides it */
-    /* Clusters below version 15 ignore the rest. */
+    bool is_retryable;   /* another attempt can help, whatever the status; is_final overrides it */
     const char *message; /* the detail without a stack trace, cut at 2,048 bytes; NULL: the same */
     /* Any value, for a `catch`, a function or a client. If it is invalid, or exceeds 16 KiB or 32
      * levels, the error has `dataOmitted` instead. */

@@ -48,7 +48,7 @@ set(CPACK_COMPONENT_KAFKA_DESCRIPTION
   "The program behind pawl kafka, which starts workflows from Kafka records and
 publishes their events to Kafka topics.")
 
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME libpawl0)
+set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME libpawl1)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libs)
 get_target_property(glibc_min pawl_shared PAWL_GLIBC_MIN)
 if(glibc_min)
@@ -62,7 +62,7 @@ and execute their steps.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libpawl-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SHLIBDEPS OFF)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libpawl0 (= ${PROJECT_VERSION})")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libpawl1 (= ${PROJECT_VERSION})")
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION
   "The headers of libpawl, and its files for pkg-config and CMake.")
 
@@ -119,7 +119,7 @@ file(WRITE ${PROJECT_BINARY_DIR}/debian/changelog
   "  * /usr/share/doc/pawl/CHANGELOG.md describes the changes.\n\n"
   " -- ${PAWL_PACKAGE_CONTACT}  ${date}\n")
 execute_process(COMMAND gzip -9nf ${PROJECT_BINARY_DIR}/debian/changelog)
-foreach(pair "node pawl" "kafka pawl-kafka" "sql pawl-sql" "library libpawl0"
+foreach(pair "node pawl" "kafka pawl-kafka" "sql pawl-sql" "library libpawl1"
              "development libpawl-dev")
   separate_arguments(pair)
   list(GET pair 0 component)

@@ -251,9 +251,9 @@ void client_offer_explain(struct client_core *core, struct pawl_diag *diag)
     (void)diag_fail(diag, PAWL_E_NOT_READY, "%s%s%s", what, why[0] != '\0' ? ": " : "", why);
 }
 
-bool client_has_standard_names(const struct client_core *core)
+bool client_had_legacy_names(const struct client_core *core)
 {
-    return core->has_standard_names;
+    return core->is_welcomed && !core->expects_standard_names;
 }
 
 void client_member_addresses(const struct client_core *core, struct buffer *out)

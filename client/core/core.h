@@ -146,8 +146,8 @@ void client_offer_explain(struct client_core *core, struct pawl_diag *diag);
 /* Appends the addresses at which the cluster has confirmed a member, as "host:port,host:port".
  * Appends nothing unless a leader is known: a node without one may have an outdated list. */
 void client_member_addresses(const struct client_core *core, struct buffer *out);
-/* Returns whether a node has selected the standard names for this caller. */
-bool client_has_standard_names(const struct client_core *core);
+/* Returns whether release 0.8.0 printed legacy names for this caller; false before a welcome. */
+bool client_had_legacy_names(const struct client_core *core);
 
 /* For tests. */
 bool client_is_attached(const struct client_core *core);

@@ -255,7 +255,8 @@ static void link_ready(struct client_core *core, struct link *link,
     if (link->passed_to == 0)
         core->addresses.at[link->address].node = welcome->node;
     cluster_learn(core, welcome);
-    core->has_standard_names |= welcome->has_standard_names;
+    core->is_welcomed = true;
+    core->expects_standard_names |= welcome->has_standard_names || welcome->is_new_caller;
     link->heartbeat_ms = welcome->heartbeat_ms == 0
                              ? SESSION_HEARTBEAT_MS
                              : within(welcome->heartbeat_ms, HEARTBEAT_MS_MIN, HEARTBEAT_MS_MAX);

@@ -17,10 +17,11 @@ struct label {
 
 struct client_core {
     struct id128 session;
-    struct id128 cluster;    /* learnt; none: any */
-    struct id128 ancestor;   /* of a restored cluster, as in struct msg_welcome; none: unknown */
-    uint64_t welcome_term;   /* the highest of the welcomes of this cluster */
-    bool has_standard_names; /* by any welcome, because a follower may not know the caller yet */
+    struct id128 cluster;  /* learnt; none: any */
+    struct id128 ancestor; /* of a restored cluster, as in struct msg_welcome; none: unknown */
+    uint64_t welcome_term; /* the highest of the welcomes of this cluster */
+    bool is_welcomed;
+    bool expects_standard_names; /* by any welcome, because a follower may not know the caller */
     struct label name, version, host;
     uint32_t pid;
     uint64_t random; /* the state of proto/base/random.h */

@@ -400,7 +400,7 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
         .on_reuse = (uint8_t)publish->on_reuse,
         .baggage = bytes_string(publish->baggage),
     };
-    if (publish->on_reuse > PAWL_REUSE_REJECT)
+    if ((unsigned)publish->on_reuse > PAWL_REUSE_REJECT)
         return diag_fail(diag, PAWL_E_INVALID, "unknown reuse policy");
     if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
@@ -489,6 +489,23 @@ static uint32_t wait_within(uint32_t timeout_ms)
     return most_ms < EVENTS_WAIT_MS_MAX ? most_ms : EVENTS_WAIT_MS_MAX;
 }
 
+static enum pawl_error events_ask(struct pawl *pawl, const struct pawl_events *events,
+                                  struct way way, struct pawl_diag *diag)
+{
+    const uint32_t timeout_ms = question_timeout_ms(pawl, events->timeout_ms);
+    const struct msg_events message = {.namespace_name = question_namespace(pawl),
+                                       .definition = bytes_string(events->definition),
+                                       .types = bytes_string(events->types),
+                                       .after = bytes_string(events->after),
+                                       .wait_ms = events->waits ? wait_within(timeout_ms) : 0,
+                                       .omit_payloads = events->omit_payloads};
+    const struct question question = {.kind = REQUEST_EVENTS,
+                                      .message = &message,
+                                      .timeout_ms = timeout_ms,
+                                      .is_patient = events->waits};
+    return question_ask(pawl, &question, way, diag);
+}
+
 static enum pawl_error events_by(struct pawl *pawl, const struct pawl_events *given, struct way way,
                                  struct pawl_diag *diag)
 {
@@ -497,18 +514,16 @@ static enum pawl_error events_by(struct pawl *pawl, const struct pawl_events *gi
     TRY(text_given_check(events.after, "the cursor", diag));
     TRY(text_given_check(events.types, "the event type list", diag));
     TRY(text_given_check(events.definition, "the definition name", diag));
-    const uint32_t timeout_ms = question_timeout_ms(pawl, events.timeout_ms);
-    const struct msg_events message = {.namespace_name = question_namespace(pawl),
-                                       .definition = bytes_string(events.definition),
-                                       .types = bytes_string(events.types),
-                                       .after = bytes_string(events.after),
-                                       .wait_ms = events.waits ? wait_within(timeout_ms) : 0,
-                                       .omit_payloads = events.omit_payloads};
-    const struct question question = {.kind = REQUEST_EVENTS,
-                                      .message = &message,
-                                      .timeout_ms = timeout_ms,
-                                      .is_patient = events.waits};
-    return question_ask(pawl, &question, way, diag);
+    if (pawl->scope.root->is_raw)
+        return events_ask(pawl, &events, way, diag);
+
+    struct buffer types = {0};
+    enum pawl_error error = names_history_types(events.types, &types, diag);
+    events.types = (const char *)types.data;
+    if (error == PAWL_OK)
+        error = events_ask(pawl, &events, way, diag);
+    buffer_done(&types);
+    return error;
 }
 
 enum pawl_error pawl_events(struct pawl *pawl, const struct pawl_events *events,

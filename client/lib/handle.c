@@ -216,7 +216,7 @@ enum pawl_error handle_step(struct pawl *pawl, struct client_input input)
     input.now_ms = pawl->now_ms = handle_now_ms();
     TRY(client_step(pawl->core, &input, &outputs));
     /* Before the outputs, one of which can wake a caller that prints its answer. */
-    atomic_store_explicit(&pawl->has_standard_names, client_has_standard_names(pawl->core),
+    atomic_store_explicit(&pawl->had_legacy_names, client_had_legacy_names(pawl->core),
                           memory_order_relaxed);
     for (size_t i = 0; i < outputs.count; i++)
         output_carry_out(pawl, &outputs.output[i]);

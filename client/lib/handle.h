@@ -77,10 +77,10 @@ struct pawl {
     struct scope scope;
     char *namespace_name;
     uint32_t timeout_ms;
-    bool has_first_abi;    /* opened with the pawl_options of the first release */
     pthread_mutex_t mutex; /* of a scope: held during its callbacks */
 
     /* Only a root uses the rest. */
+    bool is_raw; /* see handle_open_raw */
     pthread_t thread;
     const struct worker_hooks *hooks;
     _Atomic uint32_t waking_count; /* other threads that are about to call wire_wake */
@@ -99,7 +99,7 @@ struct pawl {
     _Atomic bool is_lease_awaited; /* a step waits for it */
     _Atomic bool is_renewal_queued;
     struct submission renewal;
-    _Atomic bool has_standard_names; /* as the core has it */
+    _Atomic bool had_legacy_names; /* as the core has it */
 
     /* The library's thread. */
     struct wire *wire;

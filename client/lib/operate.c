@@ -323,10 +323,6 @@ enum pawl_error pawl_backup(struct pawl *pawl, const void *place, size_t place_b
 enum pawl_error pawl_init(struct pawl *pawl, uint32_t voters, struct pawl_answer **answer_out,
                           struct pawl_diag *diag)
 {
-    /* The first release passed (peers, peer_count, answer_out, diag), so none of the arguments may
-     * be used. A program that opened its handle without options is recognised by the count. */
-    if (pawl->has_first_abi || (answer_out != NULL && (uintptr_t)answer_out <= MEMBERS_MAX))
-        return PAWL_E_UNSUPPORTED;
     const struct msg_init message = {.voters = voters};
     const struct question question = {
         .kind = REQUEST_INIT, .message = &message, .timeout_ms = pawl->timeout_ms};

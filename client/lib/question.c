@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "client/lib/options.h"
+#include "client/names/answer_schema.h"
 
 static enum pawl_error user_call_fill(struct user_call *call, const struct pawl *pawl,
                                       const struct question *question, struct pawl_diag *diag)
@@ -34,6 +35,7 @@ static enum pawl_error ask(struct pawl *pawl, const struct question *question, s
     call->call.timeout_ms = question->timeout_ms;
     call->follow_up = question->follow_up;
     call->follow_up_timeout_ms = question->follow_up_timeout_ms;
+    call->schema = answer_schema(question->kind, question->message);
     call->is_blocking = !way.is_async;
     call->answered = way.answered;
     call->user = way.user;
@@ -154,6 +156,8 @@ enum pawl_error question_list(struct pawl *pawl, enum request_kind kind,
     TRY(options_take(&list, sizeof list, given, diag));
     TRY(text_given_check(list.definition, "the definition name", diag));
     TRY(text_given_check(list.status, "the status", diag));
+    if (bytes_equal(bytes_string(list.status), BYTES_LITERAL("failed"))) /* which 0.8.0 sends */
+        return diag_fail(diag, PAWL_E_INVALID, "'failed' is not a workflow status; write faulted");
     const struct msg_list message = {
         .namespace_name = question_namespace(pawl),
         .definition = bytes_string(list.definition),
@@ -166,7 +170,7 @@ enum pawl_error question_list(struct pawl *pawl, enum request_kind kind,
         .has_details = list.has_details || kind == REQUEST_DEFINITION_LIST, /* see schema_list */
     };
     if (kind == REQUEST_LIST && message.query.size > 0)
-        kind = REQUEST_FIND; /* nodes of earlier releases know the other */
+        kind = REQUEST_FIND;
     const struct question question = {.kind = kind,
                                       .message = &message,
                                       .timeout_ms = question_timeout_ms(pawl, list.timeout_ms)};

@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 
 #include "client/lib/options.h"
+#include "client/names/answer_schema.h"
 
 void scope_init(struct pawl *pawl, struct pawl *root)
 {
@@ -107,6 +108,24 @@ static void call_back(const struct user_call *call, struct pawl_answer *answer)
     pthread_mutex_unlock(&pawl->mutex);
 }
 
+/* The answer then points into `converted`. */
+static void answer_convert(const struct user_call *call, struct pawl_answer *answer,
+                           struct buffer *converted)
+{
+    const enum api_schema schema =
+        answer->error == PAWL_OK ? call->schema : rejection_schema(answer->error);
+    if (schema == API_NONE)
+        return;
+
+    const struct bytes none = {NULL, 0};
+    names_convert(schema, answer->value, converted);
+    if (converted->is_failed) /* the request itself may have succeeded */
+        answer_set(answer, PAWL_E_UNKNOWN_OUTCOME, BYTES_LITERAL("no memory for the answer"), none,
+                   0);
+    else
+        answer->value = buffer_bytes(converted);
+}
+
 static void user_call_answered(struct pawl *root, struct call *answered, struct pawl_answer *answer)
 {
     const struct bytes none = {NULL, 0};
@@ -119,8 +138,12 @@ static void user_call_answered(struct pawl *root, struct call *answered, struct 
         answer_set(answer, PAWL_E_CANCELLED, none, none, 0);
     }
     atomic_fetch_sub(&pawl->scope.pending_count, 1);
+    struct buffer converted = {.limit = SIZE_MAX / 2};
+    if (call->answered != NULL && !root->is_raw)
+        answer_convert(call, answer, &converted);
     if (call->answered != NULL)
         call_back(call, answer);
+    buffer_done(&converted);
     buffer_done(&call->call.body);
     free(call);
     scope_release(pawl);

@@ -9,6 +9,7 @@
 #define PAWL_CLIENT_SCOPE_H
 
 #include "client/lib/handle.h"
+#include "client/names/names.h"
 
 /* For a function that needs several requests. Runs on the library's thread with each answer.
  * Returns true if it has turned the call into the next request, false if the answer is final. */
@@ -22,6 +23,7 @@ struct user_call {
     bool is_blocking;         /* its callback wakes a thread, also after the scope is closed */
     call_follow_up follow_up; /* may be NULL */
     uint32_t follow_up_timeout_ms;
+    enum api_schema schema; /* of a successful answer */
     pawl_answered answered; /* may be NULL */
     void *user;
 };

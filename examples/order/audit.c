@@ -175,13 +175,11 @@ static void read_kills(struct audit *audit, const char *path)
 static void take_event(struct audit *audit, const json_t *event)
 {
     const char *name = json_string_value(json_object_get(event, "event"));
-    char fence[128];
-    if (name == NULL || json_object_get(event, "index") == NULL)
+    const char *fence = json_string_value(json_object_get(event, "fence"));
+    if (name == NULL || fence == NULL)
         return;
-    snprintf(fence, sizeof fence, "0-%lld-%lld-%lld", (long long)count(event, "term"),
-             (long long)count(event, "index"), (long long)count(event, "ordinal"));
     json_t *known = member(audit->histories, fence);
-    if (strcmp(name, "step-handed-out") == 0)
+    if (strcmp(name, "step-dispatched") == 0)
         json_object_set_new(known, "handed", json_true());
     if (strcmp(name, "step-completed") == 0)
         json_object_set(known, "output", json_object_get(event, "value"));

@@ -4,6 +4,7 @@
 #include "node/replica/consensus/stopped.h"
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
+#include "node/replica/sessions/credentials.h"
 
 static bool is_former_cluster(const struct replica *replica, struct id128 cluster)
 {
@@ -31,6 +32,21 @@ static bool is_own_cluster(const struct replica *replica, const struct msg_hello
             hello->term < replica->partition.role.term);
 }
 
+/* The socket has no row, so it counts as old as the oldest credential. */
+static bool is_new_caller(const struct partition *partition, const struct caller *caller)
+{
+    if (!caller->is_local) {
+        const struct credential_row *row = credentials_find(partition, caller->key, true);
+        return row == NULL || row->is_new;
+    }
+
+    for (const struct credential *at = partition->credentials.all.first; at != NULL;
+         at = at->link.next)
+        if (!at->row.is_new)
+            return false;
+    return true;
+}
+
 /* A client stays with the cluster that welcomes it, so a node that is or may be superseded admits
  * only its local socket. */
 void welcome_decide(const struct replica *replica, const struct client_connection *connection,
@@ -39,6 +55,7 @@ void welcome_decide(const struct replica *replica, const struct client_connectio
     const struct partition *partition = &replica->partition;
     const bool is_remote = !connection->caller.is_local;
     const bool is_superseded = is_remote && stopped_is_superseded(partition);
+    welcome->is_new_caller = is_new_caller(partition, &connection->caller);
     welcome->ancestor = oldest_former_cluster(replica);
     welcome->has_standard_names = is_remote
                                       ? caller_committed(partition, connection)->has_standard_names

@@ -130,7 +130,7 @@ def _indent_lists(markdown: str) -> str:
 def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
     if page.file.src_uri == 'README.md':
         page.meta['hide'] = ['navigation', 'toc']  # the page is the table of contents
-    if not (page.parent or page.is_index):  # a source file, a former address or older behaviour
+    if not (page.parent or page.is_index):  # a source file
         page.meta['search'] = {'exclude': True}
 
     return TAB.sub(lambda tab: f'=== "{tab[1]}"\n{textwrap.indent(tab[2], "    ")}',

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "client/lib/receipts.h"
+#include "client/open.h"
 #include "programs/cli/chaos/cancels.h"
 #include "programs/cli/chaos/rollbacks.h"
 #include "programs/cli/chaos/runs.h"
@@ -97,7 +98,7 @@ static enum pawl_error first_open(struct dev *dev, struct pawl **pawl_out)
         const int fd = unix_connect(path);
         if (fd >= 0) {
             close(fd);
-            return pawl_open(&options, pawl_out, &dev->diag);
+            return handle_open_raw(&options, pawl_out, &dev->diag);
         }
         pause_ms(LOOK_MS);
     }
@@ -255,7 +256,7 @@ static enum pawl_error sample_begin(struct dev *dev)
                                          .connection = dev->place.connection,
                                          .name = "pawl dev",
                                          .timeout_ms = PATIENCE_MS};
-    TRY(pawl_open(&options, &dev->pawl, &dev->diag));
+    TRY(handle_open_raw(&options, &dev->pawl, &dev->diag));
     TRY(sample_deploy(dev));
     TRY(pawl_worker_new(dev->pawl, NULL, &dev->worker, &dev->diag));
     TRY(pawl_worker_handle(dev->worker, "sample.greet", greet, NULL, &dev->diag));

@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "client/open.h"
 #include "client/pawl.h"
 #include "programs/cli/process/thread.h"
 #include "programs/common/shell/session.h"
@@ -121,7 +122,7 @@ static enum pawl_error demo_open(const char *connection, const char *name, struc
                                          .connection = connection,
                                          .namespace_name = DEV_DEMO_NAMESPACE,
                                          .name = name};
-    return pawl_open(&options, pawl_out, diag);
+    return handle_open_raw(&options, pawl_out, diag);
 }
 
 static enum pawl_error service_start(struct service *service, const char *connection,

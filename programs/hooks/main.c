@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <sys/resource.h>
 
+#include "client/open.h"
 #include "programs/common/admin/credentials.h"
 #include "programs/common/exec/hooks_command.h"
 #include "programs/common/files/store.h"
@@ -183,7 +184,7 @@ static enum pawl_error handles_open(struct program *program, struct pawl_options
         else if (at > first && at->namespace_name == at[-1].namespace_name)
             at->pawl = at[-1].pawl;
         else
-            TRY(pawl_open(&options, &at->pawl, diag));
+            TRY(handle_open_raw(&options, &at->pawl, diag));
     }
     return PAWL_OK;
 }

@@ -35,7 +35,7 @@ struct reply result_await(struct pawl *pawl, const struct pawl_target *target, u
         struct bytes result;
         result.data = pawl_answer_msgpack(answer, &result.size);
         reply = result_reply(result, content_out, diag);
-    } else if (error == PAWL_E_WAITS_FOR_PERSON) {
+    } else if (error == PAWL_E_INCIDENT_OPEN) {
         reply = unfinished;
     } else if (error == PAWL_E_NOT_FOUND) {
         reply = (struct reply){VERDICT_ACCEPTED, MHD_HTTP_GONE, "the result is no longer kept"};

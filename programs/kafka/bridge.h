@@ -12,6 +12,7 @@
 struct bridge {
     struct mapping mapping;
     struct pawl_options options; /* for a handle; they name the namespace */
+    bool states_standard_names;  /* by --names; see outbound.h */
     atomic_bool is_stopping;
 
     pthread_mutex_t mutex; /* protects the following members */

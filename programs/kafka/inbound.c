@@ -5,6 +5,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "client/open.h"
 #include "runtime/clock.h"
 #include "runtime/prometheus.h"
 
@@ -247,7 +248,7 @@ enum pawl_error inbound_open(struct inbound *inbound, struct bridge *bridge, str
                           diag));
     TRY(pawl_loop_new(&inbound->loop, diag));
     options.loop = inbound->loop;
-    TRY(pawl_open(&options, &inbound->delivery.pawl, diag));
+    TRY(handle_open_raw(&options, &inbound->delivery.pawl, diag));
     TRY(producer_open(&inbound->delivery.producer, true, diag));
     TRY(consumer_open(&inbound->consumer, &consumer, diag));
     inbound->delivery.consumer = inbound->consumer.kafka;

@@ -204,7 +204,7 @@ static enum pawl_error bridge_run(void *self, const struct arguments *arguments,
     bridge->options = (struct pawl_options){.name = "pawl kafka",
                                             .timeout_ms = REQUEST_TIMEOUT_MS,
                                             .namespace_name = bridge->mapping.namespace_name};
-    bridge->mapping.has_standard_names = wants_standard_names(arguments);
+    bridge->states_standard_names = states_standard_names(arguments);
     program->has_inbound = bridge->mapping.topic_count > 0;
     program->has_outbound = bridge->mapping.out_count > 0;
     program->has_steps = bridge->mapping.asyncapi.count > 0;

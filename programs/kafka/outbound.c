@@ -13,15 +13,35 @@ enum { TICK_MS = 100, STORE_MS = 1000, RETRY_MS = 1000, STALL_MS = 5000, FLUSH_M
 
 /* ---- the cursor ---- */
 
+#define NAMES_HEADER "pawl_names"
+
 static void cursor_store(struct outbound *outbound, const char *cursor)
 {
+    struct header names = {NAMES_HEADER, BYTES_LITERAL("standard")};
     const struct message message = {.topic = outbound->bridge->mapping.cursor_topic,
                                     .key = bytes_string(outbound->bridge->mapping.name),
-                                    .value = bytes_string(cursor)};
+                                    .value = bytes_string(cursor),
+                                    .headers = &names,
+                                    .header_count = 1};
     outbound->store_ms = clock_monotonic_ms() + STORE_MS;
-    if (strcmp(cursor, outbound->stored) != 0 &&
-        producer_send(&outbound->producer, &message, 0, NULL) == RD_KAFKA_RESP_ERR_NO_ERROR)
-        snprintf(outbound->stored, sizeof outbound->stored, "%s", cursor);
+    if ((strcmp(cursor, outbound->stored) == 0 && !outbound->is_cursor_old) ||
+        producer_send(&outbound->producer, &message, 0, NULL) != RD_KAFKA_RESP_ERR_NO_ERROR)
+        return;
+
+    snprintf(outbound->stored, sizeof outbound->stored, "%s", cursor);
+    outbound->is_cursor_old = false;
+}
+
+/* An operator writes `now` or a bare index, whereas the cursor of a bridge names its cluster. */
+static bool is_of_earlier_release(const rd_kafka_message_t *record, const char *cursor)
+{
+    rd_kafka_headers_t *headers;
+    const void *value;
+    size_t size;
+    return strchr(cursor, '-') != NULL &&
+           (rd_kafka_message_headers(record, &headers) != RD_KAFKA_RESP_ERR_NO_ERROR ||
+            rd_kafka_header_get_last(headers, NAMES_HEADER, &value, &size) !=
+                RD_KAFKA_RESP_ERR_NO_ERROR);
 }
 
 static void cursor_load(struct outbound *outbound, const rd_kafka_message_t *record)
@@ -33,6 +53,7 @@ static void cursor_load(struct outbound *outbound, const rd_kafka_message_t *rec
         bytes_equal(key, bytes_string(bridge->mapping.name))) {
         snprintf(outbound->stored, sizeof outbound->stored, "%.*s", (int)record->len,
                  record->len > 0 ? (const char *)record->payload : "");
+        outbound->is_cursor_old = is_of_earlier_release(record, outbound->stored);
         return;
     }
     (void)diag_fail(&diag, PAWL_OK,
@@ -53,6 +74,14 @@ static void corruption_fail(struct bridge *bridge, const rd_kafka_message_t *eve
 static void loading_end(struct outbound *outbound, int64_t end_offset)
 {
     const bool has_cursor = outbound->stored[0] != '\0';
+    if (outbound->is_cursor_old && !outbound->bridge->states_standard_names) {
+        bridge_fail(outbound->bridge, PAWL_E_CONFLICT,
+                    "an earlier release has exported these topics, by default with legacy names; "
+                    "nothing more was exported; rename the fields in their consumers as the "
+                    "changelog lists, and then pass --names standard");
+        return;
+    }
+
     outbound->role = ROLE_EXPORTING;
     if (!has_cursor && end_offset > 0)
         bridge_log(outbound->bridge, "warn", "%s has lost its cursor; set cleanup.policy=compact",
@@ -111,6 +140,7 @@ static void rebalanced(rd_kafka_t *kafka, rd_kafka_resp_err_t event,
     outbound->role = is_assigned && first != NULL ? ROLE_LOADING : ROLE_STANDBY;
     outbound->has_joined = true;
     outbound->stored[0] = '\0';
+    outbound->is_cursor_old = false;
     if (first != NULL)
         first->offset = RD_KAFKA_OFFSET_TAIL(1);
     rd_kafka_assign(kafka, is_assigned ? list : NULL);

@@ -4,6 +4,8 @@
  *    Kafka has acknowledged every record of the pages before it.
  * 2. All replicas subscribe to the cursor topic in one group, and the owner of partition 0 exports.
  *    A former owner that is still running can only cause duplicates.
+ * 3. A cursor without the header pawl_names comes from 0.8.0 or earlier, whose records had legacy
+ *    names by default. The export continues from it only if its owner has confirmed the change.
  */
 #ifndef PAWL_KAFKA_OUTBOUND_H
 #define PAWL_KAFKA_OUTBOUND_H
@@ -20,6 +22,7 @@ struct outbound {
     _Atomic enum outbound_role role;
     atomic_bool has_joined;         /* the group, at least once */
     char stored[FEED_CURSOR_BYTES]; /* the cursor as last read or written */
+    bool is_cursor_old;             /* see 3 */
     uint64_t store_ms;              /* an unimportant cursor is not written before this time */
     uint64_t missing_index;         /* the end of the gap that was reported last */
     size_t flight_count;            /* records of the page without a delivery report */

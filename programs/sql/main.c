@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "client/open.h"
 #include "programs/common/exec/serving.h"
 #include "programs/common/exec/sql_command.h"
 #include "programs/common/files/store.h"
@@ -103,7 +104,7 @@ static enum pawl_error parts_open(const struct arguments *arguments, struct pawl
     TRY(session_options(arguments, path, &options, diag));
     options.name = "pawl sql";
     options.timeout_ms = REQUEST_TIMEOUT_MS;
-    TRY(pawl_open(&options, &handle, diag));
+    TRY(handle_open_raw(&options, &handle, diag));
     for (size_t i = 0; i < service.count; i++)
         TRY(pool_open(&service.databases[i].pool));
     for (size_t i = 0; i < service.outbox_count; i++)

@@ -70,7 +70,9 @@ static const struct field welcome_fields[] = {
           .meaning = "the oldest cluster from which this one was restored"),
     FIELD(struct msg_welcome, term, 11, FIELD_U64, .meaning = "of the node"),
     FIELD(struct msg_welcome, has_standard_names, 12, FIELD_BOOL,
-          .meaning = "the command line prints the standard names for this caller"),
+          .meaning = "the command line of 0.8.0 prints the standard names for this caller"),
+    FIELD(struct msg_welcome, is_new_caller, 13, FIELD_BOOL,
+          .meaning = "the caller did not exist under 0.8.0"),
 };
 const struct schema schema_welcome = SCHEMA("welcome", struct msg_welcome, welcome_fields);
 

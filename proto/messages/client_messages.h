@@ -92,7 +92,8 @@ struct msg_welcome {
     struct id128
         ancestor; /* the oldest cluster from which this one was restored; none: it was not */
     uint64_t term;
-    bool has_standard_names; /* the command line prints them for this caller, unless it chooses */
+    bool has_standard_names; /* the command line of 0.8.0 prints them for this caller */
+    bool is_new_caller;      /* it did not exist under 0.8.0, so it expects no other names */
 };
 
 struct msg_leader {

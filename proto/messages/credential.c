@@ -26,6 +26,7 @@ static const struct field credential_row_fields[] = {
     FIELD(struct credential_row, own_expires_us, 17, FIELD_U64),
     FIELD(struct credential_row, email, 18, FIELD_STRING),
     FIELD(struct credential_row, has_standard_names, 19, FIELD_BOOL),
+    FIELD(struct credential_row, is_new, 20, FIELD_BOOL),
 };
 const struct schema schema_credential_row =
     SCHEMA("credential-row", struct credential_row, credential_row_fields);

@@ -32,6 +32,7 @@ struct credential_row {
     struct list groups;  /* struct bytes: for human tasks */
     struct bytes email;  /* for request forms; may be empty */
     bool has_standard_names; /* it was created while the cluster required safe defaults */
+    bool is_new;             /* a release after 0.8.0 created it */
     /* Only in the rows of issued.h: */
     struct bytes key;           /* the whole public key */
     struct bytes subject;       /* a digest of the identity */

@@ -44,6 +44,16 @@ def build_user(directory, recipe, *options):
     return build
 
 
+def check_old_source_is_rejected(directory, find, prefix):
+    """A program that asks for an earlier version reads the answers by other names."""
+    directory.mkdir()
+    (directory / 'CMakeLists.txt').write_text(PROJECT + re.sub(r'pawl [\d.]+', 'pawl 0.8', find))
+    result = subprocess.run(['cmake', '-G', 'Ninja', '-S', directory, '-B', directory / 'build',
+                             f'-DCMAKE_PREFIX_PATH={prefix}'], capture_output=True, text=True,
+                            check=False)
+    assert 'compatible with requested version "0.8"' in ' '.join(result.stderr.split()), result
+
+
 def main():
     guide = (ROOT / 'docs' / 'reference' / 'c.md').read_text()
     find, fetch = re.findall(r'^```cmake\n(.*?)^```$', guide, re.S | re.M)
@@ -53,6 +63,7 @@ def main():
             run('cmake', '--install', sys.argv[1], '--prefix', top / 'a', '--component', component)
         (top / 'a').rename(top / 'moved')
         build_user(top / 'find', find, f'-DCMAKE_PREFIX_PATH={top}/moved')
+        check_old_source_is_rejected(top / 'old', find, top / 'moved')
         build_user(top / 'source', find, f'-DCMAKE_PREFIX_PATH={sys.argv[1]}')
 
         commit = run('git', '-C', ROOT, 'rev-parse', 'HEAD').strip()

@@ -225,7 +225,7 @@ static void test_thousands_of_waits_leave_room_and_are_released(void **state)
     wait_until_node_holds(WAITS / 4);
     terminate("many");
     assert_int_equal(finish(&waits, WAITS / 2 + WAITS / 4), PAWL_OK);
-    assert_has(waits.json, "\"status\":\"terminated\",\"fault\":{");
+    assert_has(waits.json, "\"status\":\"terminated\",\"error\":{");
     pawl_close(pawl);
     for (int i = WAITS / 2; i < WAITS; i++)
         pawl_close(scopes[i]);

@@ -74,10 +74,10 @@ def make_runs(test):
     start(test, 'ready', 'ready', namespace='other')
     for definition, name, data, event in (
         ('plain', 'bad', {'item': 'bad'}, 'workflow-faulted'),
-        ('assigned', 'assigned', None, 'step-handed-out'),
+        ('assigned', 'assigned', None, 'step-dispatched'),
         ('sleep', 'asleep', {'duration': 'P36500D'}, 'wait-started'),
         ('retry', 'retrying', {'retries': True, 'delay': 'P36500D'}, 'retry-scheduled'),
-        ('saga', 'compensating', None, 'undo-completed'),
+        ('saga', 'compensating', None, 'compensation-step-completed'),
         ('incident', 'paused', None, 'workflow-paused'),
         ('incident', 'replaced', None, 'workflow-paused'),
     ):
@@ -104,7 +104,7 @@ def finish_runs(test):
     for namespace in ('shop', 'other'):
         serve(test, 'later', 'cat', namespace)
         assert ask(test, 'wf result ready', namespace) == {'from': namespace}
-    (incident,) = ask(test, 'incident ls')['incidents']
+    (incident,) = ask(test, 'incident ls')['causes']
     assert (incident['workflowId'], incident['count']) == ('paused', 1)
     test.pawl_ok('incident', 'resolve', incident['cause'], 'retry', namespace='shop')
     ask(test, 'wf skip asleep')
@@ -118,4 +118,4 @@ def finish_runs(test):
         'paused': {'compensated': True},
     }.items():
         assert ask(test, f'wf result {name}') == output
-    assert ask(test, 'incident ls')['incidents'] == []
+    assert ask(test, 'incident ls')['causes'] == []

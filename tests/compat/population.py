@@ -38,16 +38,16 @@ def populate(test, held=None):
     ask(test, f'auth create guest --can read --out {test.path("guest")}')
     test.pawl_ok('context', 'add', 'guest', test.path('guest'))
     wait_until('three waiting steps', lambda: ask(test, 'limit ls')['limits'][0]['waiting'] == 3)
-    wait_until('the batch', lambda: ask(test, 'batch ls')['batches'][0]['endedAt'])
-    wait_until('the quota to count', lambda: ask(test, 'quota ls')['quotas'][0]['isCounted'])
-    wait_until('the retention rule', lambda: ask(test, 'retention ls')['inForce'])
+    wait_until('the batch', lambda: ask(test, 'batch ls')['batches'][0]['finishedAt'])
+    wait_until('the quota to count', lambda: ask(test, 'quota ls')['quotas'][0]['usageComplete'])
+    wait_until('the retention rule', lambda: ask(test, 'retention ls')['applied'])
     worker.kill()
     return cluster.nodes[0]
 
 
 def read_everything(test):
     answers = {line: ask(test, line) for line in LISTS}
-    for row in answers['wf ls']['instances']:
+    for row in answers['wf ls']['workflows']:
         for line in (f'wf show {row["run"]}', f'wf history {row["run"]}'):
             answers[line] = ask(test, line)
     for answer in answers.values():
@@ -65,7 +65,7 @@ def assert_whole(test, before):
     assert ask(test, 'wf result hear') == [7]
     for line in ('wf resume sleep', 'wf skip sleep', 'wf result sleep', 'wf cancel ask'):
         ask(test, line)
-    assert ask(test, 'incident ls')['incidents'] == []
+    assert ask(test, 'incident ls')['causes'] == []
 
 
 def restore(test, backup, old):
@@ -84,7 +84,7 @@ def archive(test, folder, name):
 
     def is_archived():
         test.pawl_ok('archive', folder, '--older-than', '1s', namespace='shop')
-        return ask(test, 'wf ls')['instances'] == []
+        return ask(test, 'wf ls')['workflows'] == []
 
     wait_until('the workflow to be old enough', is_archived, every_s=0.2)
     return {path: subprocess.check_output(['zstdcat', path]) for path in folder.iterdir()}

@@ -1,11 +1,5 @@
-/* A user's program that calls only what every release of libpawl has. The tests compile it against
- * the header of a release, and run it with today's library or against today's cluster.
- *
- * program run [NODES]   deploys, serves and awaits a workflow, and prints each answer as JSON
- * program init [NODES]  calls pawl_init as the format-4 release declared it, and prints the error
- */
+/* A user's program that deploys, serves and awaits a workflow, and prints each answer as JSON. */
 #include <stdio.h>
-#include <string.h>
 
 #include "client/pawl.h"
 
@@ -59,29 +53,14 @@ static bool run(struct pawl *pawl)
     return is_ok;
 }
 
-static bool init(struct pawl *pawl)
+int main(void)
 {
-    typedef enum pawl_error first_init(struct pawl *, const char *const *, size_t,
-                                       struct pawl_answer **, struct pawl_diag *);
-    first_init *volatile call = (first_init *)(void (*)(void))pawl_init;
-    const char *const peers[] = {"127.0.0.1:1"};
-    const enum pawl_error error = call(pawl, peers, 1, &answer, &diag);
-    puts(pawl_error_name(error));
-    return answer == NULL && diag.text[0] == '\0';
-}
-
-int main(int count, char **words)
-{
-    const struct pawl_options options = {.size = sizeof options,
-                                         .nodes = count > 2 ? words[2] : NULL,
-                                         .namespace_name = "shop",
-                                         .name = "program",
-                                         .timeout_ms = 50000};
-    const bool is_init = count > 1 && strcmp(words[1], "init") == 0;
+    const struct pawl_options options = {
+        .size = sizeof options, .namespace_name = "shop", .name = "program", .timeout_ms = 50000};
     struct pawl *pawl;
-    if (!succeeded(pawl_open(is_init && count == 2 ? NULL : &options, &pawl, &diag)))
+    if (!succeeded(pawl_open(&options, &pawl, &diag)))
         return 1;
-    const bool is_ok = is_init ? init(pawl) : run(pawl);
+    const bool is_ok = run(pawl);
     pawl_close(pawl);
     return is_ok ? 0 : 1;
 }

@@ -8,7 +8,10 @@ import pytest
 from releases import LAST, RELEASES, ROOT
 
 HEADER = ROOT / 'client' / 'pawl.h'
-REMOVED = {'pawl_schedules'}  # the changelog has the upgrade step
+# The changelog has the upgrade step of each. They came with a new soname.
+REMOVED = {'pawl_schedules()', 'PAWL_E_WAITS_FOR_PERSON'}
+MOVED = re.compile(r'pawl_problem\.(effect|is_retryable|message|data_\w+|is_data_omitted)'
+                   r'|pawl_publish\.(on_reuse|baggage)')
 
 
 def _interface(release, scratch):
@@ -19,16 +22,18 @@ def _interface(release, scratch):
 @pytest.mark.parametrize('release', [LAST], ids=str)
 def test_header_is_compatible(release, tmp_path):
     today = abi.read_header(HEADER, ROOT, tmp_path)
-    assert abi.header_breaks(_interface(release, tmp_path), today).keys() == {
-        f'{name}()' for name in REMOVED}
+    breaks = abi.header_breaks(_interface(release, tmp_path), today)
+    assert {name for name in breaks if not MOVED.fullmatch(name)} == REMOVED
 
 
 @pytest.mark.parametrize('release', [LAST], ids=str)
 def test_symbols_keep_their_versions(release, today):
     old, new = abi.read_symbols(release.programs().library), abi.read_symbols(today.library)
-    breaks = abi.symbol_breaks(old, new)
     assert old
-    assert breaks.keys() == REMOVED
+    if release.programs().library.name.startswith(today.library.name):
+        assert abi.symbol_breaks(old, new) == {}
+    else:  # Not even a link under the old soname may load the new library.
+        assert set(old.values()).isdisjoint(new.values())
 
 
 def test_library_exports_the_header(today, tmp_path):
@@ -51,7 +56,6 @@ def test_version_is_the_same_everywhere(today, tmp_path):
     versions = subprocess.check_output([program], env=today.loading({}), text=True).split()
     _, of_pawld = subprocess.check_output([today.pawld, '--version'], text=True).split()
     assert versions == [of_pawld, of_pawld]
-    assert abi.read_symbols(today.library)['pawl_version'] == 'PAWL_0.2'
 
 
 @pytest.mark.parametrize(

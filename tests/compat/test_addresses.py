@@ -1,8 +1,8 @@
-"""Each address in the manual that a release prints, links to or installs in a unit still exists."""
+"""Each address in the manual that the last release prints, links to or has in a unit exists."""
 import re
 import subprocess
 
-from releases import RELEASES, ROOT
+from releases import LAST, ROOT
 
 ADDRESS = re.compile(r'(?:docs|/manual)/([\w/-]+)\.(?:md|html)(?:#([\w-]+))?')
 COMMENT = re.compile(r'/\*.*|^\s*(\*|//).*', re.M)
@@ -26,9 +26,8 @@ def exists(name, anchor):
     return not anchor or anchor in (heading.replace(' ', '-') for heading in headings)
 
 
-def test_the_addresses_of_every_release():
-    addresses = set().union(*map(addresses_of, RELEASES))
-    # The search finds those of an alert, lint, a node, the console and a unit.
-    assert addresses >= {('operating/alerts', 'pawlnoleader'), ('guides/authoring', 'lint'),
-                         ('operating/recovery', ''), ('guides/console', ''), ('guides/kafka', '')}
+def test_the_addresses_of_the_last_release():
+    addresses = addresses_of(LAST)
+    # The search finds those of an alert and of a node.
+    assert addresses >= {('operating/alerts', 'pawlnoleader'), ('operating/recovery', '')}
     assert sorted(each for each in addresses if not exists(*each)) == []

@@ -24,7 +24,7 @@ from stats import Stats, current
 SERVERS = {'dev', 'run', 'connect', 'gateway', 'sso', 'stats', 'traces', 'kafka', 'hooks',
            'sql serve', 'serve'}
 # These appear only when the machine is slow.
-UNDER_LOAD = re.compile(r'\.unfitToLead|\.problems\[')
+UNDER_LOAD = re.compile(r'\.ineligibleReason|\.problems\[')
 NO_WORKFLOW = "--query 'definition = none'"
 CORRECTED = """
 document: { dsl: '1.0.3', namespace: shop, name: corrected, version: '1.0.0',
@@ -62,7 +62,7 @@ class Session:
                 continue  # for people
             found = {field for field in fields(answers[-1]) if not UNDER_LOAD.search(field)}
             if code != 0:
-                found.update(re.findall(r'PAWL_[A-Z_]+', text))
+                found.update(re.findall(r'"code":"(?:PAWL_)?([A-Z_]+)"', text))
             self.facts.update(f'{len(self.lines)}. {line}: {field}' for field in found)
         return answers[0] if answers else outcome.out
 
@@ -134,7 +134,7 @@ def _workflows(session, test):
     session.run('wf show bad')
     session.run('wf start ask --id ask --wait', code=8)
     session.run('wf show ask')
-    cause = session.run('incident ls')['incidents'][0]['cause']
+    cause = session.run('incident ls')['causes'][0]['cause']
     session.run('incident show {}', cause)
     session.run('incident resolve {} give-up', cause)
     session.run('wf retry bad --dry-run', code=4)
@@ -145,8 +145,8 @@ def _workflows(session, test):
 def _batches(session, test):
     sleepers = "--query 'definition = sleep'"
     session.run(f'batch pause {sleepers} --dry-run')
-    batch = session.run(f'batch pause {sleepers} --yes')['batch']
-    wait_until('the batch', lambda: ask(test, f'batch show {batch}')['batches'][0]['endedAt'])
+    batch = session.run(f'batch pause {sleepers} --yes')['batchId']
+    wait_until('the batch', lambda: ask(test, f'batch show {batch}')['batches'][0]['finishedAt'])
     session.run('batch show {}', batch)
     session.run('batch ls')
     verbs = ('cancel', 'terminate', 'resume', 'retry', 'delete', 'signal x', 'migrate --to 1.0.1')
@@ -154,7 +154,7 @@ def _batches(session, test):
         session.run(f'batch {verb} {NO_WORKFLOW} --dry-run')
     for name in ('late', 'later'):
         session.run('wf start sleep --id {}', name)
-    slow = session.run(f'batch cancel {sleepers} --rate 1/h --yes')['batch']
+    slow = session.run(f'batch cancel {sleepers} --rate 1/h --yes')['batchId']
     session.run('batch stop {}', slow)
 
 
@@ -175,7 +175,7 @@ def _rules(session, test):
         retention ls
         retention unset
         quota set open=1 stored=1GiB""")
-    wait_until('the quota to count', lambda: ask(test, 'quota show')['quotas'][0]['isCounted'])
+    wait_until('the quota to count', lambda: ask(test, 'quota show')['quotas'][0]['usageComplete'])
     session.run('wf start sleep', code=9)
     session.run_all("""
         quota ls

@@ -7,9 +7,10 @@ import command_line
 import pytest
 from releases import LAST
 
-# The changelog has the upgrade step of each.
+# The changelog has the upgrade step of each, and that of --names legacy.
 REMOVED = {'node compact', 'worker drain --over', 'auth create --kind person',
-           'def deploy --pedantic', 'def lint --pedantic'}
+           'def deploy --pedantic', 'def lint --pedantic', 'wf ls --status failed',
+           'wf count --status failed'}
 
 
 def _rejected_today(test, today, release):
@@ -21,7 +22,8 @@ def _rejected_today(test, today, release):
     return [
         rejection
         for command, text in helps.items()
-        for rejection in command_line.rejected(test, command, command_line.flags(text))
+        for rejection in command_line.rejected(test, command, [
+            flag for flag in command_line.flags(text) if flag != ('--names', 'legacy')])
         if rejection not in REMOVED
     ]
 

@@ -46,7 +46,7 @@ def _form_and_use(test, today, cluster):
     cluster.nodes[0].pawld = today.pawld
     _formed(cluster.start())
     till = test.path('secrets', 'till.pawl')
-    assert ask(test, f'--connection {till} wf ls')['instances'] == []
+    assert ask(test, f'--connection {till} wf ls')['workflows'] == []
     assert test.pawl('--connection', till, 'auth', 'ls').code == 6
     options = ('--cookie-key', test.path('secrets', 'cookie.key'))
     connection = {'PAWL_CONNECTION': test.path('secrets', 'gateway.pawl')}

@@ -8,6 +8,9 @@ from releases import ROOT, WITH_GATEWAY
 
 DOCUMENT = 'docs/reference/openapi.json'
 WORKFLOWS = '/v1/namespaces/{namespace}/workflows'
+# The changelog has the upgrade step of each.
+INTENDED_BREAKS = [f'{operation} status in query: value failed is removed'
+                   for operation in ('countWorkflows', 'listWorkflows')]
 
 
 def _read(tree):
@@ -17,7 +20,7 @@ def _read(tree):
 @pytest.mark.parametrize('release', WITH_GATEWAY, ids=str)
 def test_document_is_compatible(release, tmp_path):
     release.extract(tmp_path / 'release', DOCUMENT)
-    assert openapi.breaks(_read(tmp_path / 'release'), _read(ROOT)) == []
+    assert openapi.breaks(_read(tmp_path / 'release'), _read(ROOT)) == INTENDED_BREAKS
 
 
 def _parts(root):

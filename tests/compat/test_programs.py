@@ -1,4 +1,4 @@
-"""Programs that were compiled against a release work with today's library and today's cluster."""
+"""Programs that were compiled against a release work with its library and today's cluster."""
 
 import json
 import subprocess
@@ -23,26 +23,38 @@ def _run(test, program, library_of, *words):
     )
 
 
-def _assert_workflow_ran(done):
+def _assert_workflow_ran(done, list_key):
     assert done.returncode == 0, done
     deployed, started, result, listed = map(json.loads, done.stdout.splitlines())
     assert (deployed['namespace'], deployed['name']) == ('shop', 'echo')
     assert result == [7]
-    assert [row['run'] for row in listed['instances']] == [started['run']]
+    assert [row['run'] for row in listed[list_key]] == [started['run']]
 
 
 @pytest.mark.parametrize('release', [LAST], ids=str)
-def test_released_program_runs_with_todays_library(test, today, release, tmp_path):
+def test_released_program_does_not_load_todays_library(test, today, release, tmp_path):
     program = release.programs().compile(SOURCE, tmp_path)
-    cluster = test.cluster(1).form()
-    _assert_workflow_ran(_run(test, program, today, 'run', cluster.addresses))
+    test.cluster(1)  # never started: a program that ran by mistake would reach nothing
+    for name, error in (('libpawl.so.1', 'No such file'), ('libpawl.so.0', "version `PAWL_0'")):
+        (tmp_path / name).symlink_to(today.library)
+        done = subprocess.run([program], env=test.environment | {'LD_LIBRARY_PATH': str(tmp_path)},
+                              capture_output=True, text=True, check=False)
+        assert (done.returncode != 0, done.stdout, error in done.stderr) == (True, '', True), done
+
+
+@pytest.mark.parametrize('release', [LAST], ids=str)
+def test_released_command_keeps_its_names_with_a_new_credential(test, release):
+    test.cluster(1).form()
+    release.programs().use(test)
+    del test.environment['PAWL_NAMES']
+    assert test.pawl_ok('wf', 'ls', '-o', 'json').json['instances'] == []
 
 
 @pytest.mark.parametrize('release', [LAST], ids=str)
 def test_released_library_talks_to_todays_cluster(test, release, tmp_path):
     old = release.programs()
     test.cluster(1).form()
-    _assert_workflow_ran(_run(test, old.compile(SOURCE, tmp_path), old, 'run'))
+    _assert_workflow_ran(_run(test, old.compile(SOURCE, tmp_path), old), 'instances')
 
 
 @pytest.mark.parametrize('release', [LAST], ids=str)
@@ -66,6 +78,9 @@ def test_todays_library_talks_to_a_released_cluster(test, today, release, tmp_pa
         'worker', test.words('run', '--type', 'payment.charge', '--', 'echo', 7, namespace='shop')
     )
     assert awaited(600_000)['output'] == 7
+
+    test.pawl_ok('wf', 'delete', 'one', namespace='shop')
+    _assert_workflow_ran(_run(test, today.compile(SOURCE, tmp_path), today), 'workflows')
 
 
 def test_plaintext_connection_learns_nothing_and_is_closed(test):

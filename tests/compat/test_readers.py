@@ -25,7 +25,7 @@ in:
     start: { definition: report, input: '${ $record }' }
 out:
   - topic: results
-    history: [workflow-completed, asked-for]
+    history: [workflow-completed, operator-request]
 """
 EVERY_KEY = """
 name: shop
@@ -51,7 +51,7 @@ in:
   - topic: news
     event: { type: a, source: /b, id: c, subject: d, data: 1, ttl: 10m }
 out:
-  - { topic: results, emitted: [order.confirmed], history: [step-handed-out, undo-completed] }
+  - { topic: results, emitted: [order.confirmed], history: [step-dispatched] }
   - { topic: audit, definition: order, emitted: all, history: all }
 """
 OFFSET_COMMIT, OFFSET_METADATA_TOO_LARGE = 8, 12  # numbers of the Kafka protocol
@@ -204,7 +204,7 @@ def _wait_for_records(kafka, topic, count):
 
 
 def _reports(test):
-    return [row['workflowId'] for row in ask(test, "wf ls 'definition = report'")['instances']]
+    return [row['workflowId'] for row in ask(test, "wf ls 'definition = report'")['workflows']]
 
 
 @pytest.mark.kafka

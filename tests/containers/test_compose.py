@@ -131,13 +131,13 @@ def case_the_shop_finishes_its_orders_while_nodes_are_killed_and_wiped(test):
         check_image(test, project)
         browser = check_console(project)
         check_prometheus()
-        cluster = status(project, 'node', 'n1')['cluster']
+        cluster = status(project, 'node', 'n1')['clusterId']
 
         project.up('shop')
         orders = Orders()
         orders.place(1, 'piano')  # waits for its approval through all that follows
         kill_and_wipe(test, project, orders)
-        assert {status(project, 'node', name)['cluster'] for name in NODES} == {cluster}
+        assert {status(project, 'node', name)['clusterId'] for name in NODES} == {cluster}
 
         codes = project.down()
         assert codes.pop('shop-notification') == 143  # a JVM's status after SIGTERM
@@ -173,7 +173,7 @@ namespaces:
         project = compose.Compose(
             machine, compose.read_services(base=test.write('compose.yaml', released)), mounted)
         project.up()
-        cluster, browser = status(project)['cluster'], check_console(project)
+        cluster, browser = status(project)['clusterId'], check_console(project)
         project.down()
         project.services = services
         project.up()

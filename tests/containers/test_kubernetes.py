@@ -202,7 +202,7 @@ def evict_and_lose_a_volume(test, release, shop):
         release.api.call('POST', f'{SCOPE}/pods/{name}/eviction', {
             'apiVersion': 'policy/v1', 'kind': 'Eviction', 'metadata': {'name': name}})
 
-    cluster = release.node_pawl('pawl-0', 'node', 'status')['cluster']
+    cluster = release.node_pawl('pawl-0', 'node', 'status')['clusterId']
     lost = release.kubelet.running('node')['pawl-0']
     release.shell(f'''kubectl cordon {lost.spec["nodeName"]}
         kubectl -n pawl wait pdb/pawl --for=jsonpath={{.status.disruptionsAllowed}}=1 --timeout=5m
@@ -218,7 +218,7 @@ def evict_and_lose_a_volume(test, release, shop):
     wait_until('a new pod to be ready', is_replaced, 300)
     assert 'has no cluster yet' in lost.container.log().rpartition('"stopping"')[2]
     test.check('the node with an empty volume is back in the same cluster',
-               release.node_pawl('pawl-0', 'node', 'status')['cluster'] == cluster)
+               release.node_pawl('pawl-0', 'node', 'status')['clusterId'] == cluster)
     shop.wait_more(20)
 
 
@@ -252,7 +252,7 @@ def back_up_and_restore(test, release):
     release.wait_ready()
     release.node_pawl('pawl-0', 'cluster', 'voters', '3')
     wait_until('three voters', lambda: release.node_pawl(
-        'pawl-0', 'cluster', 'status')['survives'] == 1)
+        'pawl-0', 'cluster', 'status')['failureTolerance'] == 1)
     found = test.pawl_ok('-o', 'json', 'wf', 'count', namespace='web').json
     test.check('the restored cluster has the workflows of the backup',
                found['count'] == release.started, found)
@@ -362,7 +362,7 @@ def set_voters(release, count):
     release.wait_ready()
     release.node_pawl('pawl-0', 'cluster', 'voters', str(count))
     wait_until(f'{count} voters', lambda: release.node_pawl(
-        'pawl-0', 'cluster', 'status')['survives'] == count // 2)
+        'pawl-0', 'cluster', 'status')['failureTolerance'] == count // 2)
 
 
 def case_a_lost_cluster_is_restored_from_s3_and_grows_to_five_nodes(test):

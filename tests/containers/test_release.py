@@ -207,7 +207,7 @@ def test_every_artifact(tmp_path):
 
     architecture = run('dpkg', '--print-architecture').strip()
     packages = [f'{name}_{VERSION}_{architecture}.deb'
-                for name in ('pawl', 'pawl-kafka', 'pawl-sql', 'libpawl0', 'libpawl-dev')]
+                for name in ('pawl', 'pawl-kafka', 'pawl-sql', 'libpawl1', 'libpawl-dev')]
     check_files(output, [LAUNCHER, CHART, GO, OTEL, WHEEL, SDIST, NPM, JAVA, IMAGE, ARCHIVE,
                          *packages, *(f'{name}.cdx.json' for name in (ARCHIVE, *packages))])
     for name, library in ((ARCHIVE, 'nng'), (packages[0], 'libnng1')):

@@ -76,7 +76,7 @@ class Lab:
     def wait_healthy(self, survives: int) -> None:
         def look() -> bool:
             status = json.loads(self.first.run('pawl cluster status -o json'))
-            if status.get('problems') != [] or status['survives'] != survives:
+            if status.get('problems') != [] or status['failureTolerance'] != survives:
                 raise Failed(str(status))
             return True
         wait_until('a healthy cluster', look, 120, 1)

@@ -1,8 +1,8 @@
 """Check that docs/reference/library.md matches libpawl's headers. PAWL_REWRITE=1 writes the page.
 
 A comment `/* ---- Title ---- */` starts a section. Any other comment at the start of a line
-describes the declarations that follow it. A paragraph `Answer (Schema): ...` lists fields by their
-legacy names. The manual teaches the standard names, so the page links to the schema instead.
+describes the declarations that follow it. The words `the schema Name` become a link to the HTTP
+API.
 """
 import os
 import pathlib
@@ -26,8 +26,7 @@ This page lists every declaration of the C library. Start with the [guide](c.md)
 | [`pawl_admin.h`](#pawl_adminh) | Inspection, repair and administration |
 | `pawl.h` | Both |
 
-Answers have the fields of the [HTTP API](http-api.md), but libpawl returns some of them under
-[legacy names](../older/legacy-names.md). The comments in the headers list the exact fields.
+Answers have the names and the types of the [HTTP API](http-api.md).
 """
 ERRORS = """\
 `enum pawl_error` has the [error codes](errors.md), and `PAWL_OK` is 0. A `struct pawl_diag`
@@ -51,15 +50,16 @@ PLUMBING = re.compile(r'^#if(?:def __cplusplus| defined\(__GNUC__\))\n(?s:.*?)^#
 def inline(text):
     """Marks the library's names as code, and escapes what Markdown would interpret."""
     parts = re.split(r'(`[^`]*`|\b(?:pawl|PAWL)_\w*(?:\.h\b)?)', text)
-    return ''.join(f'`{part.strip("`")}`' if at % 2 else re.sub(r'[*<\[]|\b_', r'\\\g<0>', part)
+    text = ''.join(f'`{part.strip("`")}`' if at % 2 else re.sub(r'[*<\[]|\b_', r'\\\g<0>', part)
                    for at, part in enumerate(parts))
+    return re.sub(r'the\sschema\s([A-Z]\w+)(?: of the HTTP API)?', schema_link, text)
 
 
-def answer_link(schema):
+def schema_link(match):
+    schema = match[1]
     if f'# {schema}\n' not in (ROOT / 'docs/reference/http-api.md').read_text():
         sys.exit(f'a header names {schema}, which is no schema of the HTTP API')
-    return (f'Answer: [{schema}](http-api.md#{schema.lower()}), with\n'
-            '[legacy names](../older/legacy-names.md).')
+    return f'[{schema}](http-api.md#{schema.lower()})'
 
 
 def prose(comment):
@@ -67,9 +67,6 @@ def prose(comment):
     lines = [re.sub(r'^ (\*( |$))?', '', line).rstrip() for line in comment.split('\n')]
     blocks = []
     for text in re.split(r'\n\n|\n(?=\d\. )', '\n'.join(lines)):
-        if answer := re.match(r'Answer \((\w+)\):', text):
-            blocks.append(answer_link(answer[1]))
-            continue
         if number := re.match(r'\d\. ', text):
             parts = [' '.join(text.split())]
         else:

@@ -19,11 +19,6 @@ def anchors(path):
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-def has_moved(path):
-    """Whether the page only points from an address that a release printed to today's page."""
-    return path.suffix == ".md" and path.is_file() and path.read_text().startswith("# Moved\n")
-
-
 def broken_links(pages):
     errors = []
     for page in pages:
@@ -33,18 +28,14 @@ def broken_links(pages):
             if "://" not in link and not (target.exists() and
                                           (not anchor or anchor in anchors(target))):
                 errors.append(f"{page}: broken link {link}")
-            elif has_moved(target):
-                errors.append(f"{page}: the target of {link} has moved")
     return errors
 
 
 def unlisted_pages(source):
     index = source / "docs/README.md"
-    # That folder has an index of its own, which keeps its pages out of the site's navigation.
-    older = (source / "docs/older/README.md").read_text()
-    text = index.read_text() + older.replace("](", "](older/")
+    text = index.read_text()
     names = [str(page.relative_to(index.parent)) for page in index.parent.rglob("*.md")
-             if page != index and not has_moved(page)]
+             if page != index]
     names += [f"../examples/{path.name}" for path in source.glob("examples/[a-z]*/")
               if path.is_dir()]
     return [f"{name} is not listed in {index}" for name in names
@@ -67,10 +58,9 @@ def check_installed(build):
 def check_can_fail():
     with tempfile.TemporaryDirectory() as directory:
         page = pathlib.Path(directory, "a.md")
-        page.write_text("# A b\n[1](a.md#a-b) [2](#missing) [3](missing.md) [4](old.md)\n")
-        page.with_name("old.md").write_text("# Moved\n")
+        page.write_text("# A b\n[1](a.md#a-b) [2](#missing) [3](missing.md)\n")
         found = broken_links([page])
-    return [] if len(found) == 3 else [f"the wrong fixtures gave {found}"]
+    return [] if len(found) == 2 else [f"the wrong fixtures gave {found}"]
 
 
 def written_files(top, endings):

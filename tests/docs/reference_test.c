@@ -140,10 +140,9 @@ static void test_reference_errors_page_is_current(void **state)
 #define OUTCOME_TEXT_NONE    "no effect"
 #define OUTCOME_TEXT_UNKNOWN "unknown"
 #define PAWL_ERROR(name, number, http, outcome, retryable, text)                                   \
-    fprintf(page.stream, "| `%s` | `PAWL_%s` | `PAWL_E_%s` | %d | %d | %s | %s | %s |\n",          \
-            names_error_code(PAWL_E_##name), names_error_code(PAWL_E_##name), #name, number,       \
-            (int)exit_code_of(PAWL_E_##name), OUTCOME_TEXT_##outcome, (retryable) ? "yes" : "no",  \
-            text);
+    fprintf(page.stream, "| `%s` | `PAWL_%s` | `PAWL_E_%s` | %d | %d | %s | %s | %s |\n", #name,   \
+            #name, #name, number, (int)exit_code_of(PAWL_E_##name), OUTCOME_TEXT_##outcome,        \
+            (retryable) ? "yes" : "no", text);
 #include "proto/base/errors.def"
 #undef PAWL_ERROR
     page_compare(&page, "docs/reference/errors.md");
@@ -211,8 +210,7 @@ static void test_reference_reasons_page_is_current(void **state)
                   "## Waits\n"
                   "\n"
                   "Each wait in an answer of `why` has one of these. Its task, step type and\n"
-                  "times are members of the wait itself. In libpawl, some have\n"
-                  "[legacy names](../older/legacy-names.md).\n");
+                  "times are members of the wait itself.\n");
     reasons_print(page.stream, "CLUSTER",
                   "## Cluster problems\n"
                   "\n"

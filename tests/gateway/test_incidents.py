@@ -35,7 +35,7 @@ def test_the_resolved_count_is_the_number_of_items_that_continue(test: Any) -> N
     def open_numbers() -> list[int]:
         return [each['incident'] for each in incident('show', cause)['incidents']]
 
-    cause = wait_until('an incident', lambda: incident('ls')['incidents'])[0]['cause']
+    cause = wait_until('an incident', lambda: incident('ls')['causes'])[0]['cause']
     wait_until('all items to stop', lambda: open_numbers() == [1, 2, 3])
     retry = ('resolve', cause, 'retry', '--request', str(uuid.uuid4()))
     assert incident(*retry)['resolved'] == 3

@@ -1,4 +1,4 @@
-"""`pawl` has the names of the HTTP API, and the API's messages name no command of `pawl`."""
+"""`pawl` and libpawl have the names of the HTTP API, whose messages name no command of `pawl`."""
 import json
 import os
 import pathlib
@@ -44,7 +44,7 @@ CHANGING = {'message', 'freeBytes', 'storedBytes', 'lag'}  # between two request
 ONLY_IN_THE_API = {'fullScan', 'previous', 'next'}  # the command reads all pages
 # The code whose messages can reach an HTTP response, and the files in it whose messages cannot.
 REACHING_HTTP = ('workflow', 'node/replica', 'node/daemon/health.c', 'proto/base', 'client/core',
-                 'client/lib', 'programs/common/admin', 'programs/common/authoring',
+                 'client/lib', 'client/names', 'programs/common/admin', 'programs/common/authoring',
                  'programs/common/shell/channel.c', 'programs/stats/serve.c',
                  'programs/common/monitor/channel_server.c', 'programs/sso/jwt.c',
                  'programs/sso/grant.c',
@@ -90,31 +90,50 @@ def fill(test, pawl):
     wait_until('the worker to leave', lambda: 'bank.charge' not in pawl('worker', 'ls').out)
 
 
+def assert_like(answer, response, what):
+    assert response.status == 200, response
+    assert keep(answer, response.json) == keep(response.json, response.json), what
+
+
+def check_library(test, gateway):
+    """The program prints the answer of each call, under the name of the equivalent command."""
+    program = os.path.join(test.options.build, 'tests/client/client_answers')
+    lines = subprocess.check_output([program], env=test.environment, text=True).splitlines()
+    answers = {name: json.loads(text) for name, text in (line.split('\t') for line in lines)}
+    for command in ROUTES.keys() - {'cluster status'}:
+        assert_like(answers[command], gateway.get(ROUTES[command]), command)
+
+    pattern = names.wire_pattern(names.read_table())
+    assert pattern.findall('\n'.join(lines).replace(compact(DATA), '')) == []
+    assert answers['cluster status']['statuses'][0]['nodeId'] == '1'
+    assert {event['event'] for event in answers['events']['events']} == {'step-dispatched'}
+    assert answers['wf pause'].keys() >= {'pendingCompensations', 'timeoutAt'}
+    assert answers['wf fork']['sourceRun'] == answers['wf show open']['run']
+    assert answers['wf await']['error']['type'].endswith('cancelled')
+    assert answers['wf result'] == answers['wf await']['error']
+
+
 def check_json(test, pawl):
     gateway = Gateway(test).start()
     for command, route in ROUTES.items():
-        printed = pawl(*command.split(), '-o', 'json', '--names', 'standard').json
-        response = gateway.get(route)
-        assert response.status == 200, response
-        assert keep(printed, response.json) == keep(response.json, response.json), command
-        default = pawl(*command.split(), '-o', 'json').json
-        assert keep(default, printed) != keep(printed, printed), command
+        printed = pawl(*command.split(), '-o', 'json')
+        assert_like(printed.json, gateway.get(route), command)
+        assert printed.err == '', 'a new credential had no other names'
+    assert test.pawl_ok('wf', 'ls', '-o', 'json', at=test.nodes[0]).err == ''
+    check_library(test, gateway)
     feed = gateway.get(SHOP + 'events').json
-    *events, page = map(json.loads,
-                        pawl('events', '-o', 'json', '--names', 'standard').out.splitlines())
+    *events, page = map(json.loads, pawl('events', '-o', 'json').out.splitlines())
     assert events == feed['events']
     assert set(page) == {'next', 'missingUpToIndex', 'restoredToIndex'}
-    top = pawl('top', '--every', '1ms', '-o', 'json', '--names', 'standard').json
+    top = pawl('top', '--every', '1ms', '-o', 'json').json
     assert (top['openIncidents'], top['causes'][0]['countCapped']) == (1, False)
     assert {'waitingCapped', 'busySlots'} <= set(top['steps'][0])
-    for option, code in (('legacy', 'PAWL_WAITS_FOR_PERSON'), ('standard', 'INCIDENT_OPEN')):
-        stuck = test.pawl('wf', 'result', 'stuck', '-o', 'json', '--names', option,
-                          namespace='shop')
-        assert json.loads(stuck.err)['code'] == code
+    stuck = json.loads(test.pawl('wf', 'result', 'stuck', '-o', 'json', namespace='shop').err)
+    assert (stuck['code'], stuck.get('warning')) == ('INCIDENT_OPEN', None)
 
 
 def check_tables(pawl):
-    pattern = names.legacy_pattern(names.read_table())
+    pattern = names.wire_pattern(names.read_table())
     for command in (*ROUTES, 'node status', 'events', 'wf history done --wide', 'top --every 1ms'):
         text = pawl(*command.split()).out.replace(compact(DATA), '')
         if command != 'wf history done':  # it has a part of DATA
@@ -135,9 +154,8 @@ def compact(value):
 
 
 def check_input(test, pawl):
-    for name in ('operator-request', 'asked-for'):
-        event = json.loads(pawl('events', '--type', name, '-o', 'json').out.splitlines()[0])
-        assert event['event'] == 'asked-for'
+    lines = pawl('events', '--type', 'operator-request', '-o', 'json').out.splitlines()
+    assert json.loads(lines[0])['event'] == 'operator-request'
     typo = test.pawl('events', '--type', 'step-completed,operator-requests')
     assert (typo.code, "did you mean 'operator-request'" in typo.err) == (1, True)
     pawl('auth', 'create', 'user', '--kind', 'user', '--can', 'serve:a', '--out', test.path('user'))
@@ -147,11 +165,10 @@ def check_input(test, pawl):
 
 
 def check_variable_and_archive(test, pawl):
-    test.environment['PAWL_NAMES'] = 'new'
+    test.environment['PAWL_NAMES'] = 'legacy'
     wrong = test.pawl('wf', 'ls')
-    assert (wrong.code, 'PAWL_NAMES' in wrong.err) == (2, True)
-    test.environment['PAWL_NAMES'] = 'standard'
-    assert 'instances' in pawl('wf', 'ls', '-o', 'json', '--names', 'legacy').json
+    assert (wrong.code, 'PAWL_NAMES: the legacy names were removed' in wrong.err) == (2, True)
+    del test.environment['PAWL_NAMES']
     expected = {'events': pawl('wf', 'history', 'done', '-o', 'json').json['events'],
                 'workflow': pawl('wf', 'show', 'done', '-o', 'json').json, 'isWhole': True}
     assert 'finishedAt' in expected['workflow']
@@ -173,9 +190,8 @@ def test_the_command_line_has_the_names_of_the_api(test):
 
 
 def test_the_generated_names_are_current():
-    for path, text in names.generated_files().items():
-        is_current = path.read_text() == text
-        assert is_current, f'{path} is outdated; run scripts/generate'
+    is_current = names.TABLE.read_text() == names.render_table(names.read_table())
+    assert is_current, f'{names.TABLE} is outdated; run scripts/generate'
 
 
 def strings(source):
@@ -204,13 +220,13 @@ def test_messages_that_reach_http_name_no_option_or_command():
 
 
 def test_the_manual_teaches_only_standard_names():
-    pattern = names.legacy_pattern(names.read_table())
+    pattern = names.wire_pattern(names.read_table())
     assert pattern.findall('`asked-for` or "setBackTo", not missingUpToIndex') == [
         'asked-for', 'setBackTo']
     pages = [page for page in (names.ROOT / 'README.md', *(names.ROOT / 'docs').rglob('*.md'))
-             if page.name != 'legacy-names.md' and page.parent.name != 'internals']
+             if page.parent.name != 'internals']
     assert [(page.name, name) for page in pages for name in
-            pattern.findall(re.sub(r'PAWL_E_\w+', '', page.read_text()))] == []
+            pattern.findall(page.read_text())] == []
 
 
 def test_every_history_event_type_is_explained():

@@ -123,14 +123,14 @@ def check_a_parked_poll_is_replaced_or_cancelled(shop):
     [step] = worker.take(waitMs=5000)
     body = worker.poll_body(waitMs=5000, held=[step['fence']], slots=3)
     parked = shop.gateway.send('POST', f'{SHOP}/workers/{worker.id}/poll', body)
-    wait_until('the poll to arrive', lambda: shop.listed(worker)['places'] == 3)
+    wait_until('the poll to arrive', lambda: shop.listed(worker)['slots'] == 3)
     assert worker.poll(held=[step['fence']]).status == 200
     assert parked.response().json.get('code', 'STALE') == 'STALE'  # unless it had timed out
     body = worker.poll_body(waitMs=5000, held=[step['fence']], slots=5)
     abandoned = shop.gateway.send('POST', f'{SHOP}/workers/{worker.id}/poll', body)
-    wait_until('the poll to arrive', lambda: shop.listed(worker)['places'] == 5)
+    wait_until('the poll to arrive', lambda: shop.listed(worker)['slots'] == 5)
     abandoned.hang_up()
-    shop.wait_state(worker, 'away')
+    shop.wait_state(worker, 'disconnected')
     table = shop.test.pawl_ok('worker', 'ls', namespace='shop').out.splitlines()
     assert ['disconnected' in row for row in table if worker.type in row] == [True]
     assert worker.report(report_of(step)) == ['OK']

@@ -300,7 +300,7 @@ def test_a_withdrawal_undoes_and_runs_the_closing_tasks(test, office):
     assert office.withdraw(status=409)['reason'] == 'request-not-withdrawable'
     office.answer(office.tom)
     assert office.page()['outcome'] == {'outcome': 'Withdrawn'}
-    assert office.pawl('wf', 'ls', '@unsettled = true')['instances'] == []
+    assert office.pawl('wf', 'ls', '@unsettled = true')['workflows'] == []
 
     # A fork replays the withdrawal.
     office.pawl('wf', 'fork', office.id, '--from', 'closing')
@@ -314,7 +314,7 @@ def test_a_withdrawal_leaves_an_interrupted_payment_unsettled(office):
     step_take(office, 'pay')
     office.withdraw()
     office.answer(office.tom)
-    assert len(office.pawl('wf', 'ls', '@unsettled = true')['instances']) == 1
+    assert len(office.pawl('wf', 'ls', '@unsettled = true')['workflows']) == 1
 
 
 def test_an_exit_needs_its_catch(office):

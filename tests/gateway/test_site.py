@@ -63,12 +63,6 @@ def test_every_link_of_the_console_and_the_programs_resolves() -> None:
         assert links and not [link for link in links if not resolves(SITE, link)]
 
 
-def test_a_former_address_has_a_page_that_the_search_omits() -> None:
-    assert resolves(SITE, 'guides/data-flow.html#warnings')
-    index = (SITE / 'search/search_index.json').read_text()
-    assert '"guides/definitions.html"' in index and '"guides/data-flow.html' not in index
-
-
 def test_a_broken_link_or_anchor_fails_the_build(tmp_path: Path) -> None:
     for folder in ('scripts', 'packaging/manual'):
         shutil.copytree(Path(ROOT, folder), tmp_path / folder)

@@ -66,14 +66,8 @@ def test_the_internals_come_last() -> None:
     assert found['LMDB'][-1].startswith('internals/')
 
     for query, hits in found.items():
-        are_last = [hit.startswith(('internals/', 'older/')) for hit in hits]
+        are_last = [hit.startswith('internals/') for hit in hits]
         assert are_last == sorted(are_last) and not are_last[0], (query, hits)
-
-
-def test_of_older_behaviour_it_has_only_the_index() -> None:
-    index = json.loads(Path(ROOT, 'build/manual/search/search_index.json').read_text())
-    pages = {section['location'].partition('#')[0] for section in index['docs']}
-    assert {page for page in pages if page.startswith('older/')} == {'older/index.html'}
 
 
 @pytest.mark.slow

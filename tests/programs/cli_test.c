@@ -122,7 +122,7 @@ static void test_arguments_repeated_options_accumulate_or_are_noted(void **state
                      PAWL_OK);
     assert_string_equal(arguments.values[OPTION_TYPE], "a,b,c,d");
     assert_null(arguments.overridden);
-    assert_int_equal(parse("wf ls --status failed --status paused", &arguments, &diag), PAWL_OK);
+    assert_int_equal(parse("wf ls --status faulted --status paused", &arguments, &diag), PAWL_OK);
     assert_string_equal(arguments.values[OPTION_STATUS], "paused");
     assert_string_equal(arguments.overridden, "status");
 }
@@ -184,7 +184,7 @@ static void test_arguments_mistakes_are_explained(void **state)
         {"run --type x --", "usage: pawl run"},
         {"def ls -- x", "usage: pawl def ls"},
         {"wf ls --status done",
-         "--status must be one of running|waiting|paused|completed|failed|faulted|"},
+         "--status must be one of running|waiting|paused|completed|faulted|"},
         {"wf ls --limit 0", "--limit: \"0\" is not a number from 1 to 1000"},
         {"wf ls --timeout soon", "--timeout: \"soon\" is not a duration"},
         {"wf start a --id=", "--id is empty"},
@@ -416,7 +416,7 @@ static void test_cli_failures_have_their_exit_codes(void **state)
     expect_run(NULL, "wf show w --timeout 100ms", NULL, 5, "",
                "error[PAWL_NO_LEADER]: 127.0.0.1:1");
     expect_run(NULL, "wf show w --timeout 100ms -o json", NULL, 5, "",
-               "\"code\":\"PAWL_NO_LEADER\"");
+               "\"code\":\"NO_LEADER\"");
     expect_run(NULL, "wf start x -i '{bad'", NULL, 1, "", "error[PAWL_INVALID]");
     expect_run(NULL, "wf start x -i @/no/such/file", NULL, 2, "", "cannot read /no/such/file");
     expect_run(NULL, "wf move o1", NULL, 2, "", "; pass --to ");

@@ -24,7 +24,7 @@ static int mapping_load(void **state)
     dprintf(fd, "name: shop\n"
                 "kafka: { bootstrap.servers: localhost }\n"
                 "in: [ { topic: orders, start: { definition: a, input: '${ \"x\" * .n }' } } ]\n"
-                "out: [ { topic: a, emitted: all }, { topic: a, history: [ asked-for ] },\n"
+                "out: [ { topic: a, emitted: all }, { topic: a, history: [ operator-request ] },\n"
                 "       { topic: b, emitted: [ other ], history: [ operator-request ] } ]\n");
     close(fd);
     const enum pawl_error error = mapping_read(path, &mapping, &(struct pawl_diag){0});
@@ -111,7 +111,7 @@ static const char *exports_of(const char *page_json, uint64_t reported_index)
     "pawl.feed.gap {\"specversion\":\"1.0\",\"id\":\"" id "\",\"source\":\"/shop\","               \
     "\"type\":\"pawl.feed.gap\",\"data\":" data "}\n"
 #define RESTORED GAP("restored-7-c1", "{\"reason\":\"restored\",\"restoredToIndex\":7}")
-#define DELETED  GAP("deleted-90-c1", "{\"reason\":\"deleted\",\"missingUpTo\":90}")
+#define DELETED  GAP("deleted-90-c1", "{\"reason\":\"deleted\",\"missingUpToIndex\":90}")
 
 static void each_topic_gets_a_gap_once(void **state)
 {
@@ -138,21 +138,15 @@ static void an_event_that_an_earlier_release_emitted_is_marked(void **state)
     " w {\"specversion\":\"1.0\",\"id\":\"7\",\"source\":\"/shop\",\"type\":\"pawl.history." type  \
     "\",\"subject\":\"w\",\"time\":\"T\",\"data\":{\"id\":\"7\",\"event\":\"" type                 \
     "\",\"time\":\"T\",\"workflowId\":\"w\"," data ",\"value\":{\"by\":\"asked-for\"}}}\n"
-#define LEGACY   REQUEST("asked-for", "\"by\":\"ada\"")
 #define STANDARD REQUEST("operator-request", "\"actor\":\"ada\"")
 
-static void either_name_selects_a_type_and_the_option_selects_the_output(void **state)
+static void a_record_has_the_names_of_the_api_except_in_its_payload(void **state)
 {
     const char *page = "{\"events\":[{\"id\":\"7\",\"event\":\"asked-for\",\"time\":\"T\","
                        "\"workflowId\":\"w\",\"by\":\"ada\",\"value\":{\"by\":\"asked-for\"}}]}";
     (void)state;
     assert_string_equal(mapping.feed_types, "asked-for,event-emitted");
-    assert_string_equal(exports_of(page, 0), "a" LEGACY "b" LEGACY);
-    mapping.has_standard_names = true;
     assert_string_equal(exports_of(page, 0), "a" STANDARD "b" STANDARD);
-    assert_non_null(
-        strstr(exports_of("{\"next\":\"9-c1\",\"missingUpTo\":90}", 0), "\"missingUpToIndex\":90"));
-    mapping.has_standard_names = false;
 }
 
 int main(void)
@@ -161,7 +155,7 @@ int main(void)
         cmocka_unit_test(an_id_is_stable_and_differs_in_a_recreated_topic),
         cmocka_unit_test(an_expensive_record_is_only_unusable),
         cmocka_unit_test(each_topic_gets_a_gap_once),
-        cmocka_unit_test(either_name_selects_a_type_and_the_option_selects_the_output),
+        cmocka_unit_test(a_record_has_the_names_of_the_api_except_in_its_payload),
         cmocka_unit_test(an_event_that_an_earlier_release_emitted_is_marked)};
     return cmocka_run_group_tests(tests, mapping_load, NULL);
 }

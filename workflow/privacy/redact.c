@@ -77,7 +77,7 @@ void redact_value(const struct allowed *fields, struct bytes value, struct buffe
 static bool may_quote_payload(const struct msg_response *response)
 {
     if (response->error == PAWL_E_EXPRESSION || response->error == PAWL_E_WORKFLOW_FAILED ||
-        response->error == PAWL_E_WAITS_FOR_PERSON)
+        response->error == PAWL_E_INCIDENT_OPEN)
         return true;
     return response->reason.size > 0 && !allowed_message(response->reason);
 }

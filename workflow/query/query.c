@@ -115,7 +115,7 @@ static enum pawl_error query_open(struct query *query, struct id128 run, bool is
         return diag_fail(query->diag, PAWL_E_NOT_READY, "the run has not finished");
     TRY(changes_get_row(&query->rows, TABLE_INCIDENT, key_run_number(query->arena, run, number),
                         &schema_incident_row, &incident));
-    return query_fail(query, PAWL_E_WAITS_FOR_PERSON,
+    return query_fail(query, PAWL_E_INCIDENT_OPEN,
                       REASON_WITH(query->arena, INCIDENT_OPEN, named_number("incident", number),
                                   named_text("incidentKind", incident.kind)),
                       "an operator must resolve incident %u: %.*s", number,

@@ -142,7 +142,7 @@ static enum pawl_error open_at(const struct arguments *arguments, const char *ad
     TRY(session_options(arguments, path, &options, diag));
     options.nodes = address;
     options.timeout_ms = timeout_ms;
-    return pawl_open(&options, pawl_out, diag);
+    return handle_open_raw(&options, pawl_out, diag);
 }
 
 static void *look_at(void *user)
@@ -269,34 +269,6 @@ enum pawl_error cluster_look(struct session *session, struct buffer *report)
     return PAWL_OK;
 }
 
-/* Adds the fields of the first release, which printed the status of the node that was asked. */
-static void report_json_print(struct bytes report, struct bytes answer)
-{
-    static const char *const keys[] = {
-        "node",        "name",           "role",         "term",        "active",     "lastIndex",
-        "commitIndex", "syncedIndex",    "flushedIndex", "clockUs",     "clockOffMs", "clockOff",
-        "sessions",    "resultsWaiting", "timersStuck",  "decisions",   "logSyncs",   "flushes",
-        "loads",       "outOfSpace",     "voteWithheld", "memoryBytes", "members"};
-    const uint32_t key_count = sizeof keys / sizeof keys[0];
-    struct value_cursor pairs = value_cursor_of(report);
-    struct value_head head;
-    struct statuses statuses;
-    struct buffer map = {0};
-    if (value_next(&pairs, &head) != PAWL_OK)
-        return;
-    statuses_split(answer, &statuses);
-    pack_map(&map, head.count + key_count);
-    buffer_append(&map, pairs.at, (size_t)(pairs.end - pairs.at));
-    for (uint32_t i = 0; i < key_count; i++) {
-        struct bytes value;
-        pack_text(&map, keys[i]);
-        pack_value(&map, value_map_get(statuses.at[0], bytes_string(keys[i]), &value) ? value
-                                                                                      : value_null);
-    }
-    json_print(buffer_bytes(&map));
-    buffer_done(&map);
-}
-
 enum exit_code cluster_status(const struct arguments *arguments)
 {
     struct session session;
@@ -307,10 +279,8 @@ enum exit_code cluster_status(const struct arguments *arguments)
     const enum pawl_error error = cluster_look(&session, &report);
     if (report.size == 0)
         code = session_answered(&session, error, status_print);
-    else if (wants_json(arguments) && wants_standard_names(arguments))
-        answer_json_print(arguments, API_Cluster, buffer_bytes(&report));
     else if (wants_json(arguments))
-        report_json_print(buffer_bytes(&report), session_value(&session));
+        answer_json_print(arguments, API_Cluster, buffer_bytes(&report));
     else
         report_print(buffer_bytes(&report));
     buffer_done(&report);

@@ -231,13 +231,12 @@ static void convert_in_place(enum api_schema schema, struct buffer *value)
 }
 
 /* The API has no such answer, but each field comes from one that it has. */
-static void standard_json_print(struct bytes glance)
+static void glance_json_print(const struct arguments *arguments, struct bytes glance)
 {
     static const char *const apart[] = {"steps", NULL};
     struct buffer rest = {0}, steps = {0}, whole = {0};
     struct value_head head;
     map_without(glance, apart, &rest);
-    convert_in_place(API_Cluster, &rest);
     convert_in_place(API_WorkerList, &rest);
     convert_in_place(API_IncidentCauseList, &rest);
     names_convert(API_LimitStatus, value_map_part(glance, BYTES_LITERAL("steps")), &steps);
@@ -249,7 +248,7 @@ static void standard_json_print(struct bytes glance)
         pack_text(&whole, "steps");
         pack_value(&whole, buffer_bytes(&steps));
     }
-    json_print(buffer_bytes(&whole));
+    answer_json_print(arguments, API_Cluster, buffer_bytes(&whole));
     buffer_done(&whole);
     buffer_done(&steps);
     buffer_done(&rest);
@@ -272,10 +271,8 @@ static enum exit_code once(struct top *top)
     error = glance(top, error);
     if (error != PAWL_OK)
         return session_fail(&top->session, error, NULL);
-    if (wants_json(top->session.arguments) && wants_standard_names(top->session.arguments))
-        standard_json_print(buffer_bytes(&top->glance));
-    else if (wants_json(top->session.arguments))
-        json_print(buffer_bytes(&top->glance));
+    if (wants_json(top->session.arguments))
+        glance_json_print(top->session.arguments, buffer_bytes(&top->glance));
     else
         glance_tell(stdout, buffer_bytes(&top->glance));
     return EXIT_OK;

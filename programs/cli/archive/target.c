@@ -83,7 +83,7 @@ static enum pawl_error line_find(struct lookup *lookup, struct bytes *line_out)
     return PAWL_OK;
 }
 
-/* JSON keeps standard names, because the legacy form cannot be restored exactly. */
+/* The printers of text read the wire's names, which an archive of 0.8.0 or earlier can have too. */
 static struct bytes names_adapt(const struct arguments *arguments, bool is_standard,
                                 enum api_schema schema, struct bytes value, struct buffer *scratch)
 {
@@ -92,6 +92,7 @@ static struct bytes names_adapt(const struct arguments *arguments, bool is_stand
         names_revert(schema, value, scratch);
         value = buffer_bytes(scratch);
     } else if (!is_standard && wants_json(arguments)) {
+        names_warn(arguments);
         value = answer_named(arguments, schema, value, scratch);
     }
 

@@ -5,7 +5,7 @@
 #include "programs/common/shell/session.h"
 
 struct archived_run {
-    struct bytes workflow, events; /* with the names that the output needs; legacy ones for text */
+    struct bytes workflow, events; /* with the names that the output needs; the wire's for text */
     bool is_truncated;
 };
 

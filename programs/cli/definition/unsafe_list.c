@@ -89,17 +89,6 @@ static enum pawl_error definitions_add(struct listing *listing)
     return PAWL_OK;
 }
 
-/* A credential keeps its names, so only the socket's change. */
-static bool would_change_names(const struct session *session)
-{
-    char path[ACCESS_PATH_BYTES];
-    struct pawl_options options;
-    struct access access;
-    return !handle_has_standard_names(session->pawl) &&
-           session_options(session->arguments, path, &options, NULL) == PAWL_OK &&
-           access_find(options.connection, &access, NULL) == PAWL_OK && access.socket[0] != '\0';
-}
-
 static void report_print(struct bytes report)
 {
     static const struct column columns[] = {
@@ -117,12 +106,6 @@ static void report_print(struct bytes report)
     } else {
         puts("The latest version of every listed definition has safe defaults.");
     }
-
-    printf(
-        "\nWith that setting, -o json prints the standard names through a node's socket, and for\n"
-        "credentials that are created later. The names of this connection would %s.\n"
-        "Try your scripts with PAWL_NAMES=standard, or give them PAWL_NAMES=legacy.\n",
-        value_map_is_true(report, BYTES_LITERAL("changesNames")) ? "change" : "stay");
 }
 
 enum exit_code unsafe_list_run(const struct arguments *arguments)
@@ -138,13 +121,11 @@ enum exit_code unsafe_list_run(const struct arguments *arguments)
     if (code != EXIT_OK)
         return code;
 
-    pack_map(&listing.out, 2);
+    pack_map(&listing.out, 1);
     pack_text(&listing.out, "definitions");
     const struct counted rows = counted_array(&listing.out);
     enum pawl_error error = definitions_add(&listing);
     counted_close(rows);
-    pack_text(&listing.out, "changesNames");
-    pack_bool(&listing.out, would_change_names(&listing.session));
     if (error == PAWL_OK && listing.out.is_failed)
         error =
             diag_fail(&listing.session.diag, PAWL_E_NO_MEMORY, "the list does not fit in memory");

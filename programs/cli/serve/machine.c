@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "client/open.h"
 #include "programs/common/admin/credentials.h"
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/shell/command.h"
@@ -155,8 +156,7 @@ static enum pawl_error cluster_identify(struct machine *machine, struct provisio
 
 static enum pawl_error revision_update(struct machine *machine, struct provision *provision)
 {
-    TRY(provision_revision(provision, machine->reloaded_from,
-                           machine->are_rules_stored && machine->rejection.text[0] == '\0'));
+    TRY(provision_revision(provision, machine->reloaded_from));
     if (provision->is_outdated && !machine->status.is_file_outdated)
         log_print("warn",
                   "%s is not the revision that is in force, so its rules do not apply; give every "
@@ -253,7 +253,7 @@ bool machine_expects_node_restart(const struct machine *machine)
 
 static enum pawl_error cluster_update(struct machine *machine, struct provision *provision)
 {
-    TRY(pawl_open(&provision->options, &provision->admin, &provision->diag));
+    TRY(handle_open_raw(&provision->options, &provision->admin, &provision->diag));
     TRY(cluster_identify(machine, provision));
     if (machine->standing.state == STANDING_STOPPED)
         return diag_fail(&provision->diag, PAWL_E_CONFLICT, "the node has stopped");

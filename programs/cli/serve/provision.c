@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "client/lib/receipts.h"
+#include "client/open.h"
 #include "proto/base/array.h"
 #include "proto/messages/formation.h"
 #include "proto/text/json.h"
@@ -339,7 +340,7 @@ static enum pawl_error rules_send(struct provision *provision, struct rules *rul
         if (options.namespace_name != rule->space) {
             pawl_close(pawl);
             options.namespace_name = rule->space;
-            TRY(pawl_open(&options, &pawl, &provision->diag));
+            TRY(handle_open_raw(&options, &pawl, &provision->diag));
         }
         error = rule_send(provision, pawl, rule);
         rule->is_set = error == PAWL_OK;
@@ -470,54 +471,14 @@ static void overwrites_note(struct record *record, const struct rules *rules)
 }
 
 /* Returns whether the cluster deletes the namespace's workflows sooner than the rule specifies. */
-static enum pawl_error retention_is_shorter(struct provision *provision, const struct rule *rule,
-                                            bool *is_shorter_out)
-{
-    struct pawl_options options = provision->options;
-    struct pawl *pawl;
-    struct bytes stored = {0};
-    options.namespace_name = rule->space;
-    TRY(pawl_open(&options, &pawl, &provision->diag));
-    const enum pawl_error error = retention_read(provision, pawl, &stored);
-    pawl_close(pawl);
-    TRY(error);
-
-    const uint64_t stored_s = seconds_of(member_of(stored, "keepSeconds"));
-    const uint64_t wanted_s = keep_seconds_of(rule->node);
-    *is_shorter_out = stored_s != 0 && (wanted_s == 0 || stored_s < wanted_s);
-    return PAWL_OK;
-}
-
-/* The first record notes the rules that this machine has set without one, so that an operator's
- * changes stay. A shorter retention is set again, because it may come from an outdated file. */
-static enum pawl_error first_rules_note(struct provision *provision)
-{
-    struct rules rules = rules_list(provision);
-    for (size_t i = 0; i < rules.count; i++) {
-        bool is_shorter = false;
-        if (rules.at[i].kind == RULE_RETENTION)
-            TRY(retention_is_shorter(provision, &rules.at[i], &is_shorter));
-        rules.at[i].is_set = !is_shorter;
-    }
-
-    (void)rules_note(provision, &rules);
-    return PAWL_OK;
-}
-
-enum pawl_error provision_revision(struct provision *provision, uint64_t reloaded_from,
-                                   bool are_rules_stored)
+enum pawl_error provision_revision(struct provision *provision, uint64_t reloaded_from)
 {
     const struct plan *plan = provision->plan;
-    const enum pawl_error error = record_exchange(provision, bytes_of(NULL, 0));
-    if (error == PAWL_E_VERSION || error == PAWL_E_UNSUPPORTED)
-        return PAWL_OK;
-    TRY(error);
+    TRY(record_exchange(provision, bytes_of(NULL, 0)));
 
     provision->has_record = true;
     if (!record_offer(&provision->record, &plan->config, plan->self->name, reloaded_from))
         return PAWL_OK;
-    if (provision->record.version == 0 && are_rules_stored)
-        TRY(first_rules_note(provision));
     return provision_store_record(provision);
 }
 

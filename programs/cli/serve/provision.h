@@ -23,10 +23,9 @@ struct provision {
 /* Fills `names`. Call this first. */
 MUST_USE enum pawl_error provision_list(struct provision *provision);
 MUST_USE enum pawl_error provision_revoke(struct provision *provision, const char *name);
-/* Reads the record, and enters this machine's file. With `are_rules_stored`, a first record notes
- * the file's rules as set. Returns PAWL_E_CONFLICT if another machine was faster. */
-MUST_USE enum pawl_error provision_revision(struct provision *provision, uint64_t reloaded_from,
-                                            bool are_rules_stored);
+/* Reads the record, and enters this machine's file. Returns PAWL_E_CONFLICT if another machine was
+ * faster. */
+MUST_USE enum pawl_error provision_revision(struct provision *provision, uint64_t reloaded_from);
 /* Replaces the cluster's record with `record`. Fails in the same way. */
 MUST_USE enum pawl_error provision_store_record(struct provision *provision);
 /* Replaces the shared credentials unless they are current, or belong to a newer secret or file. */

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "client/open.h"
 #include "client/pawl.h"
 #include "programs/cli/starter/revision.h"
 #include "programs/common/resources/document.h"
@@ -23,7 +24,7 @@ static enum pawl_error cluster_open(const struct project *project, const char *n
                                          .connection = project->connection,
                                          .namespace_name = namespace_name,
                                          .name = "pawl dev"};
-    return pawl_open(&options, pawl_out, diag);
+    return handle_open_raw(&options, pawl_out, diag);
 }
 
 /* Appends the definition as JSON, with another version and without `schedule`, and a NUL. */

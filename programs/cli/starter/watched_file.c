@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "client/open.h"
 #include "programs/cli/definition/functions.h"
 #include "programs/cli/definition/lint.h"
 #include "programs/cli/repair/consequence_view.h"
@@ -218,7 +219,7 @@ void watched_file_deploy(const struct project *project, struct watched_file *fil
                                          .name = "pawl dev"};
     struct pawl *pawl = NULL;
     struct finding failure = {.error = PAWL_OK};
-    failure.error = pawl_open(&options, &pawl, &failure.diag);
+    failure.error = handle_open_raw(&options, &pawl, &failure.diag);
     if (failure.error == PAWL_OK)
         failure.error = file_deploy(project, file, pawl, &failure.diag);
     pawl_close(pawl);

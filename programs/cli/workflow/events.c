@@ -94,21 +94,6 @@ static enum pawl_error follow(struct session *session, struct follower *follower
     return PAWL_OK;
 }
 
-/* Appends the cluster's names for the types of --type, and a NUL. */
-static enum pawl_error types_read(const char *types, struct buffer *out, struct pawl_diag *diag)
-{
-    while (types != NULL && *types != '\0') {
-        const size_t size = strcspn(types, ",");
-        const char *legacy = NULL;
-        TRY(names_history_type(bytes_of(types, size), &legacy, diag));
-        buffer_append(out, ",", out->size > 0);
-        buffer_append(out, legacy, strlen(legacy));
-        types += size + (types[size] == ',');
-    }
-    buffer_append(out, "", out->size > 0);
-    return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
-}
-
 enum exit_code events_ls(const struct arguments *arguments)
 {
     struct session session;
@@ -120,7 +105,8 @@ enum exit_code events_ls(const struct arguments *arguments)
     if (code != EXIT_OK)
         return code;
     struct buffer types = {0};
-    enum pawl_error error = types_read(arguments->values[OPTION_TYPE], &types, &session.diag);
+    enum pawl_error error =
+        names_history_types(arguments->values[OPTION_TYPE], &types, &session.diag);
     follower.wanted.types = (const char *)types.data;
     if (error == PAWL_OK)
         error = follow(&session, &follower);

@@ -368,8 +368,7 @@ static void refusal_tell(const struct session *session, const struct incident *i
     pack_pair_string(out, "workflowId", bytes_string(incident->workflow_id));
     pack_pair_unsigned(out, "incident", incident->number);
     pack_text(out, "error");
-    pack_text(out, wants_standard_names(session->arguments) ? names_error_code(incident->error)
-                                                            : pawl_error_name(incident->error));
+    pack_text(out, pawl_error_name(incident->error));
     pack_pair_string(out, "detail", detail);
     if (wants_json(session->arguments))
         return;

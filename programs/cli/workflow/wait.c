@@ -107,7 +107,7 @@ static void hindrance_find(struct bytes why, struct hindrance *hindrance)
             (void)diag_fail(&hindrance->says, PAWL_OK,
                             "an operator must resolve incident %lld: %.*s", (long long)incident,
                             TEXT(summary));
-            hindrance->hint = hint_for_code(PAWL_E_WAITS_FOR_PERSON);
+            hindrance->hint = hint_for_code(PAWL_E_INCIDENT_OPEN);
         }
         return;
     }
@@ -275,7 +275,7 @@ static enum exit_code ending_print(struct session *session, const struct pawl_ta
     if (ending->error == PAWL_E_WORKFLOW_FAILED)
         code = failure_print(session, ending->error,
                              "pawl wf show and pawl wf history print the details", has_started);
-    else if (ending->error == PAWL_E_WAITS_FOR_PERSON)
+    else if (ending->error == PAWL_E_INCIDENT_OPEN)
         code = failure_print(session, ending->error, NULL, has_started);
     else if (ending->error != PAWL_OK)
         return unheard_print(session, target, ending->error, has_started);

@@ -14,8 +14,8 @@
      OPTIONS(OPT(CHECK, "Check the mapping and exit, without connecting"),                         \
              OPT(LISTEN, "Address for /metrics, /livez and /readyz; port 0 is any free port "      \
                          "(default: " KAFKA_ADDRESS ")"),                                          \
-             OPT(NAMES, "Names in exported history events; standard selects those of the HTTP "    \
-                        "API (default: legacy)"),                                                  \
+             OPT(NAMES, "Confirm that the consumers of an export from an earlier release read "    \
+                        "the names of the HTTP API"),                                              \
              LOG_FORMAT_OPTION),                                                                   \
      .details = "A mapping that starts a workflow for each record and publishes the results:\n"    \
                 "  name: orders\n"                                                                 \

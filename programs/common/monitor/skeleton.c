@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <sys/eventfd.h>
 
+#include "client/open.h"
 #include "programs/common/shell/environment.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
@@ -65,7 +66,7 @@ enum pawl_error skeleton_connect(const struct arguments *arguments, struct pawl_
     options->timeout_ms = timeout_ms != 0 ? timeout_ms : defaults.timeout_ms;
     if (options->namespace_name == NULL)
         options->namespace_name = defaults.namespace_name;
-    return pawl_open(options, pawl_out, diag);
+    return handle_open_raw(options, pawl_out, diag);
 }
 
 void skeleton_announce(const struct arguments *arguments, const char *key, const char *text)

@@ -250,6 +250,11 @@ enum pawl_error option_value_check(const struct option_row *row, const char *val
     case KIND_NAMED:
         break;
     case KIND_CHOICE:
+        if (row == &option_rows[OPTION_NAMES] && strcmp(value, "legacy") == 0)
+            return diag_fail(diag, PAWL_E_INVALID,
+                             "the legacy names were removed in 0.9.0; rename the fields in your "
+                             "scripts and consumers as the changelog lists, and then replace "
+                             "legacy with standard");
         if (choice_find(row->value, value) < 0)
             return diag_fail(diag, PAWL_E_INVALID, "--%s must be one of %s, not \"%s\"", row->name,
                              row->value, value);

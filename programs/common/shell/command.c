@@ -10,7 +10,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_NODES] = {"nodes", 's', KIND_TEXT, 0, "HOST:PORT,..."},
     [OPTION_NAMESPACE] = {"namespace", 'n', KIND_TEXT, 0, "NAME"},
     [OPTION_OUTPUT] = {"output", 'o', KIND_CHOICE, 0, "table|json"},
-    [OPTION_NAMES] = {"names", 0, KIND_CHOICE, 0, "legacy|standard"},
+    [OPTION_NAMES] = {"names", 0, KIND_CHOICE, 0, "standard"},
     [OPTION_TIMEOUT] = {"timeout", 0, KIND_DURATION, 0, "DURATION"},
     [OPTION_HELP] = {"help", 'h', KIND_FLAG, 0, NULL},
     [OPTION_INPUT] = {"input", 'i', KIND_TEXT, 0, "JSON|@FILE|-"},
@@ -21,7 +21,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_ON_REUSE] = {"on-reuse", 0, KIND_CHOICE, 0, "allow|allow-if-failed|reject"},
     [OPTION_REQUEST] = {"request", 0, KIND_TEXT, 0, "UUID"},
     [OPTION_STATUS] = {"status", 0, KIND_CHOICE, 0,
-                       "running|waiting|paused|completed|failed|faulted|cancelled|terminated"},
+                       "running|waiting|paused|completed|faulted|cancelled|terminated"},
     [OPTION_DEFINITION] = {"definition", 0, KIND_TEXT, 0, "NAME"},
     [OPTION_LIMIT] = {"limit", 0, KIND_NUMBER, 1000, "N"},
     [OPTION_AFTER] = {"after", 0, KIND_TEXT, 0, "CURSOR"},
@@ -167,8 +167,8 @@ const struct command_option global_options[] = {
     OPT(NAMESPACE, "Namespace (default: the connection's; otherwise \"default\", or all namespaces "
                    "for lists)"),
     OPT(OUTPUT, "Output format (default: table)"),
-    OPT(NAMES, "Names in JSON output and archives, for a cluster without defaults: safe (or set "
-               "PAWL_NAMES)"),
+    OPT(NAMES, "Confirm that your script reads the names of the HTTP API, which ends the warning "
+               "about them (or set PAWL_NAMES)"),
     OPT(TIMEOUT,
         "Time limit, such as 500ms, 10s or 2m (default: 30s; unlimited when waiting for a result)"),
     OPT(HELP, "Show help"),

@@ -2,8 +2,8 @@
 #ifndef PAWL_CLI_COMMAND_H
 #define PAWL_CLI_COMMAND_H
 
+#include "client/names/names.h"
 #include "programs/common/shell/arguments.h"
-#include "programs/common/vocabulary/names.h"
 
 /* What a run of the command ends with. */
 enum exit_code {
@@ -15,7 +15,7 @@ enum exit_code {
     EXIT_UNAVAILABLE = 5,
     EXIT_DENIED = 6,
     EXIT_WORKFLOW_FAILED = 7,
-    EXIT_WAITS_FOR_PERSON = 8,
+    EXIT_INCIDENT_OPEN = 8,
     EXIT_QUOTA = 9,
 };
 

@@ -1,6 +1,7 @@
 #include "programs/common/shell/print.h"
 
 #include <assert.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -20,16 +21,20 @@ bool wants_json(const struct arguments *arguments)
     return output != NULL && strcmp(output, "json") == 0;
 }
 
+static const char names_warning[] =
+    "JSON has the standard names since 0.9.0, and had legacy names for this credential or archive; "
+    "rename the fields in your script as the changelog lists, and then set PAWL_NAMES=standard";
+
 /* A command uses one cluster and one credential, in any number of sessions. */
 static struct {
     const struct pawl *pawl; /* of the first session that is open */
-    bool are_standard;       /* by a session that is closed */
-} selected_names;
+    bool had_legacy_names;   /* by a session that is closed */
+} caller;
 
 void names_follow(const struct pawl *pawl)
 {
-    if (selected_names.pawl == NULL)
-        selected_names.pawl = pawl;
+    if (caller.pawl == NULL)
+        caller.pawl = pawl;
 }
 
 void names_unfollow(const struct pawl *pawl)
@@ -37,27 +42,39 @@ void names_unfollow(const struct pawl *pawl)
     if (pawl == NULL)
         return;
 
-    selected_names.are_standard |= handle_has_standard_names(pawl);
-    if (selected_names.pawl == pawl)
-        selected_names.pawl = NULL;
+    caller.had_legacy_names |= handle_had_legacy_names(pawl);
+    if (caller.pawl == pawl)
+        caller.pawl = NULL;
 }
 
-bool wants_standard_names(const struct arguments *arguments)
+bool states_standard_names(const struct arguments *arguments)
 {
-    const char *names = arguments->values[OPTION_NAMES];
-    if (names != NULL)
-        return strcmp(names, "standard") == 0;
-    return selected_names.are_standard ||
-           (selected_names.pawl != NULL && handle_has_standard_names(selected_names.pawl));
+    return arguments->values[OPTION_NAMES] != NULL;
+}
+
+static bool had_legacy_names(void)
+{
+    return caller.had_legacy_names || (caller.pawl != NULL && handle_had_legacy_names(caller.pawl));
+}
+
+/* Not through warning_stream, because a command that follows a run may never exit by itself. */
+void names_warn(const struct arguments *arguments)
+{
+    static atomic_flag has_warned = ATOMIC_FLAG_INIT;
+    if (!states_standard_names(arguments) && !atomic_flag_test_and_set(&has_warned))
+        fprintf(stderr, "warning: %s\n", names_warning);
 }
 
 struct bytes answer_named(const struct arguments *arguments, enum api_schema schema,
                           struct bytes answer, struct buffer *scratch)
 {
-    if (!wants_standard_names(arguments))
-        return answer;
     names_convert(schema, answer, scratch);
-    return scratch->is_failed ? bytes_of(NULL, 0) : buffer_bytes(scratch);
+    if (scratch->is_failed)
+        return bytes_of(NULL, 0);
+
+    if (had_legacy_names() && !value_equal(answer, buffer_bytes(scratch)))
+        names_warn(arguments);
+    return buffer_bytes(scratch);
 }
 
 enum exit_code exit_code_of(enum pawl_error error)
@@ -80,8 +97,8 @@ enum exit_code exit_code_of(enum pawl_error error)
         return EXIT_DENIED;
     case PAWL_E_WORKFLOW_FAILED:
         return EXIT_WORKFLOW_FAILED;
-    case PAWL_E_WAITS_FOR_PERSON:
-        return EXIT_WAITS_FOR_PERSON;
+    case PAWL_E_INCIDENT_OPEN:
+        return EXIT_INCIDENT_OPEN;
     case PAWL_E_QUOTA:
     case PAWL_E_QUOTA_PAYLOAD:
         return EXIT_QUOTA;
@@ -125,22 +142,24 @@ static void problem_print(FILE *out, const struct arguments *arguments, enum paw
                           const char *outcome)
 {
     struct buffer problem = {0}, json = {0};
-    char code[64], general[REASON_GENERAL_BYTES];
-    snprintf(code, sizeof code, "PAWL_%s", pawl_error_name(error));
-    reason = reason_or_general(reason, names_error_code(error), general);
-    pack_map(&problem, (hint != NULL ? 8U : 7U) + reason_pair_count(reason));
+    char general[REASON_GENERAL_BYTES];
+    const bool warns = had_legacy_names() && !states_standard_names(arguments); /* of `code` */
+    reason = reason_or_general(reason, pawl_error_name(error), general);
+    pack_map(&problem, 7U + (hint != NULL) + warns + reason_pair_count(reason));
     pair_pack(&problem, "type", "about:blank");
     pair_pack(&problem, "title", pawl_error_text(error));
     pack_text(&problem, "status");
     pack_integer(&problem, pawl_error_http(error));
     pair_pack(&problem, "detail", text);
-    pair_pack(&problem, "code", wants_standard_names(arguments) ? names_error_code(error) : code);
+    pair_pack(&problem, "code", pawl_error_name(error));
     pack_text(&problem, "retryable");
     pack_bool(&problem, pawl_error_is_retryable(error));
     pair_pack(&problem, "outcome", outcome);
     reason_pack(&problem, reason);
     if (hint != NULL)
         pair_pack(&problem, "hint", hint);
+    if (warns)
+        pair_pack(&problem, "warning", names_warning);
     json_write(buffer_bytes(&problem), JSON_COMPACT, &json);
     json_text_print(out, buffer_bytes(&json));
     fputc('\n', out);
@@ -214,8 +233,8 @@ static const char *advice_of(enum pawl_error error)
 
 static void failure_print(FILE *out, enum pawl_error error, const char *text, const char *advice)
 {
-    fprintf(out, "error[PAWL_%s]: ", names_error_code(error));
-    if (error == PAWL_E_WAITS_FOR_PERSON || error == PAWL_E_WORKFLOW_FAILED)
+    fprintf(out, "error[PAWL_%s]: ", pawl_error_name(error));
+    if (error == PAWL_E_INCIDENT_OPEN || error == PAWL_E_WORKFLOW_FAILED)
         text_lines_print(out, bytes_string(text)); /* it can have a worker's traceback */
     else
         text_print(out, bytes_string(text));

@@ -10,14 +10,16 @@
 #include "proto/base/reason.h"
 
 bool wants_json(const struct arguments *arguments);
-/* Without --names, the cluster of the command's sessions selects the names. */
-bool wants_standard_names(const struct arguments *arguments);
-/* The handle's cluster selects the default names from now on, also after the second call, which
+/* Returns whether --names or its variable confirms that the reader expects the standard names. */
+bool states_standard_names(const struct arguments *arguments);
+/* The handle's caller is the one whose names may have changed, also after the second call, which
  * must precede closing the handle. */
 void names_follow(const struct pawl *pawl);
 void names_unfollow(const struct pawl *pawl);
-/* Returns an answer with the names that --names selects. The result may point into `scratch`, which
- * must be empty, and is empty if scratch->is_failed. */
+/* Warns once that the output had legacy names, unless the reader has confirmed the change. */
+void names_warn(const struct arguments *arguments);
+/* Returns an answer with the standard names, and warns a caller for whom that changes it. The
+ * result points into `scratch`, which must be empty, and is empty if scratch->is_failed. */
 struct bytes answer_named(const struct arguments *arguments, enum api_schema schema,
                           struct bytes answer, struct buffer *scratch);
 
@@ -39,7 +41,7 @@ enum exit_code exit_code_of(enum pawl_error error);
 void json_print(struct bytes value);
 /* A map as "key: value" lines; another value as JSON. */
 void map_print(struct bytes value);
-/* Prints an answer as one line of JSON, with the names that --names selects. */
+/* Prints an answer as one line of JSON, as answer_named returns it. */
 void answer_json_print(const struct arguments *arguments, enum api_schema schema,
                        struct bytes answer);
 /* Prints an answer as "key: value" lines, with standard names. */

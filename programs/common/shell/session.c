@@ -43,7 +43,7 @@ static enum pawl_error handle_open(const struct arguments *arguments, uint32_t t
     struct pawl_options options;
     TRY(session_options(arguments, path, &options, diag));
     options.timeout_ms = timeout_ms;
-    return pawl_open(&options, pawl_out, diag);
+    return handle_open_raw(&options, pawl_out, diag);
 }
 
 static void probe_answered(struct pawl_answer *answer, void *user)
@@ -116,8 +116,8 @@ static bool accepts_token(const struct access *access, const char *nodes)
         .name = "pawl",
         .timeout_ms = ASK_MS};
     struct pawl *pawl = NULL;
-    const bool is_accepted =
-        pawl_open(&options, &pawl, NULL) == PAWL_OK && pawl_whoami(pawl, NULL, NULL) == PAWL_OK;
+    const bool is_accepted = handle_open_raw(&options, &pawl, NULL) == PAWL_OK &&
+                             pawl_whoami(pawl, NULL, NULL) == PAWL_OK;
     pawl_close(pawl);
     return is_accepted;
 }

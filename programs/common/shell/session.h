@@ -55,7 +55,7 @@ void warnings_flush(enum exit_code code);
 void pause_ms(uint32_t ms);
 
 /* Say what the last call came to: its error, or its answer, as JSON when that is wanted and through
- * print otherwise. print receives legacy field names with standard values. */
+ * print otherwise. print receives the wire's field names with standard values. */
 enum exit_code session_answered(struct session *session, enum pawl_error error,
                                 void (*print)(struct bytes answer));
 

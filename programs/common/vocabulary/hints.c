@@ -90,7 +90,7 @@ const char *hint_for_reason(struct reason reason)
 
 const char *hint_for_code(enum pawl_error error)
 {
-    if (error == PAWL_E_WAITS_FOR_PERSON)
+    if (error == PAWL_E_INCIDENT_OPEN)
         return why;
     if (error == PAWL_E_QUOTA)
         return "pawl quota show prints the usage; reduce it, or ask an administrator to raise the "

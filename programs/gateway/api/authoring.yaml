@@ -316,7 +316,7 @@ components:
         migrationBlockers:
           type: array
           items: { $ref: '#/components/schemas/MigrationBlocker' }
-          x-legacy: refusals
+          x-cli: refusals
         consequences:
           type: array
           description: The tasks that get other data, and the deadlines that open runs keep.
@@ -338,7 +338,7 @@ components:
       required: [task, reason]
       properties:
         task: { type: string, description: A run at this task of `from` cannot migrate. }
-        reason: { type: string, x-legacy: because }
+        reason: { type: string, x-cli: because }
         needsMapping: { type: boolean, description: A task mapping can remove this obstacle. }
         otherTask:
           type: string

@@ -139,7 +139,6 @@ components:
           description: >-
             The error code, such as `INVALID`, `NOT_FOUND`, `EXISTS`, `CONFLICT`, `FORBIDDEN`,
             `QUOTA`, `NO_LEADER`, `TIMEOUT`, `WORKFLOW_FAILED` or `INCIDENT_OPEN`.
-          x-values: {WAITS_FOR_PERSON: INCIDENT_OPEN}
         reason:
           type: string
           description: A stable refinement of `code`, such as `run-finished`.

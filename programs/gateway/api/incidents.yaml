@@ -213,7 +213,7 @@ components:
         rejections:
           type: array
           items: {$ref: '#/components/schemas/IncidentRejection'}
-          x-legacy: refused
+          x-cli: refused
         next: *next
         leftOpen:
           type: integer
@@ -226,5 +226,5 @@ components:
         workflowId: {type: string}
         run: {type: string}
         incident: {type: integer}
-        code: {type: string, description: 'The error code, as in a problem.', x-legacy: error}
+        code: {type: string, description: 'The error code, as in a problem.', x-cli: error}
         detail: {type: string}

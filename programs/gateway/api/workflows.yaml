@@ -64,10 +64,10 @@ paths:
         - &status
           name: status
           in: query
-          description: Include only workflows with this status. `failed` equals `faulted`.
+          description: Include only workflows with this status.
           schema:
             type: string
-            enum: [running, waiting, paused, completed, faulted, failed, cancelled, terminated]
+            enum: [running, waiting, paused, completed, faulted, cancelled, terminated]
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
         - name: details

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/open.h"
 #include "proto/base/limits.h"
 
 enum {
@@ -77,7 +78,7 @@ enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_B
     if (options.nodes != NULL && strchr(options.nodes, '/') != NULL)
         return diag_fail(diag, PAWL_E_INVALID, "node addresses must be HOST:PORT, not a path");
     key_format(secret, token);
-    const enum pawl_error error = pawl_open(&options, pawl_out, diag);
+    const enum pawl_error error = handle_open_raw(&options, pawl_out, diag);
     sodium_memzero(token, sizeof token);
     return error;
 }
@@ -121,7 +122,7 @@ static void idle_begin(struct caller *caller)
     loop_timer_start(callers->loop, &oldest->idle, 0);
 }
 
-static void handle_close(struct caller *caller)
+static void caller_disconnect(struct caller *caller)
 {
     idle_end(caller);
     caller->callers->open_count -= caller->handle != NULL;
@@ -145,7 +146,7 @@ static void caller_free(struct caller *caller)
         at = &(*at)->next;
     *at = caller->next;
     loop_timer_stop(caller->callers->loop, &caller->idle);
-    handle_close(caller);
+    caller_disconnect(caller);
     free(caller);
 }
 
@@ -156,7 +157,7 @@ static void idle_fired(struct timer *timer)
         caller_free(caller);
         return;
     }
-    handle_close(caller);
+    caller_disconnect(caller);
     loop_timer_start(caller->callers->loop, timer, REMEMBERED_MS);
 }
 
@@ -178,7 +179,7 @@ static void caller_rest(struct caller *caller)
         idle_begin(caller);
         break;
     case CALLER_REJECTED:
-        handle_close(caller);
+        caller_disconnect(caller);
         loop_timer_start(loop, &caller->idle, REJECTED_MS);
         break;
     }
@@ -411,7 +412,7 @@ void callers_done(struct callers *callers)
     loop_timer_stop(callers->loop, &callers->slow_timer);
     for (size_t i = 0; i < CALLER_SLOTS; i++)
         for (struct caller *caller = callers->slots[i]; caller != NULL; caller = caller->next)
-            handle_close(caller);
+            caller_disconnect(caller);
     pawl_loop_run(callers->pawl_loop); /* answers the pending verifications */
     for (size_t i = 0; i < CALLER_SLOTS; i++)
         for (struct caller *caller = callers->slots[i], *next; caller != NULL; caller = next) {

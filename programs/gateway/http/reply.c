@@ -31,11 +31,6 @@ void reply_headers_add(struct request *request, const char *content_type)
     request_add_header(request, "Content-Type", content_type);
 }
 
-const char *problem_code(enum pawl_error error)
-{
-    return error == PAWL_E_WAITS_FOR_PERSON ? "INCIDENT_OPEN" : pawl_error_name(error);
-}
-
 static unsigned status_of(const struct problem *problem)
 {
     return problem->status != 0 ? problem->status : (unsigned)pawl_error_http(problem->error);
@@ -54,7 +49,7 @@ void problem_write(const struct request *request, const struct problem *problem,
     const bool has_detail = problem->detail != NULL && problem->detail[0] != '\0';
     char general[REASON_GENERAL_BYTES];
     const struct reason reason =
-        reason_or_general(problem->reason, problem_code(problem->error), general);
+        reason_or_general(problem->reason, pawl_error_name(problem->error), general);
     struct members more = members_of(problem->members);
     struct buffer value = {0}, detail = {0};
     utf8_repair(bytes_string(has_detail ? problem->detail : pawl_error_text(problem->error)),
@@ -64,7 +59,7 @@ void problem_write(const struct request *request, const struct problem *problem,
     pack_pair_string(&value, "title", bytes_string(MHD_get_reason_phrase_for(status_of(problem))));
     pack_pair_unsigned(&value, "status", status_of(problem));
     pack_pair_string(&value, "detail", buffer_bytes(&detail));
-    pack_pair_string(&value, "code", bytes_string(problem_code(problem->error)));
+    pack_pair_string(&value, "code", bytes_string(pawl_error_name(problem->error)));
     pack_pair_string(&value, "outcome", bytes_string(outcome_of(request, problem->error)));
     pack_text(&value, "retryable");
     pack_bool(&value, pawl_error_is_retryable(problem->error));
@@ -144,7 +139,7 @@ void request_fail_with(struct request *request, const struct problem *problem)
     }
     if (status_of(problem) == MHD_HTTP_UNAUTHORIZED)
         request_add_header(request, "WWW-Authenticate", "Bearer realm=\"pawl\"");
-    exchange->code = problem_code(problem->error);
+    exchange->code = pawl_error_name(problem->error);
     out_respond(exchange, status_of(problem), "application/problem+json");
 }
 

@@ -105,8 +105,6 @@ struct problem {
 void request_fail(struct request *request, enum pawl_error error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 void request_fail_with(struct request *request, const struct problem *problem);
-/* Returns the public name of an error. */
-const char *problem_code(enum pawl_error error);
 /* For an x-raw body that the handler has parsed: validates the value against the operation's first
  * JSON schema. Returns false after replying with the problem. */
 bool request_validate(struct request *request, struct bytes value);

@@ -5,7 +5,7 @@
  * string where the schema has a string, and a null is omitted where the schema allows none.
  *
  *   x-from: NAME     on a property: its name in the answer; "." is the enclosing object
- *   x-legacy: NAME   on a property that a handler writes: its name in the JSON of `pawl`
+ *   x-cli: NAME      on a property that a handler writes: its name inside `pawl`
  *   x-values: {A: B} on a string: the cluster's value A is published as B
  *   x-dropped: [A]   on an object: fields of the answer that are deliberately not published
  *   x-convert:       verbatim (unchanged), seconds (to milliseconds) or fence (to a string)

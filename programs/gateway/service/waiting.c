@@ -231,7 +231,7 @@ static void started_waited(struct request *request, struct pawl_answer *answer)
     if (error == PAWL_OK) {
         wait_acknowledge(request);
         started_conclude(request, status_of(answer_value(answer)), answer_value(answer));
-    } else if (error == PAWL_E_WAITS_FOR_PERSON) {
+    } else if (error == PAWL_E_INCIDENT_OPEN) {
         started_conclude(request, BYTES_LITERAL("paused"), value_empty_map);
     } else if (error == PAWL_E_NOT_FOUND) {
         deleted_reply(request);

@@ -148,8 +148,8 @@ static enum pawl_error history_type_check(const struct document *document, struc
                                           const char *type)
 {
     struct pawl_diag why;
-    const char *legacy;
-    return names_history_type(bytes_string(type), &legacy, &why) == PAWL_OK
+    const char *wire;
+    return names_history_type(bytes_string(type), &wire, &why) == PAWL_OK
                ? PAWL_OK
                : document_fail(document, node, "%s", why.text);
 }
@@ -206,8 +206,7 @@ bool selection_has(struct bytes selection, struct bytes type)
 
 bool rule_has_history(const struct out_rule *rule, struct bytes type)
 {
-    return selection_has(rule->history, type) ||
-           selection_has(rule->history, names_standard(API_HistoryEventType, type));
+    return selection_has(rule->history, names_standard(API_HistoryEventType, type));
 }
 
 /* An older leader would reject the name of a type that it does not know, so `all` names none. */

@@ -2,8 +2,8 @@
 #ifndef PAWL_KAFKA_MAPPING_H
 #define PAWL_KAFKA_MAPPING_H
 
+#include "client/names/names.h"
 #include "programs/common/rules/rule.h"
-#include "programs/common/vocabulary/names.h"
 #include "programs/kafka/config/asyncapi.h"
 #include "programs/kafka/config/login.h"
 #include "programs/kafka/config/registry_options.h"
@@ -49,7 +49,6 @@ struct mapping {
     size_t out_count;
     const char *feed_types; /* that `outs` need, as in struct pawl_events */
     struct asyncapi asyncapi;
-    bool has_standard_names; /* in exported history events; the caller sets it from --names */
 };
 
 /* Returns PAWL_E_INVALID, with FILE:LINE:COLUMN in diag. Free the arena whatever the result. */
@@ -59,7 +58,7 @@ MUST_USE enum pawl_error mapping_read(const char *path, struct mapping *mapping_
 struct in_topic *mapping_topic(const struct mapping *mapping, const char *name);
 /* Returns true if `emitted` or `history` of an out_rule includes the type. */
 bool selection_has(struct bytes selection, struct bytes type);
-/* Returns true if `history` includes the type, which has its legacy name, by either name. */
+/* Returns true if `history` includes the type, which has the wire's name. */
 bool rule_has_history(const struct out_rule *rule, struct bytes type);
 
 #endif

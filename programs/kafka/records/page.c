@@ -87,8 +87,6 @@ static enum pawl_error gap_export(struct exporting *exporting, struct bytes page
 static enum pawl_error gaps_export(struct exporting *exporting, struct bytes page,
                                    uint64_t reported_index)
 {
-    const char *member =
-        exporting->mapping->has_standard_names ? "missingUpToIndex" : "missingUpTo";
     int64_t index;
     if (value_integer(member_of(page, "setBackTo"), &index)) {
         TRY(gap_export(exporting, page, "restored", "restoredToIndex", index));
@@ -99,7 +97,7 @@ static enum pawl_error gaps_export(struct exporting *exporting, struct bytes pag
     exporting->exports->missing_index = (uint64_t)index;
     return (uint64_t)index == reported_index
                ? PAWL_OK
-               : gap_export(exporting, page, "deleted", member, index);
+               : gap_export(exporting, page, "deleted", "missingUpToIndex", index);
 }
 
 /* ---- events ---- */
@@ -124,17 +122,13 @@ static enum pawl_error history_export(struct exporting *exporting, const char *t
                                       struct bytes history)
 {
     const struct bytes workflow_id = text_of(history, "workflowId");
-    const enum api_schema schema =
-        exporting->mapping->has_standard_names ? API_FeedEvent : API_NONE;
-    struct bytes type = text_of(history, "event");
-    if (schema != API_NONE)
-        type = names_standard(API_HistoryEventType, type);
+    const struct bytes type = names_standard(API_HistoryEventType, text_of(history, "event"));
     event_begin(exporting, text_of(history, "id"), text_of(history, "definition"), "pawl.history.",
                 type);
     pack_pair_string(&exporting->event, "subject", workflow_id);
     pack_pair_string(&exporting->event, "time", text_of(history, "time"));
     pack_text(&exporting->event, "data");
-    names_convert(schema, history, &exporting->event);
+    names_convert(API_FeedEvent, history, &exporting->event);
     return export_add(exporting, (struct export){topic, workflow_id, event_end(exporting), false});
 }
 

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 
+#include "client/open.h"
 #include "programs/common/shell/session.h"
 #include "programs/sql/outbox/table.h"
 #include "proto/base/failpoint.h"
@@ -222,7 +223,7 @@ enum pawl_error outbox_open(struct outbox *outbox, struct pawl_options options,
     TRY(pawl_loop_new(&outbox->loop, diag));
     options.loop = outbox->loop;
     options.timeout_ms = ANSWER_MS;
-    TRY(pawl_open(&options, &outbox->delivery.pawl, diag));
+    TRY(handle_open_raw(&options, &outbox->delivery.pawl, diag));
     outbox->has_thread = pthread_create(&outbox->thread, NULL, rounds_run, outbox) == 0;
     return outbox->has_thread ? PAWL_OK
                               : diag_fail(diag, PAWL_E_NO_MEMORY, "cannot start a thread");

@@ -136,8 +136,7 @@ def count_entries(options: argparse.Namespace, language: str) -> int:
     with served(language) as (setup, _):
 
         def commit_index() -> int:
-            status = setup.run(PAWL, '-o', 'json', 'cluster', 'status')
-            return max(map(int, re.findall(r'"commitIndex": ?(\d+)', status)))
+            return int(setup.run_json(PAWL, '-o', 'json', 'node', 'status')['commitIndex'])
 
         counts = []
         for _ in range(5):

@@ -7,7 +7,7 @@ from options import add_json, add_number, given
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    add_number(parser, 'instances', None, 'workflows')
+    add_number(parser, 'workflows', None, 'workflows')
     add_number(parser, 'keep', None, 'seconds for which a finished workflow is kept')
     add_json(parser)
 
@@ -15,4 +15,4 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 def main(options: argparse.Namespace) -> None:
     build('programs', 'keep')
     with cluster() as nodes:
-        nodes.run_printing('keep', *given(options, 'instances', 'keep', 'json'))
+        nodes.run_printing('keep', *given(options, 'workflows', 'keep', 'json'))

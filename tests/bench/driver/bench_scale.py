@@ -9,7 +9,7 @@ from options import add_json, add_number, add_shared, given
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    add_number(parser, 'instances', None, 'finished runs', zero=True)
+    add_number(parser, 'workflows', None, 'finished runs', zero=True)
     add_number(parser, 'ready', None, 'steps that wait for a worker', zero=True)
     add_number(parser, 'timers', None, 'pending timers', zero=True)
     add_number(parser, 'pace', None, 'steps per second while latencies are measured', zero=True)
@@ -19,6 +19,6 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 def main(options: argparse.Namespace) -> None:
     build('programs', 'scale')
-    words = given(options, 'instances', 'ready', 'timers', 'pace', 'concurrency', 'workers')
+    words = given(options, 'workflows', 'ready', 'timers', 'pace', 'concurrency', 'workers')
     with cluster() as nodes:
         nodes.run_printing('scale', *words, *given(options, 'seconds', 'json'))

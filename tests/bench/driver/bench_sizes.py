@@ -63,8 +63,8 @@ def used_bytes(nodes: Cluster) -> int:
     index, deadline = 0, time.monotonic() + DEADLINE_S
     while time.monotonic() < deadline:
         status = nodes.run_json(PAWL, '-o', 'json', 'node', 'status')
-        index = index or status['commitIndex']
-        if status['flushedIndex'] >= index:
+        index = index or int(status['commitIndex'])
+        if int(status['flushedIndex']) >= index:
             return int(status['storeUsedBytes'])
         time.sleep(0.2)
     raise BenchError(f'the store did not reach index {index} within {DEADLINE_S} s')

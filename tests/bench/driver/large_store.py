@@ -121,7 +121,7 @@ class Store:
                     raise BenchError(f'pawl serve has exited: {machine.log.read_text()[-2000:]}')
                 fetch(f'http://{machine.monitor}/readyz?include=caught_up')
             status = self.status()
-            return status.get('survives') == 1 and bool(status.get('restartNext'))
+            return status.get('failureTolerance') == 1 and bool(status.get('restartNext'))
 
         wait_for('a failure tolerance of 1', may_restart)
 

@@ -115,7 +115,7 @@ static bool ask(const struct options *options, unsigned node, struct status *sta
         const char *json = pawl_answer_json(answer);
         status_out->is_leader = role != NULL && strcmp(role, "leader") == 0;
         status_out->is_active = json != NULL && strstr(json, "\"active\":true") != NULL;
-        status_out->commit_index = json != NULL ? number_at(json, "\"commitIndex\":") : 0;
+        status_out->commit_index = json != NULL ? number_at(json, "\"commitIndex\":\"") : 0;
     }
     pawl_answer_free(answer);
     pawl_close(pawl);

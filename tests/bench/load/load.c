@@ -203,7 +203,7 @@ struct load_sample load_take_sample(struct load *load)
     struct load_sample sample = {.client_us = load_process_us((long)getpid())};
     struct pawl_answer *answer = NULL;
     if (pawl_status(load->pawl, &answer, NULL) == PAWL_OK) {
-        sample.commits = number_at(pawl_answer_json(answer), "\"commitIndex\":");
+        sample.commits = number_at(pawl_answer_json(answer), "\"commitIndex\":\"");
         sample.syncs = number_at(pawl_answer_json(answer), "\"logSyncs\":");
     }
     pawl_answer_free(answer);

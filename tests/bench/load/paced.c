@@ -95,7 +95,7 @@ static void answered(struct pawl_answer *answer, void *user)
     size_t size;
     const void *value = pawl_answer_msgpack(answer, &size);
     if (asked->kind == PACED_FIND &&
-        value_map_is_true(bytes_of(value, size), BYTES_LITERAL("scans")))
+        value_map_is_true(bytes_of(value, size), BYTES_LITERAL("fullScan")))
         asked->kind = PACED_SCAN;
     asked_over(asked);
 }

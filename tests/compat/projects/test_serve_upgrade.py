@@ -63,7 +63,7 @@ def test_machines_go_forward_back_and_forward(test, today, release, count):
         'shop': {'connect': {'allow': ['127.0.0.1']}, 'retention': '30d', 'webhooks': {
             'callbacks': True, 'in': [webhook('/order', 'order', {'file': 'token'})]}}})
     first, *_ = machines = site.start()
-    cluster = first.pawl('node', 'status')['cluster']
+    cluster = first.pawl('node', 'status')['clusterId']
     service = _start_orders(test, first)
 
     test.pawl_ok('--connection', first.data / 'pawl.sock', 'auth', 'create', 'analyst', '--can',
@@ -102,5 +102,5 @@ def test_machines_go_forward_back_and_forward(test, today, release, count):
         wait_until('the statistics of every machine', lambda call=call: {
             counted(machine) for machine in machines} == {(3, ORDERS.index(call['id']) + 1)})
 
-    assert {machine.pawl('node', 'status')['cluster'] for machine in machines} == {cluster}
+    assert {machine.pawl('node', 'status')['clusterId'] for machine in machines} == {cluster}
     assert len(service.of('/')) == len(ORDERS)

@@ -77,7 +77,7 @@ def test_a_redelivery_is_recognised(test: Test, today: Programs, release: Releas
             headers = {'X-Token': SECRET} if scheme == 'token' else sign(scheme, SECRET, body, name)
             assert hooks.post(f'/{scheme}', body, headers) == 200
             assert hooks.post(f'/{scheme}', body) == 401
-        return {row['run'] for row in ask(test, 'wf ls')['instances']}
+        return {row['run'] for row in ask(test, 'wf ls')['workflows']}
 
     runs, metrics = deliver('old'), metrics_at(hooks.monitor)
     assert len(runs) == len(SCHEMES)

@@ -85,7 +85,7 @@ def test_no_effect_is_repeated(test: Test, today: Programs, release: Release, di
     assert column('select id from copies') == [1, 2, 3]
     wait_for_outbox()
     assert sql.outcome('listener').json == ['first', 'last']
-    assert len(ask(test, f"wf ls 'definition = {started}'", 'default')['instances']) == 2
+    assert len(ask(test, f"wf ls 'definition = {started}'", 'default')['workflows']) == 2
     assert metrics - metrics_at(sql.address) == set()
 
     keys = column('select count(*) from pawl_steps')

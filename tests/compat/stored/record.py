@@ -27,6 +27,7 @@ def _backdate(test, programs, library):
     """Makes the test use copies of the programs, among which pawld has a clock in the past. It is
     wrapped in a script, because `pawl serve` does not pass its environment on."""
     programs.use(test)
+    test.environment['PAWL_NAMES'] = 'standard'
     # The parts of `pawl serve` can execute further programs only from the system's directories.
     folder = Path(tempfile.mkdtemp(prefix='pawl-sample.', dir='/usr/local/lib'))
     test.defer(shutil.rmtree, folder)

@@ -28,7 +28,7 @@ def _archive_run(machine: Machine, name: str) -> None:
     file = machine.pawl('-n', 'shop', 'file', 'put', machine.test.write('upload', name))
     machine.pawl('-n', 'shop', 'wf', 'start', 'order', '--id', name, '-i', json.dumps(file),
                  '--wait')
-    wait_until('the archiving', lambda: not machine.pawl('-n', 'shop', 'wf', 'ls')['instances'])
+    wait_until('the archiving', lambda: not machine.pawl('-n', 'shop', 'wf', 'ls')['workflows'])
 
 
 def _read_archived(test: Any, name: str) -> Any:
@@ -78,7 +78,7 @@ def _record_erasure(test: Any, _: Release) -> Any:
     machine.stop()
 
     machine = _archiving_machine(test).start().wait_ready()
-    wait_until('the archiving', lambda: not machine.pawl('-n', 'shop', 'wf', 'ls')['instances'])
+    wait_until('the archiving', lambda: not machine.pawl('-n', 'shop', 'wf', 'ls')['workflows'])
     assert len([*Path(test.path('archive', 'shop')).glob('*.zst')]) == 1
     assert _erase(machine, 'forgotten')['count'] == 1
     _wait_audited(test, 'archive-erasure-started')

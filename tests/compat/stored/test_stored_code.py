@@ -138,7 +138,7 @@ def _record_function(language, test, release):
 
 
 def _leaves(test):
-    runs = ask(test, "wf ls 'definition = leaf' --limit 100", 'default')['instances']
+    runs = ask(test, "wf ls 'definition = leaf' --limit 100", 'default')['workflows']
     return [run['workflowId'] for run in runs if run['status'] == 'waiting']
 
 

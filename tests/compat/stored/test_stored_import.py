@@ -21,7 +21,7 @@ def test_the_imported_cluster_takes_new_work(test, cluster):
     format_4.restore(test, cluster, format_4.import_node(test, cluster.nodes[0]))
     format_4.serve_common(test)
     ask(test, 'wf start plain --id new --wait -i {}')
-    faulted = ask(test, 'wf ls --status faulted')['instances']
+    faulted = ask(test, 'wf ls --status faulted')['workflows']
     assert [row['workflowId'] for row in faulted] == ['bad']
     ask(test, 'wf fork good --from look --id forked')
     assert ask(test, 'wf result forked') == {'item': 1}

@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import format_4
-from answers import fields, lost_values
+from answers import fields, lost_values, with_standard_names
 from cluster import wait_until
 from gateway import Gateway
 from population import archive, assert_whole, populate, read_everything, restore
@@ -53,7 +53,7 @@ def _record_archive(test, _):
 def _record_format_4(test, _):
     format_4.form(test)
     format_4.make_runs(test)
-    runs = ask(test, 'wf ls', None)['instances']
+    runs = ask(test, 'wf ls', None)['workflows']
     expected = {'runs': runs, 'answers': format_4.read_runs(test, runs),
                 'definitions': ask(test, 'def ls', None)}
     format_4.start(test, 'sleep', 'dozing', {'duration': 'PT1H'})
@@ -84,9 +84,15 @@ def _check(test, node, answers):
 
     _wait_for_index(test)
     for query, names in INDEXED.items():
-        assert {row['workflowId'] for row in ask(test, f"wf ls '{query}'")['instances']} == names
+        assert {row['workflowId'] for row in ask(test, f"wf ls '{query}'")['workflows']} == names
 
-    assert_whole(test, answers)
+    assert_whole(test, {line: with_standard_names(line, each) for line, each in answers.items()})
+
+
+def _archived(text):
+    line = json.loads(text)
+    return line | {'workflow': with_standard_names('wf show', line['workflow']),
+                   'events': with_standard_names('wf history', line)['events']}
 
 
 @each_sample(NODE)
@@ -103,6 +109,27 @@ def test_backup_is_restored(test, sample):
     _check(test, restore(test, test.path('backup'), stored_node(test)), answers)
 
 
+def test_only_the_callers_that_had_legacy_names_are_warned(test):
+    NODE.samples[-1].unpack(test)
+    node, new = stored_node(test).start(), test.path('new')
+    ask(test, f'auth create new --can read --out {new}')
+    del test.environment['PAWL_NAMES']
+
+    def is_warned(*words, **named):
+        outcome = test.pawl('-o', 'json', *words, namespace='shop', **named)
+        if outcome.code != 0:
+            return 'warning' in json.loads(outcome.err)
+        return outcome.err.count('had legacy names') == 1
+
+    for words in (('wf', 'ls'), ('wf', 'history', 'hold'), ('wf', 'show', 'missing')):
+        assert is_warned(*words)
+        assert is_warned(*words, at=node)
+        assert not is_warned(*words, '--names', 'standard')
+        assert not is_warned(*words, '--connection', new)
+    assert not is_warned('def', 'ls'), 'this answer is the same'
+    assert not is_warned('wf', 'ls', '-o', 'table')
+
+
 @each_sample(ARCHIVE)
 def test_archive_is_continued(test, sample):
     ((name, old),), folder = sample.unpack(test).items(), Path(test.path('archive'))
@@ -112,12 +139,12 @@ def test_archive_is_continued(test, sample):
     assert files.pop(folder / name).decode() == old
     (new,) = map(json.loads, files.values())
     assert new['workflow']['workflowId'] == 'new'
-    assert fields(json.loads(old)) - fields(new) == set()
+    assert fields(_archived(old)) - fields(new) == set()
 
 
 @each_sample(ARCHIVE)
 def test_archive_is_read_without_a_cluster(test, sample):
-    (line,) = map(json.loads, sample.unpack(test).values())
+    (line,) = map(_archived, sample.unpack(test).values())
     test.environment['XDG_CACHE_HOME'] = test.path('cache')
     words = ('old', '-n', line['workflow']['namespace'], '--archive', test.path('archive'))
 
@@ -126,6 +153,9 @@ def test_archive_is_read_without_a_cluster(test, sample):
     assert line['workflow']['run'] in test.pawl_ok('wf', 'show', *words).out
     assert 'workflow-started' in test.pawl_ok('wf', 'history', *words).out
 
+    del test.environment['PAWL_NAMES']
+    assert 'had legacy names' in test.pawl_ok('wf', 'show', *words, '-o', 'json').err
+
 
 @each_sample(ARCHIVE)
 def test_archive_is_expired(test, sample):
@@ -133,7 +163,7 @@ def test_archive_is_expired(test, sample):
     stored_node(test).start()
     new = archive(test, folder, 'new').keys() - {folder / name}
 
-    finished = json.loads(old)['workflow']['endedAt']
+    finished = _archived(old)['workflow']['finishedAt']
     query = f'@finishedAt <= "{finished}" and definition = report and status = completed'
     words = ('batch', 'delete', '--archive', folder, '--query', query, '--yes', '-o', 'json')
     wait_until('the upgrade', lambda: test.pawl(*words, namespace='shop').code == 0)
@@ -146,5 +176,7 @@ def test_format_4_is_imported(test, sample):
     format_4.restore(test, cluster, format_4.import_node(test, cluster.nodes[0]))
 
     assert lost_values(expected['definitions'], ask(test, 'def ls', None)) == []
-    assert lost_values(expected['answers'], format_4.read_runs(test, expected['runs'])) == []
+    answers = {line: with_standard_names(f'wf {line}', each)
+               for line, each in expected['answers'].items()}
+    assert lost_values(answers, format_4.read_runs(test, expected['runs'])) == []
     format_4.finish_runs(test)

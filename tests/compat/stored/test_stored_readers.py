@@ -115,7 +115,7 @@ def test_formation_files_form_a_cluster(test, sample):
     _start(test, node)
 
     till = test.path('secrets', 'till.pawl')
-    assert ask(test, f'--connection {till} wf ls')['instances'] == []
+    assert ask(test, f'--connection {till} wf ls')['workflows'] == []
     assert test.pawl('--connection', till, 'auth', 'ls').code == 6
     gateway = Gateway(test, '--cookie-key', test.path('secrets', 'cookie.key'),
                       environment={'PAWL_CONNECTION': test.path('secrets', 'gateway.pawl')}).start()
@@ -144,5 +144,18 @@ def test_trace_cursor_is_continued(test):
 def test_kafka_cursor_is_continued(test, expected):
     kafka = kafka_start(test, False, TOPICS)
     kafka.produce('shop.cursor', expected['cursor'])
-    Bridge(test, kafka, MAPPING).start()
+    del test.environment['PAWL_NAMES']
+    bridge = Bridge(test, kafka, MAPPING).start()
+    assert bridge.wait() == 4
+    assert 'then pass --names standard' in bridge.log()
+    assert kafka.consume('results') == []
+
+    bridge.start('--names', 'standard')
     assert [record['key'] for record in wait_records(kafka, 'results', bool)] == ['unread']
+
+    # The new cursor records the confirmation.
+    wait_records(kafka, 'shop.cursor', lambda records: len(records) > len(expected['cursor']))
+    assert bridge.stop() == 0
+    ask(test, 'wf start unread --id confirmed --wait')
+    bridge.start()
+    wait_records(kafka, 'results', lambda records: records[-1]['key'] == 'confirmed')

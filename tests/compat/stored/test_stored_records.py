@@ -4,7 +4,7 @@ import urllib.parse
 from typing import Any
 
 import pytest
-from answers import lost_values
+from answers import lost_values, with_standard_names
 from contract import Api
 from gateway import Gateway
 from http_worker import Worker
@@ -86,6 +86,7 @@ def test_a_login_continues_with_its_rotated_token(test: Any, sample: Sample) -> 
 @each_sample(RECORDS)
 def test_keyed_schedules_and_late_reports_are_kept(test: Any, sample: Sample) -> None:
     stored = sample.unpack(test)
+    stored = with_standard_names('schedule ls', stored)
     stored_node(test).start()
 
     # The sample's schedules are overdue, and the node may advance them before they are read.
@@ -99,7 +100,7 @@ def test_keyed_schedules_and_late_reports_are_kept(test: Any, sample: Sample) ->
         assert ask(test, f'wf result {started}') == [key]
 
     def unsettled() -> set[str]:
-        runs = ask(test, "wf ls '@unknownOutcomes = true'")['instances']
+        runs = ask(test, "wf ls '@unknownOutcomes = true'")['workflows']
         return {run['workflowId'] for run in runs}
 
     assert stored['charged'][0]['lateReport']['result'] == {'receipt': 7}

@@ -5,7 +5,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-from answers import lost_values
+from answers import lost_values, with_standard_names
 from cluster import wait_until
 from contract import Api
 from gateway import Gateway
@@ -37,6 +37,11 @@ def _books(test: Any) -> dict[str, list[str]]:
 def _shown(test: Any, *names: str) -> dict[str, Any]:
     runs = {name: ask(test, f'wf show {name}') for name in names}
     return {name: {key: run[key] for key in run.keys() - {'index'}} for name, run in runs.items()}
+
+
+def _lost(test: Any, stored: dict[str, Any]) -> Any:
+    runs = {name: with_standard_names('wf show', run) for name, run in stored.items()}
+    return lost_values(runs, _shown(test, *stored))
 
 
 def _ending(test: Any, name: str) -> str:
@@ -115,7 +120,7 @@ def test_waiting_runs_begin_one_at_a_time_and_in_order(test: Any, sample: Sample
     stored = sample.unpack(test)
     stored_node(test).start()
     _serve_books(test)
-    assert lost_values(stored, _shown(test, *LIMITED)) == []
+    assert _lost(test, stored) == []
 
     _start_limited(test, 'a4')
     ask(test, 'wf cancel b2')
@@ -134,7 +139,7 @@ def test_committed_work_is_not_compensated(test: Any, sample: Sample) -> None:
     stored = sample.unpack(test)
     stored_node(test).start()
     _serve_books(test)
-    assert lost_values(stored, _shown(test, *stored)) == []
+    assert _lost(test, stored) == []
 
     rejected = test.pawl('wf', 'cancel', 'sale', '-o', 'json', namespace='shop')
     assert rejected.code == 4 and 'cancel-too-late' in rejected.out + rejected.err
@@ -150,7 +155,7 @@ def test_a_deferred_cancel_follows_the_outcome_of_its_step(test: Any, sample: Sa
     stored = sample.unpack(test)
     stored_node(test).start()
     _serve_books(test)
-    assert lost_values(stored['runs'], _shown(test, *DEFERRED)) == []
+    assert _lost(test, stored['runs']) == []
 
     for name, key in stored['keys'].items():
         if name.endswith('succeeds'):

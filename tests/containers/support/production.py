@@ -151,7 +151,7 @@ class Site:
 
     def status(self) -> Any:
         # A cluster that has yet to change over to pawl serve selects no names.
-        return json.loads(self.running()[0].run('pawl cluster status -o json --names standard'))
+        return json.loads(self.running()[0].run('pawl cluster status -o json'))
 
     def parts(self, machine: Booted) -> dict[str, Any]:
         return {part['name']: part

@@ -122,7 +122,7 @@ class Project(Runner):
         self.wait_ready('PAWL_GATEWAY_LISTEN')
 
         status = (f'--connection={self.volume("n1")}/pawl.sock', '-o', 'json', 'cluster', 'status')
-        wait_until('three voters', lambda: self.test.pawl(*status, '--names=standard')
+        wait_until('three voters', lambda: self.test.pawl(*status)
                    .json.get('failureTolerance'), 180, 1)
 
     def down(self) -> None:

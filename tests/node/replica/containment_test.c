@@ -86,7 +86,7 @@ static void assert_quarantined(struct fixture *fixture, const char *id)
     assert_int_equal(read_run(fixture, id, REQUEST_SHOW), PAWL_OK);
     assert_int_equal(read_run(fixture, id, REQUEST_WHY), PAWL_OK);
     assert_int_equal(read_run(fixture, id, REQUEST_HISTORY), PAWL_OK);
-    assert_int_equal(read_run(fixture, id, REQUEST_RESULT), PAWL_E_WAITS_FOR_PERSON);
+    assert_int_equal(read_run(fixture, id, REQUEST_RESULT), PAWL_E_INCIDENT_OPEN);
 }
 
 static const struct defects *defects_of(const struct fixture *fixture)
@@ -184,8 +184,8 @@ static void test_timer_quarantines_its_run_until_retry(void **state)
     pass_seconds(fixture, 12);
     assert_int_equal(defects_of(fixture)->assertion_count, !fixture->is_crash);
     assert_int_equal(defects_of(fixture)->quarantine_count, 1);
-    assert_int_equal(control(fixture, "bad", CONTROL_CANCEL), PAWL_E_WAITS_FOR_PERSON);
-    assert_int_equal(control(fixture, "bad", CONTROL_SKIP), PAWL_E_WAITS_FOR_PERSON);
+    assert_int_equal(control(fixture, "bad", CONTROL_CANCEL), PAWL_E_INCIDENT_OPEN);
+    assert_int_equal(control(fixture, "bad", CONTROL_SKIP), PAWL_E_INCIDENT_OPEN);
     repair();
     assert_int_equal(control(fixture, "bad", CONTROL_RETRY), PAWL_OK);
     assert_int_equal(status_of(fixture, "bad"), RUN_COMPLETED);

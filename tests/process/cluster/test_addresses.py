@@ -87,7 +87,7 @@ def case_renamed(test):
 
 
 def _is_whole(told):
-    return ([node['up'] for node in told['nodes']] == [True] * 3 and told['survives'] == 1
+    return ([node['up'] for node in told['nodes']] == [True] * 3 and told['failureTolerance'] == 1
             and told['restartNext'])
 
 

@@ -26,7 +26,8 @@ def case_init(test):
     met = test.pawl('--timeout', '1s', 'wf', 'ls')
     test.check('and at the ports nobody is met', met.code == 5, met)
     last = cluster.init()
-    test.check('the last one joins as the third', last.code == 0 and last.json['node'] == 3, last)
+    test.check('the last one joins as the third', last.code == 0 and last.json['nodeId'] == '3',
+               last)
     cluster.leader()
     leaders = wait_until('every node to know one leader', lambda: _known_leader(cluster))
     test.check('every node knows one leader', leaders)
@@ -34,7 +35,7 @@ def case_init(test):
     test.check('the same commands again are harmless',
                again.code == 0 and again.json == {**last.json, 'existing': True}, again)
     test.check('the nodes know one cluster', {_cluster_id(node) for node in cluster.nodes}
-               == {last.json['cluster']})
+               == {last.json['clusterId']})
     for node in cluster.nodes:
         node.stop()
         node.start(wait=False)
@@ -74,7 +75,7 @@ def case_init_cut_short(test):
             init.wait()
         outcome = wait_until('init to be done', lambda: _made(test, node))
         test.check(f'init {i}, asked twice and cut short, is finished by the next one',
-                   written in (False, outcome['cluster']), (written, outcome))
+                   written in (False, outcome['clusterId']), (written, outcome))
         node.kill()
 
 

@@ -77,9 +77,10 @@ def case_one_node_installs_its_credentials_once(test):
                        '--credential', 'till=shop/start,shop/serve:*').start()
     node = cluster.nodes[0]
     first = _wait_formed(cluster)
-    assert _credentials(test) == {'admin': 'person', 'stats': 'service', 'till': 'worker',
-                                  'formation': 'token'}
-    assert [(act['act'], act['detail']) for act in test.pawl_ok('-o', 'json', 'audit').json['acts']
+    assert _credentials(test) == {'admin': 'user', 'stats': 'service', 'till': 'worker',
+                                  'formation': 'join-token'}
+    records = test.pawl_ok('-o', 'json', 'audit').json['records']
+    assert [(record['operation'], record['detail']) for record in records
             ] == [('token-created', 'formation'),
                   *(('credential-created', name) for name in ('till', 'stats', 'admin'))]
     till = ['--connection', test.path('secrets', 'till.pawl')]

@@ -64,7 +64,7 @@ def case_three_join(test):
     test.check('with another number of voters it says how to change that',
                others.code == 4 and 'pawl cluster voters 5' in others.err, others)
     joined = _join(test, second, first)
-    test.check('the second joins', joined.code == 0 and joined.json['node'] == 2, joined)
+    test.check('the second joins', joined.code == 0 and joined.json['nodeId'] == '2', joined)
     again = _join(test, second, first)
     test.check('join again says that it is so', again.code == 0 and again.json['existing'], again)
     by_another = test.pawl('-o', 'json', 'cluster', 'join', second.token(), at=third)

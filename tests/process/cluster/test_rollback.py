@@ -176,7 +176,7 @@ def test_a_follower_that_accepts_no_entries_does_not_count(test):
 
     wait_until('the status to notice', lambda: 'node-stalled' in reasons(test, leader))
     status = report(test, leader)
-    assert (status['survives'], status['restartNext']) == (0, None)
+    assert (status['failureTolerance'], status['restartNext']) == (0, None)
     wait_until('it not to be ready', lambda: 'accepts no entries' in stalled.get('/readyz')[1])
     assert 'accepts no entries' in stalled.said()
     series = f'pawl_raft_peer_lag_seconds{{peer="{stalled.status()["node"]}"}} '

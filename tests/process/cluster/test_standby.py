@@ -36,7 +36,7 @@ def roles(node):
 
 def workflows(test, node):
     listed = test.pawl_ok('-o', 'json', 'wf', 'ls', '--limit', 1000, at=node)
-    return {each['workflowId'] for each in listed.json['instances']}
+    return {each['workflowId'] for each in listed.json['workflows']}
 
 
 def deploy(test):
@@ -277,7 +277,7 @@ def case_a_standby_never_votes(test):
     pathlib.Path(far.data).mkdir()
     pathlib.Path(far.path('identity.json')).write_bytes(identity)
     far.start()
-    wait_until('the standby', lambda: status(test, first)['nodes'][3]['behind'] == 0)
+    wait_until('the standby', lambda: status(test, first)['nodes'][3]['lag'] == 0)
     assert test.pawl('cluster', 'remove', third.name).code == 4
     assert test.pawl('cluster', 'transfer', far.name).code == 4
     assert roles(cluster.leader())[far.name] == 'standby'

@@ -20,7 +20,7 @@ def _report(test):
 def _survives(test):
     """A loss, with nobody among its members who is lost already."""
     report = _report(test)
-    if report['survives'] < 1 or len(report['nodes']) != 3:
+    if report['failureTolerance'] < 1 or len(report['nodes']) != 3:
         raise Failed(str(report['problems']))
     return True
 
@@ -28,7 +28,7 @@ def _survives(test):
 def _wipe(test, cluster, shop, number):
     """The node's id in the cluster is lost with it."""
     node = test.random.choice(cluster.nodes)
-    member = next(n['node'] for n in _report(test)['nodes'] if n['name'] == node.name)
+    member = next(n['nodeId'] for n in _report(test)['nodes'] if n['name'] == node.name)
     token = next(other for other in cluster.nodes if other is not node).token()
     shop.kill(node, 'wiped')
     shutil.rmtree(node.data)

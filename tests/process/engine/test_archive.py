@@ -42,7 +42,7 @@ def _end(test, *names):
 
 def _there(test):
     rows = test.pawl_ok('-o', 'json', 'wf', 'ls', '--limit', 1000, namespace='shop').json
-    return {row['workflowId'] for row in rows['instances']}
+    return {row['workflowId'] for row in rows['workflows']}
 
 
 def _histories(test, names):
@@ -83,9 +83,9 @@ def case_what_is_written(test):
     wait_until('it to go on by itself', lambda: _there(test) == {'open'})
     second = test.pawl('archive', folder, *OLD, namespace='shop')
     test.check('one at a time', second.code != 0 and 'another pawl archive' in second.err, second)
-    records = test.pawl_ok('-o', 'json', 'audit').json['acts']
-    assert [(record['act'], record['count']) for record in records
-            if record['act'] in ('workflows-archived', 'workflow-deleted')] == [
+    records = test.pawl_ok('-o', 'json', 'audit').json['records']
+    assert [(record['operation'], record['count']) for record in records
+            if record['operation'] in ('workflows-archived', 'workflow-deleted')] == [
         ('workflows-archived', 3)]
 
 
@@ -239,28 +239,28 @@ def case_a_deletion_reports_what_it_discards(test):
 
 
 def case_archived_runs_read_as_they_did_in_the_cluster(test):
-    def read(names, *words):
-        forms = [(), ('-o', 'json', '--names', names), ('-o', 'json', '--names', 'standard')]
+    def read(*words):
+        forms = [(), ('-o', 'json')]
         return [test.pawl_ok('wf', verb, *words, *form, namespace='shop').out
                 for verb in ('show', 'history') for form in forms]
 
     _open_unsettled(test)
     test.pawl_ok('def', 'deploy', test.write('part.yaml', PART))
     test.environment['XDG_CACHE_HOME'] = test.path('cache')
-    folder, name, answers = Path(test.path('archive')), 'Zoë "1"', {}
-    for names in ('legacy', 'standard'):
+    folder, name, answers = Path(test.path('archive')), 'Zoë "1"', []
+    for _ in range(2):
         _start(test, 'part', name)
         wait_until('it to be old enough', lambda: _count(test, '@finishedAt < 1s ago') == 1)
-        answers[names] = read(names, name)
-        test.pawl_ok('archive', folder, *OLD, '--names', names, namespace='shop')
-        assert read(names, name, '--archive', folder) == answers[names]
+        answers.append(read(name))
+        test.pawl_ok('archive', folder, *OLD, namespace='shop')
+        assert read(name, '--archive', folder) == answers[-1]
 
     older, newer = sorted(folder.iterdir())
-    run = json.loads(answers['legacy'][1])['run']
+    run = json.loads(answers[0][1])['run']
     joined = Path(test.path('joined'))
     joined.write_bytes(older.read_bytes() + newer.read_bytes())
     for archive in (folder, joined):
-        assert read('legacy', run, '--archive', archive) == answers['legacy']
+        assert read(run, '--archive', archive) == answers[0]
     assert test.pawl('wf', 'show', name, '--archive', folder, namespace='other').code == 3
     assert test.pawl('wf', 'history', name, '--archive', folder, '--follow').code == 2
 
@@ -287,5 +287,5 @@ def case_the_audit_log_is_merged_into_its_copy(test):
 
     for days in range(2, 14):
         test.pawl_ok('retention', 'set', f'{days}d')
-    records = test.pawl_ok('audit', '-o', 'json', '--names', 'standard').json['records']
+    records = test.pawl_ok('audit', '-o', 'json').json['records']
     assert copy() == copy() == [lost, *reversed(records)]

@@ -25,7 +25,7 @@ def _batch(test, batch):
 
 def _asked(test):
     """The workflows that were asked for something, as often as they were."""
-    told = test.pawl_ok('-o', 'json', 'events', '--type', 'asked-for', namespace='shop').out
+    told = test.pawl_ok('-o', 'json', 'events', '--type', 'operator-request', namespace='shop').out
     lines = [json.loads(line) for line in told.splitlines()]
     return [line['workflowId'] for line in lines if 'workflowId' in line]
 
@@ -42,15 +42,15 @@ def case_many_are_cancelled_while_the_leader_dies(test):
     test.check('without --yes it only says how many it is',
                f'{RUNS} matching' in preview.out and _asked(test) == [], preview)
     begin = time.monotonic()
-    batch = test.pawl_ok('-o', 'json', *words, '--yes', namespace='shop').json['batch']
+    batch = test.pawl_ok('-o', 'json', *words, '--yes', namespace='shop').json['batchId']
     test.pawl_ok('wf', 'start', 'order', '--id', 'late', namespace='shop')
-    wait_until('a part to be done', lambda: _batch(test, batch)['done'] > RUNS / 4)
+    wait_until('a part to be done', lambda: _batch(test, batch)['applied'] > RUNS / 4)
     cluster.leader().kill()
-    wait_until('the batch to end', lambda: _batch(test, batch)['state'] == 'done')
+    wait_until('the batch to end', lambda: _batch(test, batch)['state'] == 'completed')
     passed_s = time.monotonic() - begin
     told = _batch(test, batch)
-    test.check('it has done all', (told['done'], told['refused'], told['left']) == (RUNS, 0, 0),
-               told)
+    test.check('it has done all',
+               (told['applied'], told['rejected'], told['remaining']) == (RUNS, 0, 0), told)
     test.check('none faster than was wanted', passed_s > RUNS / RATE - 2, passed_s)
     test.check('all are cancelled', _count(test, 'status = cancelled') == RUNS)
     test.check('but for the one that has begun later', _count(test, 'status = running') == 1)

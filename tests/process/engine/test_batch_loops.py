@@ -38,10 +38,10 @@ def case_items_are_repaired_one_by_one(test):
     wait_until('a leader', lambda: node.status()['role'] == 'leader')
     script = 'read -r n; case $n in *bad*) exit 65;; esac; echo "$n"'
     test.spawn('worker', test.words('run', '--type', 'charge', '--', 'sh', '-c', script))
-    wait_until('the failure', lambda: _waits(test)[0]['because'] == 'failed')
+    wait_until('the failure', lambda: _waits(test)[0]['reason'] == 'failed')
     failure, = _waits(test)
-    assert failure['items'] == [6] and failure['says'].startswith('item 6: ')
-    assert 'skip (task /do/0/bill/do/0/charge[6])' in failure['says']
+    assert failure['items'] == [6] and failure['message'].startswith('item 6: ')
+    assert 'skip (task /do/0/bill/do/0/charge[6])' in failure['message']
     test.pawl_ok('wf', 'skip', 'w', '--task', '/do/0/bill/do/0/charge[6]', '--result', '{"n": 6}')
     assert test.pawl_ok('wf', 'result', 'w').json == [0, 'one', 'two', 'three', 4, 5, 6, 7]
 

@@ -51,7 +51,7 @@ def _start_parent(test, child=CHILD, parent=PARENT):
     _ok(test, 'wf', 'start', 'parent', '--id', 'p')
 
     def children():
-        return _ok(test, 'wf', 'ls', 'definition = child')['instances']
+        return _ok(test, 'wf', 'ls', 'definition = child')['workflows']
 
     wait_until('the child', children)
     return children()[0]['workflowId']

@@ -163,7 +163,7 @@ def case_only_the_400_by_which_aws_throttles_is_retried_by_default(test):
 
     test.pawl_ok('wf', 'start', 'put', '--id', 'put')
     wait_until('the incident', lambda: any(
-        wait['because'] == 'incident'
+        wait['reason'] == 'incident'
         for wait in test.pawl_ok('-o', 'json', 'wf', 'why', 'put').json['waits']))
     assert len(stub.asked) == 2
 

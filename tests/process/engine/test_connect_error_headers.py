@@ -318,7 +318,7 @@ def case_a_function_gets_a_header_from_the_child_in_the_manual(test):
                           env=environment, check=False, capture_output=True, text=True, timeout=60)
     assert done.stdout.strip() == 'card-blocked', done.stderr
 
-    runs = test.pawl_ok('-o', 'json', 'wf', 'ls').json['instances']
+    runs = test.pawl_ok('-o', 'json', 'wf', 'ls').json['workflows']
     assert len(runs) == 2
     for run in runs:
         assert TOKEN not in test.pawl_ok('-o', 'json', 'wf', 'history', run['run']).out

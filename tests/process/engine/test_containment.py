@@ -243,11 +243,12 @@ def case_a_batch_passes_over_one_run(test, action):
     nodes.pawl_ok('wf', 'skip', 'bad')
     nodes.plant('task', action, 'poison')
     nodes.pawl_ok('batch', 'resume', '--query', 'status = paused', '--yes')  # may crash the node
-    batch = json.loads(nodes.pawl_ok('-o', 'json', 'batch', 'ls'))['batches'][0]['batch']
+    batch = json.loads(nodes.pawl_ok('-o', 'json', 'batch', 'ls'))['batches'][0]['batchId']
     show = ('-o', 'json', 'batch', 'show', batch)
-    nodes.wait_until('the batch to finish', lambda: '"state":"done"' in nodes.pawl_ok(*show))
+    nodes.wait_until('the batch to finish',
+                     lambda: '"state":"completed"' in nodes.pawl_ok(*show))
     shown = test.pawl_ok(*show).json['batches'][0]
-    assert (shown['done'], shown['refused']) == (2, 1)
+    assert (shown['applied'], shown['rejected']) == (2, 1)
     nodes.check_serves(action)
 
 

@@ -57,7 +57,8 @@ def case_cancel_while_the_leader_dies(test):
              str(uuid.uuid4())]
     dry = test.pawl_ok(*words[:-2], '--dry-run', namespace='shop').json
     test.check('a dry run tells what would be undone, and changes nothing',
-               dry['toUndo'] == 2 and _shown(test, 'trip')['status'] == 'running', dry)
+               dry['pendingCompensations'] == 2 and _shown(test, 'trip')['status'] == 'running',
+               dry)
     cluster.leader().kill()
     first = test.pawl_ok(*words, namespace='shop').json
     again = test.pawl_ok(*words, namespace='shop').json
@@ -66,7 +67,7 @@ def case_cancel_while_the_leader_dies(test):
     test.check('what was done is undone, each once',
                _lines(notes['room.cancel']) == _lines(notes['car.cancel']) == ['trip'], notes)
     events = _events(test, 'trip')
-    test.check('it is on the record', events.count('asked-for') == 1
+    test.check('it is on the record', events.count('operator-request') == 1
                and events[-1] == 'workflow-cancelled', events)
     table, wide, stored = (test.pawl_ok('wf', 'history', 'trip', *more, namespace='shop').out
                            for more in ([], ['--wide'], ['-o', 'json']))
@@ -95,7 +96,8 @@ def case_pause_and_resume(test):
     cluster.leader().kill()
     shown = _shown(test, 'first')
     test.check('a paused run begins nothing, whoever leads', shown['status'] == 'paused'
-               and shown['steps'][-1]['state'] == 'held' and _lines(approved) == ['second'], shown)
+               and shown['steps'][-1]['state'] == 'paused' and _lines(approved) == ['second'],
+               shown)
     test.pawl_ok('wf', 'resume', 'first', namespace='shop')
     wait_until('it goes on', lambda: _shown(test, 'first')['status'] == 'completed')
     test.check('nothing was done twice', sorted(_lines(approved)) == ['first', 'second']
@@ -124,7 +126,7 @@ def case_skip_a_workflow_that_it_runs(test):
                    "  { namespace: shop, name: saga, version: latest } } } } ]\n")
     test.pawl_ok('def', 'deploy', test.path('outer.yaml'))
     test.pawl_ok('wf', 'start', 'outer', '--id', 'outer', namespace='shop')
-    child = _shown(test, 'outer')['steps'][0]['workflow']
+    child = _shown(test, 'outer')['steps'][0]['childWorkflowId']
     told = test.pawl_ok('wf', 'skip', 'outer', namespace='shop').out
     test.check('it is named', f'{child} is terminated without compensation' in told, told)
     wait_until('it undoes nothing', lambda: _shown(test, child)['status'] == 'terminated')

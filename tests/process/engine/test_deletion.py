@@ -31,8 +31,8 @@ def assert_kept(test, version, reason):
 
 
 def audit(test, operation):
-    return [record for record in test.pawl_ok('-o', 'json', 'audit').json['acts']
-            if record['act'] == operation]
+    return [record for record in test.pawl_ok('-o', 'json', 'audit').json['records']
+            if record['operation'] == operation]
 
 
 def case_only_unused_versions_are_deleted(test):
@@ -199,7 +199,7 @@ def case_children_are_listed_or_deleted(test):
     plain = run_batch('c', reason='old')
     assert (plain['deletedChildCount'], plain['remainingChildCount']) == (0, 3)
     assert '3 child workflows remain' in test.pawl_ok('batch', 'show', plain['batchId']).out
-    assert audit(test, 'batch-begun')[0]['reason'] == 'old'
+    assert audit(test, 'batch-started')[0]['reason'] == 'old'
     whole = run_batch('d', children=True)
     assert whole['deletedChildCount'] == 2 and statuses(whole) == left
     assert (count('kid'), count('leaf')) == (2, 2)

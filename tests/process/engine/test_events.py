@@ -108,14 +108,14 @@ def case_what_is_missing(test):
     lines = _ask(test, '--after', place)
     test.check('what is left is told', {event['workflowId'] for event in _events(lines)} ==
                {'later'}, lines)
-    test.check('and that some is missing', lines[-1]['missingUpTo'] > int(place.split('-')[0]),
-               lines)
+    test.check('and that some is missing',
+               int(lines[-1]['missingUpToIndex']) > int(place.split('-')[0]), lines)
     people = test.pawl_ok('events', '--after', place, namespace='shop')
     test.check('people are told, too', 'may be missing' in people.err, people)
     test.check('who was there misses nothing',
-               _ask(test, '--after', lines[-1]['next'])[-1]['missingUpTo'] is None)
+               _ask(test, '--after', lines[-1]['next'])[-1]['missingUpToIndex'] is None)
     test.check('nor does another namespace',
-               _ask(test, '--after', place, namespace='lab')[-1]['missingUpTo'] is None)
+               _ask(test, '--after', place, namespace='lab')[-1]['missingUpToIndex'] is None)
 
 
 @pytest.mark.quick
@@ -137,5 +137,5 @@ def case_a_restored_cluster(test):
                                     namespace='shop').out)
         test.check('the new cluster goes on from the place',
                    {event['workflowId'] for event in _events(lines)} == {'after'}, lines)
-        test.check('and says what has not happened', (lines[-1]['setBackTo'] is not None) ==
+        test.check('and says what has not happened', (lines[-1]['restoredToIndex'] is not None) ==
                    is_set_back, lines)

@@ -70,9 +70,9 @@ def case_another_version_from_a_step_on(test):
                _lines(notes['payment.charge']) == ['o-1', 'o-1'], notes)
     events = test.pawl_ok('-o', 'json', 'wf', 'history', 'o-1', namespace=test.shop).json['events']
     kinds = [event['event'] for event in events]
-    asked = events[kinds.index('asked-for')]
+    asked = events[kinds.index('operator-request')]
     test.check('it has the past of the other', kinds[0] == 'workflow-started' and
-               kinds.index('step-completed') < kinds.index('asked-for'), kinds)
+               kinds.index('step-completed') < kinds.index('operator-request'), kinds)
     test.check('and says whose it is, and why', asked['detail'] == 'typed 200' and
                asked['value']['workflowId'] == 'o-1', asked)
     told = test.pawl_ok('events', '--type', 'step-completed', '-o', 'json', namespace=test.shop).out

@@ -59,7 +59,7 @@ class Office:
 
     def clear(self):
         """Terminates the runs that a scenario has left open."""
-        for run in self.test.pawl_ok('wf', 'ls', '-o', 'json').json['instances']:
+        for run in self.test.pawl_ok('wf', 'ls', '-o', 'json').json['workflows']:
             if run['status'] in ('running', 'waiting', 'paused'):
                 self.test.pawl('wf', 'terminate', run['workflowId'], namespace=run['namespace'])
 
@@ -87,7 +87,7 @@ def _deciding(office):
         office.fails(name, f'step {verb} {task[:36]}/do/0/ask/0', 'only a candidate')
     assert 'pawl.human' not in office.run('ops', 'worker ls').out + office.run(
         'root', 'cluster status').out
-    assert office.ok('ops', 'wf why one')['waits'][0]['because'] == 'human-task'
+    assert office.ok('ops', 'wf why one')['waits'][0]['reason'] == 'human-task'
     assert [office.ok(name, 'task ls one')['tasks'] for name in ('sam', 'rex')] == [[], []]
     office.fails('ada', f'task complete {task} --data \'{{"ok": 1}}\'', 'still open')
     office.ok('ada', f'task claim {task}')
@@ -106,7 +106,7 @@ def _deciding(office):
     assert (result['value'], result['by']) == ({'ok': True}, winner)
     events = {event['event']: event for event in office.ok('ops', 'wf history one')['events']}
     assert events['human-task-opened']['value']['show'] == shown['show']
-    assert events['step-completed']['by'] == winner
+    assert events['step-completed']['actor'] == winner
 
     own = office.open('ask', 'own', by='root')
     office.fails('root', f'task complete {own} {YES}', 'excludes you')

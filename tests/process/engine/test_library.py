@@ -59,7 +59,7 @@ def case_source_attributes_and_trace_context(test):
     traceparent = f'00-{run.replace("-", "")}-0000000100000001-01'
     assert test.pawl_ok('-o', 'json', 'wf', 'result', 'one').json == [traceparent] * 2 + ['a=1']
 
-    [listed] = test.pawl_ok('-o', 'json', 'wf', 'ls').json['instances']
+    [listed] = test.pawl_ok('-o', 'json', 'wf', 'ls').json['workflows']
     feed = test.pawl_ok('-o', 'json', 'events', '--type', 'workflow-started,workflow-completed')
     started, completed = map(json.loads, feed.out.splitlines()[:2])
     assert (started['version'], completed['version']) == ('1.0.0', '1.1.0')

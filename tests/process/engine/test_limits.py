@@ -88,7 +88,7 @@ def case_a_bank_is_closed(test):
     test.check('nobody has paid meanwhile', payers.progress()[2] == 0, payers.progress())
     test.check('all of them wait', _limit(test)['waiting'] > 0)
     test.check_soon('and what holds them back is told',  # but for the moment before a probe leaves
-                    lambda: _limit(test)['heldBy'] == 'breaker')
+                    lambda: _limit(test).get('blockedBy') == 'breaker')
     wait_until('some probes', lambda: os.path.getsize(tried) > FAILURES + RUNNING)
     calls, passed_s = os.path.getsize(tried), time.monotonic() - begin
     test.check('only probes try a bank that is closed',

@@ -81,9 +81,9 @@ def case_a_function_that_nobody_serves(test):
     test.check('it ends as the other version says', result == {'paid': 7}, result)
     test.check('each step was done once', _lines(charged) == _lines(reserved) == ['o-1'], charged)
     history = test.pawl_ok('-o', 'json', 'wf', 'history', 'o-1', namespace=test.shop).json['events']
-    asked = [event for event in history if event['event'] == 'asked-for']
+    asked = [event for event in history if event['event'] == 'operator-request']
     test.check('it is on the record, with who and why', len(asked) == 1 and
-               asked[0]['detail'] == 'mended' and asked[0]['by'], asked)
+               asked[0]['detail'] == 'mended' and asked[0]['actor'], asked)
     found = test.pawl_ok('wf', 'ls', 'version = "1.1.0"', namespace=test.shop).out
     test.check('it is found by its version', 'o-1' in found, found)
 

@@ -28,7 +28,7 @@ def _set(test, *words):
     """A young cluster has not heard yet that all of its nodes know quotas."""
     wait_until('the quota to be set',
                lambda: test.pawl('quota', 'set', *words, namespace='shop').code == 0)
-    wait_until('all to be counted', lambda: _quota(test)['isCounted'])
+    wait_until('all to be counted', lambda: _quota(test)['usageComplete'])
 
 
 def _quota(test):

@@ -31,7 +31,7 @@ def case_start_twice(test):
         for node in cluster.nodes:
             if not node.is_running():
                 node.start()
-    listed = test.pawl_ok('-o', 'json', 'wf', 'ls', namespace='shop').json['instances']
+    listed = test.pawl_ok('-o', 'json', 'wf', 'ls', namespace='shop').json['workflows']
     test.check('there is one run of each', len(listed) == 3, listed)
 
 
@@ -65,5 +65,5 @@ def case_ask_while_nobody_leads(test):
     again = test.pawl_ok(*words, namespace='shop').json
     test.check('the same request works when there is one, once', late['run'] == again['run'],
                (late, again))
-    listed = test.pawl_ok('-o', 'json', 'wf', 'ls', namespace='shop').json['instances']
+    listed = test.pawl_ok('-o', 'json', 'wf', 'ls', namespace='shop').json['workflows']
     test.check('there is one run', len(listed) == 1, listed)

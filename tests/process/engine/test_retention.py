@@ -49,7 +49,7 @@ def case_delete(test):
                   ('show', '--by', 'run', run), ('history', '--by', 'run', run)):
         gone = test.pawl('wf', *words, namespace='shop')
         test.check(f'wf {" ".join(words[:-1])} finds nothing of it', gone.code == 3, gone)
-    listed = test.pawl_ok('-o', 'json', 'wf', 'ls', namespace='shop').json['instances']
+    listed = test.pawl_ok('-o', 'json', 'wf', 'ls', namespace='shop').json['workflows']
     test.check('no list has it', [entry['workflowId'] for entry in listed] == ['second'], listed)
     _start(test, 'first')
     test.check('its id is free again', _is_there(test, 'first'))

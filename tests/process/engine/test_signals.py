@@ -43,7 +43,7 @@ def case_what_the_commands_say(test):
     _expect(test, 'a signal to nobody', 3, signal + ['nobody', 'approved'], '^$', 'nobody')
     answer = test.pawl_ok('-o', 'json', *signal, 'ear', 'approved', '--id', 'a1').json
     test.check('a signal says with whom it is', answer['workflowId'] == 'ear' and
-               answer['id'] == 'a1' and answer['known'] is False, answer)
+               answer['id'] == 'a1' and answer['duplicate'] is False, answer)
     result = test.pawl_ok('-o', 'json', 'wf', 'result', 'ear', namespace='shop').json
     test.check('both have come', result == {'by': None, 'as': 'a1'}, result)
     _expect(test, 'a signal that has come to one that has ended', 0,
@@ -77,12 +77,13 @@ def case_nodes_die(test):
     for name in early + late:
         test.pawl_ok('wf', 'result', name, namespace='shop')
         events = test.pawl_ok('-o', 'json', 'wf', 'history', name, namespace='shop').json['events']
-        taken = [event['value'].get('data') for event in events if event['event'] == 'event-taken']
+        taken = [event['value'].get('data') for event in events
+                 if event['event'] == 'event-consumed']
         test.check(f'{name} has had each event once, in their order',
                    taken == [*range(COUNT), 'over'], taken)
     for i in range(COUNT):
         result = test.pawl_ok('-o', 'json', 'wf', 'result', f'each@tick-{i}', namespace='shop').json
         test.check(f'event {i} has begun a workflow', result == {'n': i}, result)
     schedules = test.pawl_ok('-o', 'json', 'schedule', 'ls', namespace='shop').json['schedules']
-    test.check('and one each', [(line['kind'], line['when'], line['started'], line['missed'])
+    test.check('and one each', [(line['kind'], line['expression'], line['started'], line['missed'])
                                 for line in schedules] == [('on', 'tick', COUNT, 0)], schedules)

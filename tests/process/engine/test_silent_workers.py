@@ -39,7 +39,7 @@ def case_a_frozen_connector_gets_no_steps_and_what_it_never_sent_continues(test:
         frozen.pause()
         started.append(f'early-{len(started)}')
         ask(test, 'wf', 'start', 'pay', '--id', started[-1])
-        return 'step-handed-out' in str(ask(test, 'wf', 'history', started[-1]))
+        return 'step-dispatched' in str(ask(test, 'wf', 'history', started[-1]))
 
     wait_until('an assignment to the frozen connector', strand)
     stranded = started[-1]

@@ -29,9 +29,9 @@ def _soon(test, name, because, says):
 
     def look():
         waits[:] = _why(test, name)
-        return any(wait['because'] == because for wait in waits)
+        return any(wait['reason'] == because for wait in waits)
     wait_until(f'{name} waits: {because}', look)
-    told = next(wait['says'] for wait in waits if wait['because'] == because)
+    told = next(wait['message'] for wait in waits if wait['reason'] == because)
     test.check(f'{because} is told in a sentence', re.search(says, told), told)
     return waits
 
@@ -56,13 +56,14 @@ def case_each_reason(test):
     test.pawl_ok('wf', 'pause', 'again', namespace='shop')
     waits = _soon(test, 'again', 'paused', r'^it is paused, by .+, .* ago: stock taking$')
     test.check('a paused one still tells what else it waits for',
-               [wait['because'] for wait in waits] == ['paused', 'retry'], waits)
+               [wait['reason'] for wait in waits] == ['paused', 'retry'], waits)
     _worker(test, 'rooms', 'room.book', 'echo {}')
     _worker(test, 'undo', 'room.cancel', 'exit 65')
     _start(test, 'trip', 'undo')
     waits = _soon(test, 'trip', 'incident', r"^an operator must resolve incident 1: 'room.cancel' ")
     test.check('and that it is being undone',
-               waits[0]['because'] == 'compensation' and waits[0]['toUndo'] == 1, waits)
+               waits[0]['reason'] == 'compensation' and waits[0]['pendingCompensations'] == 1,
+               waits)
     test.pawl_ok('wf', 'terminate', 'trip', namespace='shop')
     text = test.pawl_ok('wf', 'why', 'trip', namespace='shop').out
     test.check('what has ended waits for nothing',
@@ -76,31 +77,32 @@ def case_each_reason(test):
 def case_workers(test):
     _open(test, 1)
     _start(test, 'first', 'step')
-    _soon(test, 'first', 'nobody-serves', "^no worker serves 'payment.charge' in namespace shop")
+    _soon(test, 'first', 'no-worker', "^no worker serves 'payment.charge' in namespace shop")
     worker = _worker(test, 'till', 'payment.charge', 'sleep 1000')
-    _soon(test, 'first', 'worker-has-it',
+    _soon(test, 'first', 'step-running',
           rf"^'payment.charge' is running for .*, by pawl \(.*:{worker.pid}\)$")
     _start(test, 'second', 'step')
-    _soon(test, 'second', 'places-taken',
+    _soon(test, 'second', 'workers-busy',
           rf"^the only worker slot for 'payment.charge' is busy: pawl \(.*:{worker.pid}\)")
     late = test.pawl_expiring('wf', 'result', 'second', namespace='shop')
     test.check('who waits for the result is told the same', "the only worker slot for "
                "'payment.charge' is busy" in late.err, late)
     found = _workers(test, 'ls')
     test.check('the worker is listed', len(found) == 1 and found[0]['pid'] == worker.pid
-               and found[0]['types'] == ['payment.charge'] and found[0]['taken'] == 1
-               and found[0]['free'] == 0 and found[0]['state'] == 'serving', found)
+               and found[0]['types'] == ['payment.charge'] and found[0]['busySlots'] == 1
+               and found[0]['freeSlots'] == 0 and found[0]['state'] == 'serving', found)
     shown = _workers(test, 'show', f'{found[0]["host"]}:{worker.pid}')
-    test.check('and has a name',  # `since` is reckoned anew each time, by a clock that is corrected
-               [dict(one, since=0) for one in shown] == [dict(found[0], since=0)], (shown, found))
+    test.check('and has a name',  # connectedAt is computed each time, by a corrected clock
+               [dict(one, connectedAt=0) for one in shown] == [dict(found[0], connectedAt=0)],
+               (shown, found))
     table = test.pawl_ok('worker', 'ls').out.split('\n\n')[0].splitlines()  # queues follow
     test.check('a table has a line for each, of all namespaces', table[0].startswith('PROGRAM')
                and len(table) == 2 and ' shop ' in table[1], table)
-    astray = test.pawl('worker', 'drain', found[0]['worker'])
+    astray = test.pawl('worker', 'drain', found[0]['sessionId'])
     test.check('none is drained in another namespace', astray.code == 3
                and 'namespace "default"' in astray.err, astray)
     worker.kill()
-    _soon(test, 'second', 'nobody-serves', r'\(last seen \d+ s ago on host \S+\)$')
+    _soon(test, 'second', 'no-worker', r'\(last seen \d+ s ago on host \S+\)$')
     nobody = test.pawl('worker', 'show', 'nobody', namespace='shop')
     test.check('one that is not there is not found', nobody.code == 3, nobody)
 
@@ -111,14 +113,14 @@ def case_a_drained_worker_finishes_its_step_before_a_restart(test):
     script = f'echo $PAWL_ATTEMPT >> {gate}.log; until [ -e {gate} ]; do sleep 0.1; done; echo {{}}'
     worker = _worker(test, 'till', 'payment.charge', script, 2)
     _start(test, 'first', 'step')
-    _soon(test, 'first', 'worker-has-it', 'is running')
+    _soon(test, 'first', 'step-running', 'is running')
 
-    test.pawl_ok('worker', 'drain', _workers(test, 'ls')[0]['worker'], namespace='shop')
+    test.pawl_ok('worker', 'drain', _workers(test, 'ls')[0]['sessionId'], namespace='shop')
     _start(test, 'second', 'step')
     _soon(test, 'second', 'workers-drained', 'drained')
-    assert _workers(test, 'ls')[0]['taken'] == 1
+    assert _workers(test, 'ls')[0]['busySlots'] == 1
     test.write('gate', '')
-    wait_until('no busy slot', lambda: _workers(test, 'ls')[0]['taken'] == 0)
+    wait_until('no busy slot', lambda: _workers(test, 'ls')[0]['busySlots'] == 0)
 
     worker.kill()
     _worker(test, 'again', 'payment.charge', script)
@@ -135,7 +137,7 @@ def case_limits(test):
                  'each.running=1', namespace='shop')
     for name in ('first', 'second'):
         _start(test, name, 'step')
-    _soon(test, 'first', 'worker-has-it', "^'payment.charge' is running")
+    _soon(test, 'first', 'step-running', "^'payment.charge' is running")
     _soon(test, 'second', 'limit', "^a limit holds back 'payment.charge': for the key 'none' its "
           'concurrency limit is 1, with 1 running$')
     test.pawl_ok('limit', 'set', 'payment.charge', 'running=1', namespace='shop')
@@ -143,11 +145,11 @@ def case_limits(test):
           'is 1, with 1 running$')
     test.pawl_ok('limit', 'pause', 'payment.charge', namespace='shop')
     test.check('a pause counts more', "it is paused until the limit is resumed"
-               in _why(test, 'second')[0]['says'], _why(test, 'second'))
+               in _why(test, 'second')[0]['message'], _why(test, 'second'))
     test.pawl_ok('limit', 'rm', 'payment.charge', namespace='shop')
     _soon(test, 'second', 'limit', 'it is paused')
     test.pawl_ok('limit', 'resume', 'payment.charge', namespace='shop')
-    _soon(test, 'second', 'worker-has-it', "^'payment.charge' is running")
+    _soon(test, 'second', 'step-running', "^'payment.charge' is running")
 
 
 def _drained_worker(test):
@@ -162,8 +164,8 @@ def _drained_worker(test):
 
 
 def _acts(test, place):
-    acts = test.pawl_ok('-o', 'json', 'audit').json['acts']
-    return [act['act'] for act in acts if act['detail'] == place]
+    acts = test.pawl_ok('-o', 'json', 'audit').json['records']
+    return [act['operation'] for act in acts if act['detail'] == place]
 
 
 def case_drain(test):
@@ -194,7 +196,8 @@ def case_drain_ends_with_the_leader(test):
 
 
 def _incidents(test, *words):
-    return test.pawl_ok('-o', 'json', 'incident', *words, namespace='shop').json['incidents']
+    answer = test.pawl_ok('-o', 'json', 'incident', *words, namespace='shop').json
+    return answer['causes' if words[0] == 'ls' else 'incidents']
 
 
 def case_incidents(test):
@@ -227,7 +230,7 @@ def case_incidents(test):
                == names[:5], found)
     one = test.pawl_ok('-o', 'json', 'incident', 'resolve', cause, 'skip', '--id', 'w-3',
                        '--result', '{"by":"hand"}', namespace='shop').json
-    test.check('one of them is resolved by itself', one['resolved'] == 1 and not one['refused']
+    test.check('one of them is resolved by itself', one['resolved'] == 1 and not one['rejections']
                and test.pawl_ok('wf', 'result', 'w-3', namespace='shop').out == '{"by":"hand"}\n',
                one)
     given_up = test.pawl('incident', 'resolve', cause, 'give-up', '--id', 'w-4', namespace='shop')

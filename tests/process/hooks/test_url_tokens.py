@@ -46,7 +46,7 @@ def serve(test, rules, *options):
 
 
 def started(test):
-    listed = test.pawl_ok('wf', 'ls', '-o', 'json').json['instances']
+    listed = test.pawl_ok('wf', 'ls', '-o', 'json').json['workflows']
     return [workflow['workflowId'] for workflow in listed]
 
 

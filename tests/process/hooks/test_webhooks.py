@@ -55,7 +55,7 @@ def cluster(test):
 
 
 def started(test):
-    listed = test.pawl_ok('wf', 'ls', '--definition', 'echo', '-o', 'json').json['instances']
+    listed = test.pawl_ok('wf', 'ls', '--definition', 'echo', '-o', 'json').json['workflows']
     return sorted(workflow['workflowId'] for workflow in listed)
 
 

@@ -234,13 +234,13 @@ out:
     gap, later = resumed[len(audit):][:2]
     assert gap['headers']['ce_type'] == 'pawl.feed.gap' and later['key'] == 'later'
     data = json.loads(gap['payload'])
-    assert data['reason'] == 'deleted' and data['missingUpTo'] > 0
+    assert data['reason'] == 'deleted' and data['missingUpToIndex'] > 0
     wait_records(kafka, 'results', lambda records: gap['key'] in [r['key'] for r in records])
     wait_until('the lag', lambda: 'pawl_feed_lag_seconds' in replica.get('/metrics')[1])
 
     assert replica.stop() == 0
     replica.rules = 'out: [ { topic: named, history: [ operator-request ] } ]\n'
-    replica.start('--names', 'standard')
+    replica.start()
     deploy(test, 'rest', 'do: [ rest: { wait: PT1H } ]')
     test.pawl_ok('wf', 'start', 'rest', '--id', 'resting', namespace=test.shop)
     test.pawl_ok('wf', 'cancel', 'resting', namespace=test.shop)
@@ -293,7 +293,7 @@ asyncapi: { 'https://example.com/3': three.yaml, 'https://example.com/2': two.ya
 
     def fault(name, value):
         run(test, name, 'bad', value)
-        return shop(test, 'wf', 'show', 'bad')['fault']
+        return shop(test, 'wf', 'show', 'bad')['error']
     for name, value, expected in (
             ('send', {'doc': 3, 'operation': 'sendMial'}, "did you mean 'sendMail'"),
             ('send', {'doc': 3, 'operation': 'sendUser'}, 'is not a Kafka topic'),

@@ -63,7 +63,7 @@ def test_a_rejected_record_is_a_dead_letter_and_nothing_else_is(test):
     assert {offset: headers['pawl_error'] for offset, headers in letters.items()} == {
         **dict.fromkeys((2, 3, 4), 'QUOTA_PAYLOAD'), 5: 'CONFLICT', 6: 'EXISTS'}
     assert {headers['pawl_partition'] for headers in letters.values()} == {'1'}
-    assert shop(test, 'wf', 'show', 'faulted')['fault']['type'].endswith('/validation')
+    assert shop(test, 'wf', 'show', 'faulted')['error']['type'].endswith('/validation')
     assert [bridge.metric(f'{name}_total') for name in (
         'records', 'skipped', 'dead_letters', 'offset_resets')] == [4, 1, 5, 0]
     bridge.wait_metric('partition_paused', 0)

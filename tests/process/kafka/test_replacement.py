@@ -33,7 +33,7 @@ def replace_during_a_publication(test):
         machine.pawl('-n', 'shop', 'wf', 'start', 'send', '--id', channel,
                      '-i', f'{{"channel": "{channel}"}}')
     wait_until('the failure', lambda: (
-        machine.pawl('-n', 'shop', 'wf', 'show', 'unknown').get('fault')))
+        machine.pawl('-n', 'shop', 'wf', 'show', 'unknown').get('error')))
 
     former = machine.pids()['kafka/shop']
     os.replace(test.write('next', 'second-0123456789'), test.path('secret'))

@@ -185,11 +185,11 @@ def case_every_node_reports_incidents_and_pauses_until_they_end(test: Test) -> N
     for words in ('start total --id stuck', 'start nightly --id held', 'start nightly'):
         test.pawl_ok('wf', *words.split())
     batch = test.pawl_ok('-o', 'json', 'batch', 'signal', 'ping', '--query', 'definition = nightly',
-                         '--rate', '1/h', '--yes').json['batch']
+                         '--rate', '1/h', '--yes').json['batchId']
     paused = {'limit': 'pay', 'schedule': 'nightly', 'wf': 'held', 'batch': batch}
     for kind, name in paused.items():
         test.pawl_ok(kind, 'pause', name)
-    test.pawl_ok('-n', 'default', 'worker', 'drain', worker['worker'])
+    test.pawl_ok('-n', 'default', 'worker', 'drain', worker['sessionId'])
 
     def pauses(node: Any) -> set[tuple[str, str]]:
         return set(re.findall(r'^pawl_paused{namespace="default",kind="(.*)",name="(.*)"} 1$',
@@ -203,7 +203,7 @@ def case_every_node_reports_incidents_and_pauses_until_they_end(test: Test) -> N
                             'pawl_definition_incidents{namespace="default",definition="total"}')
     check_alert(test, 'PawlOpenIncidents', {}, after, namespace='default', definition='total')
 
-    for kind, name in {**paused, 'worker': worker['worker']}.items():
+    for kind, name in {**paused, 'worker': worker['sessionId']}.items():
         test.pawl_ok('-n', 'default', kind, 'resume', name)
     test.pawl_ok('wf', 'skip', 'stuck')
     wait_until('the series to end', lambda: not re.search(

@@ -95,10 +95,10 @@ def case_durations_span_a_failover(test):
         begin, end = (datetime.datetime.fromisoformat(times[name]) for name in (first, last))
         return (end - begin).total_seconds()
     for name, labels, seconds in (
-            ('step_work', 'type="pay"', between('order', 'step-handed-out', 'step-completed')),
-            ('step_queue', 'type="ship"', between('stuck', 'step-scheduled', 'step-handed-out')),
+            ('step_work', 'type="pay"', between('order', 'step-dispatched', 'step-completed')),
+            ('step_queue', 'type="ship"', between('stuck', 'step-scheduled', 'step-dispatched')),
             ('workflow_duration', 'definition="order",status="completed"',
-             between('order', 'startedAt', 'endedAt'))):
+             between('order', 'startedAt', 'finishedAt'))):
         histogram, labels = f'pawl_{name}_seconds', f'namespace="shop",{labels}'
         assert metric(leader, f'{histogram}_count{{{labels}}}') == 1
         measured = metric(leader, f'{histogram}_sum{{{labels}}}')

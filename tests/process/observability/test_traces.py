@@ -411,7 +411,7 @@ def assert_times_are_those_of_the_history(test, spans):
         ms = round(datetime.datetime.fromisoformat(event['time']).timestamp() * 1000)
         times[event['event']].append(ms * 10**6)
     [begun], [lost], [done] = times['step-scheduled'], times['lease-lost'], times['step-completed']
-    first, second, third = times['step-handed-out']
+    first, second, third = times['step-dispatched']
     assert [(span['name'], span['start'], span['end']) for span in spans] == [
         ('start slow', begun, begun), ('queue slow', begun, first),
         ('queue slow', times['step-handed-over'][0], second), ('slow', begun, lost),
@@ -422,7 +422,8 @@ def assert_any_cursor_gives_the_same_spans(test, receiver, spans):
     """An exporter that starts in the middle of a run reads the rest from the history."""
     events = map(json.loads, test.pawl_ok('-o', 'json', 'events').out.splitlines())
     indexes = {event['id'].split('-')[0] for event in events if event.get('event') in (
-        'step-failed', 'step-handed-over', 'lease-lost', 'asked-for', 'compensation-started')}
+        'step-failed', 'step-handed-over', 'lease-lost', 'operator-request',
+        'compensation-started')}
     assert len(indexes) > 8
     exporters = [(index, Traces(test, f'{receiver.url}/after-{index}', '--after', index).start())
                  for index in indexes]
@@ -445,7 +446,7 @@ def start_many(api, count, **value):
 
 def wait_for_all(test):
     wait_until('all workflows to complete', lambda: not test.pawl_ok(
-        '-o', 'json', 'wf', 'ls', 'status != completed').json['instances'])
+        '-o', 'json', 'wf', 'ls', 'status != completed').json['workflows'])
 
 
 def assert_workers_spans_nest(spans, handled):

@@ -42,7 +42,7 @@ def case_a_credential_opens_what_it_says_and_nothing_else(test):
     _by(test, boss, 'wf', 'pause', run, '--by', 'run')
     history = test.pawl_ok('-o', 'json', 'wf', 'history', run, at=node).json['events']
     test.check('who has paused a workflow is on its record, by the name of his credential',
-               any(event.get('by', '').startswith('boss (') for event in history), history)
+               any(event.get('actor', '').startswith('boss (') for event in history), history)
     refused = _by(test, path, 'def', 'deploy', HELLO)
     test.check('what it may not do is refused, and the right is named',
                refused.code == DENIED and 'deploy' in refused.err, refused)
@@ -51,7 +51,7 @@ def case_a_credential_opens_what_it_says_and_nothing_else(test):
                refused.code == DENIED and 'other' in refused.err, refused)
     who = _by(test, path, '-o', 'json', 'auth', 'whoami').json
     test.check('it knows who it is', who['name'] == 'till' and
-               who['can'] == ['default/start', 'default/serve:payment.*'], who)
+               who['permissions'] == ['default/start', 'default/serve:payment.*'], who)
     answers = [_by(test, path, 'auth', 'can-i', right).code
                for right in ('start', 'serve:payment.charge', 'read', 'serve:mail')]
     test.check('and what it may do', answers == [0, 0, DENIED, DENIED], answers)
@@ -88,10 +88,10 @@ def case_what_was_done_is_on_record(test):
     _by(test, boss, 'auth', 'create', 'till', '--can', 'start', '--out', test.path('t.pawl'))
     _by(test, boss, 'auth', 'delete', 'till')
     _by(test, boss, 'backup', 'create', test.path('backup'))
-    acts = _by(test, boss, '-o', 'json', 'audit', '--limit', 5).json['acts']
-    told = [(act['act'], act['by']) for act in acts]
+    acts = _by(test, boss, '-o', 'json', 'audit', '--limit', 5).json['records']
+    told = [(act['operation'], act['actor']) for act in acts]
     test.check('who has done what, the newest first', told == [
-        ('backup-made', 'boss'), ('credential-deleted', 'boss'), ('credential-created', 'boss'),
+        ('backup-created', 'boss'), ('credential-deleted', 'boss'), ('credential-created', 'boss'),
         ('credential-created', 'local'), ('definition-deployed', 'local')], told)
 
 

@@ -105,7 +105,7 @@ def test_reload_changes_only_what_differs(test: Any) -> None:
     os.kill(before['hooks'], signal.SIGKILL)
     machine.wait_replaced(before, 'hooks')
     machine.expect(200, 'webhooks', '/a', {'id': 'a'}, 'first-0123456789abcdef')
-    assert machine.pawl('retention', 'ls')['rules'][0]['keepSeconds'] == 30 * 86400
+    assert machine.pawl('retention', 'ls')['rules'][0]['keepMs'] == 30 * 86_400_000
 
     before = machine.pids()
     shop['webhooks']['in'][0]['path'] = '/a'  # on another line than before
@@ -118,8 +118,8 @@ def test_reload_changes_only_what_differs(test: Any) -> None:
     wait_until('the old credentials to go', lambda: sorted(machine.credentials().values()) == [
         ['join'], ['shop/serve:http', 'shop/serve:pawl.file.*'], ['shop/start']])
     [rule] = machine.pawl('retention', 'ls')['rules']
-    assert (rule['keepSeconds'], rule['keepFailedSeconds']) == (86400, 90 * 86400)
-    assert machine.pawl('quota', 'ls')['quotas'][0]['openMax'] == 7
+    assert (rule['keepMs'], rule['keepFailedMs']) == (86_400_000, 90 * 86_400_000)
+    assert machine.pawl('quota', 'ls')['quotas'][0]['maxOpen'] == 7
     assert '"running": 3' in json.dumps(machine.pawl('-n', 'shop', 'limit', 'ls'))
 
     os.replace(test.write('next', 'second-0123456789abcdef'), test.path('token'))
@@ -177,7 +177,7 @@ def test_a_reload_returns_its_result(test: Any) -> None:
     site.write()
     test.pawl_ok(*machine.words(), '--reload')
     assert machine.parts()['connect/shop']['state'] == 'ready'
-    assert machine.pawl('retention', 'ls')['rules'][0]['keepSeconds'] == 90 * 86400
+    assert machine.pawl('retention', 'ls')['rules'][0]['keepMs'] == 90 * 86_400_000
 
     site.settings['listen'] = 'all'
     site.write()
@@ -272,7 +272,7 @@ def test_backups(test: Any) -> None:
 def test_a_backup_by_another_machine_ends_a_failure(test: Any) -> None:
     machine = Site(test, backup={'every': '1d', 'keep': 2, 'to': 'backups'}).machines[0].start()
     wait_until('a failure', lambda: machine.parts().get('backup', {}).get('state') == 'unready')
-    cluster, folder = machine.pawl('node', 'status')['cluster'], Path(test.path('mounted'))
+    cluster, folder = machine.pawl('node', 'status')['clusterId'], Path(test.path('mounted'))
     folder.mkdir()
     (folder / time.strftime(f'pawl-{cluster}-%Y%m%dT%H%M%SZ-2.backup', time.gmtime())).touch()
     machine.wait_log('backup exited', 2)  # the next attempt then comes after a scan

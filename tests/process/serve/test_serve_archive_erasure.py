@@ -47,7 +47,7 @@ class Shop:
     def archive(self, *options):
         def is_archived():
             self.test.pawl_ok(*self.archiving, *options)
-            return not self.pawl('wf', 'ls', *options)['instances']
+            return not self.pawl('wf', 'ls', *options)['workflows']
         wait_until('the archiving', is_archived)
 
     def fill(self):
@@ -80,8 +80,8 @@ class Shop:
         assert not self.has('MARKER') and not list(self.folder.glob('unfinished*'))
 
     def erasures(self):
-        return [record for record in self.machine.pawl('audit')['acts']
-                if record['act'] == 'archive-erasure-started']
+        return [record for record in self.machine.pawl('audit')['records']
+                if record['operation'] == 'archive-erasure-started']
 
 
 def wait_for_lock(program):

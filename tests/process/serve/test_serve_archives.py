@@ -41,7 +41,7 @@ class Shop:
 
     def stored(self, *query: str) -> set[str]:
         page = self.pawl('wf', 'ls', *query, '--limit', 1000)
-        return {run['workflowId'] for run in page['instances']}
+        return {run['workflowId'] for run in page['workflows']}
 
     def archived(self) -> set[str]:
         lines = [json.loads(line) for path in self.folder.glob('shop/2*.zst')

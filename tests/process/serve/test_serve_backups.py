@@ -140,7 +140,7 @@ def test_the_copy_of_a_lost_file_is_kept_and_restored(test: Any, is_scheduled: b
     shop = Shop(test).open()
     key, backup = shop.hold('scan'), shop.manual
     if is_scheduled:
-        cluster = shop.machine.pawl('node', 'status')['cluster']
+        cluster = shop.machine.pawl('node', 'status')['clusterId']
         backup = shop.backups / f'pawl-{cluster}-20200101T000000Z-1.backup'
     assert 'in the backup' not in shop.pawl('backup', 'create', backup).err
     [copy] = shop.backups.glob(f'*.files/{key}')
@@ -159,7 +159,7 @@ def test_the_copy_of_a_lost_file_is_kept_and_restored(test: Any, is_scheduled: b
 
 def test_the_copy_of_a_deleted_file_expires(test: Any) -> None:
     shop = Shop(test).open()
-    key, cluster = shop.hold('scan'), shop.machine.pawl('node', 'status')['cluster']
+    key, cluster = shop.hold('scan'), shop.machine.pawl('node', 'status')['clusterId']
     backup = shop.backups / f'pawl-{cluster}-20200101T000000Z-1.backup'
     assert shop.pawl('backup', 'create', backup).code == 0
     [copy] = shop.backups.glob(f'*.files/{key}')

@@ -12,7 +12,7 @@ from sso import Provider
 
 
 def cluster_of(machine: Machine) -> str:
-    return str(machine.pawl('node', 'status')['cluster'])
+    return str(machine.pawl('node', 'status')['clusterId'])
 
 
 def lose_disk(machine: Machine) -> None:
@@ -128,7 +128,7 @@ def test_an_earlier_file_reverts_nothing(test: Any) -> None:
     site.file.write_text(earlier)
     third.start().wait_ready()
 
-    assert first.pawl('retention', 'ls')['rules'][0]['keepSeconds'] == 3650 * 86400
+    assert first.pawl('retention', 'ls')['rules'][0]['keepMs'] == 3650 * 86_400_000
     assert '"running": 1' in json.dumps(first.pawl('-n', 'shop', 'limit', 'ls'))
     assert ['issue:staff:*', 'shop/read', 'hr/read'] in first.credentials().values()
     audit = json.dumps(first.pawl('audit'))

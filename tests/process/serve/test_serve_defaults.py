@@ -34,12 +34,6 @@ def switch(machine, is_on):
     return machine.test.pawl(*machine.words(), '--reload')
 
 
-def has_standard_names(machine, *options, connection=None):
-    status = run(machine, 'node', 'status', *options, connection=connection).json
-    assert ('recovering' in status) != ('voteWithheld' in status), status
-    return 'recovering' in status
-
-
 def test_new_versions_need_safe_defaults_and_deployed_ones_stay(test):
     [machine] = Site(test).start()
     for kind, (metadata, task, _) in UNSAFE.items():
@@ -85,7 +79,7 @@ def test_new_versions_need_safe_defaults_and_deployed_ones_stay(test):
     assert switch(machine, False).code == 0
     assert deploy(machine, 'definition', '3.0.0', {}).code == 0
     machine.pawl(*restore)
-    records = machine.pawl('audit', '--names', 'standard')['records']
+    records = machine.pawl('audit')['records']
     changes = [each['detail'] for each in records if each['operation'] == 'defaults-changed']
     assert sorted(changes) == ['none', 'safe']
 
@@ -103,42 +97,6 @@ def test_another_build_of_a_function_cannot_change_its_defaults(test):
 
         assert deploy(machine, name, '1.0.0+c', SAFE, second).code != 0  # no longer the latest
         assert deploy(machine, name, '3.0.1', SAFE, second).code == 0
-
-
-def test_a_credential_keeps_the_names_of_its_creation(test):
-    [machine] = Site(test).start()
-    old, new = test.path('old.pawl'), test.path('new.pawl')
-    machine.pawl('auth', 'create', 'old', '--can', 'admin', '--out', old)
-    assert not has_standard_names(machine)
-
-    assert switch(machine, True).code == 0
-    machine.pawl('auth', 'create', 'new', '--can', 'admin', '--out', new)
-    assert has_standard_names(machine) and has_standard_names(machine, connection=new)
-    assert not has_standard_names(machine, connection=old)
-    assert not run(machine, 'def', 'ls', '--unsafe', connection=old).json['changesNames']
-    for connection, code in ((new, 'NOT_FOUND'), (old, 'PAWL_NOT_FOUND')):
-        missing = run(machine, 'wf', 'show', 'missing', connection=connection)
-        assert json.loads(missing.err)['code'] == code
-
-    assert not has_standard_names(machine, '--names', 'legacy', connection=new)
-    test.environment['PAWL_NAMES'] = 'legacy'
-    assert not has_standard_names(machine)
-    del test.environment['PAWL_NAMES']
-
-    assert switch(machine, False).code == 0
-    assert has_standard_names(machine, connection=new) and not has_standard_names(machine)
-
-
-def test_every_node_selects_the_names_even_without_a_leader(test):
-    first, *others = machines = Site(test, 3, defaults='safe').start()
-    wait_until('every node to apply it', lambda: all(map(has_standard_names, machines)))
-    assert 'does not require' not in ''.join(machine.program.log() for machine in machines)
-
-    for machine in (*others, first):
-        machine.stop()
-    first.start()
-    wait_until('the node', lambda: run(first, 'node', 'status').code == 0)
-    assert has_standard_names(first)
 
 
 def test_only_safe_is_a_value(test):

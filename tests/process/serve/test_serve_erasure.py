@@ -34,7 +34,7 @@ def test_the_recipe_erases_runs_schedules_and_files(test: Any) -> None:
         return test.pawl('--connection', machine.data / 'pawl.sock', *words)
 
     def runs(query: str) -> Any:
-        return machine.pawl('wf', 'ls', query)['instances']
+        return machine.pawl('wf', 'ls', query)['workflows']
 
     scan, photo, draft, foreign = (machine.pawl('file', 'put', test.write('upload', text))
                                    for text in ('scan', 'photo', 'draft', 'foreign'))
@@ -92,7 +92,7 @@ class ArchivingMachine:
                  for text in texts]
         value = json.dumps({'customer': customer, 'texts': texts, 'files': files})
         self.machine.pawl('wf', 'start', 'order', '--id', name, '-i', value, '--wait')
-        wait_until('the archiving', lambda: not self.machine.pawl('wf', 'ls')['instances'])
+        wait_until('the archiving', lambda: not self.machine.pawl('wf', 'ls')['workflows'])
 
     def places_of(self, text: str) -> set[str]:
         def has_text(path: Path) -> bool:
@@ -122,7 +122,7 @@ def test_the_recipe_covers_the_archive(test: Any) -> None:
     assert site.places_of('MARKER') == set()
     assert site.places_of('terms') == {'runs', 'copies', 'store'}
     batches = site.machine.pawl('batch', 'ls')['batches']
-    assert {(batch['verb'], batch.get('archiveNotSearched')) for batch in batches} == {
+    assert {(batch['operation'], batch.get('archiveNotSearched')) for batch in batches} == {
         ('cancel', None), ('delete', True)}
     missed = test.pawl('--connection', site.machine.data / 'pawl.sock', 'wf', 'delete', 'b')
     assert missed.code != 0 and 'archive was not searched' in missed.err
@@ -157,7 +157,7 @@ def test_the_recipe_empties_only_its_namespace(test: Any) -> None:
         machine.pawl('wf', 'start', 'order', '-n', space)
 
     def statuses(space: str) -> list[str]:
-        return [run['status'] for run in machine.pawl('wf', 'ls', '-n', space)['instances']]
+        return [run['status'] for run in machine.pawl('wf', 'ls', '-n', space)['workflows']]
 
     cancel, *deletions = recipe('Deleting a namespace')
     machine.pawl(*cancel)

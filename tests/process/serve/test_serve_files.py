@@ -240,7 +240,7 @@ def test_a_killed_backup_leaves_no_draft(test):
     assert leftovers('monday.pawl') == []
 
     # The other machines must see that a scheduled backup is being written.
-    scheduled = f'pawl-{machine.pawl("node", "status")["cluster"]}-20270101T000000Z-1.backup'
+    scheduled = f'pawl-{machine.pawl("node", "status")["clusterId"]}-20270101T000000Z-1.backup'
     [draft] = leftovers(scheduled)
     assert draft.startswith(f'{scheduled}.part-')
 

@@ -240,8 +240,8 @@ def test_a_standby_is_promoted_and_returns(test: Any) -> None:
     near[0].pawl('-n', 'shop', 'wf', 'start', 'refund', '--id', 'open')
     near[0].pawl('auth', 'create', 'app', '--can', 'admin', '--out', test.path('app.pawl'))
     token = test.pawl_ok('auth', 'token', '--connection', test.path('app.pawl')).out.strip()
-    index = max(machine.pawl('node', 'status')['commitIndex'] for machine in near)
-    wait_until('the standby', lambda: far.pawl('node', 'status')['syncedIndex'] >= index)
+    index = max(int(machine.pawl('node', 'status')['commitIndex']) for machine in near)
+    wait_until('the standby', lambda: int(far.pawl('node', 'status')['syncedIndex']) >= index)
     for machine in near:
         machine.stop()
 
@@ -276,13 +276,13 @@ def test_a_promoted_standby_is_backed_up_without_the_file_store(test: Any) -> No
     # The scheduled backup may have run before the store was recorded.
     first.pawl('backup', 'create', test.path('last.pawl'))
     [mark] = store.parent.glob('*.files/.store-*')
-    index = first.pawl('node', 'status')['commitIndex']
-    wait_until('its log', lambda: far.pawl('node', 'status')['syncedIndex'] >= index)
+    index = int(first.pawl('node', 'status')['commitIndex'])
+    wait_until('its log', lambda: int(far.pawl('node', 'status')['syncedIndex']) >= index)
     first.stop()
     shutil.rmtree(store)
 
     Manual(site, far=far).run('reference/standby.md', 'When the first site is lost')
-    series = f'backups/pawl-{wait_until("far", lambda: far.pawl("node", "status"))["cluster"]}-*'
+    series = f'backups/pawl-{wait_until("far", lambda: far.pawl("node", "status"))["clusterId"]}-*'
     wait_until('an incomplete backup', lambda: list(store.parent.glob(f'{series}.missing-files')))
 
     shutil.copytree(mark.parent, store)
@@ -298,7 +298,7 @@ def test_a_standby_takes_part_in_the_founding(test: Any) -> None:
     first.start().wait_log('waiting for an initial member to answer')
     far.start()
     wait_roles([first], far)
-    assert first.pawl('node', 'status')['votersWanted'] == 1
+    assert first.pawl('node', 'status')['targetVoters'] == 1
 
     for machine in (first, far):
         machine.stop()

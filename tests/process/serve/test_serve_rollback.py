@@ -34,8 +34,8 @@ def test_a_copy_and_an_absent_node(test):
     copy_directory(str(copied.data), test.path('copy'))
     copied.start().wait_ready()
     intact.deploy('default', 'order', {'set': {'ok': True}})
-    index = intact.pawl('node', 'status')['commitIndex']
-    wait_until('the store', lambda: copied.pawl('node', 'status')['flushedIndex'] >= index)
+    index = int(intact.pawl('node', 'status')['commitIndex'])
+    wait_until('the store', lambda: int(copied.pawl('node', 'status')['flushedIndex']) >= index)
     for machine in (absent, copied, intact):
         machine.stop()
 

@@ -14,7 +14,7 @@ from shop import Shop
 def _ids(test, status, nodes):
     """Up to a thousand workflows of that status."""
     listed = test.pawl_ok('-o', 'json', 'wf', 'ls', '--limit', 1000, '--status', status,
-                          nodes=nodes).json['instances']
+                          nodes=nodes).json['workflows']
     return {instance['workflowId'] for instance in listed}
 
 

@@ -29,7 +29,7 @@ class Record:
 
     def missing(self):
         listed = self.test.pawl_ok('-o', 'json', '--timeout', '30s', 'wf', 'ls', '--limit', 1000,
-                                   namespace='shop').json['instances']
+                                   namespace='shop').json['workflows']
         return set(self.ids) - {instance['workflowId'] for instance in listed}
 
 

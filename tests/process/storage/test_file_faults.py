@@ -85,7 +85,7 @@ def test_a_delivery_to_a_killed_listener_starts_one_run_with_its_file(test: Any)
     delivery = ('/in', CONTENT, {'Authorization': f'Bearer {token}'})
 
     def runs() -> Any:
-        return test.pawl_ok('-o', 'json', 'wf', 'ls').json['instances']
+        return test.pawl_ok('-o', 'json', 'wf', 'ls').json['workflows']
 
     for failpoint, count in ((WRITING, 0), ('hooks-answered', 1)):
         test.failpoints.exit_at(failpoint)
@@ -273,7 +273,7 @@ def test_a_fork_during_a_sweep_keeps_the_files_that_it_inherits(test: Any) -> No
     deploy(test, 'hold', small=connector.http('get', stub.at('/small')),
            large=connector.http('get', stub.at('/large')), hold={'wait': 'P1D'})
     test.pawl_ok('wf', 'start', 'hold', '--id', 'one', '-i', json.dumps(given))
-    wait_until('the wait', lambda: test.pawl_ok('-o', 'json', 'wf', 'show', 'one').json['due'])
+    wait_until('the wait', lambda: test.pawl_ok('-o', 'json', 'wf', 'show', 'one').json['dueAt'])
     worker.kill()
 
     def replace_listed_run() -> None:

@@ -47,7 +47,7 @@ class Record:
 
     def check(self, what):
         listed = self.test.pawl_ok('-o', 'json', 'wf', 'ls', '--limit', 1000,
-                                   namespace='shop').json['instances']
+                                   namespace='shop').json['workflows']
         missing = set(self.ids) - {instance['workflowId'] for instance in listed}
         self.test.check(f'{what}: nothing acknowledged is lost', not missing, missing)
 

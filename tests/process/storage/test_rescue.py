@@ -21,7 +21,7 @@ def _work(test, count=8, prefix='kept'):
 
 def _runs(test, node):
     listed = test.pawl_ok('-o', 'json', 'wf', 'ls', '--limit', 1000, at=node)
-    return {instance['workflowId'] for instance in listed.json['instances']}
+    return {instance['workflowId'] for instance in listed.json['workflows']}
 
 
 def _check(test, data):

@@ -115,7 +115,7 @@ class Cluster:
         def look() -> bool:
             status = self.test.pawl('--connection', machines[0].data / 'pawl.sock', '-o', 'json',
                                     'cluster', 'status').json
-            return bool(status.get('survives') == 1)
+            return bool(status.get('failureTolerance') == 1)
         wait_until('the cluster to survive a failure again', look, 180, 1)
 
     def stop(self, machine: Machine) -> None:
@@ -306,7 +306,7 @@ class Operator:
 
         def check(machine: Machine) -> None:
             check_parts(machine)
-            assert machine.pawl('retention', 'ls')['rules'][0]['keepSeconds'] == days * 86400
+            assert machine.pawl('retention', 'ls')['rules'][0]['keepMs'] == days * 86_400_000
         return check
 
     def renew_certificate(self) -> Callable[[Machine], None]:
@@ -347,13 +347,13 @@ class Operator:
 
     def replace_machine(self) -> Callable[[Machine], None]:
         machine = self.test.random.choice(self.cluster.machines)
-        identity = machine.pawl('node', 'status')['cluster']
+        identity = machine.pawl('node', 'status')['clusterId']
         self.cluster.stop(machine)
         shutil.rmtree(machine.data)
         self.cluster.start(machine)
 
         def check(machine: Machine) -> None:
-            assert machine.pawl('node', 'status')['cluster'] == identity
+            assert machine.pawl('node', 'status')['clusterId'] == identity
         return check
 
     def endure(self, part: str, fault: str) -> None:

@@ -63,7 +63,7 @@ def orders_list(machine: Machine) -> set[str]:
     after: list[str] = []
     while True:
         page = machine.pawl('-n', 'shop', 'wf', 'ls', '--limit', '1000', *after)
-        orders |= {each['workflowId'] for each in page['instances']}
+        orders |= {each['workflowId'] for each in page['workflows']}
         if not page['next']:
             return orders
         after = ['--after', page['next']]

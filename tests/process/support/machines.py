@@ -134,7 +134,7 @@ class Machine:
         return json.loads(self.test.pawl_ok('--connection', socket, '-o', 'json', *words).out)
 
     def credentials(self) -> dict[str, list[str]]:
-        return {at['name']: at['can'] for at in self.pawl('auth', 'ls')['credentials']}
+        return {at['name']: at['permissions'] for at in self.pawl('auth', 'ls')['credentials']}
 
     def deploy(self, namespace: str, name: str, task: dict[str, Any], **more: Any) -> None:
         document = {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': '1.0.0'}

@@ -143,7 +143,7 @@ def _finding(test):
                          ('finishedAt = never and @finishedAt > 1h ago', 1)):
         words = [query] if query else []
         rows = test.pawl_ok('-o', 'json', 'wf', 'ls', *words).json
-        test.check(f'wf ls {query}', len(rows['instances']) == count and rows['index'] > 0, rows)
+        test.check(f'wf ls {query}', len(rows['workflows']) == count and rows['index'] > 0, rows)
         test.check(f'wf count {query}', test.pawl_ok('wf', 'count', *words).out == f'{count}\n')
     _expect(test, 'words of a query need no quotes', 0, ['wf', 'count', 'total', '=', '120'], '^1$')
     _expect(test, 'a query that is wrong', 1, ['wf', 'ls', 'status = fauled'], '^$',
@@ -179,12 +179,12 @@ def case_definitions_and_workflows(test):
     test.check('wf history', [event['event'] for event in events][0] == 'workflow-started'
                and events[-1]['event'] == 'workflow-completed', events)
     page = test.pawl_ok('-o', 'json', 'wf', 'ls', '--limit', 2).json
-    test.check('wf ls in pages', len(page['instances']) == 2 and page['next'], page)
+    test.check('wf ls in pages', len(page['workflows']) == 2 and page['next'], page)
     rest = test.pawl_ok('-o', 'json', 'wf', 'ls', '--limit', 50, '--after', page['next']).json
-    everyone = [row['run'] for row in page['instances'] + rest['instances']]
+    everyone = [row['run'] for row in page['workflows'] + rest['workflows']]
     test.check('the pages hold each run once', len(everyone) == len(set(everyone)) == 4, everyone)
     test.check('wf ls by status',
-               not test.pawl_ok('-o', 'json', 'wf', 'ls', '--status', 'running').json['instances'])
+               not test.pawl_ok('-o', 'json', 'wf', 'ls', '--status', 'running').json['workflows'])
     _finding(test)
     _expect(test, 'wf ls as a table', 0, ['wf', 'ls'], r'WORKFLOW +STATUS.*one +completed', r'^$')
     _expect(test, 'a page of it says that there are more, and what follows', 0,

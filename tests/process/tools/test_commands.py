@@ -339,7 +339,7 @@ def _backups_and_what_is_left(story, test, cluster):
     story(f'backup inspect {backup}')
     story(f'backup verify {backup}')
     story(f'backup restore {backup} --data {restored}')
-    old = test.pawl_ok('-o', 'json', 'cluster', 'status').json['cluster']
+    old = test.pawl_ok('-o', 'json', 'cluster', 'status').json['clusterId']
     for node in cluster.nodes:
         node.kill()
     story(f'offline check --data {cluster.nodes[0].data}', 'sound|commit|last')

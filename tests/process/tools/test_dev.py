@@ -149,7 +149,7 @@ def case_kept(test):
     for number, end in enumerate((signal.SIGINT, signal.SIGKILL, signal.SIGTERM)):
         dev = Dev(test, '--data', place, *(['--nodes', '3'] if number == 0 else [])).ready()
         _say_hello(test)
-        listed = test.pawl_ok('-o', 'json', 'wf', 'ls').json['instances']
+        listed = test.pawl_ok('-o', 'json', 'wf', 'ls').json['workflows']
         test.check('it has what it had', len(listed) == number + 1, listed)
         dev.end(end)
     other = test.pawl('dev', '--data', place, '--nodes', '1')

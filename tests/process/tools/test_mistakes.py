@@ -102,7 +102,10 @@ REMOTE = [
     (['auth', 'create', 'ada', '--can', 'read', '--kind', 'person'], 2, 'user.*service.*worker'),
     (['wf', 'ls', 'status = runing'], 1, "did you mean 'running'"),
     (['-n', 'shop', 'wf', 'ls', 'custmer = acme'], 0, "did you mean 'customer'"),
-    (['wf', 'ls', '--status', 'failed', '--status', 'paused'], 0, 'only its last value is used'),
+    (['wf', 'ls', '--status', 'failed'], 2, r'completed\|faulted\|'),
+    (['wf', 'ls', '--names', 'legacy'], 2, 'were removed .* replace legacy with standard'),
+    (['events', '--type', 'asked-for'], 1, 'write operator-request'),
+    (['wf', 'ls', '--status', 'faulted', '--status', 'paused'], 0, 'only its last value is used'),
     (['-n', 'shop', 'wf', 'migrate', 'b1', '--to', '2'], 3, 'lists the deployed versions'),
     (['auth', 'create', 'w', '-n', 'shop', '--can', 'serve:*', '--ttl', '30d'], 0,
      'pawl auth whoami --connection w.pawl'),
@@ -186,7 +189,7 @@ def case_the_answer_to_a_start_shows_an_immediate_failure(test, monkeypatch):
     for naming in ([], ['--id', 'bad']):
         start = ['-n', 'shop', '-o', 'json', 'wf', 'start', 'order', '--request', uuid.uuid4()]
         answer = test.pawl_ok(*start, *naming, '-i', '{}').json
-        assert answer['status'] == 'faulted' and answer['fault']['type'].endswith('/validation')
+        assert answer['status'] == 'faulted' and answer['error']['type'].endswith('/validation')
         assert test.pawl_ok(*start, *naming, '-i', '{}').json == answer
     good = test.pawl_ok('-n', 'shop', '-o', 'json', 'wf', 'start', 'order', '-i', GOOD).json
     assert set(good) == {'run', 'workflowId', 'existing'}

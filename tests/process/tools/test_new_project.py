@@ -31,7 +31,7 @@ COMMANDS = (
 def pages():
     """Returns the pages that describe a new project."""
     found = [pathlib.Path(ROOT, 'README.md'), *sorted(pathlib.Path(ROOT, 'docs').rglob('*.md'))]
-    return [page for page in found if page.parent.name not in ('older', 'internals')]
+    return [page for page in found if page.parent.name != 'internals']
 
 
 @pytest.fixture
@@ -51,8 +51,8 @@ def keys_of(value):
     return set(value).union(*map(keys_of, value.values())) if isinstance(value, dict) else set()
 
 
-def fields_of(test, command, *options):
-    out = test.pawl_ok(*command.split(), '-o', 'json', *options).out
+def fields_of(test, command):
+    out = test.pawl_ok(*command.split(), '-o', 'json').out
     return keys_of([json.loads(line) for line in out.splitlines()] if command == 'events' else
                    json.loads(out))
 
@@ -72,19 +72,9 @@ def test_the_output_has_the_fields_that_the_manual_names(test, dev):
     wait_until('the batch', lambda: 'completed' in test.pawl_ok('batch', 'ls').out)
 
     named = {word for page in pages() for word in re.findall(r'`\.?(\w+)`', page.read_text())}
-    only_standard = set()
-    for command in COMMANDS:
-        wanted = named & fields_of(test, command, '--names', 'standard')
-        assert wanted - fields_of(test, command) == set(), command
-        only_standard |= wanted - fields_of(test, command, '--names', 'legacy')
-    assert {'stepsRunning', 'recovering', 'clockSkewed', 'finishedAt'} <= only_standard
-
-
-def test_the_manual_names_no_legacy_field():
-    legacy = names.legacy_pattern(names.read_table())
-    found = {(page.name, word) for page in pages()
-             for word in re.findall(r'`\.?([\w-]+)`', page.read_text()) if legacy.fullmatch(word)}
-    assert found == set()
+    fields = set().union(*(fields_of(test, command) for command in COMMANDS))
+    assert {'stepsRunning', 'recovering', 'clockSkewed', 'finishedAt'} <= named & fields
+    assert list(filter(names.wire_pattern(names.read_table()).fullmatch, fields)) == []
 
 
 def test_a_save_follows_the_line_in_the_file(test, dev):

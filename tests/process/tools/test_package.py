@@ -39,13 +39,13 @@ def _packages(test):
     _run(os.path.join(ROOT, 'scripts', 'package'), deadline_s=1800)
     packages = {os.path.basename(path).split('_')[0]: path
                 for path in glob.glob(os.path.join(BUILD, 'packages', '*.deb'))}
-    assert packages.keys() == {'pawl', 'pawl-kafka', 'pawl-sql', 'libpawl0', 'libpawl-dev'}
+    assert packages.keys() == {'pawl', 'pawl-kafka', 'pawl-sql', 'libpawl1', 'libpawl-dev'}
     test.note(_run('lintian', '--allow-root', '--fail-on', 'error', *packages.values()))
     needed = _run('dpkg-deb', '--field', packages['pawl'], 'Depends', 'Recommends')
     for name, library in (('kafka', 'librdkafka1'), ('sql', 'libpq5'), ('sql', 'libmariadb3')):
         assert library not in needed
         assert library in _run('dpkg-deb', '--field', packages[f'pawl-{name}'], 'Depends')
-    assert 'libc6 (>= 2.36)' in _run('dpkg-deb', '--field', packages['libpawl0'], 'Depends')
+    assert 'libc6 (>= 2.36)' in _run('dpkg-deb', '--field', packages['libpawl1'], 'Depends')
     return packages
 
 

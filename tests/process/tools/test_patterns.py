@@ -69,7 +69,7 @@ def case_a_node_gathers_across_a_restart_and_shows_the_run(test, tmp_path):
         return test.pawl_ok(*words, '-o', 'json', namespace='shop').json
 
     def found(query):
-        return [row['workflowId'] for row in ask('wf', 'ls', query)['instances']]
+        return [row['workflowId'] for row in ask('wf', 'ls', query)['workflows']]
 
     node = test.cluster(1).form().nodes[0]
     (tmp_path / 'stages.yaml').write_text(STAGES)

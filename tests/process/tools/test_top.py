@@ -88,12 +88,12 @@ def case_once(test):
                seen)
     test.spawn('till', test.words('run', '--type', 'payment.charge', '--concurrency', 2, '--',
                                   'sleep', 600, namespace='shop'))
-    wait_until('two to be at work', lambda: (step()['waiting'], step()['taken']) == (1, 2))
+    wait_until('two to be at work', lambda: (step()['waiting'], step()['busySlots']) == (1, 2))
     text = test.pawl_ok('top', '--every', '100ms', namespace='shop').out
     test.check('without a terminal it is plain text', '\x1b' not in text and
                re.search(r'\npayment.charge +1 +\d+s +2 +0 +1 +-\n', text), text)
     test.pawl_ok('limit', 'pause', 'payment.charge', namespace='shop')
-    test.check('and what holds them back', step()['heldBy'] == 'paused', step())
+    test.check('and what holds them back', step()['blockedBy'] == 'paused', step())
     other = test.pawl_ok('top', '--once', '--every', '100ms').out
     test.check('other namespaces have their own', 'payment.charge' not in other, other)
 

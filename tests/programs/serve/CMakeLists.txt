@@ -4,7 +4,7 @@ pawl_test(serve_transcript_test SOURCES transcript_test.c fake_cluster.c fake_sy
   ../../transcripts/script.c ../../transcripts/transcript.c ROOMS cli client
   ARGS ${PROJECT_SOURCE_DIR}/tests/transcripts/serve)
 foreach(call endpoint_open sigtimedwait log_stop_waiting
-  pawl_open pawl_close pawl_answer_msgpack pawl_answer_text pawl_answer_free pawl_status
+  handle_open_raw pawl_close pawl_answer_msgpack pawl_answer_text pawl_answer_free pawl_status
   credential_locate_cluster pawl_credential_list pawl_credential_create pawl_credential_delete
   serve_record_ask credential_extend_ask pawl_change_members sandbox_can_renew
   pawl_cluster_status path_inspect path_inspect_folder paths_settle bounded_call

@@ -1,6 +1,7 @@
 /* Here a connection is the name of its namespace, and an answer is a value. */
 #include <stdlib.h>
 
+#include "client/open.h"
 #include "client/pawl.h"
 #include "tests/programs/serve/fakes.h"
 
@@ -28,7 +29,7 @@ static enum pawl_error change(struct pawl *pawl, const char *call, RESULT)
     return PAWL_OK;
 }
 
-WRAP(enum pawl_error, pawl_open, const struct pawl_options *options, struct pawl **pawl_out,
+WRAP(enum pawl_error, handle_open_raw, const struct pawl_options *options, struct pawl **pawl_out,
      struct pawl_diag *diag)
 {
     const char *name = options->namespace_name;
@@ -137,8 +138,6 @@ WRAP(enum pawl_error, serve_record_ask, struct pawl *pawl, uint64_t version, str
      RESULT)
 {
     (void)pawl;
-    if (fakes.is_old)
-        return PAWL_E_VERSION;
     if (fakes.failed_call != NULL && strcmp(fakes.failed_call, "record") == 0)
         return diag_fail(diag, fakes.failure, "the cluster says no");
     if (value.size > 0 && version != fakes.record_version)
@@ -182,8 +181,6 @@ WRAP(enum pawl_error, retention_suspend_ask, struct pawl *pawl, const char *spac
 WRAP(enum pawl_error, defaults_require_ask, struct pawl *pawl, bool are_required,
      struct pawl_diag *diag)
 {
-    if (fakes.is_old)
-        return PAWL_E_UNSUPPORTED;
     return are_required ? change(pawl, "require safe defaults", NULL, diag) : PAWL_OK;
 }
 

@@ -56,7 +56,6 @@ extern struct fakes {
     const char *status;   /* further fields of the node's status, in YAML */
     const char *statuses; /* of all nodes, in YAML; NULL: there is no leader */
     struct texts credentials;
-    bool is_old;                       /* below cluster version 13 */
     struct bytes record, saved_record; /* the value; one for `is_racing` */
     uint64_t record_version;
     bool is_racing;          /* the next change of a rule replaces the record with the saved one */

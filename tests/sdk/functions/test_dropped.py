@@ -38,7 +38,7 @@ def test_a_dropped_function_loses_its_schedule_until_it_returns(test):
 
     def paused():
         schedules = pawl('schedule', 'ls')['schedules']
-        return {each['definition'] for each in schedules if each['isPaused']}
+        return {each['definition'] for each in schedules if each['paused']}
 
     dev = start('old before after stays')
     wait_until('the banner', lambda: 'Ctrl-C to stop' in dev.log())

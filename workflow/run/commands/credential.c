@@ -302,6 +302,7 @@ enum pawl_error wf_credential(struct decide *decide)
     TRY(wf_defaults_are_required(decide, &are_defaults_required));
     const struct credential_row row = {.name = given->name,
                                        .kind = given->kind,
+                                       .is_new = true,
                                        .rights = given->rights,
                                        .created_us = now_us,
                                        .expires_us =

@@ -305,6 +305,7 @@ static struct credential_row row_of_command(struct decide *decide)
     const struct msg_credential *given = &decide->command->credential;
     return (struct credential_row){.name = given->name,
                                    .kind = given->kind,
+                                   .is_new = true,
                                    .rights = given->rights,
                                    .created_us = context->now_us,
                                    .expires_us = context->now_us + given->life_ms * 1000,

@@ -147,7 +147,7 @@ enum pawl_error wf_quarantine_defer(struct decide *decide)
         return wf_header_put(decide, run.id, &run.row, false);
     }
     id128_format(decide->quarantined, id);
-    return wf_reject(decide, PAWL_E_WAITS_FOR_PERSON,
+    return wf_reject(decide, PAWL_E_INCIDENT_OPEN,
                      REASON_WITH(decide->arena, RUN_QUARANTINED, named_string("run", id)),
                      "run %s is quarantined; nothing was changed; retry the run to lift the "
                      "quarantine, or terminate it",

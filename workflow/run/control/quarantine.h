@@ -22,7 +22,7 @@ MUST_USE enum pawl_error wf_quarantine(struct decide *decide);
 /* Quarantines an open run if its definition version is quarantined. The caller writes the run. */
 MUST_USE enum pawl_error wf_quarantine_with_version(struct decide *decide, struct run *run);
 /* Concludes a decision that stopped at the run decide->quarantined: parks a timer, and rejects any
- * other command with PAWL_E_WAITS_FOR_PERSON. */
+ * other command with PAWL_E_INCIDENT_OPEN. */
 MUST_USE enum pawl_error wf_quarantine_defer(struct decide *decide);
 /* Applies decide->command, a control, to a quarantined run and writes the run. `event` is the
  * history event of the control. */

@@ -18,8 +18,8 @@ const BACKGROUND = [
   /^operating\/alerts\./,
 ];
 
-// The internals and the index of older behaviour follow every other hit, however well they match.
-const LAST = /^(internals|older)\//;
+// The internals follow every other hit, however well they match.
+const LAST = /^internals\//;
 
 const mean = (numbers) => numbers.reduce((a, b) => a + b) / numbers.length;
 const pageOf = (location) => location.split('#')[0];

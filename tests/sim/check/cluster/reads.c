@@ -69,7 +69,7 @@ void reads_answered(struct sim *sim, const struct operation *operation,
     struct bytes expected;
     const bool is_verdict = answer->error == PAWL_OK || answer->error == PAWL_E_NOT_FOUND ||
                             answer->error == PAWL_E_WORKFLOW_FAILED ||
-                            answer->error == PAWL_E_WAITS_FOR_PERSON ||
+                            answer->error == PAWL_E_INCIDENT_OPEN ||
                             answer->error == PAWL_E_NOT_READY;
     if (!is_verdict || answer->index == 0)
         return;

@@ -1,4 +1,4 @@
-#include "programs/common/vocabulary/names.h"
+#include "client/names/names.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,23 +17,23 @@ enum name_flag {
 
 /* A field of an object, or a value of an enumeration. The field "." is the enclosing object. */
 struct name {
-    const char *legacy, *standard; /* NULL ends a list */
-    enum api_schema schema;        /* of the field's value */
+    const char *wire, *standard; /* NULL ends a list */
+    enum api_schema schema;      /* of the field's value */
     unsigned flags;
 };
 
 static const struct name *const schemas[API_COUNT] = {
-#define NAMES_FIELD(legacy, standard, schema, flags) {legacy, standard, API_##schema, flags}
-#define NAMES_VALUE(legacy, standard)                {legacy, standard, API_NONE, 0}
+#define NAMES_FIELD(wire, standard, schema, flags) {wire, standard, API_##schema, flags}
+#define NAMES_VALUE(wire, standard)                {wire, standard, API_NONE, 0}
 
 #define NAMES_SCHEMA(schema, ...) [API_##schema] = (const struct name[]){__VA_ARGS__, {0}},
-#include "programs/common/vocabulary/names.def"
+#include "client/names/names.def"
 };
 
-static const struct name *name_find(enum api_schema schema, struct bytes legacy)
+static const struct name *name_find(enum api_schema schema, struct bytes wire)
 {
-    for (const struct name *at = schemas[schema]; at != NULL && at->legacy != NULL; at++)
-        if (bytes_equal(bytes_string(at->legacy), legacy))
+    for (const struct name *at = schemas[schema]; at != NULL && at->wire != NULL; at++)
+        if (bytes_equal(bytes_string(at->wire), wire))
             return at;
     return NULL;
 }
@@ -44,28 +44,38 @@ struct bytes names_standard(enum api_schema schema, struct bytes name)
     return found != NULL ? bytes_string(found->standard) : name;
 }
 
-const char *names_error_code(enum pawl_error error)
-{
-    const struct name *found = name_find(API_Problem_code, bytes_string(pawl_error_name(error)));
-    return found != NULL ? found->standard : pawl_error_name(error);
-}
-
-enum pawl_error names_history_type(struct bytes name, const char **legacy_out,
-                                   struct pawl_diag *diag)
+enum pawl_error names_history_type(struct bytes name, const char **wire_out, struct pawl_diag *diag)
 {
     struct suggestion suggestion;
     suggestion_begin(&suggestion);
-    for (const struct name *at = schemas[API_HistoryEventType]; at->legacy != NULL; at++) {
-        if (bytes_equal(name, bytes_string(at->standard)) ||
-            bytes_equal(name, bytes_string(at->legacy))) {
-            *legacy_out = at->legacy;
+    for (const struct name *at = schemas[API_HistoryEventType]; at->wire != NULL; at++) {
+        if (bytes_equal(name, bytes_string(at->standard))) {
+            *wire_out = at->wire;
             return PAWL_OK;
         }
+        if (bytes_equal(name, bytes_string(at->wire)))
+            return diag_fail(diag, PAWL_E_INVALID, "there is no history event type '%s'; write %s",
+                             at->wire, at->standard);
         suggestion_offer(&suggestion, name, bytes_string(at->standard));
     }
     return diag_fail(diag, PAWL_E_INVALID, "there is no history event type '%.*s'%s",
                      (int)(name.size < 100 ? name.size : 100), (const char *)name.data,
                      suggestion.text);
+}
+
+enum pawl_error names_history_types(const char *types, struct buffer *out, struct pawl_diag *diag)
+{
+    while (types != NULL && *types != '\0') {
+        const size_t size = strcspn(types, ",");
+        const char *wire = "";
+        TRY(names_history_type(bytes_of(types, size), &wire, diag));
+        buffer_append(out, ",", out->size > 0);
+        buffer_append(out, wire, strlen(wire));
+        types += size + (types[size] == ',');
+    }
+    buffer_append(out, "", out->size > 0);
+    return out->is_failed ? diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the event types")
+                          : PAWL_OK;
 }
 
 /* ---- values ---- */
@@ -178,14 +188,14 @@ void names_convert_values(enum api_schema schema, struct bytes value, struct buf
     convert(schema, value, false, out);
 }
 
-/* ---- back to the legacy names ---- */
+/* ---- back to the wire's names ---- */
 
-static const struct name *legacy_name_pack(enum api_schema schema, struct bytes name,
-                                           struct buffer *out)
+static const struct name *wire_name_pack(enum api_schema schema, struct bytes name,
+                                         struct buffer *out)
 {
-    for (const struct name *at = schemas[schema]; at != NULL && at->legacy != NULL; at++)
+    for (const struct name *at = schemas[schema]; at != NULL && at->wire != NULL; at++)
         if ((at->flags & FENCE) == 0 && bytes_equal(bytes_string(at->standard), name)) {
-            pack_text(out, at->legacy);
+            pack_text(out, at->wire);
             return at;
         }
 
@@ -203,7 +213,7 @@ void names_revert(enum api_schema schema, struct bytes value, struct buffer *out
         head.kind = VALUE_NULL;
 
     if (head.kind == VALUE_STRING) {
-        (void)legacy_name_pack(schema, head.bytes, out);
+        (void)wire_name_pack(schema, head.bytes, out);
     } else if (head.kind == VALUE_ARRAY) {
         pack_array(out, head.count);
         for (uint32_t i = 0; i < head.count && value_take(&cursor, &member) == PAWL_OK; i++)
@@ -211,7 +221,7 @@ void names_revert(enum api_schema schema, struct bytes value, struct buffer *out
     } else if (head.kind == VALUE_MAP) {
         pack_map(out, head.count);
         while (value_next(&cursor, &key) == PAWL_OK && value_take(&cursor, &member) == PAWL_OK) {
-            const struct name *field = legacy_name_pack(schema, key.bytes, out);
+            const struct name *field = wire_name_pack(schema, key.bytes, out);
             if (field != NULL && (field->flags & SECONDS) != 0 && value_integer(member, &ms))
                 pack_integer(out, ms / 1000);
             else
