@@ -50,6 +50,14 @@ static void parent_delete(void)
     ACCEPTED(CONTROL_DELETE);
 }
 
+static void middle_delete(void)
+{
+    const char *id = driver_history("w", "[.. | .session? // empty][0]");
+    assert_int_equal(
+        driver_control(text("%.36s", id + 1), (struct msg_control){.act = CONTROL_DELETE}),
+        PAWL_OK);
+}
+
 static void parent_replace(void)
 {
     driver_deploy(DEFINITION("other", REST));
@@ -106,6 +114,8 @@ static const struct family {
     {"terminated", LINK_ORPHANED, .top = PLAIN DO(CAUGHT(KID) KEEP REST),
      .after = parent_terminate},
     {"deleted", LINK_ORPHANED, .top = PLAIN DO(KID), .after = parent_delete},
+    {"deleted below the top", LINK_SEVERED, .top = PLAIN DO(MIDDLE),
+     .middle = DEFINITION("middle", KID), .is_plain = true, .after = middle_delete},
 };
 enum { FAMILY_COUNT = sizeof families / sizeof *families };
 
@@ -120,6 +130,7 @@ static const struct {
     [LINK_REPORTING] = {"child-not-awaited", "unchanged"},
     [LINK_RELEASED] = {"child-not-awaited", "unchanged"},
     [LINK_ORPHANED] = {"child-given-up", "unchanged"},
+    [LINK_SEVERED] = {"child-not-awaited", "unchanged"},
 };
 
 static void family_start(const struct family *family, enum step_effect effect)

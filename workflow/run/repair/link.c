@@ -20,6 +20,8 @@ static const struct {
     [LINK_RELEASED] = {{LINK_ACCEPTS, LINK_REJECTS, LINK_REJECTS}, .is_given_up = true},
     /* Nothing can cancel the family any more. */
     [LINK_ORPHANED] = {{LINK_ACCEPTS, LINK_WARNS, LINK_REJECTS}, .is_given_up = true},
+    /* A retry further up would start another parent, and could not see the child's further work. */
+    [LINK_SEVERED] = {{LINK_ACCEPTS, LINK_REJECTS, LINK_REJECTS}, .is_given_up = true},
 };
 
 enum link_verdict wf_link_verdict(enum link_state state, enum link_command command)
@@ -112,7 +114,7 @@ enum pawl_error wf_link_find(const struct changes *rows, const struct run_row *r
     while (child.parent.depth > 0 && *state_out != LINK_ORPHANED) {
         const enum pawl_error error = find_run(rows, child.parent.run, &parent);
         if (error == PAWL_E_NOT_FOUND) {
-            *state_out = LINK_ORPHANED;
+            *state_out = child.parent.depth > 1 ? LINK_SEVERED : LINK_ORPHANED;
             return PAWL_OK;
         }
         TRY(error);

@@ -14,7 +14,8 @@ enum link_state {
     LINK_COMPENSABLE,      /* the parent has given up the child, but would still compensate it */
     LINK_REPORTING,        /* the parent has yet to learn that the child has failed */
     LINK_RELEASED,         /* the parent has given up the child, and would not compensate it */
-    LINK_ORPHANED, /* the parent was deleted or terminated, or has completed and is no child */
+    LINK_ORPHANED, /* the parent was terminated, or is no child and has completed or was deleted */
+    LINK_SEVERED,  /* the parent was deleted, and was itself a child */
     LINK_STATES,
 };
 
