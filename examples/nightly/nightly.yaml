@@ -38,7 +38,7 @@ do:
                     shell:
                       command: awk -F, 'NR > 1 { s += $3 } END { print s + 0 }' "$1"
                       arguments: ['${ $file }']
-                  metadata: { pawl: { atMostOnce: false } }
+                  metadata: { pawl: { atMostOnce: false, harmless: true } }
                   timeout: patient
                   output: { as: "{ file: $file, sum: (trim | tonumber) }" }
             catch:

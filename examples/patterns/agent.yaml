@@ -19,7 +19,7 @@ use:
             additionalProperties: false
             properties: { order: { type: integer } }
       do:
-        - get: { call: orders.get }
+        - get: { call: orders.get, metadata: { pawl: { harmless: true } } }
     voucher_issue:
       metadata: { tool: Issue a voucher for an order. A person has to approve it. }
       input:

@@ -23,7 +23,10 @@ do:
                       - patience: { wait: P1D }
                       - optional:
                           try:
-                            - reminder: { call: team.remind, with: { group: finance } }
+                            - reminder:
+                                call: team.remind
+                                with: { group: finance }
+                                metadata: { pawl: { harmless: true } }
                           catch: {}
                           then: patience
             timeout: { after: PT60H }

@@ -77,9 +77,9 @@ def test_random_functions_survive_killed_workers_and_leaders(test, language, rou
         for name in names[2:]:
             programs.post(f'workflows/{name}/signals', type='poke', data=1)
             programs.post(f'workflows/{name}/signals', type='finish')
-        outputs |= {name: programs.output(name) for name in names[2:]}
+        outputs |= {name: programs.output(name, accepts=True) for name in names[2:]}
         for name in names[:2]:
-            answer = programs.ending(name)
+            answer = programs.ending(name, accepts=True)
             assert programs.get(f'workflows/{name}')['status'] == 'cancelled', answer
 
     lines = programs.ledger()

@@ -196,6 +196,8 @@ pawl_test(workflow_owed_work_test SOURCES tasks/owed_work_test.c support/driver.
   LIBRARIES support_workflow)
 pawl_test(workflow_handled_test SOURCES recovery/handled_test.c recovery/steps.c code/function.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_fallback_test SOURCES recovery/fallback_test.c recovery/steps.c code/function.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_notes_test SOURCES recovery/notes_test.c recovery/steps.c code/function.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_event_limits_test SOURCES run/event_limits_test.c ROOMS workflow LIBRARIES

@@ -7,11 +7,13 @@
 #include "workflow/query/choices.h"
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
+#include "workflow/rows/find.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/warnings/fallback.h"
 
 static void repair_add(struct repair_plan *plan, struct repair repair)
 {
@@ -472,6 +474,55 @@ static enum pawl_error compensation_plan(struct repair_plan *plan)
     return PAWL_OK;
 }
 
+/* ---- a write after a caught failure ---- */
+
+/* A settlement reaches no run behind a deleted one, and none in another namespace. */
+static enum pawl_error descendant_reach(const struct adviser *adviser, struct id128 id,
+                                        bool *is_reachable_out)
+{
+    *is_reachable_out = false;
+    while (!id128_equal(id, adviser->run->id)) { /* each pass ascends one level */
+        struct run_row row;
+        const enum pawl_error error = find_run(&adviser->query->rows, id, &row);
+        if (error != PAWL_OK)
+            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+        if (row.parent.depth == 0 ||
+            !bytes_equal(row.namespace_name, adviser->run->row.namespace_name))
+            return PAWL_OK;
+        id = row.parent.run;
+    }
+    *is_reachable_out = true;
+    return PAWL_OK;
+}
+
+/* If the earlier step has happened, no repair is safe without knowing what the write does. */
+static enum pawl_error fallback_plan(struct repair_plan *plan)
+{
+    const struct adviser *adviser = plan->adviser;
+    const struct changes *rows = &adviser->query->rows;
+    struct caught_view view;
+    struct doubt doubt;
+    struct caught_obstacle obstacle;
+    TRY(wf_caught_view_read(rows, adviser->run->id, &adviser->run->row, adviser->definition,
+                            &view));
+    TRY(wf_fallback_find(&view, plan->token, &doubt, &obstacle));
+    plan->wait->help = HELP_OTHER;
+    if (!caught_obstacle_is(&obstacle, &doubt) || doubt.check == DOUBT_NONE) {
+        retry_add(plan, "always");
+        return PAWL_OK;
+    }
+
+    bool is_reachable = obstacle.is_own;
+    if (!is_reachable)
+        TRY(descendant_reach(adviser, wf_key_run(obstacle.key), &is_reachable));
+    if (obstacle.check != DOUBT_CAUGHT_UNKNOWN || !is_reachable)
+        return PAWL_OK;
+
+    plan->keys[plan->key_count++] = obstacle.key;
+    question_add(plan, (struct repair){.key = obstacle.key}, false);
+    return PAWL_OK;
+}
+
 /* ---- all of them ---- */
 
 static enum pawl_error plan_make(struct repair_plan *plan)
@@ -485,6 +536,10 @@ static enum pawl_error plan_make(struct repair_plan *plan)
 
     if (wait->help == HELP_GIVEN_UP)
         return given_up_plan(plan);
+
+    const struct doubt doubt = doubt_unpack(wait->doubt);
+    if (doubt_is_of_catch(&doubt))
+        return fallback_plan(plan);
 
     /* Only a person can accept a doubt. One without a step has no outcome to ask about. */
     if (wait->doubt.size > 0 && !wf_step_has_outcome(&token->awaited)) {

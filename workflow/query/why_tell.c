@@ -590,8 +590,14 @@ static void doubt_tell(struct teller *teller, const struct doubt *doubt)
         [DOUBT_ANSWER_ALWAYS] = "; if the value is right, retry with accept continues the run, and "
                                 "with always also the other runs of its version"};
 
-    say(teller, "; retry continues after a correction with set or migrate%s",
-        answers[doubt_rule(doubt->check)->answer]);
+    if (doubt->check == DOUBT_CAUGHT_UNKNOWN)
+        say(teller, "; the run continues if it did not happen; retry with accept continues "
+                    "without an answer, and with always also the other runs of its version");
+    else if (doubt->check == DOUBT_CAUGHT_EFFECT)
+        say(teller, "; if the task is right all the same, retry with accept runs it");
+    else
+        say(teller, "; retry continues after a correction with set or migrate%s",
+            answers[doubt_rule(doubt->check)->answer]);
 }
 
 static void person_tell(struct teller *teller, const struct wait *wait)

@@ -413,6 +413,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, note_count, 68, FIELD_U32),
     FIELD(struct run_row, keeps_notes, 69, FIELD_BOOL),
     FIELD(struct run_row, indexed_concerns, 70, FIELD_U8),
+    FIELD(struct run_row, caught_count, 73, FIELD_U32),
     FIELD(struct run_row, request_outcome, 75, FIELD_STRING),
     FIELD(struct run_row, commit_count, 77, FIELD_U32),
     FIELD(struct run_row, has_committed, 78, FIELD_BOOL),

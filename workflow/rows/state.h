@@ -490,6 +490,7 @@ struct run_row {
     uint32_t unknown_count;     /* steps with an unknown outcome, including those of descendants */
     uint32_t handled_count;     /* of those; see run/recovery/handled.h */
     uint32_t note_count;        /* of the others; see derived/note.h */
+    uint32_t caught_count;      /* its records of caught failures (run/repetition/caught.h) */
     bool keeps_notes;           /* it has started at cluster version 15 or later */
     bool takes_answers;         /* it has started at cluster version 16 or later */
     bool may_have_rethrown;     /* when it last finished; `handled_count` then does not apply */
@@ -625,7 +626,7 @@ enum errand_kind {
     ERRAND_RETRY = 6,     /* it has had the step before, and is to go on with it */
     ERRAND_DELETE = 7,    /* `value` has the run IDs of descendants of a deleted run */
     ERRAND_OUTCOMES = 8,  /* the `unknown_count` of the run `child` has changed */
-    ERRAND_ANSWER = 9,    /* to itself: a worker may have answered the incident about that step */
+    ERRAND_ANSWER = 9,    /* to itself: an incident about that step, or any, may be answered */
 };
 
 /* What one run wants of another: decided for that one as a command of its own, in the same turn. */

@@ -19,6 +19,7 @@
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/warnings/fallback.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/people/people.h"
@@ -295,6 +296,11 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
     else if (task->may_fail)
         step.nature = NATURE_MAY_FAIL;
     step.fails_fast = task->fails_fast;
+
+    /* A write that would itself be repeated has its own incident, which can take its result. */
+    if (!step.is_human && step.nature != NATURE_HARMLESS && step.nature != NATURE_READ &&
+        (step.write != WRITE_SENT || run->reliving != NULL))
+        TRY(wf_fallback_check(decide, run, token));
     return wf_step_schedule(decide, run, token, arguments, &step);
 }
 

@@ -97,7 +97,6 @@ test('lint finds nothing wrong with what the compiler writes', () => {
     'deadline-without-exit',
     'equivalent-answers',
     'late-reminder',
-    'write-after-deadline',
   ];
   const findings = findingsOf(cases.map(({ definition }) => definition));
   const others = findings.filter(({ reason }) => !earned.includes(reason));

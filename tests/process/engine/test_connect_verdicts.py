@@ -61,9 +61,10 @@ def operation(name, tag):
 
 def assert_verdicts(shop, service, *rows, **more):
     """A row is a status, a body, optionally headers, and the effect with its retry."""
-    shop.result([{f'row{at}': {'catch': {}, 'try': call(
+    branches = [{f'row{at}': {'catch': {}, 'try': call(
         service, 'post', '/reply', body=[status, dict(*headers), body], repeatable=True, **more)}}
-        for at, (status, body, *headers, _) in enumerate(rows)])
+        for at, (status, body, *headers, _) in enumerate(rows)]
+    shop.result([{'rows': {'fork': {'branches': branches}}}])
     reports = sorted((event for event in events_of(shop)
                       if event['event'] in ('step-completed', 'step-failed')),
                      key=lambda event: event['step'])

@@ -20,5 +20,6 @@ do:
   - last:
       call: record
       with: { sleepMs: 50 }
+      metadata: { pawl: { harmless: true } }
   - result:
       set: '${ $context + { last: .fence } }'

@@ -38,15 +38,26 @@ class Programs:
         assert response.status < 300, response
         return response.json
 
-    def ending(self, name):
+    def accept_caught_failures(self, name):
+        """Let each write go on that follows a caught failure. Return whether nothing else stops."""
+        stops = [wait for wait in self.get(f'workflows/{name}/why')['waits'] if 'incident' in wait]
+        caught = [wait for wait in stops if wait.get('doubt', {}).get('check') == 'caught-unknown']
+        for wait in caught:  # The function may have cancelled the write meanwhile.
+            self.request('POST', f'workflows/{name}/retry',
+                         {'accept': True, 'incident': wait['incident']})
+        return caught == stops
+
+    def ending(self, name, accepts=False):
         """Wait for the result or an incident, and return the answer."""
         def look():
             answer = self.get(f'workflows/{name}/result')
+            if accepts and answer.get('code') == 'INCIDENT_OPEN':
+                return not self.accept_caught_failures(name) and answer
             return ('code' in answer or answer['status'] == 'completed') and answer
         return wait_until(f'{name} to finish', look, 180)
 
-    def output(self, name):
-        answer = self.ending(name)
+    def output(self, name, accepts=False):
+        answer = self.ending(name, accepts)
         assert 'output' in answer, answer
         return answer['output']
 

@@ -7,7 +7,7 @@
 /* Lint cannot know the members of an input or a result. */
 #define DOUBTFUL      "'$workflow.input.amount > 1'"
 #define CHECKED(name) TASK(name, "call: work, if: " DOUBTFUL)
-#define CATCH_ALL     "do: [ " WORK("caught") " ]"
+#define CATCH_ALL     "do: [ " NOTICE("caught") " ]"
 #define STOPPED()     INCIDENTS("doubtful-value")
 #define ACCEPT(...)   ACCEPTED(CONTROL_RETRY, .accepts_doubt = true, __VA_ARGS__)
 

@@ -187,15 +187,21 @@ static void advice_add(struct actions *actions, enum action_kind kind, uint8_t r
     }
 }
 
-/* The missing operand of the content `doubt` is meant, so accepting it is no disturbance. */
+/* The missing operand of the content `doubt` is meant, and no step repeats the work of another one,
+ * so accepting these is no disturbance. */
+static bool is_acceptable(struct bytes doubt)
+{
+    const struct bytes check = value_map_string(doubt, BYTES_LITERAL("check"));
+    return bytes_equal(check, BYTES_LITERAL("missing-operand")) ||
+           bytes_equal(check, BYTES_LITERAL("caught-effect"));
+}
+
 static void acceptance_add(struct actions *actions, uint8_t run, struct bytes why)
 {
     struct node_elements waits = elements_of(why, "waits");
     for (struct bytes wait; node_element_next(&waits, &wait);)
         if (value_map_part(wait, BYTES_LITERAL("incident")).size > 0 &&
-            bytes_equal(value_map_string(value_map_part(wait, BYTES_LITERAL("doubt")),
-                                         BYTES_LITERAL("check")),
-                        BYTES_LITERAL("missing-operand"))) {
+            is_acceptable(value_map_part(wait, BYTES_LITERAL("doubt")))) {
             (void)command_add(actions_add(actions, ACTION_RESUME, "r%u.accept", run), run,
                               (struct msg_control){.act = CONTROL_RETRY, .accepts_doubt = true});
             return;

@@ -336,7 +336,8 @@ bool state_decide(struct state *state, struct command command)
 static void answer_follow(struct state *state, const struct errand *errand)
 {
     struct books *books = &state->books;
-    if (errand->kind != ERRAND_ANSWER || state->stage->decision.records == NULL)
+    if (errand->kind != ERRAND_ANSWER || errand->parent.step == 0 ||
+        state->stage->decision.records == NULL)
         return;
 
     for (struct work *work = books->works; work < books->works + books->work_count; work++)

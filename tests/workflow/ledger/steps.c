@@ -197,13 +197,17 @@ static void dispatch_follow(const struct book_page *page, const struct journal_e
 
 /* ---- outcomes ---- */
 
-/* The request may have reached its target. A 4xx other than 408 says that it was rejected. */
-static bool is_ambiguous(const struct problem *error)
+/* The request may have reached its target. A 4xx other than 408 says that it was rejected, and so
+ * does a worker that makes its own error final. */
+static bool is_ambiguous(const struct problem *error, bool is_retryable)
 {
-    return (error->status == 408 || error->status / 100 != 4) &&
-           (problem_is(error->type, PROBLEM_TIMEOUT) ||
-            problem_is(error->type, PROBLEM_COMMUNICATION) ||
-            problem_is(error->type, PROBLEM_OUTCOME_UNKNOWN));
+    if (error->status == 408 || (error->status >= 502 && error->status <= 504))
+        return true;
+    if (problem_is(error->type, PROBLEM_RUNTIME))
+        return error->status >= 500 && is_retryable;
+    return error->status / 100 != 4 && (problem_is(error->type, PROBLEM_TIMEOUT) ||
+                                        problem_is(error->type, PROBLEM_COMMUNICATION) ||
+                                        problem_is(error->type, PROBLEM_OUTCOME_UNKNOWN));
 }
 
 static bool has_default_retries(const struct definition *definition, const struct task *task)
@@ -278,8 +282,9 @@ static void failure_follow(const struct book_page *page, const struct journal_ev
     if (stated != EFFECT_UNSTATED && (event->effect != stated || event->is_inferred))
         book_violation(page->books, "misrecorded: the worker stated another effect", entry->key);
 
-    assignment->may_straggle =
-        stated != EFFECT_UNSTATED ? stated == EFFECT_UNKNOWN : is_ambiguous(&error);
+    assignment->may_straggle = stated != EFFECT_UNSTATED
+                                   ? stated == EFFECT_UNKNOWN
+                                   : is_ambiguous(&error, event->is_retryable);
     entry->is_doubtful |= assignment->may_straggle;
     entry->had_final_error |= stated == EFFECT_DONE;
     entry->is_unrepeatable |=

@@ -11,6 +11,7 @@
 
 #define D(name, tasks) DRIVER_HEAD(name, "1.0.0", "") "do: [ " tasks " ]\n"
 #define WORK           "{ work: { call: work } }"
+#define NOTICE         "{ notice: { call: work, metadata: { pawl: { harmless: true } } } }"
 
 #define CHARGE "{ charge: { call: work, metadata: { pawl: { compensate: { call: undo } } } } }"
 #define CHILD  "{ child: { run: { workflow: { namespace: test, name: leaf, version: latest } } } }"
@@ -132,7 +133,7 @@ static void test_pending_compensations_are_found_until_the_run_is_repaired(void 
 static void test_unknown_outcomes_are_unsettled_once_the_run_has_finished(void **state)
 {
     (void)state;
-    driver_deploy(D("d", DOUBTED ", " WORK));
+    driver_deploy(D("d", DOUBTED ", " NOTICE));
     start("d", "w");
     step_fail(unanswered);
     assert_found("@unknownOutcomes = true", "w");

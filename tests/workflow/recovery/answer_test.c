@@ -126,7 +126,7 @@ static void test_one_of_two_attempts_answers_nothing(void **state)
 static void test_a_step_that_nothing_compensates_stays_listed(void **state)
 {
     (void)state;
-    steps_start(SAFE DO(GUARD(LIMIT(SAGA("a")), "") WORK("b")));
+    steps_start(SAFE DO(GUARD(LIMIT(SAGA("a")), "") NOTICE("b")));
     const struct world_handout lost = time_out();
     step_fail("/b/", 400);
 

@@ -69,7 +69,7 @@ static void a_policy_counts_the_attempts_and_a_fork_replays_them(void **state)
     (void)state;
     steps_start(PLAIN DO(GUARD(LIMITED(""), "errors: { with: { type: timeout } }, retry: { delay: "
                                             "PT1S, limit: { attempt: { count: 1 } } }, " EXPLAIN)
-                             WORK("b")));
+                             NOTICE("b")));
     driver_advance_ms(7000);
     DISPATCHED("a a b");
 
@@ -180,7 +180,7 @@ static void a_late_dispatch_names_it_also_in_a_fork(void **state)
 {
     (void)state;
     slots_set(0);
-    steps_start(SAFE DO(GUARD(TIMED, EXPLAIN) WORK("b")));
+    steps_start(SAFE DO(GUARD(TIMED, EXPLAIN) NOTICE("b")));
     driver_advance_ms(8000);
     slots_set(9);
     driver_advance_ms(2000);

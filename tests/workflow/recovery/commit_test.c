@@ -233,6 +233,7 @@ static void test_a_settlement_commits_only_the_earlier_work(void **state)
     (void)state;
     order_start(SAFE DO(SAGA("charge") GUARD(SLOW_SHIP, "") SAGA("bonus") REST));
     driver_advance_ms(9000);
+    ACCEPTED(CONTROL_RETRY, .accepts_doubt = true);
     step_complete("/bonus/");
     ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE);
     SHOWS("[.compensations[].task]", "[\"/do/2/bonus\"]");

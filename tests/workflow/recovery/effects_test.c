@@ -94,7 +94,7 @@ static void test_no_policy_repeats_a_step_whose_error_was_handled(void **state)
 {
     (void)state;
     steps_start(PLAIN DO(
-        TASK("outer", "try: [ " GUARD(WORK("a"), "") WORK("b") " ], catch: { " POLICY " }")));
+        TASK("outer", "try: [ " GUARD(WORK("a"), "") NOTICE("b") " ], catch: { " POLICY " }")));
     fails("/a/", EFFECT_DONE, 500);
     fails("/b/", EFFECT_NONE, 503);
     DISPATCHED("a b");
@@ -185,7 +185,7 @@ static void test_an_at_most_once_step_without_an_effect_is_retried(void **state)
     FAILS("/a/", .effect = EFFECT_NONE, .status = 403, .is_retryable = true);
     driver_advance_ms(5000);
     DISPATCHED("a a a");
-    fails("/a/", EFFECT_UNSTATED, 503);
+    fails("/a/", EFFECT_UNSTATED, 429);
     INCIDENTS("fault");
     ACCEPTED(CONTROL_RETRY);
     step_complete("/a/");
@@ -520,7 +520,7 @@ static void test_no_ancestor_repeats_a_step_whose_error_was_replaced(void **stat
 
 /* The history of `w` must replay, although the replay has no children to ask. */
 #define AFTER_RETRIES(tasks)                                                                       \
-    PLAIN DO(TASK("outer", "try: [ " tasks " ], catch: { " POLICY ", do: [ " WORK("z") " ] }"))
+    PLAIN DO(TASK("outer", "try: [ " tasks " ], catch: { " POLICY ", do: [ " NOTICE("z") " ] }"))
 
 static void test_no_policy_repeats_a_child_whose_error_the_parent_replaced(void **state)
 {
@@ -885,6 +885,7 @@ static void test_a_skipped_compensation_passes_no_key_to_the_next(void **state)
                             COMPENSATE));
     const struct bytes first = key_of("/a/");
     fails("/a/", EFFECT_UNKNOWN, 400);
+    ACCEPTED(CONTROL_RETRY, .accepts_doubt = true);
     step_complete("/a/");
     refund_fails("/a/", EFFECT_NONE);
     ACCEPTED(CONTROL_SKIP);

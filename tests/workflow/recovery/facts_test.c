@@ -69,6 +69,7 @@ static void test_a_supplied_result_settles_only_its_own_step(void **state)
                                               "c") " ], catch: { " POLICY
                                                    " }, metadata: { pawl: { onFault: pause } }")));
     fails("/a/", EFFECT_DONE);
+    ACCEPTED(CONTROL_RETRY, .accepts_doubt = true);
     fails("/b/", EFFECT_DONE);
     LISTED("a:accepted b:accepted");
 

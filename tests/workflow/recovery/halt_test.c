@@ -41,7 +41,7 @@ static void test_other_failures_are_not_retried(void **state)
         step_report("/b/", (struct msg_report){.outcome = REPORT_FAILED,
                                                .fault = {.status = 503, .is_final = true}}),
         PAWL_OK);
-    step_fail("/c/", 503);
+    step_fail("/c/", 429);
     step_fail("/d/", 503);
     driver_advance_ms(100000);
     DISPATCHED("");
@@ -281,23 +281,6 @@ static void test_a_misspelled_setting_is_rejected(void **state)
                            "can only be 'safe'");
 }
 
-static void test_a_mail_server_defers_with_4xx_and_rejects_with_5xx(void **state)
-{
-    (void)state;
-    const struct bytes type = world_type(&driven.lasting, "test", "mail.office");
-    const struct msg_fault rejected = {
-        .type = problem_of(PROBLEM_COMMUNICATION).type, .status = 550, .is_final = true};
-    assert_int_equal(dispatch_session_put(driven.dispatch, world_id(2), &type, 1, 1), PAWL_OK);
-    steps_start(SAFE DO(TASK("a", "call: mail.office")));
-    step_fail_to_communicate("/a/", 451);
-    driver_advance_ms(1000);
-    DISPATCHED("a a");
-    assert_int_equal(
-        step_report("/a/", (struct msg_report){.outcome = REPORT_FAILED, .fault = rejected}),
-        PAWL_OK);
-    SHOWS("[.status, .unknownOutcomes]", "[\"paused\",null]");
-}
-
 static void test_a_retry_restarts_the_policy_around_the_step(void **state)
 {
     (void)state;
@@ -351,7 +334,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_a_step_has_ten_attempts_under_one_key),
         CASE(test_other_failures_are_not_retried),
-        CASE(test_a_mail_server_defers_with_4xx_and_rejects_with_5xx),
         CASE(test_retries_precede_the_catch_and_respect_a_pause),
         CASE(test_a_timeout_covers_all_attempts_and_restarts_on_retry),
         CASE(test_an_error_stops_only_its_branch),

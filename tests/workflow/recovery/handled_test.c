@@ -9,6 +9,7 @@
 #define CAUGHT(tasks) GUARD(tasks, "")
 #define POLICY        "retry: { delay: PT1S, limit: { attempt: { count: 1 } } }"
 #define FALLBACK      "do: [ { fallback: { set: { found: false } } } ]"
+#define APART         ", metadata: { pawl: { concurrency: 1 } }"
 #define TIMED(tasks)  TASK("timed", "timeout: { after: PT1M }, do: [ " tasks " ]")
 #define LOOP(count, tasks, more)                                                                   \
     TASK("each", "for: { in: '${ [range(" #count ")] }' }, do: [ " tasks " ]" more)
@@ -69,7 +70,8 @@ static void test_only_a_handled_failure_lets_the_run_expire(void **state)
         {PLAIN DO(GUARD(WORK("a"), POLICY ", " FALLBACK)), "f.f", false},
         {PLAIN DO(CAUGHT(TIMED(WORK("a")))), ".", false},
         {PLAIN DO(CAUGHT(TIMED(GUARD(WORK("a"), "retry: { delay: PT1H }")))), "f.", false},
-        {PLAIN DO(LOOP(2, WORK("a"), ", metadata: { pawl: { tolerate: 2, collect: $error } }")),
+        {PLAIN DO(LOOP(2, WORK("a"),
+                       ", metadata: { pawl: { concurrency: 1, tolerate: 2, collect: $error } }")),
          "ff", false},
         {PLAIN DO(CAUGHT(WORK("a")) RAISE), "f", false},
         {PLAIN DO(CAUGHT(WORK("a")) TASK("rest", "wait: P1D")), "fc", false},
@@ -88,7 +90,7 @@ static void test_only_a_handled_failure_lets_the_run_expire(void **state)
         {PLAIN DO(GUARD(CAUGHT(WORK("a")) RAISE, POLICY)), "f.c", true},
         {PLAIN DO(CAUGHT(FORK(WORK("a") WORK("b")))), "f", true},
         {PLAIN DO(RACE(WORK("a") WORK("b"))), "b", true},
-        {PLAIN DO(CAUGHT(WORK("a")) WORK("b")), "fc", true},
+        {PLAIN DO(FORK(CAUGHT(WORK("a")) WORK("b"))), "fc", true},
         {SAFE DO(WORK("a")), "fs", true},
         {PLAIN DO(CAUGHT(CHILD("c", "raising"))), "f", true},
     };
@@ -118,7 +120,7 @@ static void test_a_run_of_an_older_cluster_version_stays_held(void **state)
 static void test_settling_a_handled_failure_releases_no_other_step(void **state)
 {
     (void)state;
-    steps_start(PLAIN DO(CAUGHT(WORK("a")) WORK("b")));
+    steps_start(PLAIN DO(FORK(CAUGHT(WORK("a")) WORK("b"))));
     fails_in_doubt();
     ACCEPTED(CONTROL_TERMINATE);
 
@@ -147,14 +149,14 @@ static void overflow_check(const char *source)
 static void test_more_handled_failures_than_the_list_holds(void **state)
 {
     (void)state;
-    overflow_check(PLAIN DO(LOOP(520, CAUGHT(WORK("a")), "") WORK("b")));
+    overflow_check(PLAIN DO(FORK(LOOP(520, CAUGHT(WORK("a")), APART) WORK("b"))));
 }
 
 static void test_more_children_than_the_list_holds(void **state)
 {
     (void)state;
     driver_deploy(DRIVER_HEAD("handling", "1.0.0", "") DO(CAUGHT(WORK("a"))));
-    overflow_check(PLAIN DO(LOOP(520, CHILD("c", "handling"), "") WORK("b")));
+    overflow_check(PLAIN DO(FORK(LOOP(520, CHILD("c", "handling"), APART) WORK("b"))));
 }
 
 static void function_step_fail(void)

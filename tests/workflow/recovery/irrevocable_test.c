@@ -232,7 +232,8 @@ static void test_a_timeout_makes_a_deferred_cancel_ask(void **state)
 
 static void test_a_caught_doubt_is_settled_before_a_cancel(void **state)
 {
-    order_start(SAFE DO(SAGA("charge") GUARD(SHIP, "") TASK("nap", "wait: PT1M") WORK("invoice")));
+    order_start(
+        SAFE DO(SAGA("charge") GUARD(SHIP, "") TASK("nap", "wait: PT1M") NOTICE("invoice")));
     ship_doubt();
     REJECTED("settle it, and cancel again", CONTROL_CANCEL);
 
@@ -260,7 +261,7 @@ static void test_a_parents_cancel_asks_about_a_caught_doubt(void **state)
 {
     const char *child = child_doubt_leave(
         FAMILY, SAFE_HEAD("c", "1.0.0")
-                    DO(SAGA("reserve") GUARD(SHIP, "") TASK("nap", "wait: PT1M") WORK("track")));
+                    DO(SAGA("reserve") GUARD(SHIP, "") TASK("nap", "wait: PT1M") NOTICE("track")));
     ACCEPTED(CONTROL_CANCEL);
     SAYS("an operator must resolve an incident of the workflow");
     assert_string_equal(driver_show(child, "[.status, .incidents[].kind]"),
@@ -326,6 +327,8 @@ static void test_a_completed_child_that_has_shipped_stays_completed(void **state
         child_doubt_leave(SAFE DO(SAGA("charge") CHILD("deliver", "c") REST),
                           SAFE_HEAD("c", "1.0.0") DO(SAGA("reserve") GUARD(SHIP, "") SAGA("bonus")
                                                          TASK("sum", "set: { n: 7 }")));
+    const struct msg_control accept = {.act = CONTROL_RETRY, .accepts_doubt = true};
+    assert_int_equal(driver_control(child, accept), PAWL_OK);
     step_complete("/bonus/");
     ACCEPTED(CONTROL_CANCEL);
     DISPATCHED("bonus");
@@ -339,7 +342,7 @@ static void test_a_completed_child_that_has_shipped_stays_completed(void **state
 /* Position 0 is the step's own report, whose result the settlement and the late report have too. */
 static void test_an_error_of_another_branch_keeps_the_cancel_deferred(void **state)
 {
-    order_start(SAFE DO(SAGA("charge") GUARD(FORK(SHIP_ONCE WORK("mail")), "") WORK("invoice")));
+    order_start(SAFE DO(SAGA("charge") GUARD(FORK(SHIP_ONCE WORK("mail")), "") NOTICE("invoice")));
     cancel_defer();
     step_fail("/mail/", 400);
     if (steps_position(state) == 0) {

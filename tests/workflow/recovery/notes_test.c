@@ -197,8 +197,8 @@ static void late_event_play(char event)
 }
 
 #define PAY(options, clause)                                                                       \
-    PLAIN DO(GUARD(TASK("a", "call: work" TIMED OPTIONS(options)), clause "do: [ " WORK("b") " ]") \
-                 COMPENSATE)
+    PLAIN DO(GUARD(TASK("a", "call: work" TIMED OPTIONS(options)),                                 \
+                   clause "do: [ " HARMLESS("b") " ]") COMPENSATE)
 
 /* The first attempt of `a` reports (s)uccess, (n)o effect or a plain (f)ailure, or the last one
  * (S)uccess. `a` is (l)ost, `b` completes, and the compensation is (L)ost or completes (u). An

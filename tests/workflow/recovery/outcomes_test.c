@@ -9,7 +9,7 @@
 static void test_only_ambiguous_failures_are_unknown(void **state)
 {
     (void)state;
-    steps_start(PLAIN DO(GUARD(WORK("a"), "") TASK("again", "set: { x: 1 }, then: guard")));
+    steps_start(PLAIN DO(GUARD(NOTICE("a"), "") TASK("again", "set: { x: 1 }, then: guard")));
     step_fail_to_communicate("/a/", 404);
     step_fail("/a/", 500);
     SHOWS(".unknownOutcomes", "null");
@@ -55,7 +55,7 @@ static void test_steps_beyond_the_list_are_counted(void **state)
 {
     (void)state;
     driven.misses_rows = driven.is_checked_inside = false;
-    steps_start(PLAIN DO(TASK("guard", "try: [ " WORK("a") " ], catch: {}, then: guard")));
+    steps_start(PLAIN DO(TASK("guard", "try: [ " NOTICE("a") " ], catch: {}, then: guard")));
     for (int i = 0; i < UNKNOWN_LISTED_MAX + 8; i++)
         step_fail_to_communicate("/a/", 502);
     SHOWS("[.unknownOutcomes, (.unknownSteps | length)]", "[520,200]");

@@ -77,7 +77,7 @@ static void test_a_fork_takes_over_the_unknown_outcomes_of_a_child(void **state)
 {
     (void)state;
     driver_deploy(KID(SAGA("a") GUARD(WORK("b"), "")));
-    steps_start(PLAIN DO(CHILD("k", "kid") WORK("c")));
+    steps_start(PLAIN DO(CHILD("k", "kid") NOTICE("c")));
     step_complete("/a/");
     step_fail_to_communicate("/b/", 502);
     step_fail("/c/", 400);
@@ -101,9 +101,8 @@ static void test_a_fork_takes_over_the_unknown_outcomes_of_a_child_that_starts_l
 
     assert_int_equal(driver_control("copy", (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
     SHOWS(".unknownOutcomes", "null");
-    assert_string_equal(
-        driver_show("copy", "[.unknownOutcomes] + ([.unknownSteps[].task] | sort)"),
-        "[2,\"/do/0/a\",\"/do/2/c\"]");
+    assert_string_equal(driver_show("copy", "[.unknownOutcomes] + ([.unknownSteps[].task] | sort)"),
+                        "[2,\"/do/0/a\",\"/do/2/c\"]");
 }
 
 static void test_a_step_that_was_never_sent_is_not_in_doubt(void **state)

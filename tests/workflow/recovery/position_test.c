@@ -12,7 +12,7 @@
     "metadata: { pawl: { compensate: { call: undo, with: { n: '${ " expression " }' } } } }"
 #define TIMEOUT       "timeout: { after: PT9S }"
 #define TIMED(tasks)  TASK("timed", "do: [ " tasks " ], " TIMEOUT)
-#define CAUGHT(tasks) GUARD(tasks, "do: [ " WORK("caught") " ]")
+#define CAUGHT(tasks) GUARD(tasks, "do: [ " NOTICE("caught") " ]")
 #define RETRY         "retry: { delay: PT1S }"
 #define NEVER         "errors: { with: { status: 418 } }"
 /* The policy accepts an error when a drain starts, and no longer after five seconds. */

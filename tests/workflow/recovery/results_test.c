@@ -109,7 +109,7 @@ static void test_an_accepted_step_takes_its_result_after_a_cancel(void **state)
 static void test_a_fork_inherits_a_supplied_result(void **state)
 {
     (void)state;
-    steps_start(SAFE DO(GUARD(CHARGE("a", "$output"), "") WORK("b") WORK("c")));
+    steps_start(SAFE DO(GUARD(CHARGE("a", "$output"), "") NOTICE("b") NOTICE("c")));
     fails("/a/", EFFECT_UNKNOWN);
     ACCEPTED(SEVEN);
     step_complete("/b/");
@@ -122,7 +122,7 @@ static void test_a_fork_inherits_a_supplied_result(void **state)
 
 static void test_a_fork_names_the_key_that_its_original_has_sent(void **state)
 {
-    steps_start(SAFE DO(GUARD(CHARGE("a", "$output"), "") WORK("b") WORK("c")));
+    steps_start(SAFE DO(GUARD(CHARGE("a", "$output"), "") NOTICE("b") NOTICE("c")));
     fails("/a/", EFFECT_UNKNOWN);
     step_complete("/b/");
     step_complete("/c/");
@@ -146,7 +146,7 @@ static void test_a_fork_names_the_key_that_its_original_has_sent(void **state)
 static void test_the_result_of_an_earlier_step_leaves_the_run_failed(void **state)
 {
     (void)state;
-    steps_start(PLAIN DO(GUARD(EAGER, "") WORK("b")));
+    steps_start(PLAIN DO(GUARD(EAGER, "") NOTICE("b")));
     fails("/a/", EFFECT_UNKNOWN);
     fails("/b/", EFFECT_NONE);
     ACCEPTED(SEVEN);

@@ -100,7 +100,9 @@ void step_fail(const char *part, uint32_t status)
 {
     const struct msg_report report = {
         .outcome = REPORT_FAILED,
-        .fault = {.status = status, .detail = BYTES_LITERAL("bank says no")}};
+        .fault = {.status = status,
+                  .detail = BYTES_LITERAL("bank says no"),
+                  .effect = status >= 500 ? EFFECT_NONE : EFFECT_UNSTATED}};
     assert_int_equal(step_report(part, report), PAWL_OK);
 }
 

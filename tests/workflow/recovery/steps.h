@@ -19,6 +19,7 @@
 #define UNDO                 "metadata: { pawl: { compensate: { call: undo } } }"
 #define TASK(name, body)     "{ " name ": { " body " } }, "
 #define WORK(name)           TASK(name, "call: work")
+#define NOTICE(name)         TASK(name, "call: work, metadata: { pawl: { harmless: true } }")
 #define SAGA(name)           TASK(name, "call: work, " UNDO)
 #define BLOCK(name, tasks)   TASK(name, "do: [ " tasks " ]")
 #define FORK(tasks)          TASK("both", "fork: { branches: [ " tasks " ] }")
@@ -68,6 +69,7 @@ const char *steps_dispatched(void);
 const struct world_handout *step_find(const char *part);
 enum pawl_error step_report(const char *part, struct msg_report report);
 void step_complete(const char *part);
+/* The step has had no effect. */
 void step_fail(const char *part, uint32_t status);
 void step_fail_to_communicate(const char *part, uint32_t status);
 void step_lose(const char *part);

@@ -63,7 +63,7 @@ static void test_a_stopped_run_can_be_retried_and_forked(void **state)
 static void test_a_catch_stays_in_force(void **state)
 {
     (void)state;
-    steps_start(PLAIN DO(GUARD(ONCE, "do: [ " WORK("b") " ]")));
+    steps_start(PLAIN DO(GUARD(ONCE, "do: [ " NOTICE("b") " ]")));
     discard(lose());
     UNKNOWN(0);
 

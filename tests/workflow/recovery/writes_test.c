@@ -14,7 +14,7 @@
 #define MCP(method)   "call: mcp, with: { method: " method ", parameters: { name: t }, "           \
                       "transport: { http: { endpoint: 'https://a.example' } } }"
 #define POLICY        "retry: { delay: PT1S, limit: { attempt: { count: 9 } } }"
-#define RETRIED(body) GUARD(PAY(body) WORK("next"), POLICY ", do: [ " WORK("caught") " ]")
+#define RETRIED(body) GUARD(PAY(body) WORK("next"), POLICY ", do: [ " NOTICE("caught") " ]")
 #define CAUGHT(body)  GUARD(PAY(body), "do: [ " TASK("note", "set: { state: open }") " ]")
 #define BACK_IF_OPEN  TASK("look", "switch: [ { open: { when: '.state? == \"open\"', "             \
                                    "then: guard } } ]")
@@ -102,10 +102,21 @@ static bool is_shown(const char *program)
     return strcmp(driver_show("w", program), "true") == 0;
 }
 
+static const char *check_shown(void)
+{
+    return driver_why("w", "[.waits[].doubt.check // empty] | join(\" \")");
+}
+
 static void incident_answer(struct books *books, enum answer answer)
 {
-    /* After a jump, an earlier 503 is still listed under another key. */
     const struct bytes key = step_find("/pay/")->handout.idempotency_key;
+
+    /* A 503 may be sent again under its key, but a jump would give it another one. */
+    if (strcmp(check_shown(), "\"caught-unknown\"") == 0) {
+        ACCEPTED(CONTROL_SETTLE, .key = key, .effect = EFFECT_NONE);
+        return;
+    }
+
     books->incident_count++;
     INCIDENTS("doubtful-value");
     REJECTED("accept the repetition", CONTROL_RETRY);
@@ -186,7 +197,8 @@ static void test_no_write_is_repeated_without_consent(void **state)
 static void test_the_books_notice_the_mutant(void **state)
 {
     (void)state;
-    for (size_t i = 0; i < sizeof shapes / sizeof *shapes; i++) {
+    /* The last shape would stop anyway, because it has caught the failure. */
+    for (size_t i = 0; i < sizeof shapes / sizeof *shapes - 1; i++) {
         wf_mutant = WF_MUTANT_WRITE_REPEATED;
         const struct books books =
             run_play(shapes[i], (enum attempt[]){LOSES_ANSWER, LOSES_WORKER}, ANSWER_TRUTH);
@@ -238,7 +250,7 @@ static void test_an_operation_that_its_connector_calls_idempotent_repeats(void *
 static void test_a_catch_that_repeats_nothing_gets_the_error(void **state)
 {
     (void)state;
-    start(PLAIN DO(GUARD(PAY(POST), "do: [ " WORK("caught") " ]")));
+    start(PLAIN DO(GUARD(PAY(POST), "do: [ " NOTICE("caught") " ]")));
     pay_fail(502, EFFECT_UNKNOWN);
     DISPATCHED("pay caught");
 }
@@ -246,24 +258,26 @@ static void test_a_catch_that_repeats_nothing_gets_the_error(void **state)
 static void test_what_a_jump_may_send_again(void **state)
 {
     static const struct {
-        const char *source, *dispatched;
+        const char *source, *check;
     } rows[] = {
-        {PLAIN DO(JUMPED(POST)), "pay"},
-        {PLAIN DO(JUMPED(SERVICE("method: post"))), "pay"},
-        {PLAIN DO(JUMPED(SERVICE("method: get"))), "pay pay"},
-        {PLAIN DO(JUMPED(SERVICE("method: put"))), "pay pay"},
-        {PLAIN DO(JUMPED(SERVICE("method: post, repeatable: true"))), "pay pay"},
-        {PLAIN DO(JUMPED(POST ", metadata: { pawl: { atMostOnce: false } }")), "pay pay"},
+        {PLAIN DO(JUMPED(POST)), "repeated-write"},
+        {PLAIN DO(JUMPED(SERVICE("method: post"))), "repeated-write"},
+        {PLAIN DO(JUMPED(SERVICE("method: get"))), ""},
+        {PLAIN DO(JUMPED(SERVICE("method: put"))), "caught-unknown"},
+        {PLAIN DO(JUMPED(SERVICE("method: post, repeatable: true"))), "caught-unknown"},
+        {PLAIN DO(JUMPED(POST ", metadata: { pawl: { atMostOnce: false } }")), "caught-unknown"},
         /* The next item of a loop is other work. */
-        {PLAIN DO(JUMPED(HTTP("method: post, body: { item: '${ .state? }' }"))), "pay pay"},
-        {PLAIN DO(TASK("each", "for: { in: '${ [1, 1] }' }, do: [ " CAUGHT(POST) " ]")), "pay pay"},
+        {PLAIN DO(JUMPED(HTTP("method: post, body: { item: '${ .state? }' }"))), "caught-unknown"},
+        {PLAIN DO(TASK("each", "for: { in: '${ [1, 1] }' }, do: [ " CAUGHT(POST) " ]")),
+         "caught-unknown"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         restart(rows[i].source);
         pay_fail(502, EFFECT_UNKNOWN);
-        if (strcmp(steps_dispatched(), rows[i].dispatched) != 0)
-            fail_msg("%s: expected %s", rows[i].source, rows[i].dispatched);
+        DISPATCHED(rows[i].check[0] == '\0' ? "pay pay" : "pay");
+        if (strstr(check_shown(), rows[i].check) == NULL)
+            fail_msg("%s: expected %s", rows[i].source, rows[i].check);
     }
 }
 
@@ -272,9 +286,10 @@ static void test_only_its_connector_knows_whether_an_operation_writes(void **sta
     (void)state;
     start(PLAIN DO(JUMPED(SERVICE("operation: o"))));
     step_fail_to_communicate("/pay/", 502);
-    DISPATCHED("pay pay");
+    assert_string_equal(check_shown(), "\"caught-unknown\"");
+    ACCEPTED(CONTROL_RETRY, .accepts_doubt = true);
     pay_fail(502, EFFECT_UNKNOWN);
-    INCIDENTS("doubtful-value");
+    assert_string_equal(check_shown(), "\"repeated-write\"");
 }
 
 static void test_a_jump_stops_after_a_timeout(void **state)

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "proto/base/random.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "tests/workflow/support/inspect.h"
 
@@ -164,6 +165,7 @@ static void report(int64_t item, uint8_t outcome)
                                       .step = step->step,
                                       .fence = step->fence,
                                       .outcome = outcome,
+                                      .fault.effect = EFFECT_NONE,
                                       .output = outcome == REPORT_COMPLETED ? step->input
                                                                             : bytes_of(NULL, 0)};
     const struct command sent = {.kind = CMD_STEP_REPORT, .session = world_id(1), .report = report};
@@ -377,6 +379,7 @@ static void traces_record(uint64_t seed, int only, char traces[TANGLED_ITEMS][TR
         only);
     prepare();
     world.misses_rows = world.is_checked_inside = only == ANY;
+    world.level = LEVEL_DOUBTS - 1; /* so that an item goes on after it has interrupted a step */
     launch(source);
     while (step_of(ANY) != NULL) {
         const int64_t item = (int64_t)(random_next(&order) % TANGLED_ITEMS);

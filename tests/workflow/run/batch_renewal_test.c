@@ -94,7 +94,8 @@ static void report(bool fails)
     const struct msg_report sent = {.run = step->run,
                                     .step = step->step,
                                     .fence = step->fence,
-                                    .outcome = fails ? REPORT_FAILED : REPORT_COMPLETED};
+                                    .outcome = fails ? REPORT_FAILED : REPORT_COMPLETED,
+                                    .fault.effect = EFFECT_NONE};
     decide((struct command){.kind = CMD_STEP_REPORT, .session = world_id(1), .report = sent});
     timers_fire();
 }

@@ -84,7 +84,8 @@ static struct command report_of(const struct world_handout *out, enum attempt at
                                 .lease = {.session = out->session, .fence = out->handout.fence}};
     const struct msg_fault fault = {
         .title = bytes_string(attempt == IS_UNDELIVERABLE ? REPORT_UNDELIVERABLE : "Declined"),
-        .detail = BYTES_LITERAL("no")};
+        .detail = BYTES_LITERAL("no"),
+        .effect = attempt == FAILS ? EFFECT_NONE : EFFECT_UNSTATED};
     return (struct command){.kind = CMD_STEP_REPORT,
                             .session = out->session,
                             .report = {.run = out->handout.run,
@@ -155,7 +156,7 @@ static void check(const struct example *example)
              "do:\n"
              "- order: { try: [ { pay: { %s } } ], catch: { as: error } }\n"
              "- undo: { call: pawl.compensate }\n"
-             "- last: { call: ship }\n",
+             "- last: { call: ship, metadata: { pawl: { harmless: true } } }\n",
              loops_and_forks, example->task);
     decide((struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});
     const struct msg_start start = {

@@ -36,6 +36,14 @@ static void fail_as(size_t assignment, enum step_effect effect, uint32_t status)
     fail_with(assignment, (struct msg_fault){.status = status, .effect = (uint8_t)effect});
 }
 
+/* Fails the step in doubt. If the next write stops for that, allows it for the whole version. */
+static void fail_and_continue(size_t assignment, uint32_t status)
+{
+    fail_as(assignment, EFFECT_UNKNOWN, status);
+    if (newest() == assignment && strstr(driver_why("w", "[.waits[].doubt]"), "caught-unknown"))
+        ACCEPTED(CONTROL_RETRY, .accepts_doubt = true, .accepts_always = true);
+}
+
 static void world_renew(void **world)
 {
     assert_int_equal(driver_teardown(world), 0);
@@ -73,21 +81,21 @@ static void the_effect_and_the_retry_are_inferred_at_each_boundary(void **state)
         {"work", "communication", "", 499, 0},
         {"work", "communication", "", 500, UNKNOWN | RETRIED},
         {"work", "communication", "", 550, FINAL | UNKNOWN},
-        {"work", "communication", "SQLSTATE 08001", 503, UNKNOWN | RETRIED},
         {"work", "timeout", "", 400, UNKNOWN},
         {"work", "runtime", "OSError", 500, UNKNOWN | RETRIED},
         {"work", "runtime", "OSError", 500, FINAL},
-        {"work", "runtime", "OSError", 501, RETRIED},
-        {"work", "runtime", "No stock", 500, RETRIED},
-        {"mail.a", "communication", "", 421, RETRIED},
-        {"mail.a", "communication", "", 449, 0},
-        {"mail.a", "communication", "", 450, RETRIED},
-        {"mail.a", "communication", "", 459, RETRIED},
-        {"mail.a", "communication", "", 460, 0},
-        {"mail.a", "communication", "", 549, FINAL | UNKNOWN},
-        {"mail.a", "communication", "", 550, FINAL},
-        {"sql.a", "communication", "SQLSTATE 08001", 503, RETRIED},
-        {"sql.a", "communication", "SQLSTATE 08006", 503, UNKNOWN | RETRIED},
+        {"work", "runtime", "No stock", 501, UNKNOWN | RETRIED},
+        {"work", "runtime", "No stock", 409, 0},
+        {"work", "runtime", "No answer", 504, FINAL | UNKNOWN},
+        {"work", "urn:stock", "", 407, 0},
+        {"work", "urn:stock", "", 408, UNKNOWN | RETRIED},
+        {"work", "urn:stock", "", 501, RETRIED},
+        {"work", "urn:stock", "", 502, UNKNOWN | RETRIED},
+        {"work", "urn:stock", "", 503, UNKNOWN | RETRIED},
+        {"work", "urn:stock", "", 504, UNKNOWN | RETRIED},
+        {"work", "urn:stock", "", 505, RETRIED},
+        {"mail.a", "communication", "", 550, FINAL | UNKNOWN},
+        {"sql.a", "communication", "SQLSTATE 08001", 503, UNKNOWN | RETRIED},
     };
 
     for (size_t i = 0; i < COUNT_OF(cases); i++, world_renew(state)) {
@@ -124,7 +132,7 @@ static void a_try_repeats_only_when_none_of_its_steps_is_in_doubt(void **state)
                                 POLICY)),
                  doubtful, GUARD(ONCE("a"), "")));
         for (size_t k = 0; k < doubtful; k++)
-            fail_as(k, EFFECT_UNKNOWN, 500);
+            fail_and_continue(k, 500);
         for (size_t k = 0; k < settled; k++)
             ACCEPTED(NOT_HAPPENED, .key = key_of(k));
 
@@ -139,7 +147,7 @@ static void settling_one_iteration_does_not_free_the_try_of_another(void **state
     engine_skip_lint(driven.engine); /* as a stored version */
     steps_start(PLAIN DO(LOOP("each", 12, GUARD(GUARD(ONCE("a"), "") WORK("b"), POLICY), "")));
     for (int i = 0; i < 12; i++) {
-        fail_as(newest(), EFFECT_UNKNOWN, 500);
+        fail_and_continue(newest(), 500);
         play(i < 11 ? "c" : "");
     }
     for (size_t i = 0; i < 11; i++)
@@ -157,7 +165,7 @@ static void a_task_and_its_items_select_exactly_one_step(void **state)
         LOOP("x", 3, LOOP("y", 12, GUARD(WORK("pay"), "") BLOCK("b", GUARD(WORK("repay"), "")), ""),
              "")));
     for (size_t i = 0; i < 72; i++)
-        fail_as(i, EFFECT_UNKNOWN, 500);
+        fail_and_continue(i, 500);
 
     for (uint32_t i = 0; i < 36; i++) {
         const uint32_t item = i * 7 % 36;
@@ -177,7 +185,7 @@ static void exactly_the_items_that_happened_are_compensated(void **state)
         driven.random = seed;
         steps_start(SAFE DO(LOOP("each", 23, GUARD(SAGA("a"), ""), "") TASK("z", "wait: P1D")));
         for (size_t i = 0; i < ITEMS; i++)
-            fail_as(i, EFFECT_UNKNOWN, 400);
+            fail_and_continue(i, 400);
 
         /* The cancel comes first, or among the statements. */
         for (uint32_t i = 0; i < ITEMS; i++) {
@@ -211,7 +219,7 @@ static void settling_all_also_clears_the_steps_beyond_the_list(void **state)
     checks_skip();
     steps_start(PLAIN DO(LOOP("each", 515, GUARD(ONCE("a"), ""), "")));
     for (size_t i = 0; i < 515; i++)
-        fail_as(i, EFFECT_UNKNOWN, 500);
+        fail_and_continue(i, 500);
 
     /* The tasks of the unlisted steps are not known. */
     ACCEPTED(NOT_HAPPENED, .settles_all = true, .task = BYTES_LITERAL("a"));

@@ -240,6 +240,8 @@ static bool do_fail(struct film *film, const struct line *line)
     struct msg_report failed = {.outcome = REPORT_FAILED};
     failed.fault.type = arena_copy(&film->lasting, bytes_string(line->words[3]));
     failed.fault.is_final = has_word(line, "final");
+    if (strcmp(line->words[3], "runtime") == 0) /* the transcripts mean a plain rejection */
+        failed.fault.effect = EFFECT_NONE;
     failed.fault.retry_after_ms = after != NULL ? strtoul(after, NULL, 10) : 0;
     (void)value_string(json_of(film, line, 4), &failed.fault.detail);
     return report(film, line, &failed);

@@ -31,6 +31,7 @@
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/lost_attempt.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/repetition/writes.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
@@ -220,6 +221,10 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
         else if (!step->is_undo)
             wf_child_effect_take(decide, run, token, &event);
     }
+    if (run->row.unknown_count > 0)
+        TRY(wf_caught_child_note(decide, run, step));
+    if (run->row.caught_count > 0)
+        TRY(wf_caught_complete(decide, run, step));
     if (run->row.checkpoints.count > 0)
         TRY(wf_checkpoint_delete(decide, run, event.step));
     TRY(report_commit(decide, run, token, step, &event));

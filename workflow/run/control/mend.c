@@ -29,6 +29,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/warnings/answers.h"
+#include "workflow/run/warnings/fallback.h"
 
 static const struct task *task_at(const struct run *run, const struct token_row *row,
                                   const struct task_frame *top)
@@ -569,6 +570,8 @@ enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct tok
         return wf_step_revoke(decide, run, token);
     if (decide->command->control.output.size > 0)
         TRY(wf_effect_supplied(decide, run, token));
+    TRY(is_unstarted ? wf_fallback_skip(decide, run, token)
+                     : wf_caught_complete(decide, run, &token->row.awaited));
     if (token->row.awaited.is_undo && run->definition->is_safe)
         TRY(wf_child_incident_check(decide, run, &token->row.awaited));
     if (step_state_of(&token->row.awaited) == STEP_SHELVED)

@@ -76,6 +76,10 @@ static const char *rejection_of(enum link_state state)
         return "the workflow that ran it has continued or finished without it, and would not "
                "compensate its further work; nothing was changed; fork it to do that work in an "
                "independent workflow";
+    if (state == LINK_SEVERED)
+        return "a workflow above it was deleted, so a retry further up could repeat its work; "
+               "nothing was changed; retry the top workflow, or fork this one to do that work in "
+               "an independent workflow";
     return "its parent workflow has continued or finished without it; repair it individually if "
            "you still want its work";
 }

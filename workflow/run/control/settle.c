@@ -17,6 +17,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/repair/link.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/repetition/jumps.h"
 #include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/repetition/writes.h"
@@ -196,8 +197,8 @@ static enum pawl_error tries_rule_out(struct decide *decide, struct run *run, st
 static enum pawl_error listing_update(struct decide *decide, struct run *run,
                                       const struct settlement *settlement)
 {
-    if (!has_happened(decide))
-        TRY(tries_rule_out(decide, run, settlement->key));
+    TRY(has_happened(decide) ? wf_caught_confirm(decide, run, settlement->key)
+                             : tries_rule_out(decide, run, settlement->key));
 
     bool is_lost;
     TRY(compensation_is_lost(decide, run, settlement, &is_lost));
@@ -426,6 +427,10 @@ static enum pawl_error steps_settle(struct decide *decide, struct run *run)
     }
     if (run->definition != NULL)
         TRY(wf_commits_confirm(decide, run));
+
+    /* A write that has stopped for a caught failure waits for this very command. */
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        token->row.is_attended &= branch_parked_move(&token->row) != MOVE_ENTER;
     if (run->is_reopened)
         TRY(others_stop(decide, run));
 

@@ -15,6 +15,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/paging/page_out.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/request_record.h"
@@ -347,6 +348,8 @@ enum pawl_error wf_run_finish(struct decide *decide, struct run *run)
         if (run->row.status == run->status_before)
             TRY(wf_expiry_renew(decide, run->id, &run->row));
     }
+    if (run->caught != NULL)
+        TRY(wf_caught_store(decide, run));
     if (run->row.submission.size > 0)
         TRY(request_note(decide, run));
     TRY(wf_values_finish(decide, run));

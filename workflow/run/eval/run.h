@@ -60,6 +60,7 @@ struct run {
     struct id128 release;             /* the batch that `always` has started; may be none */
     struct bytes outdated_steps;      /* in the dry run of a `set`, as a value; may be empty */
     struct unknowns *unknowns;        /* storage/unknown.h; NULL: not loaded */
+    struct caught *caught;            /* repetition/caught.h; NULL: not loaded */
     struct reliving *reliving;        /* NULL: what happens to it happens now */
     struct observer *observer;        /* of that replay (observer.h); NULL: none */
     struct bytes turn;                /* of the report, until its step has ended; empty: none */
@@ -76,6 +77,7 @@ struct run {
     bool has_resolved;  /* an incident, in this decision */
     bool has_resolved_doubt;
     bool has_lost_tokens;  /* this decision has ended some beside another one */
+    bool has_slept;        /* a turn of this decision has consumed the end of a sleep */
     bool has_opened_lanes; /* this decision has started concurrent items */
     bool has_discarded;    /* as in the journal record that is written next */
     uint32_t told_count;   /* children that this decision ends with it */

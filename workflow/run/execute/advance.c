@@ -27,6 +27,7 @@
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/value.h"
@@ -321,6 +322,20 @@ enum pawl_error wf_leave_retry(struct decide *decide, struct run *run, struct to
     return wf_capture_retry(decide, run, token, output);
 }
 
+/* Ends the other branches inside the task that the token leaves. */
+static enum pawl_error losers_end(struct decide *decide, struct run *run, struct token *token)
+{
+    const bool is_overdue = wf_deadline_has_won(run, token);
+    for (const struct token *other = run->tokens; other != NULL && is_overdue; other = other->next)
+        if (wf_frames_shared(token, other) == token->frame_count)
+            TRY(wf_caught_child_note(decide, run, &other->row.awaited));
+
+    TRY(wf_abandoned_note_losers(decide, run, token));
+    TRY(wf_others_end(decide, run, token, token->frame_count - 1));
+    TRY(wf_abandoned_list(decide, run, token));
+    return is_overdue ? wf_caught_inside(decide, run, token) : PAWL_OK;
+}
+
 static enum pawl_error task_leave(struct decide *decide, struct run *run, struct token *token)
 {
     struct move move = token->move;
@@ -337,9 +352,7 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
             TRY(wf_drain_before_move(decide, run, token, token->frame_count));
         if (token->move.kind == MOVE_NONE)
             return PAWL_OK;
-        TRY(wf_abandoned_note_losers(decide, run, token));
-        TRY(wf_others_end(decide, run, token, token->frame_count - 1));
-        TRY(wf_abandoned_list(decide, run, token));
+        TRY(losers_end(decide, run, token));
     }
     const enum pawl_error error = output_make(decide, run, token, task, move.value, &number);
     if (error == PAWL_E_EXPRESSION)

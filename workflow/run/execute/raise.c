@@ -24,6 +24,7 @@
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/handled.h"
 #include "workflow/run/recovery/handler.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
@@ -164,6 +165,7 @@ static enum pawl_error fault_unwind(struct decide *decide, struct run *run, stru
     if (!is_caught)
         return uncaught(decide, run, token);
     TRY(wf_abandoned_list(decide, run, token));
+    TRY(wf_caught_fault(decide, run, token, failed_step));
     return wf_handled_catch(decide, run, token, failed_step);
 }
 

@@ -45,53 +45,47 @@ static bool is_result_error(const struct problem *problem)
     return is_too_large || is_undeliverable;
 }
 
-/* Returns whether a step that commits or is covered by a compensation has failed with an exception
- * that its handler did not expect, such as a socket's timeout. Older SDKs report that as a runtime
- * error that is not final, with the name of the class as its title. The history does not record
- * whether an error was final, so a replay checks whether the compensation was stored. */
-static bool is_unexpected(const struct decide *decide, const struct run *run,
-                          const struct token *token)
+/* Returns whether the error leaves open what the handler has done. A timeout or a gateway's error
+ * can hide a success, whatever its type, and so can an exception that nothing has classified. */
+static bool is_ambiguous(const struct fault *fault)
 {
-    const struct problem *problem = &decide->fault.problem;
-    const uint32_t call = wf_compensated_frames(run, token);
-    const bool commits = wf_run_task(run, wf_token_top(token))->is_committing_step;
-    if ((call == 0 && !commits) || !problem_is(problem->type, PROBLEM_RUNTIME) ||
-        problem->status != 500 || memchr(problem->title.data, ' ', problem->title.size) != NULL)
-        return false;
-
-    if (run->reliving == NULL || commits)
-        return !decide->fault.is_final;
-    return wf_undo_rule_applies(run, wf_run_task(run, &token->frames[call - 1]),
-                                EV_COMPENSATION_CAPTURED);
-}
-
-/* The only function that guesses from an error. Released workers rely on each of its rules. */
-static struct failed_attempt attempt_infer(const struct decide *decide, const struct run *run,
-                                           const struct token *token, struct bytes step_type)
-{
-    const struct fault *fault = &decide->fault;
     const struct problem *problem = &fault->problem;
     const int64_t status = problem->status;
-    const bool is_answer = problem_is(problem->type, PROBLEM_COMMUNICATION);
+    if (status == 408 || status == 502 || status == 503 || status == 504)
+        return true;
+    if (problem_is(problem->type, PROBLEM_COMMUNICATION))
+        return status / 100 != 4;
+    if (problem_is(problem->type, PROBLEM_RUNTIME))
+        return status >= 500 && !fault->is_final;
+    return is_transport_error(problem);
+}
 
-    const bool is_http_rejection = is_answer && status / 100 == 4 && status != 408;
-    const bool is_mail_rejection =
-        is_answer && bytes_have_prefix(step_type, BYTES_LITERAL("mail.")) &&
-        (fault->is_final ? status >= 550 : status == 421 || status / 10 == 45);
-    const bool is_sql_unconnected = bytes_have_prefix(step_type, BYTES_LITERAL("sql.")) &&
-                                    bytes_equal(problem->title, BYTES_LITERAL("SQLSTATE 08001"));
-    const bool is_ambiguous = is_transport_error(problem) && !is_http_rejection &&
-                              !is_mail_rejection && !is_sql_unconnected;
-
+/* The only function that guesses from an error. */
+static struct failed_attempt attempt_infer(const struct fault *fault)
+{
+    const int64_t status = fault->problem.status;
     struct failed_attempt attempt = {
-        .outcome = OUTCOME_PRESUMED_NONE,
-        .is_retryable = !fault->is_final &&
-                        (status == 408 || status == 429 || status >= 500 || is_mail_rejection),
+        .outcome = is_ambiguous(fault) ? OUTCOME_UNKNOWN : OUTCOME_PRESUMED_NONE,
+        .is_retryable = !fault->is_final && (status == 408 || status == 429 || status >= 500),
         .is_inferred = true};
-    if (is_result_error(problem))
+    if (is_result_error(&fault->problem))
         attempt.outcome = OUTCOME_RESULT_LOST;
-    else if (is_ambiguous || is_unexpected(decide, run, token))
-        attempt.outcome = OUTCOME_UNKNOWN;
+    return attempt;
+}
+
+/* A history from below cluster version 13 has no verdicts, so what followed the failure decides: it
+ * was retryable if it was retried, and in doubt if its compensation was stored. */
+static struct failed_attempt attempt_recall(const struct decide *decide, const struct run *run,
+                                            const struct token *token)
+{
+    struct failed_attempt attempt = attempt_infer(&decide->fault);
+    const uint32_t call = wf_compensated_frames(run, token);
+    attempt.is_retryable = !decide->fault.is_final;
+    if (call > 0 && attempt.outcome != OUTCOME_RESULT_LOST)
+        attempt.outcome = wf_undo_rule_applies(run, wf_run_task(run, &token->frames[call - 1]),
+                                               EV_COMPENSATION_CAPTURED)
+                              ? OUTCOME_UNKNOWN
+                              : OUTCOME_PRESUMED_NONE;
     return attempt;
 }
 
@@ -125,11 +119,10 @@ static struct failed_attempt attempt_read(const struct decide *decide, const str
                                        .is_retryable = past->is_retryable,
                                        .is_inferred = past->is_inferred,
                                        .is_recorded = true};
-
-    struct failed_attempt attempt = attempt_infer(decide, run, token, step->type);
     if (past != NULL)
-        return attempt;
+        return attempt_recall(decide, run, token);
 
+    struct failed_attempt attempt = attempt_infer(&decide->fault);
     attempt.is_recorded = true;
     attempt.is_retryable |= reported->is_retryable && !reported->is_final;
     if (reported->effect != EFFECT_UNSTATED) {
@@ -246,6 +239,6 @@ enum pawl_error wf_attempt_account(struct decide *decide, struct run *run, struc
         (is_transport_error(problem) || problem_is(problem->type, PROBLEM_QUOTA)))
         return wf_undo_capture_unknown(decide, run, token);
 
-    const bool is_stated_unknown = !attempt->is_inferred && accounting == ACCOUNTS_AS_UNKNOWN;
-    return compensation_store(decide, run, token, accounting, is_stated_unknown || was_interrupted);
+    return compensation_store(decide, run, token, accounting,
+                              accounting == ACCOUNTS_AS_UNKNOWN || was_interrupted);
 }

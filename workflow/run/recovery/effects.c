@@ -7,6 +7,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/handled.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/outcome.h"
@@ -429,10 +430,12 @@ enum pawl_error wf_effect_settle(struct decide *decide, struct run *run, const s
 {
     struct undo_row undo;
     struct bytes key;
-    if (run->row.unknown_count == 0)
+    if (run->row.unknown_count == 0 && run->row.caught_count == 0)
         return PAWL_OK;
     TRY(wf_undo_get(decide, run, token->row.undoing.undo, &undo));
     TRY(wf_undo_work_key(decide, run, &undo, &key));
+    if (change == UNKNOWN_COMPENSATED)
+        TRY(wf_caught_compensate(decide, run, key));
 
     for (size_t i = 0; i < run->undo_count && change == UNKNOWN_COMPENSATED; i++)
         if (run->undos[i].number == token->row.undoing.undo && run->undos[i].is_counted)

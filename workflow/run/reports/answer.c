@@ -11,6 +11,7 @@
 #include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/repair/link.h"
 #include "workflow/run/storage/unknown.h"
+#include "workflow/run/warnings/fallback.h"
 
 static bool is_unattended(const struct token *token)
 {
@@ -40,7 +41,8 @@ static enum pawl_error command_carry_out(struct decide *decide, struct run *run,
 {
     struct command command = {.kind = CMD_CONTROL, .control = control};
     command.control.run = run->id;
-    command.control.by = BYTES_LITERAL("worker");
+    if (control.by.size == 0)
+        command.control.by = BYTES_LITERAL("worker");
 
     const struct command *asked = decide->command;
     decide->command = &command;
@@ -125,6 +127,41 @@ static enum pawl_error report_settle(struct decide *decide, struct run *run,
     return command_carry_out(decide, run, settle);
 }
 
+/* ---- a write after a caught failure ---- */
+
+/* Retries one such incident whose reason has gone or changed, and leaves the others to a further
+ * errand. decide->command names the run as a report does. */
+static enum pawl_error fallback_answer(struct decide *decide)
+{
+    struct run run;
+    struct caught_view view;
+    TRY(wf_run_load(decide, decide->command->report.run, &run));
+    if (run.row.status != RUN_PAUSED || run.row.is_quarantined)
+        return PAWL_OK;
+    TRY(wf_run_define(decide, &run));
+    TRY(wf_caught_view(decide, &run, &view));
+
+    uint32_t incident = 0, count = 0;
+    for (const struct token *token = run.tokens; token != NULL && count < 2; token = token->next) {
+        struct token_row row = token->row;
+        struct doubt doubt;
+        struct caught_obstacle obstacle;
+        row.frames = (struct list){token->frames, token->frame_count};
+        TRY(wf_fallback_find(&view, &row, &doubt, &obstacle));
+        if (doubt.check != DOUBT_NONE && !caught_obstacle_is(&obstacle, &doubt) &&
+            is_unattended(token) && count++ == 0)
+            incident = row.incident;
+    }
+    if (count > 1)
+        TRY(wf_unknowns_review(decide, &run));
+
+    const struct msg_control retry = {.act = CONTROL_RETRY,
+                                      .incident = incident,
+                                      .by = BYTES_LITERAL("pawl"),
+                                      .reason = BYTES_LITERAL(CAUGHT_SETTLED_REASON)};
+    return count > 0 ? command_carry_out(decide, &run, retry) : PAWL_OK;
+}
+
 /* ---- the errand ---- */
 
 /* decide->command names the run and the step as a report does. */
@@ -165,5 +202,6 @@ enum pawl_error wf_answer(struct decide *decide, const struct errand *errand)
         .kind = CMD_STEP_REPORT,
         .report = {.run = errand->parent.run, .step = errand->parent.step}};
     enum pawl_error rejection;
-    return wf_decide_if_allowed(decide, &command, step_answer, &rejection);
+    return wf_decide_if_allowed(
+        decide, &command, errand->parent.step != 0 ? step_answer : fallback_answer, &rejection);
 }

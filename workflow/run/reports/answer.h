@@ -14,6 +14,8 @@
  *    was raised, nor in a child that its parent has given up.
  * 4. An error that is more than the doubt stays: a real failure, or the deadline of a block. The
  *    deadline of the step itself yields to its result, but no step is sent after it.
+ * 5. An errand without a step retries a write that has stopped for a caught failure, once that is
+ *    settled or denied by a late report (warnings/fallback.h).
  */
 #ifndef PAWL_WORKFLOW_RUN_REPORTS_ANSWER_H
 #define PAWL_WORKFLOW_RUN_REPORTS_ANSWER_H
@@ -25,6 +27,8 @@ struct errand;
 
 /* The reason of a settlement by a late report; for checkers. */
 #define LATE_REPORT_REASON "the only attempt in doubt has reported late"
+/* The reason of a retry under rule 5. */
+#define CAUGHT_SETTLED_REASON "the outcome of the earlier step is known"
 
 /* Decides an ERRAND_ANSWER. */
 MUST_USE enum pawl_error wf_answer(struct decide *decide, const struct errand *errand);

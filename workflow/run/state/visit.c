@@ -280,11 +280,32 @@ enum pawl_error wf_inherited_key(struct arena *arena, const struct undo_row *und
                                        : wf_idempotency_key(arena, undo->origin, &step, key_out);
 }
 
-bool wf_key_has_iterations(struct bytes key, const struct task_frame *frames, uint32_t count)
+static size_t visit_offset(struct bytes key)
 {
     size_t at = key.size;
     while (at > 0 && key.data[at - 1] != '/')
         at--;
+    return at;
+}
+
+uint32_t wf_key_round(struct bytes key, uint32_t depth)
+{
+    uint32_t list = 0, round = 0;
+    bool is_in_brackets = false;
+
+    for (size_t at = visit_offset(key); at < key.size; at++) {
+        const uint8_t letter = key.data[at];
+        if (is_in_brackets && letter != ']' && list == depth)
+            round = round * 10 + (uint32_t)(letter - '0');
+        list += letter == '.';
+        is_in_brackets = letter == '[' || (is_in_brackets && letter != ']');
+    }
+    return round;
+}
+
+bool wf_key_has_iterations(struct bytes key, const struct task_frame *frames, uint32_t count)
+{
+    size_t at = visit_offset(key);
 
     for (uint32_t i = 0; i < count; i++) {
         const size_t begin = at;

@@ -33,6 +33,8 @@ void wf_visit_discard(struct run *run, const struct task *loop, struct bytes ite
 void wf_visits_carry(struct run *run, const uint32_t *there);
 /* Returns whether the key belongs to the iterations that the first `count` frames are in. */
 bool wf_key_has_iterations(struct bytes key, const struct task_frame *frames, uint32_t count);
+/* Returns the iteration that the key names for the frame at `depth`. */
+uint32_t wf_key_round(struct bytes key, uint32_t depth);
 /* Returns the run that an idempotency key names, or none if the key is malformed. */
 struct id128 wf_key_run(struct bytes key);
 

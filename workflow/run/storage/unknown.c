@@ -425,6 +425,16 @@ enum pawl_error wf_unknowns_transfer(struct decide *decide, struct id128 child, 
     return count_send(decide, child, row, heir, (struct counts){0}, counts_of(row));
 }
 
+enum pawl_error wf_unknowns_review(struct decide *decide, struct run *run)
+{
+    const struct timer_row timer = {.kind = TIMER_ERRAND,
+                                    .errand = {.kind = ERRAND_ANSWER,
+                                               .parent.run = run->id,
+                                               .namespace_name = run->row.namespace_name}};
+    return wf_timer_row_put(decide, decide->context->now_us, run->id, ++run->row.timer_last,
+                            &timer);
+}
+
 enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run)
 {
     struct unknowns *list = run->unknowns;
@@ -441,6 +451,8 @@ enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run)
         (list->stored.total != counts.total || list->stored.handled != counts.handled ||
          list->stored.notes != counts.notes))
         TRY(count_send(decide, run->id, &run->row, run->row.parent.run, list->stored, counts));
+    if (list->is_changed && run->row.caught_count > 0 && run->row.status == RUN_PAUSED)
+        TRY(wf_unknowns_review(decide, run));
     list->stored = counts;
     list->is_changed = false;
     return PAWL_OK;

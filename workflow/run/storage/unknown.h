@@ -53,6 +53,9 @@ MUST_USE enum pawl_error wf_unknown_doubt_find(struct decide *decide, struct run
 /* Applies an ERRAND_OUTCOMES to the parent. */
 MUST_USE enum pawl_error wf_unknown_of_child(struct decide *decide, struct run *run,
                                              const struct errand *errand);
+/* Lets a later decision resolve an incident about a caught failure, if that has lost its reason
+ * (reports/answer.h). */
+MUST_USE enum pawl_error wf_unknowns_review(struct decide *decide, struct run *run);
 /* Writes the list if it has changed, and notifies the parent of a new count. */
 MUST_USE enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run);
 /* Moves a child's count from its parent to the fork that adopts it. The caller stores `row`. */

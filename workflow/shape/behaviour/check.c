@@ -7,7 +7,6 @@
 #include "workflow/shape/behaviour/answers.h"
 #include "workflow/shape/behaviour/cases.h"
 #include "workflow/shape/behaviour/compensations.h"
-#include "workflow/shape/behaviour/deadlines.h"
 #include "workflow/shape/behaviour/decisions.h"
 #include "workflow/shape/behaviour/exits.h"
 #include "workflow/shape/behaviour/races.h"
@@ -120,7 +119,6 @@ enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
             TRY(covered_cases_check(&review, task));
         TRY(absences_check(&review, task));
         TRY(texts_check(&review, task));
-        TRY(late_writes_check(&review, task));
         TRY(abandoned_work_check(&review, task));
         TRY(rounds_check(&review, task));
         if (task->compensation != NULL) {

@@ -7,6 +7,7 @@
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/paging/page_in.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/may_fail.h"
@@ -252,8 +253,9 @@ static enum pawl_error outcome_take(struct decide *decide, struct run *run, stru
         return code_turn_outdate(decide);
 
     *input = outcome_input(operation);
+    run->has_slept |= operation->task == CODE_SLEEP;
     code_operation_remove(code, operation);
-    return PAWL_OK;
+    return input->kind == INPUT_ERROR ? wf_caught_operation(decide, run, (uint32_t)id) : PAWL_OK;
 }
 
 static enum pawl_error signal_take(struct decide *decide, struct run *run, struct bytes event,

@@ -7,9 +7,11 @@
 #include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/ending.h"
+#include "workflow/run/execute/family.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/handled.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/tasks.h"
 #include "workflow/tasks/code/unused_work.h"
@@ -186,6 +188,21 @@ static bool must_drain(const struct decide *decide, const struct run *run,
            wf_drain_awaits_step(decide, run, token);
 }
 
+/* A function that cancels an operation when a sleep has ended gives it up at a deadline. */
+static enum pawl_error lane_cancel(struct decide *decide, struct run *run, struct token *token)
+{
+    if (!run->has_slept)
+        return code_lane_interrupt(decide, run, token);
+
+    const enum pawl_error error = wf_caught_child_note(decide, run, &token->row.awaited);
+    if (error == PAWL_E_NOT_LOADED) /* the turn often cancels other children too */
+        TRY(wf_children_load(decide, run));
+    TRY(error);
+
+    TRY(code_lane_interrupt(decide, run, token));
+    return wf_caught_inside(decide, run, token);
+}
+
 enum pawl_error code_lanes_sweep(struct decide *decide, struct run *run)
 {
     struct code_row *code = run_code(&run->row);
@@ -195,7 +212,7 @@ enum pawl_error code_lanes_sweep(struct decide *decide, struct run *run)
         const bool is_cancelled = operation != NULL && operation->state == OPERATION_CANCELLED &&
                                   !must_drain(decide, run, token);
         if (is_cancelled) {
-            TRY(code_lane_interrupt(decide, run, token));
+            TRY(lane_cancel(decide, run, token));
             code_operation_remove(code, operation);
         }
 

@@ -95,16 +95,6 @@ function unfilled(path: string, design: Design): Advice {
   return { message: `${labelAt(path, design)} may be empty here. ${remedy}` };
 }
 
-function secondWrite({ task, step, next }: Values, { places }: Design): Advice {
-  const title = (id: string) => `"${places.get(id)?.block.title ?? id}"`;
-  const remedy = task === step ? 'Stop there instead' : `Give ${title(step)} an undo`;
-  return {
-    message:
-      `After its deadline, ${title(next)} runs although ${title(step)} may have taken effect. ` +
-      `${remedy}, or first let a person check in an approval at the deadline.`,
-  };
-}
-
 /** The finding is at the event, but the setting belongs to a loop around it. */
 function concurrentEvent(pointer: string, { places }: Design): Advice {
   const has = (id: string) => {
@@ -159,8 +149,6 @@ export function adviceFor(problem: Problem, design: Design): Advice {
       return unfilled(values.field, design);
     case 'unreachable-block':
       return neverReached(values, design);
-    case 'write-after-deadline':
-      return secondWrite(values, design);
     default:
       return { message: SENTENCES[reason] };
   }

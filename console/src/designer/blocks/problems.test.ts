@@ -33,7 +33,7 @@ import {
   update,
   when,
 } from '../../../test/support/kit';
-import type { Block, Exit, Field, FieldType, Process } from '../model/process';
+import type { Block, Field, FieldType, Process } from '../model/process';
 import { definitionOf, findingsOf, problemsExcept } from '../../../test/support/engine';
 import { render } from '../model/text';
 import { obstacleOf } from '../obstacle';
@@ -364,43 +364,6 @@ test.each<[FieldType, string, string]>([
     'error at Start: level: Row 2 never applies, because row 1 covers it.',
   ]);
   expect(withRows(narrow, wide)).toEqual([]);
-});
-
-const UNDO = { undo: request('refund') };
-const WORKER = { action: { type: 'worker', call: 'bank.pay', values: {} } } as const;
-const AGAIN = service('again');
-const overdue = (...content: (Block | Exit)[]) => after('1 hours', ...content);
-const payment = (...content: (Block | Exit)[]) => service('pay', UNDO, overdue(...content));
-
-test.each<[string, Block[]]>([
-  ['in its branch', [payment(AGAIN, finish('Paid'))]],
-  ['after it', [payment(), AGAIN]],
-  ['after the choice around it', [choice('c', when('price > 5', payment())), AGAIN]],
-  ['before a person checks', [payment(AGAIN, approval('a'))]],
-  ['beside an error exit', [service('pay', {}, refused(stop('No')), overdue()), AGAIN]],
-  ['after an approval that every run needs', [payment(), approval('a'), AGAIN]],
-  ['by a worker', [service('pay', WORKER, overdue()), AGAIN]],
-  ['after a group', [group('g', body(service('pay')), overdue(AGAIN))]],
-])('a deadline warns of a second payment %s', (_, blocks) => {
-  const problems = problemsOf(withBlocks(...blocks));
-  expect(problems).toMatchObject([
-    { severity: 'warning', task: blocks[0]?.id === 'g' ? 'g' : 'pay' },
-  ]);
-  expect(problems[0]?.message).toContain('"again" runs although "pay" may have taken effect');
-});
-
-test.each<[string, Block[]]>([
-  ['it stops', [payment(mail('m', 'Sorry'), stop('Late')), AGAIN]],
-  ['its case ends', [choice('c', when('price > 5', payment(), finish('Over'))), AGAIN]],
-  ['a person checks first', [payment(approval('a'), AGAIN)]],
-  [
-    'only a refusal continues',
-    [service('pay', {}, refused(mail('m', 'Sorry')), overdue(stop('Late'))), AGAIN],
-  ],
-  ['its step only reads', [lookup('l', [], overdue()), AGAIN]],
-  ['its group is undone', [group('g', body(service('pay', UNDO)), overdue(AGAIN))]],
-])('a deadline gets no warning if %s', (_, blocks) => {
-  expect(problemsOf(withBlocks(...blocks))).toEqual([]);
 });
 
 test('a mail without a server is told which setting it lacks', () => {

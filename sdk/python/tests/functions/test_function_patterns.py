@@ -86,7 +86,7 @@ rent, give_back = pawl.update("rent", str, set[str]), pawl.update("give-back", s
 close = pawl.signal("close")
 
 
-@pawl.step("inspect", retries=0)
+@pawl.step("inspect", retries=0, harmless=True)
 def inspect_vans(step: pawl.Step[set[str]]) -> set[str]:
     if not step.input:
         raise ConnectionError("the workshop is closed")
