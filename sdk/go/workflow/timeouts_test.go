@@ -17,6 +17,7 @@ import (
 )
 
 func TestIsTimeoutAcceptsTheTimeoutThatErrTimeoutMisses(t *testing.T) {
+	work := workflow.Step[string, string]{Type: "work", Harmless: true}
 	limited := work
 	limited.Timeout = time.Second
 

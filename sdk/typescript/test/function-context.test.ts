@@ -177,7 +177,8 @@ test.each([
   [Object.assign(new StepError('no'), { data: 'of a subclass' }), undefined, undefined],
   [new Error('no', { cause: new Error('inner') }), undefined, undefined],
 ])('an error carries its data and its message (%#)', async (thrown, data, isOmitted) => {
-  const fail = step('fail', () => Promise.reject(thrown), { retry: { retries: 0 } });
+  const options = { retry: { retries: 0 }, harmless: true };
+  const fail = step('fail', () => Promise.reject(thrown), options);
   const flow = workflow(
     'flow',
     '1.0.0',
