@@ -143,8 +143,7 @@ def test_namespaces_share_a_request_until_it_is_rejected(groups: Groups) -> None
         "n/workflows?a=b", "m/workflows?a=b"]
 
     groups.finish(group, PawlError("no such namespace", response=PROBLEM, status=400))
-    assert groups.join(member(namespace="m"))
-    assert send(groups, member(), member())[1].path == "/v1/namespaces/n/calls"
+    assert groups.join(member(namespace="m")) is None
 
 
 def test_a_jwt_and_an_invalid_name_stay_in_their_namespace(groups: Groups) -> None:

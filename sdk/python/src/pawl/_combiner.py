@@ -39,7 +39,7 @@ def _waits(group: Group, attempt: Attempt) -> Iterator[float]:
     if group.line_count:
         yield _remaining(attempt).timeout
     else:  # Behind a proxy that buffers, a slow workflow would hold back the other results.
-        group.restrict_lanes(is_rejected=False)
+        group.pause_lanes()
     raise PawlError(f"no response from {attempt.gateway.url}: timed out",
                     code="TIMEOUT", outcome="unknown", retryable=True) from cause
 

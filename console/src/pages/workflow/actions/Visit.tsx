@@ -23,25 +23,18 @@ type Visit = ReturnType<typeof visitOf>;
 
 export const STALE_REASON = 'The workflow has moved on.';
 
-export function VisitFacts({ visit, waits }: Visit) {
+export function VisitFacts({ waits }: Visit) {
   const namesOf = useNames();
   const tasks = waits.flatMap(({ task }) => task ?? []);
   const since = new Set(tasks).size === 1 ? waits.at(-1)?.since : undefined;
   return (
-    <>
-      <Facts
-        inline
-        items={[
-          ['Opened at', namesOf(tasks)],
-          ['Since', since && <Time value={since} />],
-        ]}
-      />
-      {!visit && (
-        <Notice tone="warning">
-          Until the cluster is upgraded, it cannot check that the workflow is still here.
-        </Notice>
-      )}
-    </>
+    <Facts
+      inline
+      items={[
+        ['Opened at', namesOf(tasks)],
+        ['Since', since && <Time value={since} />],
+      ]}
+    />
   );
 }
 

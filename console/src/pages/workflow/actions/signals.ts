@@ -43,7 +43,7 @@ const typeOf = (given: unknown) => {
 export function expectedEvents(task: unknown, wait?: { values?: unknown }): ExpectedEvent[] {
   if (!wait) return [];
   const written = filtersOf(task).map((filter) => valueAt(filter, 'with'));
-  // A leader of an older release lists no filters, so every filter of the task counts as open.
+  // If the wait lists no filters, every filter of the task counts as open.
   const open =
     (valueAt(wait.values, 'events') as OpenFilter[] | undefined) ??
     written.map((given): OpenFilter => ({ type: typeOf(given), expected: [] }));
