@@ -220,7 +220,7 @@ static void count_print(const struct finding *finding)
     pack_map(&out, has_indices(finding) ? 3 : 2);
     pack_pair_unsigned(&out, "count", finding->count);
     indices_pack(finding, &out);
-    answer_json_print(finding->session.arguments, API_WorkflowCount, buffer_bytes(&out));
+    json_print(buffer_bytes(&out));
     buffer_done(&out);
 }
 

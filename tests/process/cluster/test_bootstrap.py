@@ -19,7 +19,7 @@ def case_init(test):
                    status)
 
     def is_told(outcome):
-        return outcome.code == 5 and 'PAWL_NOT_BOOTSTRAPPED' in outcome.err
+        return outcome.code == 5 and 'NOT_BOOTSTRAPPED' in outcome.err
 
     early = test.pawl_expiring('-o', 'json', 'wf', 'ls', at=cluster.nodes[0])
     test.check('a request before init is told to try again', is_told(early), early)

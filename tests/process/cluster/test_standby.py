@@ -277,7 +277,7 @@ def case_a_standby_never_votes(test):
     pathlib.Path(far.data).mkdir()
     pathlib.Path(far.path('identity.json')).write_bytes(identity)
     far.start()
-    wait_until('the standby', lambda: status(test, first)['nodes'][3]['lag'] == 0)
+    wait_until('the standby', lambda: status(test, first)['nodes'][3].get('lag') == 0)
     assert test.pawl('cluster', 'remove', third.name).code == 4
     assert test.pawl('cluster', 'transfer', far.name).code == 4
     assert roles(cluster.leader())[far.name] == 'standby'

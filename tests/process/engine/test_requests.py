@@ -26,7 +26,7 @@ def case_start_twice(test):
         words[-1] = str(uuid.uuid4())
         other = test.pawl(*words, namespace='shop')
         test.check(f'another request for the running id is a conflict (killed: {kill})',
-                   other.code == 4 and ('PAWL_EXISTS' in other.err or 'PAWL_CONFLICT' in other.err),
+                   other.code == 4 and ('"EXISTS"' in other.err or '"CONFLICT"' in other.err),
                    other)
         for node in cluster.nodes:
             if not node.is_running():

@@ -49,7 +49,7 @@ def _open(test, count):
 def case_each_reason(test):
     _open(test, 1)
     _start(test, 'rest', 'time')
-    _soon(test, 'rest', 'time', r'^it waits until \d{4}-.*Z, for (60|59) minutes$')
+    _soon(test, 'rest', 'timer', r'^it waits until \d{4}-.*Z, for (60|59) minutes$')
     _start(test, 'again', 'retry')
     _soon(test, 'again', 'retry', r'number 2, starts in .* minutes; the last one failed: no route')
     test.pawl_ok('wf', 'pause', 'again', '--reason', 'stock taking', namespace='shop')

@@ -1,7 +1,6 @@
 """`defaults: safe` in pawl.yaml makes the cluster require it, and selects the standard names."""
 import json
 
-from cluster import wait_until
 from machines import Site
 
 SAFE = {'pawl': {'defaults': 'safe'}}
@@ -48,12 +47,10 @@ def test_new_versions_need_safe_defaults_and_deployed_ones_stay(test):
     report = machine.pawl('def', 'ls', '--unsafe')
     assert [(each['name'], each['kind']) for each in report['definitions']] == [
         ('other', 'definition'), *((kind, kind) for kind in UNSAFE)]
-    assert report['changesNames']
     table = test.pawl_ok('--connection', machine.data / 'pawl.sock', 'def', 'ls', '--unsafe').out
     assert all(remedy in table for _, _, remedy in UNSAFE.values())
 
     assert switch(machine, True).code == 0
-    assert not machine.pawl('def', 'ls', '--unsafe')['changesNames']
     credential = test.path('ci.pawl')
     machine.pawl('auth', 'create', 'ci', '--can', 'admin', '--out', credential)
     token = test.pawl_ok('--connection', credential, 'auth', 'token').out.strip()

@@ -66,7 +66,7 @@ def case_check(test):
     checked = _check(test, node.data)
     test.check('a stopped node is sound', checked.code == 0, checked)
     report = checked.json
-    test.check('it says what it is', report['cluster'] == expected['cluster']
+    test.check('it says what it is', report['clusterId'] == expected['cluster']
                and report['name'] == node.name and len(report['members']) == 3
                and all(member['role'] == 'voter' for member in report['members']), report)
     test.check('and how far it goes', report['lastEntry'] >= expected['commitIndex']
@@ -104,7 +104,7 @@ def case_damage(test):
         file.seek(-1, os.SEEK_CUR)
         file.write(bytes([byte ^ 1]))
     outcome = _check(test, cut.data)
-    test.check('a damaged log is found', outcome.code == 1 and outcome.json['voteWithheld']
+    test.check('a damaged log is found', outcome.code == 1 and outcome.json['recovering']
                and outcome.json['problems'], outcome)
     with open(changed.path('store', 'data.mdb'), 'r+b') as file:
         content = file.read()
@@ -131,7 +131,7 @@ def _recovered(test, node, cluster_id):
                and 'Nothing was changed' in told.err and cluster_id in told.json['toDoIt'], told)
     done = _recover(test, node.data, cluster_id)
     test.check('it becomes a new cluster', done.code == 0
-               and done.json['cluster'] != cluster_id, done)
+               and done.json['clusterId'] != cluster_id, done)
     return done.json
 
 
@@ -148,7 +148,7 @@ def case_majority_lost(test):
     new = _recovered(test, left, old['cluster'])
     again = _recover(test, left.data, old['cluster'])
     test.check('the same again is harmless', again.code == 0
-               and again.json['cluster'] == new['cluster'], again)
+               and again.json['clusterId'] == new['clusterId'], again)
     left.start()
     wait_until('it to lead itself', lambda: left.status()['role'] == 'leader')
     status = left.status()
@@ -157,7 +157,7 @@ def case_majority_lost(test):
     test.check_soon('its log says so', lambda: 'from the data of another cluster' in left.said())
     test.pawl_ok('wf', 'start', 'hold', '--id', 'new', at=left, namespace='shop')
     left.stop()
-    refused = _recover(test, left.data, new['cluster'])
+    refused = _recover(test, left.data, new['clusterId'])
     test.check('a node that lacks nothing is left as it is', refused.code == 4, refused)
     report = _check(test, left.data)
     test.check('where it comes from stays with it', old['cluster'] in report.json['origin'], report)

@@ -21,7 +21,7 @@ def _restore(test, node, backup, folder):
                            '--name', node.name, '--peer', node.peer, '--client', node.client)
     node.start()
     cluster = wait_until('its cluster', lambda: node.status().get('cluster'))
-    assert outcome.json['newClusterId'] == cluster != outcome.json['cluster']
+    assert outcome.json['newClusterId'] == cluster != outcome.json['clusterId']
     assert outcome.json['paused'] is False and '--paused' in outcome.json['note']
     return outcome.json
 

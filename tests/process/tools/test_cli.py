@@ -56,7 +56,7 @@ def case_without_a_cluster(test):
     problem = test.pawl(*nowhere, '-o', 'json', 'wf', 'ls')
     error = json.loads(problem.err)
     test.check('an error as JSON',
-               error['code'].startswith('PAWL_') and error['retryable']
+               error['code'] == 'NO_LEADER' and error['retryable']
                and error['outcome'] in ('none', 'unknown'), problem)
 
 
@@ -320,7 +320,7 @@ def _keys(value):
 
 @pytest.mark.shared
 def case_answers_are_described(test):
-    """pawl_admin.h names every key of an answer."""
+    """pawl_admin.h, or the HTTP API to which it refers, names every key of an answer."""
     test.use_node()
     test.deploy(SAGA)
     worker = test.spawn('worker', test.words('run', '--type', 'shell.book', '--', 'cat'))
@@ -329,6 +329,8 @@ def case_answers_are_described(test):
                lambda: len(test.pawl_ok('-o', 'json', 'wf', 'show', 'x').json['steps']) == 2)
     with open(os.path.join(ROOT, 'client', 'pawl_admin.h')) as header:
         words = set(re.findall(r'\w+', ' '.join(re.findall(r'/\*.*?\*/', header.read(), re.S))))
+    with open(os.path.join(ROOT, 'docs', 'reference', 'http-api.md')) as page:
+        words.update(re.findall(r'`(\w+)`', page.read()))
     for command in (['wf', 'show', 'x'], ['wf', 'history', 'x'], ['wf', 'ls'], ['def', 'ls'],
                     ['def', 'show', 'saga']):
         keys = _keys(test.pawl_ok('-o', 'json', *command).json)
