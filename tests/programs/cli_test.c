@@ -415,8 +415,7 @@ static void test_cli_failures_have_their_exit_codes(void **state)
     }
     expect_run(NULL, "wf show w --timeout 100ms", NULL, 5, "",
                "error[PAWL_NO_LEADER]: 127.0.0.1:1");
-    expect_run(NULL, "wf show w --timeout 100ms -o json", NULL, 5, "",
-               "\"code\":\"NO_LEADER\"");
+    expect_run(NULL, "wf show w --timeout 100ms -o json", NULL, 5, "", "\"code\":\"NO_LEADER\"");
     expect_run(NULL, "wf start x -i '{bad'", NULL, 1, "", "error[PAWL_INVALID]");
     expect_run(NULL, "wf start x -i @/no/such/file", NULL, 2, "", "cannot read /no/such/file");
     expect_run(NULL, "wf move o1", NULL, 2, "", "; pass --to ");

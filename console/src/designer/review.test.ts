@@ -32,7 +32,7 @@ const reminded = (
 const documentOf = (tasks: string) => parseSource(`${HEAD}do: [${tasks}]`).value;
 
 function lint(input: string): Finding[] {
-  const words = 'def lint - -o json --names standard'.split(' ');
+  const words = 'def lint - -o json'.split(' ');
   const { stdout } = spawnSync(pawlProgram(), words, { input, encoding: 'utf8' });
   return JSON.parse(stdout) as Finding[];
 }

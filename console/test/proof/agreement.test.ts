@@ -100,7 +100,7 @@ test('lint finds nothing wrong with what the compiler writes', () => {
   ];
   const findings = findingsOf(cases.map(({ definition }) => definition));
   const others = findings.filter(({ reason }) => !earned.includes(reason));
-  expect(others.map(({ trial, text }) => `tree ${trial}: ${text}`).slice(0, 8)).toEqual([]);
+  expect(others.map(({ trial, message }) => `tree ${trial}: ${message}`).slice(0, 8)).toEqual([]);
 });
 
 test('reading a written tree returns it, also after edits, and comments stay', async () => {

@@ -32,7 +32,7 @@ interface Finding {
   severity: string;
   reason: string;
   values?: Record<string, unknown>;
-  text: string;
+  message: string;
   line: number;
   column: number;
 }
@@ -70,9 +70,10 @@ export const findingsOf = (definitions: unknown[]) =>
 export function failuresOf(process: Process, scenario: object): string[] {
   const definition = definitionOf(process);
   const verdicts = verdictsOf([{ definition, scenarios: { only: scenario } }]);
-  const findings = [...findingsOf([definition]), ...verdicts.flatMap(({ failures }) => failures)];
+  const findings = findingsOf([definition]).map(({ message }) => message);
+  const failures = verdicts.flatMap(({ failures }) => failures.map(({ text }) => text));
   const isSame = isEqual(read(definition), process);
-  return [...(isSame ? [] : ['it opens as other blocks']), ...findings.map(({ text }) => text)];
+  return [...(isSame ? [] : ['it opens as other blocks']), ...findings, ...failures];
 }
 
 /** Returns the designer's problems, as if the analyst had accepted all those of these topics. */

@@ -139,7 +139,7 @@ def case_versions(test):
     expect(test, 'what another version changes', 0, ['def', 'diff', old, new],
             r'changed +/do/0/only .*cannot migrate to 1.0.0.*/do/0/only is another kind of task')
     changes = expect(test, 'as JSON', 0, ['def', 'diff', old, new, '-o', 'json']).json
-    test.check('with both lists', set(changes) == {'changes', 'refusals'}, changes)
+    test.check('with both lists', set(changes) == {'changes', 'migrationBlockers'}, changes)
     expect(test, 'one that is wrong is neither', 1,
             ['def', 'diff', old, flow(test, 'bad', '{ wait: soon }')], '', r'bad.yaml:4:19: error')
 

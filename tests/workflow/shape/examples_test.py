@@ -105,7 +105,7 @@ def warnings(pawl, documents):
     with tempfile.TemporaryDirectory() as folder:
         for number, document in enumerate(documents):
             pathlib.Path(folder, str(number)).write_text(json.dumps(document))
-        command = [pawl, 'def', 'lint', '-o', 'json', '--names', 'standard']
+        command = [pawl, 'def', 'lint', '-o', 'json']
         command += map(str, range(len(documents)))
         output = subprocess.run(command, cwd=folder, capture_output=True, check=False).stdout
     found = [[] for _ in documents]

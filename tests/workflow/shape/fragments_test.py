@@ -42,7 +42,7 @@ def findings_of(pawl: pathlib.Path, definitions: dict[str, Any]) -> Any:
         for name, definition in definitions.items():
             pathlib.Path(folder, name).write_text(json.dumps(definition))
 
-        command = [str(pawl), 'def', 'lint', '-o', 'json', '--names', 'standard', *definitions]
+        command = [str(pawl), 'def', 'lint', '-o', 'json', *definitions]
         done = subprocess.run(command, cwd=folder, capture_output=True, check=False)
     return json.loads(done.stdout)
 

@@ -416,7 +416,7 @@ test('the command line repeats the problems of a design until an edit fixes them
 
   const findings = findingsOf([exported, fixed]);
   expect(findings).toMatchObject([{ trial: 0, reason: 'design-problem' }]);
-  expect(findings[0]?.text).toContain('extend: It changes rent after "boss" has approved it');
+  expect(findings[0]?.message).toContain('extend: It changes rent after "boss" has approved it');
   expect(read(write(wrong, exported, ['Another wording']))).toEqual(wrong);
 });
 
