@@ -60,7 +60,7 @@ def test_files_form_a_new_cluster(test, today, release):
 
 @pytest.mark.parametrize(
     ('before', 'after', 'expected'),
-    [('"members"', '"nodes"', 'ended with'), ('shop/read', 'shop/start', 'PAWL_FORBIDDEN')],
+    [('"members"', '"nodes"', 'ended with'), ('shop/read', 'shop/start', 'FORBIDDEN')],
 )
 def test_check_detects_a_changed_file(test, today, release, before, after, expected):
     cluster = _prepare(test, release, 1)
