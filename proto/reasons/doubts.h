@@ -36,6 +36,12 @@ struct doubt_rule {
 
 const struct doubt_rule *doubt_rule(enum doubt_check check);
 
+/* Such a check is about what has happened, so no correction of data or definition answers it. */
+static inline bool doubt_is_about_commit(enum doubt_check check)
+{
+    return check == DOUBT_PRECEDES_COMMIT || check == DOUBT_PASSED_COMMIT;
+}
+
 /* Every text may be empty. Only `expression` never contains data. */
 struct doubt {
     enum doubt_check check;

@@ -175,7 +175,7 @@ def test_a_cancelled_function_names_the_step_that_is_in_doubt(test: Any) -> None
 
 def test_a_cancel_that_came_too_late_is_explained(test: Any) -> None:
     order = Order(test, CHARGE + ', ship: {call: ship, metadata: {pawl: {commit: true}}},'
-                                 ' mail: {call: mail}')
+                                 ' mail: {call: mail, metadata: {pawl: {harmless: true}}}')
     serve(order.api, 'charge', output={})
     serve(order.api, 'ship', output={})
     order.run('wf cancel o')

@@ -1,3 +1,3 @@
 pawl_room(definition
-  FOLDERS read clauses calls analysis .
+  FOLDERS read clauses calls analysis commits .
   ROOMS time schema expression gate proto)

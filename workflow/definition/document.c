@@ -11,7 +11,6 @@
 #include "workflow/definition/analysis/trap.h"
 #include "workflow/definition/analysis/uncorrelated.h"
 #include "workflow/definition/analysis/unread.h"
-#include "workflow/definition/calls/committing_step.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/calls/masked_headers.h"
@@ -21,6 +20,7 @@
 #include "workflow/definition/clauses/record.h"
 #include "workflow/definition/clauses/request_form.h"
 #include "workflow/definition/clauses/step_schemas.h"
+#include "workflow/definition/commits/committing_step.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/definition/read/on_migrate.h"
@@ -427,6 +427,13 @@ enum pawl_error compile_document(struct compile *compile)
     if (compile_is_new(compile))
         CHECK(compile, mixed_signal_types_reject(compile));
 
+    struct definition *definition = compile->definition;
+    definition->task_count = compile->task_count;
+    definition->tasks = arena_array(compile->arena, compile->task_count, sizeof(struct task *));
+    if (definition->tasks == NULL)
+        return PAWL_E_NO_MEMORY;
+    memcpy(definition->tasks, compile->tasks, compile->task_count * sizeof(struct task *));
+
     /* The tasks of a function are placeholders, and no data flows between them. */
     const bool is_code = compile->definition->is_code;
     if (compile_is_new(compile) && compile->definition->is_safe && !is_code) {
@@ -446,12 +453,6 @@ enum pawl_error compile_document(struct compile *compile)
     }
     if (!is_code && (compile->findings == NULL || compile->findings->error_count == 0))
         unread_outputs_find(compile);
-    struct definition *definition = compile->definition;
-    definition->task_count = compile->task_count;
-    definition->tasks = arena_array(compile->arena, compile->task_count, sizeof(struct task *));
-    if (definition->tasks == NULL)
-        return PAWL_E_NO_MEMORY;
-    memcpy(definition->tasks, compile->tasks, compile->task_count * sizeof(struct task *));
     definition->warnings = compile->warnings;
     definition->warning_count = compile->warning_count;
     return PAWL_OK;

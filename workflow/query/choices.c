@@ -284,6 +284,8 @@ static enum pawl_error cause_find(struct choices *choices)
 static bool needs_sentence(const struct repair_plan *plan)
 {
     const enum wait_help help = plan->wait->help;
+    if (doubt_is_about_commit(doubt_unpack(plan->wait->doubt).check))
+        return false;
     if (plan->repair_count == 0)
         return help != HELP_OTHER && help != HELP_RAISE && help != HELP_GIVEN_UP;
     return help == HELP_TRY && plan->repair_count == 1;

@@ -42,6 +42,7 @@ static const struct field frame_fields[] = {
     FIELD(struct task_frame, held_ms, 23, FIELD_U32),
     FIELD(struct task_frame, collected, 24, FIELD_U32),
     FIELD(struct task_frame, unrepeatable_count, 40, FIELD_U8),
+    FIELD(struct task_frame, has_commit, 47, FIELD_BOOL),
 };
 SCHEMA_LOOPS(frame)
 static const struct schema schema_frame = SCHEMA_LOOPED("frame", struct task_frame, frame);
@@ -344,6 +345,8 @@ static const struct field code_row_fields[] = {
     FIELD(struct code_row, accepted, 30, FIELD_STRING),
     FIELD(struct code_row, paging, 31, FIELD_MESSAGE, .is_list = true, .schema = &schema_paging),
     FIELD(struct code_row, forked_lineage, 32, FIELD_ID),
+    FIELD(struct code_row, committed, 47, FIELD_BINARY),
+    FIELD(struct code_row, committed_from, 48, FIELD_U32),
 };
 const struct schema schema_code_row = SCHEMA("code-row", struct code_row, code_row_fields);
 
@@ -760,6 +763,7 @@ static const struct field journal_event_fields[] = {
     FIELD(struct journal_event, warning, 30, FIELD_STRING),
     FIELD(struct journal_event, original_task, 31, FIELD_STRING),
     FIELD(struct journal_event, frees_slot, 32, FIELD_BOOL),
+    FIELD(struct journal_event, has_committed, 47, FIELD_BOOL),
 };
 SCHEMA_LOOPS(journal_event)
 static const struct schema schema_journal_event =

@@ -30,12 +30,21 @@ enum frame_phase {
     PHASE_TOLERATED = 8, /* of a batch: the item has failed with `error`, and is compensated */
 };
 
+/* What has completed inside the call of a reusable task that has a compensation. */
+enum completed_step {
+    COMPLETED_NOTHING = 0,
+    COMPLETED_STEP = 1,
+    COMPLETED_WRITE =
+        2, /* a step that is neither a read nor harmless; from cluster version 17 on */
+};
+
 /* A task that has begun and not ended. */
 struct task_frame {
     uint32_t task;
     uint8_t phase;
     /* Of a try: the failed steps inside it that must not be sent again (run/state/outcome.h). */
     uint8_t unrepeatable_count;
+    bool has_commit;           /* see run/commits/passed_commit.h; from cluster version 17 on */
     uint32_t raw_input, input; /* value numbers; 0: not kept */
     uint32_t error;   /* value: what a try has caught last; 0: nothing, or nobody will ask */
     uint32_t held_ms; /* since it began, the tasks inside it have waited so long behind limits */
@@ -64,7 +73,7 @@ struct task_frame {
     union {
         uint32_t item_offset;        /* where the round's item starts in `items`, in bytes */
         uint32_t exit_way;           /* of an extension: how its task was left, for task_way */
-        uint32_t has_completed_step; /* of the call of a function with a compensation: 0 or 1 */
+        uint32_t has_completed_step; /* enum completed_step */
     };
     union {
         uint32_t round_mark; /* undos with higher numbers were captured in this round; 0: all */
@@ -327,7 +336,7 @@ struct pending_undo {
     bool is_partial;    /* with `is_unknown`: a step of its function is known to have completed */
     bool is_in_doubt;   /* it was interrupted after an attempt that may have taken effect */
     bool is_counted;    /* its work was abandoned, and the list of unknown outcomes was full */
-    bool precedes_commit; /* see run/warnings/narrow_commit.h */
+    bool precedes_commit; /* see run/commits/narrow_commit.h */
     bool was_started;     /* not stored: in this decision, or in the history that a fork replays */
 
     /* It compensates nothing, but stands for a committing step in doubt (run/recovery/commit.h). */
@@ -375,7 +384,7 @@ enum listing_cause {
     LISTED_OTHERWISE = 0,  /* it is in doubt, its compensation was interrupted, or it is older */
     LISTED_ACCEPTED = 1,   /* the step has failed after it took effect */
     LISTED_ABANDONED = 2,  /* the run has continued without its branch */
-    LISTED_UNFINISHED = 3, /* no step, but the clean-up of a cancelled function */
+    LISTED_UNFINISHED = 3, /* a function's clean-up, or the work after a commit */
     LISTED_DROPPED = 4,    /* a function has ended while the operation was waiting to run */
 };
 
@@ -776,14 +785,15 @@ struct audit_row {
 
 struct journal_event {
     uint8_t kind;
-    bool is_same;      /* task, type, step and attempt are those of the event before it */
-    uint8_t effect;    /* EV_STEP_FAILED: enum step_effect, of this attempt; then also: */
-    bool is_retryable; /* another attempt can help */
-    bool is_inferred;  /* the worker has not stated the effect */
-    bool frees_slot;   /* EV_STEP_DETACHED: as in struct code_operation; a replay does the same */
-    struct bytes task; /* pointer */
-    struct bytes type; /* step type; what a person asked for */
-    struct bytes by;   /* that person, by his own word */
+    bool is_same;       /* task, type, step and attempt are those of the event before it */
+    uint8_t effect;     /* EV_STEP_FAILED: enum step_effect, of this attempt; then also: */
+    bool is_retryable;  /* another attempt can help */
+    bool is_inferred;   /* the worker has not stated the effect */
+    bool frees_slot;    /* EV_STEP_DETACHED: as in struct code_operation; a replay does the same */
+    bool has_committed; /* the child that reports has; for a replay, from cluster version 17 on */
+    struct bytes task;  /* pointer */
+    struct bytes type;  /* step type; what a person asked for */
+    struct bytes by;    /* that person, by his own word */
     uint32_t step, attempt;
     struct msg_fence fence;
     struct id128 session;
@@ -983,6 +993,8 @@ struct code_row {
     uint64_t cancelled_us;    /* while the cancellation is a pending input; else 0 */
     struct id128 first;       /* the run with which the continuations began; none: this one */
     struct id128 next;        /* the run that has its unconsumed signals; none: no run has */
+    struct bytes committed;   /* a bit for each operation (run/commits/kept_operations.h) */
+    uint32_t committed_from;  /* the ID for which the first of those bits stands */
     struct bytes accepted;    /* digests of changed arguments (run/repair/arguments.h) */
     struct list paging;       /* one struct paging if it has pages (code/pages.h); else empty */
     struct id128 forked_lineage; /* of a fork and its continuations (code/lineage.h); else none */

@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "workflow/definition/read/compile.h"
+#include "workflow/run/commits/passed_commit.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/tasks/kinds.h"
@@ -78,6 +79,7 @@ static enum pawl_error compensate_read(struct compile *compile, struct bytes nod
 static enum pawl_error compensate_run(struct decide *decide, struct run *run, struct token *token,
                                       const struct task *task)
 {
+    TRY(wf_passed_commit_check(decide, run, token));
     if (run->definition->is_safe && task->flow.kind == FLOW_END && run->tokens->next != NULL) {
         /* The other branches end anyway, and must not complete a step after the compensation. */
         wf_token_leave(token, wf_token_top(token)->input, task->flow);

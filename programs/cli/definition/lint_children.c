@@ -6,7 +6,7 @@
 #include "proto/base/limits.h"
 #include "proto/text/yaml.h"
 #include "workflow/definition/analysis/acceptance.h"
-#include "workflow/definition/calls/committing_step.h"
+#include "workflow/definition/commits/committing_step.h"
 #include "workflow/definition/read/version.h"
 
 struct lint_child {
@@ -119,7 +119,7 @@ enum pawl_error lint_children_check(struct lint_children *files, struct bytes so
     for (uint32_t i = 1; i < definition->task_count; i++) {
         const struct task *call = definition->tasks[i];
         const struct task *work =
-            call->awaits_child ? uncommitted_work_find(definition->tasks, call) : NULL;
+            call->awaits_child ? uncommitted_work_find(definition, call) : NULL;
         if (work == NULL || task_accepts(definition, call, ACCEPT_COMMIT_TOO_NARROW))
             continue;
 
@@ -128,11 +128,13 @@ enum pawl_error lint_children_check(struct lint_children *files, struct bytes so
         if (!child_commits(files, call))
             continue;
 
-        const struct definition_warning warning = narrow_child_warning(findings->arena, call, work);
-        struct finding *finding = finding_new(findings, PAWL_OK, warning.reason);
+        const struct definition_warning narrow =
+            narrow_child_describe(findings->arena, definition, call, work);
+        struct finding *finding = finding_new(findings, PAWL_E_INVALID, narrow.reason);
         if (finding == NULL)
             return PAWL_E_NO_MEMORY;
-        finding->diag = warning.diag;
+        finding->diag = narrow.diag;
+        finding->is_blocking = true;
         finding->code = run_acceptance_name(ACCEPT_COMMIT_TOO_NARROW);
         position_find(source, document, call, &finding->diag);
         findings_sort(findings);

@@ -1,4 +1,4 @@
-/* The warnings about a parent that lint can give if the child is among the files that it checks. */
+/* The errors of a parent that lint can find if the child is among the files that it checks. */
 #ifndef PAWL_CLI_DEFINITION_LINT_CHILDREN_H
 #define PAWL_CLI_DEFINITION_LINT_CHILDREN_H
 
@@ -12,7 +12,7 @@ struct lint_children {
     size_t count;
 };
 
-/* Adds a warning for each call of a child with a committing step, if a cancel can still reverse the
+/* Adds an error for each call of a child with a committing step, if a cancel can still reverse the
  * work before that call. `document` was read from `source`, and is valid. Returns PAWL_OK or
  * PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error lint_children_check(struct lint_children *files, struct bytes source,

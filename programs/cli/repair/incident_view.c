@@ -296,7 +296,7 @@ static void unsettled_work_print(struct bytes why, struct bytes wait, struct byt
                      "  after you have reversed it in the service, or to keep it: ");
     }
     if (counts.of[WORK_UNFINISHED] > 0) {
-        puts("the function has left work unfinished");
+        puts("the run has left work unfinished");
         answer_print(why, wait, "not-happened", "  if it is not needed:            ");
         answer_print(why, wait, "happened", "  after you have done it by hand: ");
     }

@@ -101,7 +101,8 @@ static const char *remark_of(struct bytes step)
     if (kind_of(step) == WORK_NOTE)
         return note_text(step);
     if (has_member(step, "cause", "unfinished"))
-        return "the clean-up failed or timed out; finish it by hand, then settle";
+        return "the run ended before it had finished its clean-up, or the work after a commit;\n"
+               "    finish that by hand, then settle";
     if (has_member(step, "cause", "dropped"))
         return "the function was cancelled or returned without this work, and possibly more;\n"
                "    do it by hand if it is still needed, then settle";

@@ -141,8 +141,11 @@ static void reject_blocked(struct request *request, const struct pawl_answer *an
     (void)value_integer(value_map_part(values, BYTES_LITERAL("line")), &line);
     (void)value_integer(value_map_part(values, BYTES_LITERAL("column")), &column);
 
-    (void)diag_fail(&request->diag, PAWL_E_INVALID, "line %d, column %d: %s", (int)line,
-                    (int)column, pawl_answer_detail(answer));
+    if (line == 0) /* the finding is about a deployed child */
+        (void)diag_fail(&request->diag, PAWL_E_INVALID, "%s", pawl_answer_detail(answer));
+    else
+        (void)diag_fail(&request->diag, PAWL_E_INVALID, "line %d, column %d: %s", (int)line,
+                        (int)column, pawl_answer_detail(answer));
     reject_linted(request, REASON(DEFINITION_REJECTED), *findings);
 }
 

@@ -1145,7 +1145,7 @@ type TaskMigration struct {
 type UnknownStep struct {
 	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
 	// the run continued without its branch. Otherwise "unfinished" for the clean-up of a cancelled
-	// function, or "dropped" for work that a function has left undone.
+	// function or the work after a commit, or "dropped" for work that a function has left undone.
 	Cause string `json:"cause,omitempty"`
 	// Its compensation ran; without a "note", possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`

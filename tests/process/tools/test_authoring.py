@@ -187,7 +187,7 @@ scenarios: { deep: { expect: { output: { deep: true } } } }
     stub.close()
 
 
-def case_lint_warns_a_parent_of_the_committing_child_among_its_files(test):
+def case_lint_rejects_a_parent_of_the_committing_child_among_its_files(test):
     def write(name, version, *tasks):
         head = (f"document: {{ dsl: '1.0.3', namespace: shop, name: {name}, version: '{version}', "
                 'metadata: { pawl: { defaults: safe } } }\ndo:\n')
@@ -198,7 +198,7 @@ def case_lint_warns_a_parent_of_the_committing_child_among_its_files(test):
         return write('order', version, charge, f'send: {{ run: {{ {child} }}{more} }}')
 
     def warnings(*files):
-        findings = test.pawl_ok('def', 'lint', *files, '-o', 'json').json
+        findings = test.pawl('def', 'lint', *files, '-o', 'json').json
         return [(each['line'], each['values']['task'], each['values']['otherTask'])
                 for each in findings if each['reason'] == 'commit-too-narrow']
 
@@ -210,7 +210,7 @@ def case_lint_warns_a_parent_of_the_committing_child_among_its_files(test):
     order = parent('1.0.0', 'latest')
 
     assert warnings(order, new, old) == warnings(old, new, order) == [(4, 'send', 'charge')]
-    assert test.pawl('def', 'lint', '--strict', order, new).code == 1
+    assert test.pawl('def', 'lint', order, new).code == 1
     assert warnings(order) == warnings(order, old) == []
     assert warnings(parent('2.0.0', '1.0.0'), old, new) == []
     assert warnings(parent('3.0.0', 'latest', commit), new) == []

@@ -120,7 +120,7 @@ def test_a_cancel_waits_for_the_settlement_of_a_committing_step(test):
     assert 'next repair' in test.pawl_ok('wf', 'settle', 'kept', '--effect', 'none').out
 
 
-def test_a_refund_before_a_committed_child_is_a_warning(test):
+def test_a_refund_before_a_committed_child_needs_an_operator(test):
     test.cluster(1).form()
     serve(test, 'worker')
     start_until_stopped(test, 'order', 'after', 'false')
@@ -134,9 +134,10 @@ def test_a_refund_before_a_committed_child_is_a_warning(test):
     test.pawl_ok('wf', 'settle', 'sale-True', '--effect', 'done', '--result', 'null')
 
     for workflow in 'after', 'during':
+        wait_until('the incident', lambda workflow=workflow: 'skip keeps all such work' in ' '.join(
+            test.pawl_ok('wf', 'why', workflow).out.split()))
+        test.pawl_ok('wf', 'skip', workflow)
         wait_for_status(test, workflow, 'cancelled')
-        assert 'history shows what was compensated' in test.pawl_ok('wf', 'why', workflow).out
-        assert 'commit-too-narrow' in test.pawl_ok('-o', 'json', 'wf', 'history', workflow).out
 
 
 def test_a_worker_that_was_stopped_for_a_restore_continues_from_the_backup(test):

@@ -460,9 +460,9 @@ static void a_return_lists_only_an_unused_child_that_has_compensations(void **st
 
 /* ---- a child that commits ---- */
 
-#define CHILD(id)      COMMAND("'child', 'id': " #id ", 'workflow': 'fn'")
-#define FINAL          ", 'commit': 'workflow'"
-#define NARROW_COMMITS "[.. | .warning? | strings | select(contains(\"too-narrow\"))] | length"
+#define CHILD(id) COMMAND("'child', 'id': " #id ", 'workflow': 'fn'")
+#define FINAL     ", 'commit': 'workflow'"
+#define DOUBTS    "[.waits[].doubt.check | strings]"
 
 static const char *newest_workflow(void)
 {
@@ -479,27 +479,35 @@ static const char *shipment_start(const char *events)
     return child;
 }
 
-static void refund_check(const char *warning_count)
+static void refund_check(void)
 {
-    control("w", CONTROL_CANCEL);
-    turn("w", CANCELLED RETURN(1), "");
     assert_string_equal(running("w"), "undo");
     driver_complete();
     assert_string_equal(driver_show("w", ".status"), "\"cancelled\"");
-    assert_string_equal(driver_history("w", NARROW_COMMITS), warning_count);
 }
 
-static void a_refund_after_a_committed_child_warns(void **state)
+static void hold_accept(const char *check)
+{
+    assert_string_equal(running("w"), "");
+    assert_json(driver_why("w", DOUBTS), text("['%s']", check));
+    const struct msg_control accept = {.act = CONTROL_RETRY, .accepts_doubt = true};
+    assert_int_equal(driver_control("w", accept), PAWL_OK);
+}
+
+static void a_refund_after_a_committed_child_stops(void **state)
 {
     (void)state;
     turn("w", START WORK(1, UNDOABLE), "");
     complete("w", 1);
     carry(shipment_start(RESULT(1) CHILD(2)), 1, RESULT(1) RETURN(8));
     turn("w", RESULT(2), "");
-    refund_check("1");
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED RETURN(1), "");
+    hold_accept("precedes-commit");
+    refund_check();
 }
 
-static void a_cancel_that_overtakes_a_committing_child_warns(void **state)
+static void a_cancel_that_overtakes_a_committing_child_stops(void **state)
 {
     (void)state;
     turn("w", START WORK(1, UNDOABLE), "");
@@ -507,14 +515,13 @@ static void a_cancel_that_overtakes_a_committing_child_warns(void **state)
     const char *child = shipment_start(RESULT(1) CHILD(2));
     control("w", CONTROL_CANCEL);
     turn("w", CANCELLED RETURN(1), "");
-    assert_string_equal(driver_history("w", NARROW_COMMITS), "0");
 
     complete(child, 1);
-    assert_string_equal(running("w"), "undo");
-    assert_string_equal(driver_history("w", NARROW_COMMITS), "1");
+    hold_accept("precedes-commit");
+    refund_check();
 }
 
-static void a_step_beside_a_committing_child_gives_no_warning(void **state)
+static void a_step_beside_a_committing_child_is_compensated(void **state)
 {
     (void)state;
     const char *child = shipment_start(START WORK(1, UNDOABLE) CHILD(2));
@@ -522,10 +529,12 @@ static void a_step_beside_a_committing_child_gives_no_warning(void **state)
     turn("w", RESULT(1), "");
     carry(child, 1, RESULT(1) RETURN(8));
     turn("w", RESULT(2), "");
-    refund_check("0");
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED RETURN(1), "");
+    refund_check();
 }
 
-static void an_earlier_child_of_the_same_type_gives_no_warning(void **state)
+static void an_earlier_child_of_the_same_type_is_compensated(void **state)
 {
     (void)state;
     turn("w", START CHILD(1), "");
@@ -538,18 +547,51 @@ static void an_earlier_child_of_the_same_type_gives_no_warning(void **state)
     control("w", CONTROL_CANCEL);
     turn("w", CANCELLED RETURN(1), "");
     assert_string_equal(running(sibling), "undo");
-    assert_string_equal(driver_history("w", NARROW_COMMITS), "0");
 }
 
-static void a_compensation_without_a_cancel_gives_no_warning(void **state)
+static void a_compensation_without_a_cancel_stops_too(void **state)
 {
     (void)state;
     turn("w", START WORK(1, UNDOABLE), "");
     complete("w", 1);
     carry(shipment_start(RESULT(1) CHILD(2)), 1, RESULT(1) RETURN(8));
     turn("w", RESULT(2) COMMAND("'compensate', 'id': 3"), "");
+    hold_accept("precedes-commit");
     assert_string_equal(running("w"), "undo");
-    assert_string_equal(driver_history("w", NARROW_COMMITS), "0");
+}
+
+static void a_compensation_past_the_point_of_no_return_stops(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE) WORK(2, FINAL), "");
+    complete("w", 2);
+    complete("w", 1);
+    turn("w", RESULT(2) RESULT(1) COMMAND("'compensate', 'id': 3"), "");
+    hold_accept("passed-commit");
+
+    /* The charge has completed after the shipment, but had begun before it. */
+    hold_accept("precedes-commit");
+    driver_complete();
+    assert_string_equal(offered("w"), "result 3");
+}
+
+static void a_function_that_fails_past_that_point_is_listed(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, FINAL), "");
+    carry("w", 1, RESULT(1) COMMAND("'fail', 'error': {'status': 400}"));
+    assert_json(driver_show("w", "[.status, .unknownSteps[].cause]"), "['faulted','unfinished']");
+}
+
+static void a_commit_does_not_hide_a_loser(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, UNDOABLE) WORK(2, UNDOABLE) WORK(3, ""), "");
+    for (uint32_t id = 1; id <= 3; id++)
+        complete("w", id);
+    turn("w", RESULT(1), "");
+    turn("w", RESULT(2) RESULT(3) COMMAND("'commit'") COMMAND("'return', 'losers': [2, 3]"), "");
+    assert_json(driver_show("w", "[.unknownSteps[] | .items, .cause]"), "[[2],'abandoned']");
 }
 
 static void a_supplied_result_reaches_the_compensation(void **state)
@@ -729,11 +771,14 @@ int main(void)
         FUNCTION_TEST(a_child_is_compensated_with_its_parent),
         FUNCTION_TEST(a_discarded_child_is_listed_until_it_is_compensated),
         FUNCTION_TEST(a_return_lists_only_an_unused_child_that_has_compensations),
-        FUNCTION_TEST(a_refund_after_a_committed_child_warns),
-        FUNCTION_TEST(a_cancel_that_overtakes_a_committing_child_warns),
-        FUNCTION_TEST(a_step_beside_a_committing_child_gives_no_warning),
-        FUNCTION_TEST(an_earlier_child_of_the_same_type_gives_no_warning),
-        FUNCTION_TEST(a_compensation_without_a_cancel_gives_no_warning),
+        FUNCTION_TEST(a_refund_after_a_committed_child_stops),
+        FUNCTION_TEST(a_cancel_that_overtakes_a_committing_child_stops),
+        FUNCTION_TEST(a_step_beside_a_committing_child_is_compensated),
+        FUNCTION_TEST(an_earlier_child_of_the_same_type_is_compensated),
+        FUNCTION_TEST(a_compensation_without_a_cancel_stops_too),
+        FUNCTION_TEST(a_compensation_past_the_point_of_no_return_stops),
+        FUNCTION_TEST(a_function_that_fails_past_that_point_is_listed),
+        FUNCTION_TEST(a_commit_does_not_hide_a_loser),
         FUNCTION_TEST(a_supplied_result_reaches_the_compensation),
         FUNCTION_TEST(a_loser_is_listed_until_it_is_settled),
         FUNCTION_TEST(a_loser_must_be_an_operation),

@@ -266,7 +266,7 @@ static void test_waits_that_a_timeout_ends(void **state)
 
 static void test_steps_that_a_failed_function_leaves_uncompensated(void **state)
 {
-    static const char left[] = "'s' is not compensated if the reusable task fails after it";
+    static const char left[] = "'s' is not compensated automatically if the reusable task fails";
     static const struct row rows[] = {
         {CALLS_F("do: [ { s: { call: s } }, { t: { call: t } }, { u: { call: u } } ]"), left},
         {CALLS_F("for: { in: .all }, do: [ { s: { call: s } } ]"), left},

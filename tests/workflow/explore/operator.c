@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "proto/reasons/doubts.h"
 #include "proto/repairs/repair_options.h"
 #include "tests/workflow/explore/actions.h"
 #include "tests/workflow/explore/oracle.h"
@@ -188,12 +189,13 @@ static void advice_add(struct actions *actions, enum action_kind kind, uint8_t r
 }
 
 /* The missing operand of the content `doubt` is meant, and no step repeats the work of another one,
- * so accepting these is no disturbance. */
+ * so accepting these is no disturbance. Nor is letting a compensation continue after a commit. */
 static bool is_acceptable(struct bytes doubt)
 {
     const struct bytes check = value_map_string(doubt, BYTES_LITERAL("check"));
     return bytes_equal(check, BYTES_LITERAL("missing-operand")) ||
-           bytes_equal(check, BYTES_LITERAL("caught-effect"));
+           bytes_equal(check, BYTES_LITERAL("caught-effect")) ||
+           doubt_is_about_commit(doubt_unpack(doubt).check);
 }
 
 static void acceptance_add(struct actions *actions, uint8_t run, struct bytes why)

@@ -1,5 +1,6 @@
 #include "tests/workflow/explore/oracle.h"
 
+#include "proto/reasons/doubts.h"
 #include "workflow/definition/read/node.h"
 
 #define FOR_EACH_WORK(each, books)                                                                 \
@@ -241,6 +242,9 @@ static void listings_find(struct state *state, enum listing listings[WORKS_MAX])
             const struct bytes key = value_map_string(step, BYTES_LITERAL("key"));
             const bool is_note = value_map_part(step, BYTES_LITERAL("note")).size > 0;
             const struct work *work = books_work(books, key);
+            if (bytes_equal(value_map_string(step, BYTES_LITERAL("cause")),
+                            BYTES_LITERAL("unfinished")))
+                continue; /* it names work that has not happened, and so excuses none that has */
             if (work == NULL) {
                 /* It names a child or inherited work, which another run has dispatched. */
                 for (uint8_t i = 0; i < books->work_count && !is_note; i++)
@@ -395,6 +399,27 @@ static bool has_doubt(const struct books *books)
     return false;
 }
 
+/* A compensation rightly stops after a commit, if the books show one. */
+static bool is_held_for_commit(struct state *state)
+{
+    bool has_commit = false;
+    FOR_EACH_WORK (work, &state->books)
+        has_commit |= work->protects[0] != '\0' && work->forward.effect == HAPPENED;
+
+    for (uint8_t run = 0; run < state->books.run_count && has_commit; run++) {
+        if (state->books.runs[run].status != RUN_PAUSED)
+            continue;
+
+        const struct bytes why = state_ask(state, REQUEST_WHY, run, &state->stage->arena);
+        struct node_elements waits = node_elements_of(value_map_part(why, BYTES_LITERAL("waits")));
+        for (struct bytes wait; node_element_next(&waits, &wait);)
+            if (doubt_is_about_commit(
+                    doubt_unpack(value_map_part(wait, BYTES_LITERAL("doubt"))).check))
+                return true;
+    }
+    return false;
+}
+
 void oracle_judge_state(struct state *state, bool is_idle)
 {
     const struct books *books = &state->books;
@@ -409,14 +434,15 @@ void oracle_judge_state(struct state *state, bool is_idle)
             wf_check(state->stage->engine, &view, books->runs[run].id);
     }
 
-    if (shape->survives_outage && !books->is_troubled && is_any_paused)
+    if (shape->survives_outage && !books->is_troubled && is_any_paused &&
+        !is_held_for_commit(state))
         state_fail(state, "needless: an outage has stopped a run");
 
     /* Where work can be left, a paused child may be one that its parent has given up. */
     const bool has_stopped =
         shape->remainder == LEAVES_ALL ? is_any_paused : books->runs[0].status == RUN_PAUSED;
     if (shape->survives_outage && !books->needs_operator && !has_doubt(books) && !has_any_failed &&
-        has_stopped)
+        has_stopped && !is_held_for_commit(state))
         state_fail(state, "needless: a run has stopped although its workers have answered");
     if (shape->is_safe && !books->is_forced && books->runs[0].status == RUN_FAULTED)
         state_fail(state, "needless: a run with safe defaults has failed");

@@ -19,7 +19,8 @@
  *             A withdrawn request starts only its closing work.
  *   needless  Work that is harmless or certainly gone calls nobody. Safe defaults revoke no
  *             compensable step and fail no run by themselves, survive an outage, and continue when
- *             the worker of the only doubtful attempt answers.
+ *             the worker of the only doubtful attempt answers. A compensation may stop after a
+ *             commit.
  *   stuck     An open run waits for something, or a run has an incident. The repairs of `why` are
  *             accepted, and come to an end.
  *   broken    The engine rejects nothing for an internal reason, and accepts no stale report.

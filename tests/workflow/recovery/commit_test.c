@@ -11,11 +11,20 @@
 #define NEXT      SAFE_HEAD("w", "2.0.0")
 #define MIGRATE   CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0")
 #define FUNCTION  "use: { functions: { f: { do: [ " SHIP " ] } } }\n"
+#define UNFINISHED(status, task)                                                                   \
+    SHOWS("[.status, (.unknownSteps[] | .task, .cause, .note)]",                                   \
+          "[\"" status "\",\"" task "\",\"unfinished\",null]")
+#define HOLDS(check)                                                                               \
+    assert_string_equal(driver_why("w", "[.waits[].doubt.check | strings]"), "[\"" check "\"]")
+#define ACCEPT(...)   ACCEPTED(CONTROL_RETRY, .accepts_doubt = true __VA_OPT__(, ) __VA_ARGS__)
+#define MEANT(reason) "lint: { accept: { " reason ": meant } }"
 #define WITH(option)                                                                               \
     SAFE DO(TASK("a", "call: work, metadata: { pawl: { commit: true, " option " } }"))
 
+/* Lint rejects many of these definitions, but a stored version can be any of them. */
 static void order_start(const char *source)
 {
+    engine_skip_lint(driven.engine);
     steps_start(source);
     step_complete("/charge/");
     (void)steps_dispatched();
@@ -95,7 +104,8 @@ static void test_a_cancel_waits_and_comes_too_late(void **state)
     SAYS("waits for 1 running step");
 
     step_complete("/ship/");
-    kept_check();
+    DISPATCHED("");
+    UNFINISHED("cancelled", "/do/2/never");
     assert_string_equal(
         driver_history("w", "[.. | .detail? | select(. == \"1 committed\")] | length"), "1");
 
@@ -139,6 +149,8 @@ static void test_a_failure_after_the_effect_commits(void **state)
     (void)state;
     order_start(SAFE DO(GUARD(SAGA("charge") SHIP, "do: [ " COMPENSATE " ]")));
     ship_fail(EFFECT_DONE);
+    HOLDS("passed-commit");
+    ACCEPT();
     DISPATCHED("");
     SHOWS("[.status, .committed, .unknownOutcomes]", "[\"completed\",true,1]");
 }
@@ -224,6 +236,8 @@ static void test_a_caught_timeout_refunds_nothing_by_itself(void **state)
     const struct msg_report late = {.outcome = REPORT_COMPLETED, .output = value_empty_map};
     assert_int_equal(step_report("/ship/", late), PAWL_E_STALE);
     ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE, .uses_late_report = true);
+    HOLDS("passed-commit");
+    ACCEPT();
     DISPATCHED("");
     SHOWS("[.status, .committed]", "[\"completed\",true]");
 }
@@ -263,6 +277,7 @@ static void test_a_skipped_step_commits_nothing(void **state)
 static void test_each_item_commits_for_itself(void **state)
 {
     (void)state;
+    engine_skip_lint(driven.engine);
     steps_start(SAFE DO(SAGA("open") TASK(
         "each", "for: { in: '[0, 1, 2]' }, metadata: { pawl: { concurrency: 3 } }, do: [ " SAGA(
                     "charge") SHIP " ]")));
@@ -280,7 +295,8 @@ static void test_each_item_commits_for_itself(void **state)
     ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE);
     assert_non_null(strstr(key_at(7), key_at(2)));
     step_complete(key_at(7));
-    DISPATCHED("-charge -open");
+    DISPATCHED("-charge");
+    HOLDS("precedes-commit");
 }
 
 static void test_a_race_waits_and_lists_the_loser(void **state)
@@ -311,6 +327,7 @@ static void test_a_branch_that_ends_the_run_asks_first(void **state)
 static void test_a_child_commits_only_its_own_work(void **state)
 {
     (void)state;
+    engine_skip_lint(driven.engine);
     driver_deploy(SAFE_HEAD("c", "1.0.0") DO(SAGA("charge") SHIP));
     steps_start(SAFE DO(SAGA("open") CHILD("sale", "c")));
     step_complete("/open/");
@@ -319,6 +336,8 @@ static void test_a_child_commits_only_its_own_work(void **state)
     DISPATCHED("open charge ship");
 
     step_complete("/ship/");
+    HOLDS("precedes-commit");
+    ACCEPT();
     DISPATCHED("-open");
     step_complete("/open/");
     kept_check();
@@ -412,22 +431,32 @@ static void test_unsafe_combinations_are_rejected(void **state)
     driver_assert_rejected(SAFE DO(FORK(SHIP COMPENSATE)), "beyond its branch");
 }
 
-static void warnings_check(const char *part, const char *count)
+/* ---- work that a commit does not cover ---- */
+
+#define DELIVERY    SAFE_HEAD("c", "1.0.0") DO(SHIP)
+#define SEND        CHILD("send", "c")
+#define EACH(tasks) TASK("each", "for: { in: '[0, 1]' }, do: [ " tasks " ]")
+#define FEE                                                                                        \
+    TASK("fee", "call: work, metadata: { " MEANT(                                                  \
+                    "commit-too-narrow") ", "                                                      \
+                                         "pawl: { compensate: { call: undo } } }")
+
+/* The child is deployed last, so that no deployment can reject the parent. */
+static void parent_start(const char *source)
 {
-    char program[160];
-    (void)snprintf(program, sizeof program,
-                   "[.. | .warning? | strings | select(contains(\"%s\"))] | length", part);
-    assert_string_equal(driver_history("w", program), count);
+    steps_start(source);
+    driver_deploy(DELIVERY);
 }
 
-static void test_a_refund_outside_the_scope_warns(void **state)
+static void test_a_refund_outside_the_scope_stops(void **state)
 {
     if (steps_position(state) == 0) {
         order_start(SAFE DO(SAGA("charge") FORK(SHIP REST)));
     } else {
-        driver_deploy(SAFE_HEAD("c", "1.0.0") DO(SHIP));
-        order_start(steps_position(state) == 1 ? SAFE DO(SAGA("charge") CHILD("send", "c"))
-                                               : SAFE DO(SAGA("charge") CHILD("send", "c") REST));
+        engine_skip_lint(driven.engine);
+        driver_deploy(DELIVERY);
+        order_start(steps_position(state) == 1 ? SAFE DO(SAGA("charge") SEND)
+                                               : SAFE DO(SAGA("charge") SEND REST));
     }
     if (steps_position(state) < 2)
         ACCEPTED(CONTROL_CANCEL);
@@ -435,47 +464,234 @@ static void test_a_refund_outside_the_scope_warns(void **state)
     if (steps_position(state) == 2)
         ACCEPTED(CONTROL_CANCEL);
 
-    DISPATCHED("-charge");
-    warnings_check("although a later step has committed", "1");
+    DISPATCHED("");
+    HOLDS("precedes-commit");
+    assert_string_equal(driver_why("w", "[.waits[].choices[]?.operation] - [\"cancel\"]"),
+                        "[\"retry\",\"retry\",\"skip\"]");
+    assert_int_equal(CONTROL(CONTROL_RETRY), PAWL_E_CONFLICT);
+    ACCEPTED(CONTROL_SKIP);
+    kept_check();
 }
 
-static void test_a_dropped_step_warns(void **state)
+static void test_one_answer_decides_about_all_earlier_work(void **state)
+{
+    const bool keeps = steps_position(state) == 0;
+    engine_skip_lint(driven.engine);
+    driver_deploy(DELIVERY);
+    steps_start(SAFE DO(FEE SAGA("reserve") SAGA("charge") SEND SAGA("bonus") REST));
+    static const char *const steps[] = {"/fee/", "/reserve/", "/charge/", "/ship/", "/bonus/"};
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
+        step_complete(steps[i]);
+    (void)steps_dispatched();
+
+    ACCEPTED(CONTROL_CANCEL);
+    step_complete("/bonus/");
+    DISPATCHED("-bonus");
+    if (keeps) {
+        ACCEPTED(CONTROL_SKIP);
+    } else {
+        ACCEPT();
+        step_complete("/charge/");
+        step_complete("/reserve/");
+    }
+    DISPATCHED(keeps ? "-fee" : "-charge -reserve -fee");
+}
+
+static void test_a_grandchild_stops_the_refund(void **state)
 {
     (void)state;
-    order_start(SAFE DO(SAGA("charge") SHIP WORK("invoice")));
+    driver_deploy(SAFE_HEAD("m", "1.0.0") DO(SEND));
+    parent_start(SAFE DO(SAGA("charge") CHILD("middle", "m")));
+    step_complete("/charge/");
     ACCEPTED(CONTROL_CANCEL);
     step_complete("/ship/");
-    warnings_check("'invoice' does not run", "1");
+    HOLDS("precedes-commit");
 }
 
-static void test_siblings_and_harmless_steps_give_no_warning(void **state)
+/* Only the charge of the item that has shipped stops, and the other item is refunded. */
+static void test_a_child_in_a_loop_protects_its_own_item(void **state)
+{
+    parent_start(SAFE DO(EACH(SAGA("charge") GUARD(SEND, "")) REST));
+    step_complete("/charge/");
+    step_fail("/ship/", 400);
+    const char *child = arena_string(&driven.lasting, step_find("/ship/")->handout.workflow_id);
+    assert_int_equal(driver_control(child, (struct msg_control){.act = CONTROL_GIVE_UP}), PAWL_OK);
+    step_complete("/charge/");
+    (void)steps_dispatched();
+
+    if (steps_position(state) == 0)
+        ACCEPTED(CONTROL_CANCEL);
+    step_complete("/ship/");
+    if (steps_position(state) == 1)
+        ACCEPTED(CONTROL_CANCEL);
+    DISPATCHED("");
+    HOLDS("precedes-commit");
+    ACCEPTED(CONTROL_SKIP);
+    DISPATCHED("-charge");
+}
+
+static void test_a_fork_replays_the_answer(void **state)
+{
+    parent_start(SAFE DO(GUARD(SAGA("reserve") SAGA("charge") SEND RAISE, "do: [ " COMPENSATE " ]")
+                             WORK("last") REST));
+    step_complete("/reserve/");
+    step_complete("/charge/");
+    step_complete("/ship/");
+    if (steps_position(state) == 0) {
+        ACCEPTED(CONTROL_SKIP);
+    } else {
+        ACCEPT();
+        step_complete("/charge/");
+        step_complete("/reserve/");
+    }
+    step_complete("/last/");
+    (void)steps_dispatched();
+
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("last"), .new_id = BYTES_LITERAL("fork"));
+    DISPATCHED("last");
+}
+
+/* The history of an earlier release has a warning in place of the incident. */
+static void test_an_older_history_replays_as_recorded(void **state)
 {
     (void)state;
-    order_start(SAFE DO(FORK(SAGA("charge") SHIP)
+    const uint32_t level = driven.level;
+    driven.level = 16;
+    order_start(SAFE DO(GUARD(SAGA("charge") FORK(SHIP) RAISE, "do: [ " COMPENSATE " ]")
+                            WORK("last") REST));
+    step_complete("/ship/");
+    step_complete("/charge/");
+    step_complete("/last/");
+    DISPATCHED("-charge last");
+
+    driven.level = level;
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("last"), .new_id = BYTES_LITERAL("fork"));
+    DISPATCHED("last");
+}
+
+static void test_siblings_and_harmless_steps_call_nobody(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(FORK(SAGA("charge") SHIP)
                             TASK("log", "call: work, metadata: { pawl: { harmless: true } }")));
+    step_complete("/charge/");
     ACCEPTED(CONTROL_CANCEL);
     step_complete("/ship/");
-    DISPATCHED("-charge");
-    warnings_check("commit", "0");
+    step_complete("/charge/");
+    SHOWS("[.status, .unknownOutcomes]", "[\"cancelled\",null]");
 }
 
-static bool deployment_warns(const char *source)
-{
-    driver_deploy(source);
-    const struct bytes answer = driven.decision.answer;
-    return memmem(answer.data, answer.size, "commit-too-narrow", 17) != NULL;
-}
-
-static void test_a_deployment_warns_of_a_committing_child(void **state)
+static void test_an_accepted_commit_calls_nobody(void **state)
 {
     (void)state;
-    driver_deploy(SAFE_HEAD("c", "1.0.0") DO(SAGA("hold") SHIP));
+    steps_start(SAFE DO(SAGA("charge") FORK(TASK(
+        "ship", "call: work, metadata: { pawl: { commit: true }, " MEANT("commit-too-narrow") " }")
+                                                REST) WORK("invoice")));
+    step_complete("/charge/");
+    step_complete("/ship/");
+    ACCEPTED(CONTROL_CANCEL);
+    step_complete("/charge/");
+    SHOWS("[.status, .unknownOutcomes]", "[\"cancelled\",null]");
+}
+
+static void test_a_dropped_step_is_listed(void **state)
+{
+    order_start(SAFE DO(EACH(SAGA("charge") SHIP TASK("invoice", "call: unserved"))));
+    if (steps_position(state) == 0)
+        ACCEPTED(CONTROL_CANCEL);
+    if (steps_position(state) == 2) {
+        ACCEPTED(CONTROL_CANCEL);
+        step_lose("/ship/");
+        ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE);
+    } else {
+        step_complete("/ship/");
+    }
+    if (steps_position(state) == 1)
+        ACCEPTED(CONTROL_CANCEL);
+
+    UNFINISHED("cancelled", "/do/0/each/do/2/invoice");
+    ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE);
+    kept_check();
+}
+
+static void test_an_item_that_has_not_shipped_owes_nothing(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(EACH(SAGA("charge") SHIP WORK("invoice")) WORK("report")));
+    step_complete("/ship/");
+    step_complete("/invoice/");
+    step_complete("/charge/");
+    ACCEPTED(CONTROL_CANCEL);
+    ship_fail(EFFECT_NONE);
+    step_complete("/charge/");
+    SHOWS("[.status, .unknownOutcomes]", "[\"cancelled\",null]");
+}
+
+static void test_an_item_that_has_shipped_announces_no_refund(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(EACH(
+        GUARD(SAGA("charge") SHIP WORK("invoice"), "do: [ " COMPENSATE WORK("announce") " ]"))));
+    step_complete("/charge/");
+    step_complete("/ship/");
+    step_fail("/invoice/", 400);
+    DISPATCHED("charge ship invoice");
+    HOLDS("passed-commit");
+
+    /* The commit of the first item does not stop the compensation of the second. */
+    ACCEPT();
+    step_complete("/announce/");
+    step_complete("/charge/");
+    step_fail("/ship/", 400);
+    step_complete("/charge/");
+    DISPATCHED("announce charge ship -charge announce");
+}
+
+static void test_a_reusable_task_that_fails_after_a_write_asks(void **state)
+{
+    const bool has_written = steps_position(state) == 0;
+#define REUSED(first)                                                                              \
+    SAFE "use: { functions: { f: { do: [ " first WORK("b") " ] } } }\n" DO(                        \
+        GUARD(TASK("both", "call: f, " UNDO), "do: [ " COMPENSATE " ]"))
+    steps_start(has_written
+                    ? REUSED(WORK("a"))
+                    : REUSED(TASK("a", "call: work, metadata: { pawl: { harmless: true } }")));
+    step_complete("/a/");
+    step_fail("/b/", 400);
+    DISPATCHED("a b");
+    if (!has_written) {
+        STATUS("completed");
+        return;
+    }
+
+    SAYS("some of its steps have completed");
+    ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE);
+    DISPATCHED("-both");
+}
+
+static void test_a_narrow_commit_does_not_deploy(void **state)
+{
+    (void)state;
+    driver_assert_rejected(SAFE DO(SAGA("charge") FORK(SHIP REST)), "still compensates 'charge'");
+    driver_assert_rejected(SAFE DO(SAGA("charge") SHIP WORK("invoice")), "still drops 'invoice'");
+    driver_deploy(SAFE DO(FEE FORK(SHIP REST)));
+    driver_deploy(SAFE_HEAD("w", "1.1.0") DO(
+        TASK("pick", "switch: [ { a: { when: .ok, then: sale } }, { b: { then: no } } ]")
+            TASK("sale", "do: [ " SAGA("charge") SHIP " ], then: end") WORK("no")));
+}
+
+static void test_a_parent_of_a_committing_child_does_not_deploy(void **state)
+{
+    (void)state;
+    driver_deploy(SAFE DO(SAGA("charge") SEND));
+    driver_deploy(DELIVERY);
     driver_deploy(SAFE_HEAD("d", "1.0.0") DO(SAGA("hold")));
 
-    assert_true(deployment_warns(SAFE DO(SAGA("charge") CHILD("send", "c"))));
-    assert_false(deployment_warns(NEXT DO(SAGA("charge") CHILD("send", "d"))));
-    assert_false(
-        deployment_warns(SAFE_HEAD("w", "3.0.0") DO(FORK(SAGA("charge") CHILD("send", "c")))));
+    driver_deploy(SAFE DO(SAGA("charge") SEND)); /* a stored version */
+    driver_assert_rejected(NEXT DO(SAGA("charge") SEND), "on that step and on 'send'");
+    driver_deploy(NEXT DO(SAGA("charge") CHILD("send", "d")));
+    driver_deploy(SAFE_HEAD("w", "3.0.0") DO(FORK(SAGA("charge") SEND)));
+    driver_deploy(SAFE_HEAD("w", "4.0.0") DO(FEE SEND));
 }
 
 int main(void)
@@ -507,10 +723,24 @@ int main(void)
         AT_EACH_POSITION(test_a_migration_keeps_the_doubt),
         CASE(test_a_fork_does_not_refund_committed_work),
         CASE(test_a_fork_needs_the_doubt_settled),
-        AT_EACH_POSITION(test_a_refund_outside_the_scope_warns),
-        CASE(test_a_dropped_step_warns),
-        CASE(test_siblings_and_harmless_steps_give_no_warning),
-        CASE(test_a_deployment_warns_of_a_committing_child),
+        AT_EACH_POSITION(test_a_refund_outside_the_scope_stops),
+        AT(test_one_answer_decides_about_all_earlier_work, 0),
+        AT(test_one_answer_decides_about_all_earlier_work, 1),
+        CASE(test_a_grandchild_stops_the_refund),
+        AT(test_a_child_in_a_loop_protects_its_own_item, 0),
+        AT(test_a_child_in_a_loop_protects_its_own_item, 1),
+        AT(test_a_fork_replays_the_answer, 0),
+        AT(test_a_fork_replays_the_answer, 1),
+        CASE(test_an_older_history_replays_as_recorded),
+        CASE(test_siblings_and_harmless_steps_call_nobody),
+        CASE(test_an_accepted_commit_calls_nobody),
+        AT_EACH_POSITION(test_a_dropped_step_is_listed),
+        CASE(test_an_item_that_has_not_shipped_owes_nothing),
+        CASE(test_an_item_that_has_shipped_announces_no_refund),
+        AT(test_a_reusable_task_that_fails_after_a_write_asks, 0),
+        AT(test_a_reusable_task_that_fails_after_a_write_asks, 1),
+        CASE(test_a_narrow_commit_does_not_deploy),
+        CASE(test_a_parent_of_a_committing_child_does_not_deploy),
         CASE(test_unsafe_combinations_are_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

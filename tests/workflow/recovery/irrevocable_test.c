@@ -9,7 +9,11 @@
 #define DELIVERY SAFE_HEAD("c", "1.0.0") DO(SAGA("reserve") SHIP WORK("track"))
 #define DELIVER(more)                                                                              \
     TASK("deliver", "run: { workflow: { namespace: test, name: c, version: latest } }, " more FINAL)
-#define FAMILY SAFE DO(SAGA("charge") DELIVER("") WORK("invoice"))
+#define HOLDS(check)                                                                               \
+    assert_string_equal(driver_why("w", "[.waits[].doubt.check | strings]"), "[\"" check "\"]")
+#define ACCEPT()   ACCEPTED(CONTROL_RETRY, .accepts_doubt = true)
+#define UNFINISHED "[.unknownSteps[]? | select(.cause == \"unfinished\" and .note == null).task]"
+#define FAMILY     SAFE DO(SAGA("charge") DELIVER("") WORK("invoice"))
 
 static void order_start(const char *source)
 {
@@ -20,6 +24,7 @@ static void order_start(const char *source)
 
 static void family_start(const char *parent, const char *child)
 {
+    engine_skip_lint(driven.engine); /* a stored parent need not extend the protection */
     driver_deploy(child);
     order_start(parent);
     step_complete("/reserve/");
@@ -312,6 +317,7 @@ static void test_a_parents_cancel_asks_about_the_doubt_of_a_failed_child(void **
     if (has_happened) {
         DISPATCHED("");
         SHOWS("[.status, .committed]", "[\"cancelled\",true]");
+        SHOWS(UNFINISHED, "[\"/do/2/invoice\"]");
         return;
     }
 
@@ -336,7 +342,8 @@ static void test_a_completed_child_that_has_shipped_stays_completed(void **state
     const struct msg_control settle = {.act = CONTROL_SETTLE, .effect = EFFECT_DONE};
     assert_int_equal(driver_control(child, settle), PAWL_OK);
     assert_string_equal(driver_show(child, "[.status, .output]"), "[\"completed\",{\"n\":7}]");
-    DISPATCHED("-charge");
+    DISPATCHED("");
+    HOLDS("precedes-commit");
 }
 
 /* Position 0 is the step's own report, whose result the settlement and the late report have too. */
@@ -444,6 +451,8 @@ static void test_an_error_reverses_only_later_work(void **state)
                               "do: [ " COMPENSATE " ]")));
     step_complete("/ship/");
     step_complete("/bonus/");
+    HOLDS("passed-commit");
+    ACCEPT();
     step_complete("/bonus/");
     DISPATCHED("bonus -bonus");
     STATUS("completed");
@@ -509,7 +518,7 @@ static void test_a_child_that_fails_later_has_committed(void **state)
                  SAFE_HEAD("c", "1.0.0") DO(SAGA("reserve") SHIP RAISE));
     step_complete("/ship/");
     DISPATCHED("");
-    SHOWS("[.status, .committed]", "[\"completed\",true]");
+    HOLDS("passed-commit");
 }
 
 static void test_a_catch_asks_the_child_that_it_has_given_up(void **state)
@@ -528,6 +537,8 @@ static void test_a_catch_asks_the_child_that_it_has_given_up(void **state)
     }
     step_complete("/ship/");
     DISPATCHED("track");
+    HOLDS("passed-commit");
+    ACCEPT();
     SHOWS("[.status, .committed]", "[\"completed\",true]");
 }
 
@@ -540,11 +551,130 @@ static void test_another_parent_is_cancelled_without_waiting(void **state)
     if (steps_position(state) != 0)
         ACCEPTED(CONTROL_CANCEL);
 
-    step_complete("/charge/");
-    DISPATCHED("track -charge");
+    DISPATCHED("track");
+    HOLDS("precedes-commit");
+    ACCEPTED(CONTROL_SKIP);
     STATUS("cancelled");
     step_complete("/track/");
     DISPATCHED("");
+}
+
+/* ---- past the point of no return ---- */
+
+#define SLOW_SHIP TASK("ship", "call: work, " MINUTE ", " FINAL)
+#define ANNOUNCED "do: [ " COMPENSATE WORK("announce") " ]"
+#define TIDY                                                                                       \
+    DRIVER_HEAD("w", "1.0.0", ", metadata: { pawl: { defaults: safe, onFault: compensate } }")
+
+static void ship_report_late(void)
+{
+    const struct msg_report late = {.outcome = REPORT_COMPLETED, .output = value_empty_map};
+    assert_int_equal(step_report("/ship/", late), PAWL_E_STALE);
+    driver_advance_ms(1);
+}
+
+static void test_a_late_shipment_announces_no_refund(void **state)
+{
+    order_start(SAFE DO(GUARD(SAGA("charge") SLOW_SHIP WORK("invoice"), ANNOUNCED) REST));
+    driver_advance_ms(60000);
+    ship_report_late();
+    DISPATCHED("");
+    HOLDS("passed-commit");
+    assert_string_equal(driver_why("w", "[.waits[].choices[]?.operation]"),
+                        "[\"retry\",\"retry\",\"skip\",\"move\",\"give-up\"]");
+
+    if (steps_position(state) == 0) {
+        ACCEPTED(CONTROL_MOVE, .task = BYTES_LITERAL("rest"), .input = value_empty_map);
+        DISPATCHED("");
+        STATUS("waiting");
+        return;
+    }
+    ACCEPT();
+    step_complete("/announce/");
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("announce"), .new_id = BYTES_LITERAL("fork"));
+    DISPATCHED("announce announce");
+}
+
+/* A drain cannot stop at an incident about the commit. */
+static void test_a_compensation_that_ends_the_run_too_late_is_listed(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(SAGA("charge") FORK(SHIP BLOCK(
+        "late", TASK("due", "wait: PT9S") TASK("back", "call: pawl.compensate, then: end")))));
+    driver_advance_ms(9000);
+    step_complete("/ship/");
+    DISPATCHED("");
+    SHOWS(UNFINISHED, "[\"/do/1/both/fork/branches/1/late/do/1/back\"]");
+}
+
+static void test_later_work_has_a_compensation_of_its_own(void **state)
+{
+    static const char *const sources[] = {
+        SAFE DO(SAGA("charge") SHIP GUARD(SAGA("bonus") RAISE, ANNOUNCED)),
+        SAFE DO(SAGA("charge")
+                    SHIP GUARD(SAGA("bonus") RAISE TASK("more", "call: work, " FINAL), ANNOUNCED)),
+        SAFE DO(GUARD(SAGA("charge") SHIP SAGA("bonus") RAISE,
+                      "do: [ " TASK("back", "call: pawl.compensate, metadata: { lint: { accept: { "
+                                            "passed-commit: meant } } }") WORK("announce") " ]"))};
+    order_start(sources[steps_position(state)]);
+    step_complete("/ship/");
+    step_complete("/bonus/");
+    step_complete("/bonus/");
+    DISPATCHED("bonus -bonus announce");
+}
+
+static void test_a_branch_cannot_reverse_what_another_has_made_final(void **state)
+{
+    (void)state;
+    order_start(SAFE DO(FORK(SHIP GUARD(SAGA("charge") WORK("check"), ANNOUNCED))));
+    step_complete("/ship/");
+    step_fail("/check/", 400);
+    DISPATCHED("");
+    HOLDS("passed-commit");
+}
+
+static void test_a_charge_beside_the_shipment_is_not_refunded(void **state)
+{
+    (void)state;
+    steps_start(TIDY DO(FORK(SAGA("charge") SHIP) SAGA("bonus") RAISE));
+    step_complete("/ship/");
+    step_complete("/charge/");
+    step_complete("/bonus/");
+    step_complete("/bonus/");
+    DISPATCHED("charge ship bonus -bonus");
+    HOLDS("precedes-commit");
+}
+
+static void test_a_run_that_fails_past_the_point_is_listed(void **state)
+{
+    const bool is_timeout = steps_position(state) == 0;
+    order_start(is_timeout ? SAFE MINUTE
+                    "\n" DO(SAGA("charge") SHIP TASK("nap", "wait: PT90S") WORK("invoice"))
+                           : TIDY DO(SAGA("charge") SHIP WORK("check") WORK("invoice")));
+    step_complete("/ship/");
+    if (is_timeout)
+        driver_advance_ms(60000);
+    else
+        step_fail("/check/", 400);
+    STATUS("faulted");
+    SHOWS(UNFINISHED, is_timeout ? "[\"/do/3/invoice\"]" : "[\"/do/2/check\"]");
+
+    ACCEPTED(CONTROL_RETRY);
+    SHOWS(".unknownOutcomes", "null");
+}
+
+static void test_a_late_report_answers_for_a_failed_child(void **state)
+{
+    (void)state;
+    const char *const child = SAFE_HEAD("c", "1.0.0") MINUTE "\n" DO(SAGA("reserve") SHIP);
+    family_start(SAFE DO(SAGA("charge") DELIVER("")), child);
+    driver_advance_ms(60000);
+    ACCEPTED(CONTROL_CANCEL);
+    SAYS("'ship' may have taken effect");
+
+    ship_report_late();
+    DISPATCHED("");
+    SHOWS("[.status, .committed, .unknownOutcomes]", "[\"cancelled\",true,null]");
 }
 
 static void test_unclear_combinations_are_rejected(void **state)
@@ -603,6 +733,15 @@ int main(void)
         AT(test_a_catch_asks_the_child_that_it_has_given_up, 1),
         AT(test_another_parent_is_cancelled_without_waiting, 0),
         AT(test_another_parent_is_cancelled_without_waiting, 1),
+        AT(test_a_late_shipment_announces_no_refund, 0),
+        AT(test_a_late_shipment_announces_no_refund, 1),
+        CASE(test_a_compensation_that_ends_the_run_too_late_is_listed),
+        AT_EACH_POSITION(test_later_work_has_a_compensation_of_its_own),
+        CASE(test_a_branch_cannot_reverse_what_another_has_made_final),
+        CASE(test_a_charge_beside_the_shipment_is_not_refunded),
+        AT(test_a_run_that_fails_past_the_point_is_listed, 0),
+        AT(test_a_run_that_fails_past_the_point_is_listed, 1),
+        CASE(test_a_late_report_answers_for_a_failed_child),
         CASE(test_unclear_combinations_are_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

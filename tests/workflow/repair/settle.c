@@ -16,6 +16,7 @@ static bool incident_resolve(struct scenario *scenario, struct id128 run, uint32
         strstr(detail, "the result") != NULL || strstr(detail, "was forked") != NULL;
     struct msg_control control = {
         .run = run, .act = is_hopeless ? CONTROL_SKIP : CONTROL_RETRY, .incident = incident};
+    control.accepts_doubt = row.doubt.size > 0; /* the books expect the refund of earlier work */
     if (repair_control(scenario, control))
         return true;
 

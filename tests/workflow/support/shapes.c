@@ -166,6 +166,9 @@ static void function_write(struct writer *writer, bool has_compensation)
     writer->text = text;
 }
 
+/* The simulator's nodes lint what they deploy. */
+#define NARROW "commit-too-narrow: random"
+
 static void child_write(struct writer *writer)
 {
     put(writer, "run: { workflow: { namespace: %s, name: %s%u, version: latest",
@@ -175,7 +178,8 @@ static void child_write(struct writer *writer)
         work_put(writer, ", input: { work");
         put(writer, " }");
     }
-    put(writer, " } }");
+    put(writer, " } }%s",
+        writer->options.is_unattended ? ", metadata: { lint: { accept: { " NARROW " } } }" : "");
 }
 
 static void raise_write(struct writer *writer)
@@ -292,9 +296,10 @@ static void sale_write(struct writer *writer)
     put(writer, "{ " EFFECT_FINAL_TASK "%u: { call: " EFFECT_APPLY ", with: { ", number);
     work_put(writer, "work");
     put(writer, " }%s", draw(writer, 2) == 0 ? ", timeout: { after: PT1S }" : "");
-    put(writer, ", metadata: { pawl: { commit: %s%s } } } }%s ]",
-        writer->options.is_safe ? "true" : "false", draw(writer, 4) == 0 ? AT_MOST_ONCE : "",
-        guard < 2 ? " ] } }" : "");
+    put(writer, ", metadata: { pawl: { commit: %s%s }, lint: { accept: { %s, %s } } } } }%s ]",
+        writer->options.is_safe ? "true" : "false",
+        draw(writer, 4) == 0 ? ", atMostOnce: true" : "", "repeated-at-most-once: random",
+        writer->options.is_unattended ? NARROW : "", guard < 2 ? " ] } }" : "");
 }
 
 static void task_write(struct writer *writer)

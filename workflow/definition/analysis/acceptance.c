@@ -116,6 +116,7 @@ static struct suggestion name_suggest(struct bytes name)
             suggestion_offer(&nearest, name, bytes_string(reasons[i].name));
     suggestion_offer(&nearest, name, bytes_string(run_acceptance_name(ACCEPT_MISSING_VALUE)));
     suggestion_offer(&nearest, name, bytes_string(run_acceptance_name(ACCEPT_KEPT_MEMBER)));
+    suggestion_offer(&nearest, name, bytes_string(run_acceptance_name(ACCEPT_PASSED_COMMIT)));
     return nearest;
 }
 
@@ -182,6 +183,7 @@ const char *run_acceptance_name(enum run_acceptance acceptance)
                                         [ACCEPT_UNESCAPED_TEXT] = "unescaped-text",
                                         [ACCEPT_STRING_ORDER] = "string-order",
                                         [ACCEPT_COMMIT_TOO_NARROW] = "commit-too-narrow",
+                                        [ACCEPT_PASSED_COMMIT] = "passed-commit",
                                         [ACCEPT_RACING_EXPORT] = "racing-export"};
     return names[acceptance];
 }
@@ -288,12 +290,18 @@ static void run_acceptances_mark(const struct compile *compile, bool *is_used)
                 (void)acceptance_search_run(&search, task);
         }
 
-    /* Only a run knows whether a child has committed. */
-    search.wanted = ACCEPT_COMMIT_TOO_NARROW;
+    /* Only a run knows whether a child has committed, and what a commit has dropped. */
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
-        if (task->compensation != NULL || task->awaits_child)
-            (void)source_accepts(&search, task->source);
+        search.wanted = ACCEPT_COMMIT_TOO_NARROW;
+        if (task->compensation != NULL || task->awaits_child ||
+            (task->is_committing_step && !task->commits_workflow))
+            (void)acceptance_search_run(&search, task);
+
+        search.wanted = ACCEPT_PASSED_COMMIT;
+        if (bytes_equal(value_map_string(task->source, BYTES_LITERAL("call")),
+                        BYTES_LITERAL("pawl.compensate")))
+            (void)acceptance_search_run(&search, task);
     }
 
     for (uint32_t i = 1; i < compile->task_count; i++) {

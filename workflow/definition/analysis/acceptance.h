@@ -14,13 +14,14 @@
  * Returns PAWL_OK or PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error acceptances_apply(struct compile *compile);
 
-/* The doubts and warnings of a run. Lint finds all but the first two as well, where it can tell. */
+/* The doubts and warnings of a run. Lint finds most of them as well, where it can tell. */
 enum run_acceptance {
     ACCEPT_KEPT_MEMBER,
     ACCEPT_MISSING_VALUE,
     ACCEPT_UNESCAPED_TEXT,
     ACCEPT_STRING_ORDER,
     ACCEPT_COMMIT_TOO_NARROW,
+    ACCEPT_PASSED_COMMIT,
     ACCEPT_RACING_EXPORT,
     RUN_ACCEPTANCES,
 };

@@ -355,9 +355,8 @@ static enum pawl_error partial_find(struct compile *compile, const struct task *
             compile, call->name,
             FINDING(compile, UNCOMPENSATED_STEP, named_text("task", step->name),
                     named_text("call", call->name)),
-            "'%.*s' is not compensated if the reusable task fails after it, because the "
-            "compensation of '%.*s' covers only a completed call; declare one on "
-            "the step",
+            "'%.*s' is not compensated automatically if the reusable task fails after it, because "
+            "the compensation of '%.*s' covers only a completed call; declare one on the step",
             TEXT_OF(step->name), TEXT_OF(call->name)));
         break;
     }

@@ -7,6 +7,8 @@ void code_row_clear(struct code_row *code)
     code->is_holding = code->is_cancel_first = false;
     code->signals = bytes_of(NULL, 0);
     code->has_more = false;
+    code->committed = bytes_of(NULL, 0);
+    code->committed_from = 0;
     code->ending_value = 0;
     code->cancelled_us = 0;
 }

@@ -4,6 +4,7 @@
  * their own. */
 #include "workflow/run/attempts/report.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/run/attempts/error_headers.h"
@@ -171,6 +172,8 @@ static struct journal_event event_of(const struct decide *decide, const struct s
                                   .attempt = step->attempt,
                                   .fence = report_of(decide)->fence,
                                   .session = decide->command->session,
+                                  .has_committed = decide->command->has_committed &&
+                                                   decide->context->level >= LEVEL_DOUBTS,
                                   .by = decide->finished_by};
 }
 

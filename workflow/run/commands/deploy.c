@@ -105,14 +105,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
     struct bytes more = {NULL, 0}; /* warnings that only a cluster can give */
     size_t begin = buffer->size, count;
     const struct definition_warning *warnings = definition_warnings(definition, &count);
-    struct definition_warning narrow;
-    TRY(wf_child_commits_check(decide, definition, &narrow));
 
     uint32_t more_count = unserved_pack(decide, definition, buffer);
-    if (narrow.diag.text[0] != '\0') {
-        warning_pack(buffer, &narrow);
-        more_count++;
-    }
     TRY(dissents_pack(decide, definition, buffer, &more_count));
     if (is_withdrawn) {
         warning_pack(buffer,
@@ -210,7 +204,7 @@ static enum pawl_error lint_check(struct decide *decide, const struct definition
     TRY(wf_heavy_compiled(decide, COMPUTE_LINT, definition->namespace_name,
                           decide->command->deploy.source, &linted));
     if (linted->error == PAWL_OK)
-        return PAWL_OK;
+        return wf_child_commits_check(decide, definition);
 
     decide->decision->diag = linted->diag;
     decide->decision->reason = REASON_ADD(decide->arena, rejection_of(decide, &linted->diag),

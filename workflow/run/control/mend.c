@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "proto/reasons/reasons.h"
+#include "workflow/run/commits/narrow_commit.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/new_key.h"
 #include "workflow/run/decision/decision.h"
@@ -400,6 +401,8 @@ static enum pawl_error doubt_accept(struct decide *decide, struct run *run, stru
     TRY(wf_answer_store(decide, run, token, doubt));
     TRY(wf_incident_resolve(decide, run, token));
     token->resolved_doubt = 0;
+    if (doubt->check == DOUBT_PRECEDES_COMMIT)
+        wf_reversal_accept(run);
     if (branch_kept_error(&token->row).doubted == DOUBTED_HANDLER)
         return wf_fault_resume(decide, run, token);
 

@@ -11,6 +11,7 @@
  */
 #include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/commits/unfinished.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -226,6 +227,8 @@ enum pawl_error wf_run_reopen(struct decide *decide, struct run *run)
     TRY(heir_settle(decide, run, (enum control_act)decide->command->control.act));
     TRY(name_take(decide, run));
     TRY(link_check(decide, run));
+    if (decide->command->control.act != CONTROL_CANCEL)
+        TRY(wf_unfinished_forget(decide, run));
     if (!run_keeps_request(&run->row))
         TRY(wf_request_unexpire(decide, run->row.request, run->row.ended_us));
     run->failed = (struct list){NULL, 0};

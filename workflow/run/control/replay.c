@@ -177,6 +177,7 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
     replay->command = (struct command){.kind = CMD_STEP_REPORT,
                                        .session = event->session,
                                        .leaves_undos = step->is_child && was_captured(lived),
+                                       .has_committed = event->has_committed,
                                        .is_irrevocable = step->is_child && event->detail.size > 0,
                                        .report = report};
     step->is_finished_by_key = event->fence.index == 0 && !step->is_child;

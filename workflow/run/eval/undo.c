@@ -13,7 +13,6 @@
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/visit.h"
-#include "workflow/run/warnings/narrow_commit.h"
 
 static void undo_forget(struct run *run, uint32_t number)
 {
@@ -200,6 +199,7 @@ static enum pawl_error undo_add(struct decide *decide, struct run *run, const st
         return wf_fault(decide, PROBLEM_RUNTIME, "a run can keep at most %d compensations ready",
                         UNDOS_PENDING_MAX);
     TRY(wf_undo_append(decide, run, token, undo));
+    run->undos[run->undo_count - 1].precedes_commit = wf_token_top(token)->has_commit;
     const struct journal_event event = {.kind = EV_COMPENSATION_CAPTURED,
                                         .task = undo->pointer,
                                         .original_task = undo->name.pointer,
@@ -398,6 +398,15 @@ enum pawl_error wf_undo_drop(struct decide *decide, struct run *run, uint32_t nu
         if (token->row.undoing.undo == number)
             return PAWL_OK;
     return number != 0 ? wf_undo_delete(decide, run, number) : PAWL_OK;
+}
+
+uint32_t wf_child_call_mark(const struct run *run, const struct token *token)
+{
+    enum { OPERATION_DEPTH = 2 }; /* behind the frames of the workflow and the function */
+
+    if (!run->definition->is_code || token->frame_count <= OPERATION_DEPTH)
+        return 0;
+    return token->frames[OPERATION_DEPTH].undo_mark;
 }
 
 /* Each child undoes only what it has done itself; one that went on after a failure does so once. */

@@ -37,7 +37,10 @@ bool wf_step_stop_applies(const struct run *run, const struct task *task);
 MUST_USE enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
                                                const struct token *token,
                                                const struct step_row *step);
-/* The number under which that is noted; 0: it is not. */
+/* Returns the `commit_mark` for the compensation of the token's child. In a function, that is the
+ * newest compensation from before the call, because no order of tasks tells what came first. */
+uint32_t wf_child_call_mark(const struct run *run, const struct token *token);
+/* The number under which a child's compensation is noted; 0: it is not. */
 uint32_t wf_undo_of_child(const struct run *run, struct id128 child);
 /* Discards a compensation, unless it is running or `number` is 0. */
 MUST_USE enum pawl_error wf_undo_drop(struct decide *decide, struct run *run, uint32_t number);

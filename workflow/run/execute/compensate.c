@@ -12,6 +12,9 @@
 #include "proto/reasons/details.h"
 #include "workflow/definition/calls/reads.h"
 #include "workflow/run/arguments/argument_check.h"
+#include "workflow/run/commits/kept_operations.h"
+#include "workflow/run/commits/narrow_commit.h"
+#include "workflow/run/commits/passed_commit.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/decision/journal.h"
@@ -21,11 +24,11 @@
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/warnings/answers.h"
-#include "workflow/run/warnings/narrow_commit.h"
 #include "workflow/run/warnings/watch.h"
 
 /* A replay learns only afterwards that a resumed step got a new child. Returns whether the record
@@ -199,7 +202,6 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
     if (undo.error.size > 0)
         return wf_capture_demand(decide, run, token, &undo);
     TRY(wf_undo_key_renew(decide, run, token, pending));
-    TRY(wf_reversal_warn(decide, run, pending));
     struct step_row step = {.task = undo.task,
                             .pointer = undo.pointer,
                             .visit = undo.visit,
@@ -211,7 +213,10 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
                             .outcome = pending->is_in_doubt ? OUTCOME_UNKNOWN : OUTCOME_UNRECORDED,
                             .attempt = 1,
                             .name = undo.name};
-    const enum pawl_error error = arguments_watch(decide, run, token, &undo, &step);
+    enum pawl_error error =
+        wf_reversal_check(decide, run, token, &run->undos[pending - run->undos], &undo);
+    if (error == PAWL_OK)
+        error = arguments_watch(decide, run, token, &undo, &step);
     if (error != PAWL_OK)
         return error == PAWL_E_DOUBT ? wf_capture_doubt(decide, run, token, &undo) : error;
 
@@ -256,14 +261,53 @@ static enum pawl_error compensate_end(struct decide *decide, struct run *run, st
     return PAWL_OK;
 }
 
-static enum pawl_error undo_next(struct decide *decide, struct run *run, struct token *token)
+/* A `pawl.compensate` that has just learnt of a commit stops as if it had not started. A drain
+ * cannot wait for that, and ends the branch anyway. */
+static enum pawl_error commit_meet(struct decide *decide, struct run *run, struct token *token,
+                                   bool *is_stopped_out)
 {
+    const struct undoing *undoing = &token->row.undoing;
+    const struct task_frame *frame = wf_token_top(token);
+    const bool is_task = !undoing->is_for_cancel && !undoing->is_for_fault &&
+                         !undoing->is_overdue && frame->phase != PHASE_TOLERATED;
+    if (!is_task)
+        return PAWL_OK;
+    if (branch_is_in_drain(&token->row))
+        return wf_passed_commit_list(decide, run, token);
+
+    const enum pawl_error error = wf_passed_commit_check(decide, run, token);
+    if (error != PAWL_E_DOUBT)
+        return error;
+
+    *is_stopped_out = true;
+    token->row.undoing = (struct undoing){.is_on = false};
+    token->row.step = 0;
+    wf_token_enter(token, frame->task, frame->raw_input != 0 ? frame->raw_input : frame->input);
+    return wf_halt_with_doubt(decide, run, token, DOUBTED_MOVE);
+}
+
+/* `has_committed`: the compensation before this one has found its child committed. */
+static enum pawl_error undo_continue(struct decide *decide, struct run *run, struct token *token,
+                                     bool has_committed)
+{
+    const uint32_t commit_count = run->row.commit_count;
+    bool is_stopped = false;
     TRY(wf_commits_confirm(decide, run));
+    if (has_committed || run->row.commit_count > commit_count)
+        TRY(commit_meet(decide, run, token, &is_stopped));
+    if (is_stopped)
+        return PAWL_OK;
+
     const bool is_too_late = token->row.undoing.keeps_result && run_is_irrevocable(&run->row);
     const struct pending_undo *pending = is_too_late ? NULL : undo_choose(run, token);
     if (pending == NULL)
         return compensate_end(decide, run, token);
     return undo_schedule(decide, run, token, pending);
+}
+
+static enum pawl_error undo_next(struct decide *decide, struct run *run, struct token *token)
+{
+    return undo_continue(decide, run, token, false);
 }
 
 static bool is_in_use(const struct run *run, const struct pending_undo *pending)
@@ -284,8 +328,10 @@ enum pawl_error wf_undos_commit(struct decide *decide, struct run *run, struct t
     const size_t count_before = run->undo_count;
     for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > scope.mark;)
         if (wf_undo_is_inside(run, token, &scope, &run->undos[i]) &&
-            !is_in_use(run, &run->undos[i]))
+            !is_in_use(run, &run->undos[i])) {
+            TRY(wf_operation_keep(decide, run, &run->undos[i]));
             TRY(wf_undo_delete(decide, run, run->undos[i].number));
+        }
     if (run->undo_count < count_before) {
         wf_work_lasts(run);
         run->row.has_committed = true;
@@ -379,6 +425,8 @@ enum pawl_error wf_compensate_overdue(struct decide *decide, struct run *run, st
 enum pawl_error wf_undo_completed(struct decide *decide, struct run *run, struct token *token)
 {
     struct undoing *undoing = &token->row.undoing;
+    const bool has_committed =
+        decide->command->is_irrevocable && wf_asks_committing_child(run, token);
     struct undo_row undo;
     TRY(wf_undo_get(decide, run, undoing->undo, &undo));
     struct journal_event event = {.kind = EV_UNDO_COMPLETED,
@@ -392,7 +440,7 @@ enum pawl_error wf_undo_completed(struct decide *decide, struct run *run, struct
     undoing->undo = 0;
     TRY(wf_undo_keys_renew(decide, run, token));
     undoing->count++;
-    return undo_next(decide, run, token);
+    return undo_continue(decide, run, token, has_committed);
 }
 
 enum pawl_error wf_undo_decide(struct decide *decide, struct run *run, struct token *token,
@@ -412,6 +460,7 @@ enum pawl_error wf_undo_decide(struct decide *decide, struct run *run, struct to
 enum pawl_error wf_undo_skip(struct decide *decide, struct run *run, struct token *token)
 {
     bool was_unknown;
+    TRY(wf_reversal_skip(decide, run, token));
     TRY(wf_undo_decide(decide, run, token, &was_unknown));
     if (!was_unknown)
         wf_work_lasts(run);

@@ -17,7 +17,7 @@
  * If the step is the call of a child, the child gets the cancel, and its report decides.
  *
  * Invariant: while a cancel is deferred, the run is held, and a token is at an undecided step or
- * has left one. Only a function can have several at once (definition/calls/committing_step.h). */
+ * has left one. Only a function can have several at once (definition/commits/committing_step.h). */
 #ifndef PAWL_WORKFLOW_RUN_EXECUTE_DEFERRED_CANCEL_H
 #define PAWL_WORKFLOW_RUN_EXECUTE_DEFERRED_CANCEL_H
 

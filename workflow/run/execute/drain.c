@@ -4,6 +4,8 @@
 
 #include "proto/reasons/details.h"
 #include "workflow/rows/mutant.h"
+#include "workflow/run/commits/passed_commit.h"
+#include "workflow/run/commits/unfinished.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/execute/child.h"
@@ -21,7 +23,6 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/throttle/id_queue.h"
-#include "workflow/run/warnings/narrow_commit.h"
 
 #define DRAIN_US ((uint64_t)600000000) /* for a step without any timeout */
 
@@ -96,6 +97,7 @@ static enum pawl_error drain_finish(struct decide *decide, struct run *run, stru
     assert(scope != 0 && scope == branch_drain_scope(&token->row));
 
     if (branch_sequel(&token->row) == SEQUEL_COMPENSATE) { /* the drain then waits for this token */
+        TRY(wf_passed_commit_list(decide, run, token));    /* a step may have committed meanwhile */
         wf_token_compensate_last(token);
         wf_move_restore(token);
         for (const struct token *other = run->tokens; other != NULL; other = other->next)
@@ -135,7 +137,6 @@ static enum pawl_error cancel_finish(struct decide *decide, struct run *run)
 {
     assert(run->row.is_cancelling);
 
-    TRY(wf_dropped_step_warn(decide, run));
     TRY(wf_run_unwind(decide, run));
     run->row.is_cancelling = false;
     if (run->row.code.count > 0 && clean_up_begin(decide, run))
@@ -208,6 +209,7 @@ enum pawl_error wf_drain_step(struct decide *decide, struct run *run, bool *has_
 enum pawl_error wf_drain_and_cancel(struct decide *decide, struct run *run)
 {
     bool is_needed = false;
+    TRY(wf_unfinished_cancel(decide, run));
     run->row.is_cancelling = true;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         is_needed |= wf_drain_awaits_step(decide, run, token);

@@ -11,6 +11,7 @@
 #include "workflow/run/execute/raise.h"
 
 #include "proto/reasons/details.h"
+#include "workflow/run/commits/unfinished.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/execute/compensate.h"
@@ -73,6 +74,7 @@ static enum pawl_error uncaught(struct decide *decide, struct run *run, struct t
     uint32_t result;
     struct task_frame *root = wf_token_top(token);
     TRY(wf_value_receive(decide, run, decide->fault.value, &result));
+    TRY(wf_unfinished_fail(decide, run));
     if (!run->definition->compensates_on_fault || run->undo_count == 0)
         return wf_run_close(decide, run, RUN_FAULTED, result);
     TRY(wf_timer_clear(decide, run, &root->timeout_us, &root->timeout_timer));
@@ -153,6 +155,7 @@ static enum pawl_error fault_unwind(struct decide *decide, struct run *run, stru
     if (is_inside)
         TRY(fault_offer(decide, run, token, &is_caught));
     while (!is_caught && token->frame_count > 1) {
+        TRY(wf_function_fail(decide, run, token));
         TRY(wf_frame_pop(decide, run, token));
         TRY(completion_follow(decide, run, token));
         const bool is_batch = wf_run_task(run, wf_token_top(token))->is_batch;

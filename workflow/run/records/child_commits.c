@@ -1,7 +1,8 @@
 #include "workflow/run/records/child_commits.h"
 
+#include "proto/reasons/reasons.h"
 #include "workflow/definition/analysis/acceptance.h"
-#include "workflow/definition/calls/committing_step.h"
+#include "workflow/definition/commits/committing_step.h"
 #include "workflow/run/execute/child.h"
 
 enum { CHILDREN_READ_MAX = 8 }; /* each can make the deployment wait for two rows */
@@ -18,17 +19,15 @@ static enum pawl_error child_get(struct decide *decide, struct child_name child,
         &schema_definition_row, row_out);
 }
 
-enum pawl_error wf_child_commits_check(struct decide *decide, const struct definition *definition,
-                                       struct definition_warning *warning_out)
+enum pawl_error wf_child_commits_check(struct decide *decide, const struct definition *definition)
 {
-    *warning_out = (struct definition_warning){.diag.line = 0};
     if (definition->is_code)
         return PAWL_OK;
 
     for (uint32_t i = 1, count = 0; i < definition->task_count && count < CHILDREN_READ_MAX; i++) {
         const struct task *call = definition->tasks[i];
         const struct task *work =
-            call->awaits_child ? uncommitted_work_find(definition->tasks, call) : NULL;
+            call->awaits_child ? uncommitted_work_find(definition, call) : NULL;
         if (work == NULL || task_accepts(definition, call, ACCEPT_COMMIT_TOO_NARROW))
             continue;
 
@@ -46,8 +45,12 @@ enum pawl_error wf_child_commits_check(struct decide *decide, const struct defin
         if (error == PAWL_E_NOT_FOUND || !document_has_committing_step(row.value))
             continue;
 
-        *warning_out = narrow_child_warning(decide->arena, call, work);
-        break;
+        const struct definition_warning narrow =
+            narrow_child_describe(decide->arena, definition, call, work);
+        decide->decision->diag = narrow.diag;
+        decide->decision->reason = REASON_WITH(decide->arena, DEFINITION_REJECTED,
+                                               named_text("finding", narrow.reason.name));
+        return PAWL_E_INVALID;
     }
     return PAWL_OK;
 }

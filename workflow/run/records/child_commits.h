@@ -4,10 +4,8 @@
 
 #include "workflow/run/eval/run.h"
 
-/* Warns of the first such child before whose call a cancel can still reverse work. Leaves the text
- * of the warning empty if there is none. */
+/* Rejects a new version if a cancel can reverse work that precedes the call of such a child. */
 MUST_USE enum pawl_error wf_child_commits_check(struct decide *decide,
-                                                const struct definition *definition,
-                                                struct definition_warning *warning_out);
+                                                const struct definition *definition);
 
 #endif

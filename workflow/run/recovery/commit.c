@@ -3,11 +3,15 @@
 #include <assert.h>
 
 #include "workflow/rows/mutant.h"
+#include "workflow/run/commits/kept_operations.h"
+#include "workflow/run/commits/narrow_commit.h"
+#include "workflow/run/commits/passed_commit.h"
+#include "workflow/run/commits/unfinished.h"
+#include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
-#include "workflow/run/warnings/narrow_commit.h"
 
 uint32_t wf_scope_mark(const struct token *token, const struct task *task)
 {
@@ -58,13 +62,15 @@ static bool is_being_reversed(const struct run *run, const struct pending_undo *
     return false;
 }
 
-/* `commit` is a copy, because a stored one discards itself. */
+/* `commit` is a copy, because a stored one discards itself. `items` are its loop indices. */
 static enum pawl_error commit_apply(struct decide *decide, struct run *run,
-                                    struct pending_undo commit, uint32_t *count_out)
+                                    struct pending_undo commit, struct bytes items,
+                                    uint32_t *count_out)
 {
     const bool commits_workflow = wf_undo_commits_workflow(run->definition, &commit);
     assert(commits_workflow || run->definition->tasks[commit.task]->is_committing_step);
 
+    wf_passed_commit_note(decide, run, &commit, commits_workflow);
     *count_out = 0;
     for (size_t i = run->undo_count; i-- > 0;) {
         const struct pending_undo *pending = &run->undos[i];
@@ -74,18 +80,19 @@ static enum pawl_error commit_apply(struct decide *decide, struct run *run,
             continue;
 
         *count_out += !pending->is_commit;
+        TRY(wf_operation_keep(decide, run, pending));
         TRY(wf_undo_drop(decide, run, pending->number));
     }
 
     if (!commits_workflow)
-        wf_narrow_commit_note(run, commit.task, commit.item);
+        TRY(wf_narrow_commit_note(decide, run, commit.task, items));
 
     run->row.commit_count++;
     run->row.has_committed = true;
     if (commits_workflow)
         run->row.no_return = NO_RETURN_PASSED;
     wf_work_lasts(run);
-    return PAWL_OK;
+    return wf_unfinished_commit(decide, run, run->definition->tasks[commit.task]);
 }
 
 enum pawl_error wf_commit_step(struct decide *decide, struct run *run, const struct token *token,
@@ -101,7 +108,10 @@ enum pawl_error wf_commit_step(struct decide *decide, struct run *run, const str
         .commits_workflow = step->commits_workflow,
         .item = wf_item_path(token, wf_item_depth(run, token), &buffer),
         .commit_mark = wf_scope_mark(token, run->definition->tasks[step->task])};
-    return commit_apply(decide, run, commit, count_out);
+
+    struct bytes items = {NULL, 0};
+    TRY(wf_loop_indices(decide, run, token, &items));
+    return commit_apply(decide, run, commit, items, count_out);
 }
 
 bool wf_asks_committing_child(const struct run *run, const struct token *token)
@@ -120,7 +130,7 @@ enum pawl_error wf_commit_child(struct decide *decide, struct run *run, const st
 
     const struct pending_undo commit = {
         .number = number - 1, .task = wf_undo_task(run, number)->index, .commits_workflow = true};
-    return commit_apply(decide, run, commit, count_out);
+    return commit_apply(decide, run, commit, bytes_of(NULL, 0), count_out);
 }
 
 bool wf_workflow_commit_is_pending(const struct run *run, const struct token *token)
@@ -244,7 +254,9 @@ enum pawl_error wf_commits_confirm(struct decide *decide, struct run *run)
             continue;
 
         const size_t count_before = run->undo_count;
-        TRY(commit_apply(decide, run, pending, &(uint32_t){0}));
+        struct undo_row undo;
+        TRY(wf_undo_get(decide, run, pending.number, &undo));
+        TRY(commit_apply(decide, run, pending, undo.items, &(uint32_t){0}));
         i -= count_before - run->undo_count; /* it covers nothing that is newer */
     }
     return PAWL_OK;
@@ -303,9 +315,14 @@ enum pawl_error wf_child_commit_note(struct decide *decide, struct run *run,
                                   step->is_undo ? stored_mark(run, undo)
                                                 : wf_child_call_mark(run, token));
 
-    /* The row of a compensation may name another version. */
-    const struct task *call =
-        step->is_undo ? wf_undo_task(run, undo) : wf_run_task(run, wf_token_top(token));
-    wf_narrow_commit_note(run, call->index, bytes_of(NULL, 0));
-    return PAWL_OK;
+    if (!step->is_undo) {
+        struct bytes items = {NULL, 0};
+        TRY(wf_loop_indices(decide, run, token, &items));
+        return wf_narrow_commit_note(decide, run, wf_token_top(token)->task, items);
+    }
+
+    /* The row of a compensation may name the task of another version. */
+    struct undo_row row;
+    TRY(wf_undo_get(decide, run, undo, &row));
+    return wf_narrow_commit_note(decide, run, wf_undo_task(run, undo)->index, row.items);
 }

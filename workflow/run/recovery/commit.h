@@ -15,7 +15,8 @@
  * child answers whether it has become irrevocable.
  *
  * Invariant: no compensation starts while a committing step that covers it may have taken effect.
- * definition/calls/committing_step.h rejects the definitions that could get around that. */
+ * definition/commits/committing_step.h rejects the definitions that could get around that, and
+ * run/commits/ deals with the work that a commit does not cover. */
 #ifndef PAWL_WORKFLOW_RUN_RECOVERY_COMMIT_H
 #define PAWL_WORKFLOW_RUN_RECOVERY_COMMIT_H
 
@@ -71,7 +72,7 @@ MUST_USE enum pawl_error wf_commit_defer(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_commits_confirm(struct decide *decide, struct run *run);
 /* Returns the pending commit that keeps the token from compensating, or NULL. */
 const struct pending_undo *wf_commit_blocking(const struct run *run, const struct token *token);
-/* The child of `step` has reported a commit. Marks the earlier work (warnings/narrow_commit.h). */
+/* The child of `step` has reported a commit. Marks the earlier work (commits/narrow_commit.h). */
 MUST_USE enum pawl_error wf_child_commit_note(struct decide *decide, struct run *run,
                                               const struct token *token,
                                               const struct step_row *step);

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/eval/undo.h"
@@ -331,10 +332,14 @@ enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const st
     if (step->is_child || step->is_human || step->is_undo || step_is_turn(&run->row, step))
         return PAWL_OK;
     const uint32_t call = wf_compensated_frames(run, token);
+    const uint32_t completed =
+        step->nature == NATURE_WRITE && decide->context->level >= LEVEL_DOUBTS ? COMPLETED_WRITE
+                                                                               : COMPLETED_STEP;
     for (const struct token *other = run->tokens;
          call > 0 && call < token->frame_count && other != NULL; other = other->next)
-        if (run->definition->is_safe && wf_frames_shared(token, other) >= call)
-            other->frames[call - 1].has_completed_step = true;
+        if (run->definition->is_safe && wf_frames_shared(token, other) >= call &&
+            other->frames[call - 1].has_completed_step < completed)
+            other->frames[call - 1].has_completed_step = completed;
     if (call > 0 && call < token->frame_count)
         partial_note(run, &(struct token){.frames = token->frames, .frame_count = call});
     if (!is_reversible(run, token))
@@ -365,6 +370,16 @@ enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,
         call.frame_count--;
     }
     return PAWL_OK;
+}
+
+enum pawl_error wf_function_fail(struct decide *decide, struct run *run, const struct token *token)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    if (task->compensation == NULL || frame->has_completed_step != COMPLETED_WRITE ||
+        !wf_undo_rule_applies(run, task, EV_COMPENSATION_CAPTURED))
+        return PAWL_OK;
+    return wf_functions_interrupt(decide, run, token, token->frame_count - 1);
 }
 
 static enum pawl_error interrupted_add(struct decide *decide, struct run *run,

@@ -35,6 +35,9 @@ MUST_USE enum pawl_error wf_effect_caught(struct decide *decide, struct run *run
  * interrupted after one of its steps has completed. The first `kept` frames continue. */
 MUST_USE enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,
                                                 const struct token *token, uint32_t kept);
+/* The same if an error leaves the innermost task, after one of its steps has written. */
+MUST_USE enum pawl_error wf_function_fail(struct decide *decide, struct run *run,
+                                          const struct token *token);
 /* Names the work that the token's compensation leaves, because it is interrupted. */
 MUST_USE enum pawl_error wf_effects_abandon(struct decide *decide, struct run *run,
                                             const struct token *token);

@@ -7,6 +7,7 @@
 #include "workflow/run/control/settle.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/repair/link.h"
@@ -164,6 +165,15 @@ static enum pawl_error fallback_answer(struct decide *decide)
 
 /* ---- the errand ---- */
 
+/* Such a run ends whatever the answer is, and its parent may be waiting for it. */
+static bool ends_at_commit(const struct run *run)
+{
+    const struct token *ending = wf_ending_token(run);
+    const struct pending_undo *asked = ending != NULL ? wf_undo_undecided(run, ending) : NULL;
+
+    return asked != NULL && asked->is_commit;
+}
+
 /* decide->command names the run and the step as a report does. */
 static enum pawl_error step_answer(struct decide *decide)
 {
@@ -177,7 +187,7 @@ static enum pawl_error step_answer(struct decide *decide)
 
     enum link_state link;
     TRY(wf_link_find(&decide->changes, &run.row, &link));
-    if (wf_link_is_given_up(link) || WF_MUTANT(ANSWER_IGNORED))
+    if ((wf_link_is_given_up(link) && !ends_at_commit(&run)) || WF_MUTANT(ANSWER_IGNORED))
         return PAWL_OK;
 
     struct step_row step;

@@ -11,7 +11,8 @@
  * 2. The answer is an ordinary command with its own record in the history, so a fork replays it.
  *    It is decided in an errand, so its rejection loses nothing, and leaves the incident open.
  * 3. Nothing is answered in a run that an operator has paused, or has acted on since the incident
- *    was raised, nor in a child that its parent has given up.
+ *    was raised. In a child that its parent has given up, only the question about a committing
+ *    step is, and only if the child ends anyway.
  * 4. An error that is more than the doubt stays: a real failure, or the deadline of a block. The
  *    deadline of the step itself yields to its result, but no step is sent after it.
  * 5. An errand without a step retries a write that has stopped for a caught failure, once that is

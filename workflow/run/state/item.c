@@ -39,6 +39,14 @@ static uint32_t number_take(struct bytes path, size_t *at)
     return number;
 }
 
+uint32_t wf_item_index(struct bytes path)
+{
+    uint32_t number = 0;
+    for (size_t at = 0; at < path.size;)
+        number = number_take(path, &at);
+    return number;
+}
+
 bool wf_item_precedes(struct bytes a, struct bytes b)
 {
     size_t in_a = 0, in_b = 0;

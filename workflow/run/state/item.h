@@ -26,5 +26,7 @@ struct bytes wf_item_of_scope(const struct run *run, const struct token *token,
  * the innermost frame of a token or NULL. */
 bool wf_item_is_selected(const struct run *run, const struct task *task,
                          const struct task_frame *top, struct bytes wanted);
+/* Returns the index of the item in its innermost loop, which in a function is an operation's ID. */
+uint32_t wf_item_index(struct bytes path);
 
 #endif

@@ -97,18 +97,6 @@ enum pawl_error wf_warn_of(struct decide *decide, struct run *run, const struct 
     return is_new ? warning_queue(decide, run, task, text) : PAWL_OK;
 }
 
-enum pawl_error wf_function_warn(struct decide *decide, struct run *run, const struct task *task,
-                                 enum run_acceptance acceptance, struct bytes text)
-{
-    bool is_due;
-    TRY(wf_warning_claim(decide, run, task, acceptance, text, &is_due));
-    if (!is_due)
-        return PAWL_OK;
-    return warning_queue(decide, run, task,
-                         wf_text(decide, "%.*s (%s)", (int)text.size, (const char *)text.data,
-                                 run_acceptance_name(acceptance)));
-}
-
 /* Returns the task's next event, or else its previous one, or else the nearest event. A replay
  * takes the warning of a timer for a part of its error, so a timer carries no other. */
 static struct journal_event *carrier_find(const struct run *run, const struct run_warning *warning)

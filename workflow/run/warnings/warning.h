@@ -16,10 +16,6 @@ MUST_USE enum pawl_error wf_warn(struct decide *decide, struct run *run, const s
 /* The same for a doubt, whose acceptance the caller has checked. */
 MUST_USE enum pawl_error wf_warn_of(struct decide *decide, struct run *run, const struct task *task,
                                     struct bytes text);
-/* The same for a function, which has no metadata in which to accept it. */
-MUST_USE enum pawl_error wf_function_warn(struct decide *decide, struct run *run,
-                                          const struct task *task, enum run_acceptance acceptance,
-                                          struct bytes text);
 /* Makes the same decision for a warning that a connector gives. */
 MUST_USE enum pawl_error wf_warning_claim(struct decide *decide, struct run *run,
                                           const struct task *task, enum run_acceptance acceptance,

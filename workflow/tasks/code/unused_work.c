@@ -6,7 +6,8 @@
  * (run/storage/unknown.h).
  *
  * The entry has the work's own idempotency key. Work therefore never gets a second entry, and its
- * compensation removes the entry. Listing itself never compensates anything.
+ * compensation removes the entry. Listing itself never compensates anything. If a commit has
+ * discarded the compensation, the entry has only the ID of the operation.
  *
  * For example, a function races two bookings that have compensations, and both complete. The
  * function returns the first and names the second in `losers`, which is listed as abandoned.
@@ -14,6 +15,8 @@
 #include "workflow/tasks/code/unused_work.h"
 
 #include "workflow/definition/read/node.h"
+#include "workflow/run/commits/kept_operations.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/item.h"
@@ -48,13 +51,37 @@ static struct bytes work_type(const struct undo_row *undo)
     return bytes_of(undo->pointer.data + start, undo->pointer.size - start);
 }
 
-/* Lists a completed step or child as abandoned, if it has a pending compensation. The entry stays
+static enum pawl_error kept_list(struct decide *decide, struct run *run, uint32_t id)
+{
+    if (!wf_effects_are_kept(run) || !wf_operation_is_kept(run, id))
+        return PAWL_OK;
+
+    char text[37];
+    id128_format(run->id, text);
+    const struct bytes key = wf_text(decide, "%s/operation/%u", text, id);
+    uint32_t *item = ARENA_NEW(decide->arena, uint32_t);
+    if (item == NULL || key.data == NULL)
+        return PAWL_E_NO_MEMORY;
+    *item = id;
+
+    const struct unknown_step step = {.task = run->definition->tasks[CODE_FUNCTION]->pointer,
+                                      .type = code_spec_of(run->definition)->type,
+                                      .key = key,
+                                      .items = {item, 1},
+                                      .is_interrupted = true,
+                                      .cause = LISTED_ABANDONED};
+    return wf_unknown_add(decide, run, &step);
+}
+
+/* Lists a completed step or child as abandoned, if it has had a compensation. The entry stays
  * until the work is compensated or settled. `type` is empty if the caller does not know it. */
 static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_t id,
                                  struct bytes type)
 {
     struct pending_undo *pending = compensation_find(run, id);
-    if (pending == NULL || pending->is_counted)
+    if (pending == NULL)
+        return kept_list(decide, run, id);
+    if (pending->is_counted)
         return PAWL_OK;
     if (run->reliving != NULL) /* the original of a fork lists its own keys */
         return PAWL_OK;

@@ -7,7 +7,7 @@
 /* Lists the work of an operation whose result the function will never receive. */
 MUST_USE enum pawl_error code_unseen_result_list(struct decide *decide, struct run *run,
                                                  struct code_operation *operation);
-/* Lists the work of those operations in the array `ids` that have a pending compensation. May
+/* Lists the work of those operations in the array `ids` whose compensation has not run. May
  * reject the turn. */
 MUST_USE enum pawl_error code_losers_list(struct decide *decide, struct run *run, struct bytes ids);
 

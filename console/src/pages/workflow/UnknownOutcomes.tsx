@@ -32,7 +32,8 @@ function compensationOf({ cause, interrupted, compensated }: Step): string {
 
 function reasonOf({ note, cause }: Step): string {
   if (note) return NOTES[note] ?? note;
-  return cause === 'dropped' ? 'The function ended without it' : 'The clean-up failed or timed out';
+  if (cause === 'dropped') return 'The function ended without it';
+  return 'The run ended during its clean-up, or after a commit';
 }
 
 function useStepColumns(workflow: Workflow): Column<Step>[] {

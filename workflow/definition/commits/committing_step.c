@@ -1,8 +1,9 @@
-#include "workflow/definition/calls/committing_step.h"
+#include "workflow/definition/commits/committing_step.h"
 
 #include <assert.h>
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/analysis/acceptance.h"
 #include "workflow/definition/calls/reads.h"
 
 static bool contains(const struct task *outer, uint32_t index)
@@ -198,7 +199,8 @@ enum pawl_error empty_commits_find(struct compile *compile)
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *step = compile->tasks[i];
         if (!step->is_committing_step || step->commits_workflow ||
-            compensable_find(compile, step, 1, compile->task_count - 1) != NULL)
+            compensable_find(compile, step, 1, compile->task_count - 1) != NULL ||
+            uncommitted_work_find(compile->definition, step) != NULL)
             continue;
 
         const char *scope = !step->has_scope         ? "run"
@@ -216,7 +218,7 @@ enum pawl_error empty_commits_find(struct compile *compile)
 
 /* ---- work around a step with `commit: true` ---- */
 
-static const struct task *common_owner(struct task *const *tasks, uint32_t one, uint32_t other)
+const struct task *task_around(struct task *const *tasks, uint32_t one, uint32_t other)
 {
     const struct task *owner = tasks[tasks[one]->owner];
     while (owner->index != 0 && !contains(owner, other))
@@ -233,12 +235,7 @@ static bool is_in_loop(struct task *const *tasks, const struct task *task)
 
 bool task_precedes(struct task *const *tasks, uint32_t earlier, uint32_t later)
 {
-    return tasks[earlier]->last < later && !common_owner(tasks, earlier, later)->kind->has_branches;
-}
-
-bool tasks_share_loop(struct task *const *tasks, uint32_t one, uint32_t other)
-{
-    return is_in_loop(tasks, common_owner(tasks, one, other));
+    return tasks[earlier]->last < later && !task_around(tasks, earlier, later)->kind->has_branches;
 }
 
 static bool has_effect(const struct task *task)
@@ -262,17 +259,35 @@ static bool is_in_catch(struct task *const *tasks, const struct task *task, cons
     return false;
 }
 
+/* Returns the task that a run starts after `task` in the same iteration, or NULL. A jump back is
+ * taken for the end of a loop. */
+static const struct task *successor_find(struct task *const *tasks, const struct task *task,
+                                         bool has_run)
+{
+    for (; task->index != 0; task = tasks[task->owner], has_run = true) {
+        const enum flow_kind flow =
+            has_run || task->condition == NULL ? task->flow.kind : FLOW_CONTINUE;
+        const struct task_kind *around = tasks[task->owner]->kind;
+        if (flow == FLOW_END)
+            return NULL;
+        if (flow == FLOW_TASK && task->flow.task > task->index)
+            return tasks[task->flow.task];
+        if (flow != FLOW_EXIT && task->next != 0 && !around->has_branches)
+            return tasks[task->next];
+        if (around->has_rounds)
+            return NULL;
+    }
+    return NULL;
+}
+
 const struct task *dropped_step_find(struct task *const *tasks, const struct task *step,
                                      uint32_t first)
 {
-    if (!step->is_committing_step || step->commits_workflow || step->flow.kind == FLOW_END ||
-        is_in_loop(tasks, step))
-        return NULL;
-
-    for (uint32_t i = first; i <= tasks[0]->last; i++)
-        if (has_effect(tasks[i]) && task_precedes(tasks, step->index, i) &&
-            !is_in_catch(tasks, tasks[i], step))
-            return tasks[i];
+    for (const struct task *next = successor_find(tasks, step, true); next != NULL;
+         next = successor_find(tasks, next, false))
+        for (uint32_t i = next->index > first ? next->index : first; i <= next->last; i++)
+            if (has_effect(tasks[i]) && !is_in_catch(tasks, tasks[i], step))
+                return tasks[i];
     return NULL;
 }
 
@@ -284,11 +299,14 @@ static bool is_committed_by(struct task *const *tasks, uint32_t work, const stru
     return false;
 }
 
-const struct task *uncommitted_work_find(struct task *const *tasks, const struct task *step)
+const struct task *uncommitted_work_find(const struct definition *definition,
+                                         const struct task *step)
 {
+    struct task *const *tasks = definition->tasks;
     for (uint32_t i = 1; i < step->index; i++)
         if (tasks[i]->compensation != NULL && task_precedes(tasks, i, step->index) &&
-            !is_committed_by(tasks, i, step))
+            !is_committed_by(tasks, i, step) &&
+            !task_accepts(definition, tasks[i], ACCEPT_COMMIT_TOO_NARROW))
             return tasks[i];
     return NULL;
 }
@@ -298,14 +316,14 @@ enum pawl_error narrow_commits_find(struct compile *compile)
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *step = compile->tasks[i];
         assert(step != NULL);
-        if (!step->is_committing_step)
+        if (!step->is_committing_step || step->commits_workflow)
             continue;
 
-        /* empty_commits_find has already warned of a scope without work. */
-        const bool has_work = compensable_find(compile, step, 1, compile->task_count - 1) != NULL;
-        const struct task *reversed = has_work ? uncommitted_work_find(compile->tasks, step) : NULL;
+        /* A loop cannot have a wider commit, so only its run reports a dropped step. */
+        const bool is_item = is_in_loop(compile->tasks, step);
+        const struct task *reversed = uncommitted_work_find(compile->definition, step);
         const struct task *other =
-            reversed != NULL ? reversed : dropped_step_find(compile->tasks, step, i + 1);
+            reversed != NULL || is_item ? reversed : dropped_step_find(compile->tasks, step, i + 1);
         if (other == NULL)
             continue;
 
@@ -315,10 +333,10 @@ enum pawl_error narrow_commits_find(struct compile *compile)
                          "after '%.*s' has committed, a cancel still %s '%.*s'; %s",
                          TEXT_OF(step->name), reversed != NULL ? "compensates" : "drops",
                          TEXT_OF(other->name),
-                         is_in_loop(compile->tasks, step)
-                             ? "a loop cannot contain 'commit: workflow', so commit that work first"
-                             : "use 'commit: workflow'"));
-        compile_mark_code(compile);
+                         is_item ? "call pawl.commit before it, because a loop cannot contain "
+                                   "'commit: workflow'"
+                                 : "use 'commit: workflow'"));
+        compile_mark_blocking(compile, true);
     }
     return PAWL_OK;
 }
@@ -349,15 +367,20 @@ bool document_has_committing_step(struct bytes node)
     return false;
 }
 
-struct definition_warning narrow_child_warning(struct arena *arena, const struct task *call,
-                                               const struct task *work)
+struct definition_warning narrow_child_describe(struct arena *arena,
+                                                const struct definition *definition,
+                                                const struct task *call, const struct task *work)
 {
-    struct definition_warning warning = {
+    struct definition_warning finding = {
         .reason = REASON_WITH(arena, COMMIT_TOO_NARROW, named_text("task", call->name),
                               named_text("otherTask", work->name))};
-    (void)diag_fail(&warning.diag, PAWL_OK,
+    (void)diag_fail(&finding.diag, PAWL_E_INVALID,
                     "after a step of the child '%.*s' has committed, a cancel still compensates "
-                    "'%.*s'; give both that step and '%.*s' 'commit: workflow'",
-                    TEXT_OF(workflow_run_by(call)), TEXT_OF(work->name), TEXT_OF(call->name));
-    return warning;
+                    "'%.*s'; %s '%.*s'; otherwise accept 'commit-too-narrow' in metadata.lint",
+                    TEXT_OF(workflow_run_by(call)), TEXT_OF(work->name),
+                    is_in_loop(definition->tasks, call)
+                        ? "move that work into the child, or call pawl.commit before"
+                        : "set 'commit: workflow' on that step and on",
+                    TEXT_OF(call->name));
+    return finding;
 }
