@@ -176,13 +176,10 @@ test.each<[string, number[], (ctx: Context) => unknown]>([
 });
 
 test.each([
-  { pauseMs: 60_000, after: 'ignore', ids: [], warnings: 1 },
-  { pauseMs: 0, after: 'ignore', ids: [1, 3], warnings: 1 },
-  { pauseMs: 60_000, after: 'all', ids: [], warnings: 0 },
-] as const)('a commit does not hide a loser: %j', async ({ pauseMs, after, ids, warnings }) => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(shared);
-  onTestFinished(() => warn.mockRestore());
-
+  { pauseMs: 60_000, after: 'ignore', ids: [1, 3] },
+  { pauseMs: 0, after: 'ignore', ids: [1, 3] },
+  { pauseMs: 60_000, after: 'all', ids: [] },
+] as const)('a commit does not hide a loser: %j', async ({ pauseMs, after, ids }) => {
   const found = await listed(async (ctx) => {
     const promises = [2000, 1000, 3000].map((durationMs) =>
       ctx.scope(async () => {
@@ -197,9 +194,47 @@ test.each([
     await uses[after](promises);
   });
 
-  const line = expect.stringMatching(/^run \S+: ctx.commit.* hold \(function-losers.test.ts:\d+\)/);
   expect(found).toEqual(ids);
-  expect(warn.mock.calls.map(([, text]) => text)).toEqual(Array(warnings).fill(line));
+});
+
+test('a scope that commits its own work is no loser', async () => {
+  const found = await listed(async (ctx) => {
+    const billing = ctx.scope(async () => {
+      await hold(1000);
+      ctx.commit();
+      await ctx.sleep(3_600_000);
+    });
+    await ctx.sleep(60_000);
+    billing.cancel();
+  });
+  expect(found).toEqual([]);
+});
+
+test.each([
+  ['a branch without a scope', true, 1],
+  ['an alternative', false, 0],
+])('after a compensation, the work of %s is listed: %s', async (_, isLate, count) => {
+  const found = await listed(async (ctx) => {
+    const branch = ctx.sleep(1000).then(async () => {
+      await ctx.sleep(1000);
+      if (isLate) await hold(1);
+    });
+    await ctx.compensate();
+    await ctx.sleep(60_000);
+    await hold(2);
+    await branch;
+  });
+  expect(found).toHaveLength(count);
+});
+
+test('code that compensates and then awaits an older promise lists nothing', async () => {
+  const found = await listed(async (ctx) => {
+    const older = ctx.sleep(1000);
+    await ctx.compensate();
+    await older;
+    await hold(1);
+  });
+  expect(found).toEqual([]);
 });
 
 test.each([

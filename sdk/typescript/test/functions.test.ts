@@ -243,10 +243,10 @@ describe('a branch that outlives the compensation', () => {
     condition: (ctx, isCompensated) => ctx.until(isCompensated),
   } satisfies Record<string, Pause>;
 
-  async function outlive(ctx: Context, pause: Pause, hasScope = true): Promise<void> {
+  async function outlive(ctx: Context, pause: Pause): Promise<void> {
     let isCompensated = false;
     const work = () => pause(ctx, () => isCompensated).then(() => hold(1));
-    const branch = hasScope ? ctx.scope(work) : work();
+    const branch = ctx.scope(work);
     await Promise.all([branch, refuse()]).catch(() => ctx.compensate());
     isCompensated = true;
     await ctx.sleep(DAY);
@@ -260,16 +260,6 @@ describe('a branch that outlives the compensation', () => {
     await run.cancel();
     expect(names().slice(-2)).toEqual(['hold', 'undo']);
   });
-
-  test.each(Object.entries(pauses))(
-    'is reported after its %s, without a scope',
-    async (_, pause) => {
-      const { run } = await start((ctx) => outlive(ctx, pause, false));
-      await run.signal(go);
-      await run.result();
-      expect(warnings).toEqual([expect.stringMatching(/outlived.*may have started hold/)]);
-    },
-  );
 
   test.each([
     ['compensate', 'undo'],

@@ -72,6 +72,24 @@ CHANGES: tuple[Change, ...] = (
     Change('The SDKs corrected the outcome that a gateway of 0.2.0 reported for a start.', {
         'TestExecuteReportsThatItStartedTheWorkflow': 'failed',
     }),
+    Change('A committed loser, and work that had outlived a compensation, were only logged.', {
+        'test_function_cancels::'
+        'test_work_of_an_older_task_that_newer_code_wakes_gets_a_warning': 'failed, 1 unsettled',
+        'test_function_losers::test_the_worker_names_each_loser_that_a_commit_keeps'
+        '[False-ignore-2-1]': 'failed, 3 unsettled',
+        **{f'test_function_losers::test_a_loser_includes_its_earlier_work[True-{case}-2]':
+           'failed, 2 unsettled'
+           for case in ('hold_and_sleep-race-ignore', 'hold_and_sleep-race-only_cancel',
+                        'hold_and_sleep-race-cancel', 'hold_and_sleep-race-cancel_and_await_each',
+                        'hold_and_sleep-take_first-cancel', 'hold_and_sleep-ignore-cancel',
+                        'catch_cancellation-race-only_cancel')},
+        **{f'functions::is reported after its {wait}, without a scope': 'failed, 1 unsettled'
+           for wait in ('timer', 'signal', 'result', 'error', 'condition')},
+        'function-losers::a commit does not hide a loser: '
+        '{"pauseMs":60000,"after":"ignore","ids":[],"warnings":1}': 'failed, 2 unsettled',
+        'function-losers::a commit does not hide a loser: '
+        '{"pauseMs":0,"after":"ignore","ids":[1,3],"warnings":1}': 'failed, 2 unsettled',
+    }),
     Change('A transactional step committed after a checked exception.', {
         'CheckedRollbackTest::itIsRolledBackOrWarnedOfUnlessARuleNamesIt #3': 'failed',
     }),

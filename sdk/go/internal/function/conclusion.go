@@ -158,11 +158,10 @@ func (e *Execution) accountForOutcomes(last *Event) {
 			continue
 		}
 
-		if f.isCommitted {
-			committed = append(committed, f)
-		}
 		if last.Command == "return" {
 			last.Losers = append(last.Losers, f.id)
+		} else if f.isCommitted { // A continuation cannot name its losers.
+			committed = append(committed, f)
 		}
 	}
 

@@ -115,7 +115,7 @@ def test_an_error_that_a_shield_catches_is_none():
     assert cancelled(flow) == ([], False)
 
 
-def test_work_of_an_older_task_that_newer_code_wakes_gets_a_warning(caplog):
+def test_work_of_an_older_task_that_newer_code_wakes_is_listed():
     hold = pawl.step("hold", compensate="free")
 
     @pawl.function("flow", "1.0.0")
@@ -130,8 +130,10 @@ def test_work_of_an_older_task_that_newer_code_wakes_gets_a_warning(caplog):
         await task
 
     with Sandbox(flow, mocks={hold: str}) as box:
-        box.start(flow).result()
-    assert caplog.text.count("keeps the effect of hold") == 1
+        run = box.start(flow)
+        run.result()
+        [listed] = box._ask("show", workflowId=run.id)["unknownSteps"]
+    assert (listed["type"], listed["cause"]) == ("hold", "abandoned")
 
 
 async def failing_worker():

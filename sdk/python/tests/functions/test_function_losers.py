@@ -130,14 +130,12 @@ def test_a_timeout_makes_no_loser_but_a_cancel_after_it_does(limit):
     assert count_listed(flow) == 2
 
 
-@pytest.mark.parametrize(("compensates", "after", "warned", "listed"), [
-    (False, ignore, 2, 1),
-    (False, gather, 0, 0),
-    (True, ignore, 0, 0),
+@pytest.mark.parametrize(("compensates", "after", "listed"), [
+    (False, ignore, 3),
+    (False, gather, 0),
+    (True, ignore, 0),
 ])
-def test_the_worker_names_each_loser_that_a_commit_keeps(
-    caplog, compensates, after, warned, listed
-):
+def test_a_commit_does_not_hide_a_loser(compensates, after, listed):
     @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):
         tasks = [asyncio.create_task(hold_after(seconds)) for seconds in (1, 2, 3, 90)]
@@ -151,7 +149,22 @@ def test_the_worker_names_each_loser_that_a_commit_keeps(
         await after(tasks)
 
     assert count_listed(flow) == listed
-    assert caplog.text.count("workflow 'test-1' keeps the effect of hold") == warned
+
+
+def test_a_task_that_commits_its_own_work_is_no_loser():
+    @pawl.function("flow", "1.0.0")
+    async def flow(ctx, _):
+        async def bill():
+            while True:
+                await hold(1)
+                await ctx.commit()
+                await ctx.sleep(25)
+
+        task = asyncio.create_task(bill())
+        await ctx.sleep(60)
+        await cancel([task])
+
+    assert count_listed(flow) == 0
 
 
 async def hold_and_sleep():
@@ -184,7 +197,7 @@ async def cancel_and_await_each(tasks):
     (catch_cancellation, race, only_cancel, 2),
 ])
 @pytest.mark.parametrize("commits", [False, True])
-def test_a_loser_includes_its_earlier_work(caplog, branch, before, after, lost, commits):
+def test_a_loser_includes_its_earlier_work(branch, before, after, lost, commits):
     @pawl.function("flow", "1.0.0")
     async def flow(ctx, _):
         tasks = [asyncio.create_task(hold_after(1)), asyncio.create_task(branch())]
@@ -194,8 +207,7 @@ def test_a_loser_includes_its_earlier_work(caplog, branch, before, after, lost, 
         if commits:
             await ctx.commit()
 
-    assert count_listed(flow) == (0 if commits else lost)
-    assert caplog.text.count("keeps the effect of hold") == (lost if commits else 0)
+    assert count_listed(flow) == lost
 
 
 def test_an_idle_consumer_is_no_loser_after_a_timeout_of_its_own():

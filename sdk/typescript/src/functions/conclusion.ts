@@ -218,12 +218,12 @@ export class Conclusion {
   #completion(ending: Exclude<Ending, { kind: 'throw' }>): Command {
     if (!this.#execution.isReplaying) {
       this.#checkOpenOperations();
-      if (ending.kind === 'return') this.#execution.warn(this.#execution.effects?.checkReturn());
+      if (ending.kind === 'return') this.#execution.effects?.checkReturn();
     }
 
     const { ids = [], warning } = this.#execution.effects?.losers() ?? {};
     const losers = ending.kind === 'return' && ids.length > 0 ? ids : undefined;
-    this.#execution.warn(warning);
+    if (ending.kind !== 'return') this.#execution.warn(warning);
     const unread = this.#reportUnread();
 
     try {

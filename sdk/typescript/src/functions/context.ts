@@ -156,7 +156,8 @@ function compensate(): Promise<void> {
 }
 
 function commit(): void {
-  Scope.current('ctx.commit').execution.commit();
+  const scope = Scope.current('ctx.commit');
+  scope.execution.commit(scope);
 }
 
 function continueWith(input: unknown, ...removed: []): Promise<never> {

@@ -3,7 +3,8 @@
  * because it does not know the function's scopes.
  *
  * - A *loser* is completed work whose scope the function has cancelled or left running.
- * - *Late work* is started after a `ctx.compensate()` by a branch that has not waited for it.
+ * - *Late work* is started after a `ctx.compensate()` by a branch that has not waited for it. It
+ *   stops the return. Work that only may be late is listed like a loser.
  */
 import { WorkflowCodeError } from './errors.js';
 import type { Command } from './protocol.js';
@@ -23,6 +24,9 @@ interface Work extends Site {
   isCompleted: boolean;
   /** It was running or completed at a `ctx.commit()`. */
   isCommitted: boolean;
+  /** The scope that has committed it after its completion, and so means to keep it. */
+  keeper?: Scope;
+  mayBeLate: boolean;
 }
 
 export class Effects {
@@ -33,16 +37,20 @@ export class Effects {
   /** The work since the last compensation or commit. */
   #recent: Work[] = [];
   #firstLate: Work | undefined;
-  #firstSuspect: Work | undefined;
   /** The IDs of the compensations that have not finished. */
   readonly #unfinished = new Set<number>();
   #compensator: Scope | undefined;
   /** The scopes whose waits from before the last compensation have ended since. */
   readonly #resumed = new Set<Scope>();
+  /** Whether a wait from before the last compensation has led to the running code. */
+  #isBehind = false;
+  /** The open waits that other code has started since that compensation. */
+  #laterWaitCount = 0;
 
   noteWork(id: number, command: Command, scope: Scope): void {
     const { name = command.command, source } = command;
-    const work = { id, name, source, scope, isCompleted: false, isCommitted: false };
+    const state = { isCompleted: false, isCommitted: false, mayBeLate: false };
+    const work = { id, name, source, scope, ...state };
     this.#works.set(id, work);
     this.#recent.push(work);
     if (!this.#compensator) return;
@@ -56,7 +64,17 @@ export class Effects {
     const areBranches = !scope.isHandler && !this.#compensator.isHandler;
     const isLateScope = areBranches && outlived.some((each) => this.#resumed.has(each));
     if (this.#unfinished.size > 0 || isLateScope) this.#firstLate ??= work;
-    else if (hasOutlived || this.#resumed.size > 0) this.#firstSuspect ??= work;
+    else work.mayBeLate = hasOutlived || (this.#isBehind && !this.#mayFollow(scope));
+  }
+
+  /**
+   * Returns whether code that an older wait has resumed may be the sequel of the compensation. A
+   * function follows its handlers. The code that has compensated may have awaited an older promise,
+   * unless it waits for something newer.
+   */
+  #mayFollow(scope: Scope): boolean {
+    if (this.#compensator?.isHandler && !scope.isHandler) return true;
+    return scope === this.#compensator && this.#laterWaitCount === 0;
   }
 
   noteCompensation(id: number, scope: Scope): void {
@@ -65,16 +83,32 @@ export class Effects {
     this.#compensator = scope;
     this.#resumed.clear();
     this.#recent = [];
-    this.#firstLate = this.#firstSuspect = undefined;
+    this.#firstLate = undefined;
+    this.#isBehind = false;
+    this.#laterWaitCount = 0;
   }
 
-  noteCommit(): void {
-    for (const work of this.#recent.splice(0)) work.isCommitted = true;
-    this.#firstLate = this.#firstSuspect = undefined;
+  noteCommit(scope: Scope): void {
+    for (const work of this.#recent.splice(0)) {
+      work.isCommitted = true;
+      work.mayBeLate = false;
+      if (work.isCompleted) work.keeper = scope;
+    }
+    this.#firstLate = undefined;
   }
 
-  /** Notes that a wait that started in `epoch` has ended, other than by a cancellation. */
-  noteResumed(scope: Scope, epoch: number): void {
+  /** Notes that a wait starts. Returns the value of `wasBehind` for its end. */
+  noteWaitStart(): boolean {
+    if (this.#compensator && !this.#isBehind) this.#laterWaitCount++;
+    return this.#isBehind;
+  }
+
+  /** Notes that a wait that started in `epoch` has ended. */
+  noteWaitEnd(scope: Scope, epoch: number, wasBehind: boolean, isCancelled: boolean): void {
+    if (this.#compensator && !wasBehind && epoch === this.epoch) this.#laterWaitCount--;
+    if (isCancelled) return;
+
+    this.#isBehind = wasBehind || epoch !== this.epoch;
     if (!this.#compensator || epoch === this.epoch) return;
     this.#resumed.add(scope);
     for (const each of scope.outlived(this.#compensator, this.epoch)) this.#resumed.add(each);
@@ -94,10 +128,12 @@ export class Effects {
 
   /**
    * Returns the IDs of the completed losers, for the cluster to list. It finds the running ones
-   * itself. It cannot list those whose compensation a commit has discarded, so they get a warning.
+   * itself. A continuation cannot name them, and gives the warning instead.
    */
   losers(): { ids: number[]; warning: string | undefined } {
-    const losers = [...this.#works.values()].filter(({ scope }) => scope.isAbandoned);
+    const losers = [...this.#works.values()].filter(
+      ({ scope, keeper, mayBeLate }) => mayBeLate || scope.isAbandoned(keeper),
+    );
     const completed = losers.filter(({ isCompleted }) => isCompleted);
     const ids = completed.slice(-LOSERS_MAX).map(({ id }) => id);
 
@@ -110,17 +146,13 @@ export class Effects {
     return { ids, warning };
   }
 
-  /** Throws if a return would keep late work. Returns a warning if the order cannot tell. */
-  checkReturn(): string | undefined {
-    if (this.#firstLate) {
-      const { name, source } = this.#firstLate;
-      throw new WorkflowCodeError(
-        `${source}: a branch that outlived ctx.compensate() has started ${name}; ${LATE_REMEDY}`,
-      );
-    }
+  /** Throws if a return would keep late work. */
+  checkReturn(): void {
+    if (!this.#firstLate) return;
 
-    if (!this.#firstSuspect) return undefined;
-    const work = listOf([this.#firstSuspect]);
-    return `a branch that outlived ctx.compensate() may have started ${work}; ${LATE_REMEDY}`;
+    const { name, source } = this.#firstLate;
+    throw new WorkflowCodeError(
+      `${source}: a branch that outlived ctx.compensate() has started ${name}; ${LATE_REMEDY}`,
+    );
   }
 }

@@ -326,8 +326,8 @@ export class Execution {
     return this.#hasAsyncHandler || this.conclusion.handlers > 0;
   }
 
-  commit(): void {
-    this.effects?.noteCommit();
+  commit(scope: Scope): void {
+    this.effects?.noteCommit(scope);
     this.issue({ command: 'commit' });
   }
 
@@ -562,9 +562,8 @@ export class Execution {
       if (timer) this.#startTimer(wait, timer, () => expired);
 
       const { epoch } = this;
-      wait.onEnd.push(() => {
-        if (!wait.isCancelled) this.effects?.noteResumed(scope, epoch);
-      });
+      const wasBehind = this.effects?.noteWaitStart() ?? false;
+      wait.onEnd.push(() => this.effects?.noteWaitEnd(scope, epoch, wasBehind, wait.isCancelled));
     }
     return wait.promise;
   }

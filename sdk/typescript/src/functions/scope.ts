@@ -65,10 +65,11 @@ export class Scope implements Observer {
     return this.waits.size > 0 || [...(this.#children ?? [])].some((child) => child.isWaiting);
   }
 
-  /** Whether the scope, or one around it, is cancelled or left running. */
-  get isAbandoned(): boolean {
+  /** Whether the scope, or one around it but not around `keeper`, is cancelled or left running. */
+  isAbandoned(keeper?: Scope): boolean {
+    if (this.#encloses(keeper)) return false;
     if (this.#kind === 'branch' && (this.isForfeited || this.isWaiting)) return true;
-    return this.#parent?.isAbandoned ?? false;
+    return this.#parent?.isAbandoned(keeper) ?? false;
   }
 
   /** Returns the scopes from here outwards that started before `epoch`, and exclude `other`. */

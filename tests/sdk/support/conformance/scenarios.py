@@ -137,7 +137,7 @@ RULES = {
     'committed-loser': Scenario(
         [op('race', branches=[[step('a', compensate=True), sleep(HOUR)], [sleep(MINUTE)]]),
          op('commit')],
-        Outcome(['a'], notes=[1]), warns=True),
+        Outcome(['a'], notes=[1], listed=['function'])),
     'dropped-step': Scenario(
         [op('start', step('a'), name='x')], Outcome(listed=['work']), warns=True),
     'late-work': Scenario(
@@ -150,10 +150,10 @@ RULES = {
         Outcome(['hold a', 'undo hold a', 'hold b'], 'paused')),
     'late-work-of-the-function': Scenario(
         [op('start', sleep(SECOND), op('compensate'), name='x'), sleep(MINUTE), hold('a')],
-        Outcome(['hold a']), warns=True),
+        Outcome(['hold a'], listed=['hold a'])),
     'late-work-of-a-handler': Scenario(
         [op('on', sleep(2 * MINUTE), hold('a'), type='go'), sleep(2 * MINUTE), op('compensate')],
-        Outcome(['hold a'], replies=[1]), [(MINUTE, 'update', 'go', 1)], warns=True),
+        Outcome(['hold a'], replies=[1], listed=['hold a']), [(MINUTE, 'update', 'go', 1)]),
     'unread-branch': Scenario(
         [op('start', hold('a'), name='x'), sleep(MINUTE)], Outcome(['hold a'])),
     'branch-left-running': Scenario(

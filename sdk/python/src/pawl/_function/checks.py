@@ -114,11 +114,6 @@ class Checks:
             shown = ", ".join(list(dict.fromkeys(dropped))[:_SHOWN_OPERATIONS_MAX])
             self.warn(f"ends without waiting for {shown}; await or cancel each task")
 
-    def warn_of_late_work(self, operation: Operation[Any]) -> None:
-        self.warn(f"keeps the effect of {operation.name} ({operation.source}), which a task from "
-                  "before ctx.compensate() has started after it; before the return, call "
-                  "ctx.compensate() to reverse that work, or ctx.commit() to keep it")
-
     def warn_of_committed(self, work: Work) -> None:
         self.warn(f"keeps the effect of {work.name} ({work.source}, operation {work.id}), which "
                   "is abandoned: ctx.commit() has discarded its compensation; await the "

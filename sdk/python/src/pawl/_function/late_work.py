@@ -8,7 +8,8 @@ no branch of its handlers, so it also follows their compensations that finish wh
 
 Work of an older generation is late if the compensation is still open, or if an older task starts
 it. The function and its handlers cannot await each other, so their work is only doubtful. So is the
-work of an older task that newer code wakes, as through a queue or a lock.
+work of an older task that newer code wakes, as through a queue or a lock. Late work stops the
+return, and doubtful work is listed.
 """
 
 import asyncio
@@ -37,7 +38,6 @@ class LateWork:
         self._first: Operation[Any] | None = None
         self._open: list[asyncio.Future[Any]] = []
         self._older: set[Branch] = set()
-        self.doubtful: Operation[Any] | None = None
 
     def begin_input(self) -> None:
         """Code follows all compensations, unless a wait then restores its own generation."""
@@ -79,7 +79,7 @@ class LateWork:
 
     def note_compensation(self, running: Iterable[Branch]) -> None:
         self._compensations += 1
-        self._first = self.doubtful = None
+        self._first = None
         self._older = set(running).difference(current_lineage())
         _task_generation.set(self._compensations)
         if not _is_in_handler.get():
@@ -93,11 +93,12 @@ class LateWork:
         self._last_finished = max(self._last_finished, _task_generation.get())
 
     def note_commit(self) -> None:
-        self._first = self.doubtful = None
+        self._first = None
 
-    def note_operation(self, operation: Operation[Any]) -> None:
+    def note_operation(self, operation: Operation[Any]) -> bool:
+        """Return whether the operation may be late."""
         if not (self._compensations and is_reversible(operation)):
-            return
+            return False
 
         is_behind = self._current() < self._compensations
         is_in_older_task = not self._older.isdisjoint(current_lineage())
@@ -105,8 +106,7 @@ class LateWork:
         is_open = not all(each.done() for each in self._open)
         if is_behind and (is_open or (is_in_older_task and not has_handler)):
             self._first = self._first or operation
-        elif is_behind or is_in_older_task:
-            self.doubtful = self.doubtful or operation
+        return is_behind or is_in_older_task
 
     def check_return(self) -> None:
         """A return discards the pending compensations, and would keep late work in silence."""

@@ -1,4 +1,8 @@
-"""The completed work of the tasks that a function has cancelled, left running or left unread."""
+"""The completed work that a function's return names, for the cluster to list.
+
+That is the work of the tasks that the function has cancelled, left running or left unread, and work
+that may be late (`late_work`).
+"""
 
 from dataclasses import dataclass
 
@@ -15,6 +19,7 @@ class Work:
     name: str
     source: str
     branches: list[Branch]
+    may_be_late: bool
     is_committed: bool = False
 
 
@@ -30,13 +35,15 @@ class Losers:
     def note_compensation(self) -> None:
         self._pending.clear()
 
-    def note_commit(self) -> None:
+    def note_commit(self, lineage: list[Branch]) -> None:
+        """A task that commits means to keep its own work, however it ends."""
         for work in self._pending:
-            work.is_committed = True
+            work.is_committed, work.may_be_late = True, False
+            work.branches = [each for each in work.branches if each not in lineage]
         self._pending.clear()
 
     def committed(self) -> list[Work]:
-        """Return the losers that the cluster cannot list, because their compensations are gone."""
+        """Return the losers whose compensations are gone."""
         return [work for work in self._lost() if work.is_committed]
 
     def members(self) -> dict[str, list[int]]:
@@ -45,4 +52,8 @@ class Losers:
         return {"losers": ids} if ids else {}
 
     def _lost(self) -> list[Work]:
-        return [work for work in self._work if any(branch.is_abandoned for branch in work.branches)]
+        return [
+            work
+            for work in self._work
+            if work.may_be_late or any(branch.is_abandoned for branch in work.branches)
+        ]

@@ -355,10 +355,9 @@ class Program:
 
         if not error:
             self._late_work.check_return()
-            if self._late_work.doubtful:
-                self.checks.warn_of_late_work(self._late_work.doubtful)
-        for work in self._losers.committed():
-            self.checks.warn_of_committed(work)
+        else:  # Only a return can name its losers.
+            for work in self._losers.committed():
+                self.checks.warn_of_committed(work)
 
     def _check_unread_errors(self) -> None:
         """Warn, as asyncio does. After a cancel, the error may be that of a failed clean-up."""
@@ -430,7 +429,7 @@ class Program:
                                     operation.arguments - self.loop.now_ms, operation.source)
         if not use and operation.name == "commit":
             self._late_work.note_commit()
-            self._losers.note_commit()
+            self._losers.note_commit(current_lineage())
             return self.operations.send({"command": "commit"})
 
         is_compensation = not use and operation.name == "compensate"
@@ -440,7 +439,7 @@ class Program:
                 task.branch for task in self.loop.tasks() if task is not self._root
             )
             self._losers.note_compensation()
-        self._late_work.note_operation(operation)
+        may_be_late = self._late_work.note_operation(operation)
         if use.get("kind") in ("child", "event", "human"):
             self._check_shielded(operation.source)
 
@@ -459,7 +458,7 @@ class Program:
             if is_compensation:
                 self._late_work.note_compensated()
             elif is_reversible(operation):
-                work = Work(id, operation.name, operation.source, current_lineage())
+                work = Work(id, operation.name, operation.source, current_lineage(), may_be_late)
                 self._losers.note_result(work)
             if result is not _MALFORMED:
                 return result

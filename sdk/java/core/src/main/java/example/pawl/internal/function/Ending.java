@@ -69,7 +69,7 @@ final class Ending {
     program.mailbox().stopListening();
     program.waits().awaitStops();
     if (isOrderly && !program.isSilent()) {
-      checkOperations();
+      checkOperations(continues);
       checkMessages(continues);
     }
     program.mailbox().rejectUnanswered();
@@ -87,7 +87,7 @@ final class Ending {
           continuation.passed());
     } else {
       ObjectNode command = withUnreadError("return").set("value", program.encode(output));
-      operations.losers.stream()
+      Stream.concat(operations.losers.stream(), operations.committedLosers.stream())
           .limit(LOSERS_MAX)
           .forEach(loser -> command.withArray("losers").add(loser.id));
       operations.send(command, output);
@@ -142,7 +142,7 @@ final class Ending {
     return members.path("dataOmitted").asBoolean() ? problem.put("dataOmitted", true) : problem;
   }
 
-  private void checkOperations() {
+  private void checkOperations(boolean continues) {
     Operations operations = program.operations();
     for (Operations.Started failed : operations.unreadErrors) {
       String text =
@@ -166,6 +166,9 @@ final class Ending {
                 + open.name
                 + " is open, so it may not happen; call get or cancel on its future");
       }
+    }
+    if (!continues) {
+      return; // A return names its losers, for the cluster to list.
     }
     for (Operation loser : operations.committedLosers) {
       program.warnOnce(
