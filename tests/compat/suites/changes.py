@@ -89,6 +89,12 @@ CHANGES: tuple[Change, ...] = (
         '{"pauseMs":60000,"after":"ignore","ids":[],"warnings":1}': 'failed, 2 unsettled',
         'function-losers::a commit does not hide a loser: '
         '{"pauseMs":0,"after":"ignore","ids":[1,3],"warnings":1}': 'failed, 2 unsettled',
+        **{'test_conformance::test_a_fault_at_every_turn_changes_nothing'
+           f'[{name}-Fault.NONE-{language}]': 'failed, 1 unsettled'
+           for name, languages in (('committed-loser', ('python', 'typescript', 'go', 'java')),
+                                   ('late-work-of-the-function', ('python', 'typescript')),
+                                   ('late-work-of-a-handler', ('python', 'typescript')))
+           for language in languages},
     }),
     Change('A transactional step committed after a checked exception.', {
         'CheckedRollbackTest::itIsRolledBackOrWarnedOfUnlessARuleNamesIt #3': 'failed',

@@ -562,7 +562,7 @@ static void test_another_parent_is_cancelled_without_waiting(void **state)
 /* ---- past the point of no return ---- */
 
 #define SLOW_SHIP TASK("ship", "call: work, " MINUTE ", " FINAL)
-#define ANNOUNCED "do: [ " COMPENSATE WORK("announce") " ]"
+#define ANNOUNCED "do: [ " COMPENSATE NOTICE("announce") " ]"
 #define TIDY                                                                                       \
     DRIVER_HEAD("w", "1.0.0", ", metadata: { pawl: { defaults: safe, onFault: compensate } }")
 
